@@ -80,3 +80,12 @@ test('a start needs no turn of a clock that a test has moved meanwhile', async (
   expect(puppet.records).toHaveLength(2);
   await driver.close();
 });
+
+test('a long recovery ends though the caller runs the turns of its clock only after the start', async () => {
+  const { protocol, clock, did } = slow();
+  const turns = new ManualClock();
+  const { driver } = await stage({ protocol, clock: { ...clock, nextTurn: (turn) => turns.nextTurn(turn) } });
+  expect(did.join(' ')).toBe('1 2 3 4 5 6 7 8 9 10 at 40');
+  await driver.close();
+  expect(turns.pending.turns).toBe(0);
+});
