@@ -45,6 +45,16 @@ class Cluster {
     this.machine = sessionMachine(plain as never, options);
   }
 
+  /** Gives the way back to the sessions and the index of this moment, as a restored backup has them. */
+  backUp(): () => void {
+    const { index } = this;
+    const snapshot = this.machine.snapshot();
+    return () => {
+      this.index = index;
+      this.machine.restore(snapshot);
+    };
+  }
+
   node(id: string): NodeForClients {
     const astray = (): NodeAnswer | null => (id === this.leader ? null : { outcome: 'not-leader', hint: this.leader });
     return {
@@ -155,6 +165,29 @@ describe('a client', () => {
     expect(new Set(cluster.words).size).toBe(53);
     expect(cluster.words.length).toBe(53);
   });
+
+  test.each([
+    ['higher', 0.75, 0.25],
+    ['lower', 0.25, 0.75],
+  ])(
+    'loses no command where a restored log gives its session’s number to a client that counts %s',
+    async (_, theirs, ours) => {
+      const random = vi.spyOn(Math, 'random');
+      opened.push({ close: () => random.mockRestore() });
+      const cluster = new Cluster();
+      const [old, young] = [quick(cluster), quick(cluster)];
+      const restore = cluster.backUp();
+      random.mockReturnValue(ours);
+      await old.propose('a');
+      restore();
+      random.mockReturnValue(theirs);
+      for (const word of ['b', 'c', 'd']) {
+        expect(await young.propose(word)).toMatchObject({ outcome: 'applied' });
+        expect(await old.propose(word.toUpperCase())).toMatchObject({ outcome: 'applied' });
+      }
+      expect(cluster.words.join('')).toBe('abBcCdD');
+    },
+  );
 
   test('gives up with what it knows: failed where no node took it, unknown where one may have', async () => {
     const cluster = new Cluster();

@@ -1,6 +1,6 @@
 /** The face over the smallest log: one node that only remembers. `tests/fixed-leader` has a whole protocol under it. */
 import { AlreadyBegun, type Beginning, beginLog, LogNode, ManualClock, NotBegun } from '@dsys/core/driver';
-import { withSessions } from '@dsys/core/sessions';
+import { ClientSession, withSessions } from '@dsys/core/sessions';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
@@ -54,4 +54,28 @@ test('a command that is too large is answered, and one that no node could read i
   await sessions.clock.settle();
   await isRefused;
   await sessions.node.close();
+});
+
+test('a session whose number another client uses too has expired; an answered command is acknowledged', async () => {
+  const timed = withSessions(stateMachine);
+  const apply = (entries) => timed.apply(entries.map((entry) => ({ ...entry, timeMs: 0 })));
+  const { node, clock } = await begin('bootstrap', new MemoryDisk(), { stateMachine: { ...timed, apply } });
+  const settled = async (asked) => {
+    await clock.settle();
+    return asked;
+  };
+  const { session } = await settled(node.openSession());
+  const propose = async (command, by) => (await settled(node.propose(command.bytes, { session: by }))).outcome;
+  const first = session.command(bytes('a'));
+  expect(await propose(first, session)).toBe('applied');
+  expect(await propose(session.command(bytes('b')), session)).toBe('applied');
+  expect(await propose(first, session)).toBe('acknowledged');
+  const other = new ClientSession(session.session, { firstSequence: 1000 });
+  expect(await propose(other.command(bytes('c')), other)).toBe('applied');
+  expect(await propose(session.command(bytes('d')), session)).toBe('session-expired');
+  await node.close();
+});
+
+test.each([0, 1.5, 2 ** 52 + 1, '7'])('a session refuses %s as the number of its first command', (firstSequence) => {
+  expect(() => new ClientSession(1, { firstSequence })).toThrow(/firstSequence/);
 });

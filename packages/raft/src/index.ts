@@ -9,6 +9,7 @@
  */
 export {
   ClientSession,
+  type ClientSessionOptions,
   decodeCommand,
   decodeResult,
   encodeCommand,

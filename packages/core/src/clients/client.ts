@@ -85,6 +85,12 @@ type Attempt = Reply | Exclude<Heard, { type: 'reply' }>;
 /** Most commands of a session that wait for an answer. By default the nodes remember a few more answers than this. */
 const WINDOW = 1000;
 
+/**
+ * A session's first command gets one of so many numbers, which take 7 bytes. After a restore two clients may have one
+ * session; their windows then overlap once in 2^37 times.
+ */
+const FIRST_SEQUENCES = 2 ** 48;
+
 /** Opens a client. Nothing is sent before the first request. Throws `TypeError` or `RangeError` naming a bad option. */
 export function openClient(options: ClientOptions): Client {
   return new Client(optionsOf(options));
@@ -188,7 +194,8 @@ export class Client {
       if (attempt.type === 'answered') {
         const result = resultIn(attempt.bytes);
         if (result.outcome === 'applied') return { outcome: 'applied', answer: result.result };
-        reason = result.outcome;
+        // This client acknowledges no command that it still repeats: another one has taken its session over.
+        reason = result.outcome === 'acknowledged' ? 'session-expired' : result.outcome;
         if (!mayHaveHappened && (reason === 'session-expired' || reason === 'too-many-unanswered'))
           return { outcome: 'renumber', reason };
         if (reason !== 'too-many-unanswered') return { outcome: 'unknown', reason };
@@ -248,7 +255,8 @@ export class Client {
         if (result.outcome !== 'opened')
           throw new Error(`a session was to be opened, and the answer was ${result.outcome}`);
         this.trouble = '';
-        return { session: new ClientSession(result.session), lastSequence: 0 };
+        const firstSequence = 1 + Math.floor(Math.random() * FIRST_SEQUENCES);
+        return { session: new ClientSession(result.session, { firstSequence }), lastSequence: firstSequence - 1 };
       }
       this.trouble = reasonOf(attempt);
       if (attempt.type === 'refused') return { outcome: 'failed', reason: attempt.reason };

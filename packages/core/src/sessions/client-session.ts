@@ -1,5 +1,16 @@
-import { outOfRange, wrongType } from '@dsys/codec';
+import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
 import { encodeCommand } from './commands.js';
+
+/** How a client counts its commands. */
+export interface ClientSessionOptions {
+  /**
+   * The number of the first command, 1..2^52. Default 1. A client that may outlive its log draws it at random. A log that
+   * was restored or begun anew gives out the numbers of sessions once more, and two clients that count from 1 in one
+   * session get each other's answers. With numbers far apart the lower client is answered `acknowledged`, and needs a new
+   * session.
+   */
+  readonly firstSequence?: number;
+}
 
 /**
  * The client's half of a session: counts its commands, and knows which of them were answered. Plain data; not shared by
@@ -9,12 +20,16 @@ import { encodeCommand } from './commands.js';
 export class ClientSession {
   /** The session's number, from the result `opened`. */
   readonly session: number;
-  #last = 0;
+  #last: number;
   readonly #unanswered = new Set<number>();
 
-  constructor(session: number) {
+  constructor(session: number, options: ClientSessionOptions = {}) {
     if (!Number.isSafeInteger(session) || session < 1) throw outOfRange('session', 'an integer from 1', session);
+    const { firstSequence = 1 } = optionsOf(options);
+    if (!Number.isSafeInteger(firstSequence) || firstSequence < 1 || firstSequence > 2 ** 52)
+      throw outOfRange('firstSequence', '1..2^52', firstSequence);
     this.session = session;
+    this.#last = firstSequence - 1;
   }
 
   /** All commands below it were answered. */

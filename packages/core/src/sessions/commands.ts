@@ -26,7 +26,7 @@ import {
 export type SessionCommand =
   | { readonly type: 'open' }
   /**
-   * `sequence` counts the client's commands in this session from 1. All below `firstUnanswered` were answered to the client,
+   * `sequence` counts the client's commands in this session, from 1 or higher. All below `firstUnanswered` were answered to the client,
    * which will not ask for them again; at most `sequence`.
    */
   | {

@@ -8,7 +8,7 @@
  *
  * @module
  */
-export { ClientSession } from './client-session.js';
+export { ClientSession, type ClientSessionOptions } from './client-session.js';
 export { decodeCommand, encodeCommand, type SessionCommand } from './commands.js';
 export { decodeResult, encodeResult, type SessionResult } from './results.js';
 export { type SessionMachine, type SynchronousMachine, sessionMachine } from './session-machine.js';

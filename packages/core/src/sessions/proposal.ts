@@ -47,8 +47,10 @@ export function answerOf(
     case 'applied':
       session.answered(sequence);
       return { outcome: 'applied', answer: decoded.result };
-    case 'session-expired':
     case 'acknowledged':
+      // Where this client has not acknowledged the command, another one has taken the session over (`firstSequence`).
+      return { outcome: sequence < session.firstUnanswered ? 'acknowledged' : 'session-expired' };
+    case 'session-expired':
     case 'too-many-unanswered':
       return { outcome: decoded.outcome };
     default:
