@@ -6,6 +6,7 @@
  */
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
+import { MEMBERS_KEY } from './message.js';
 import { type CasState, type Cell, cellIn, mayVote, type Slot, type Turn, tell } from './state.js';
 import { type CasVote, isNextBallot, nextBallot } from './vote.js';
 
@@ -45,9 +46,12 @@ function change(s: CasState, t: Turn, key: string, known: Slot | undefined, cell
   noteDeleted(s, t.now, key, cell);
 }
 
-/** Keeps `deleted` up to date with a cell that has changed. */
+/**
+ * Keeps `deleted` up to date with a cell that has changed. A key that was only promised has no value either: if its ballot finds no majority,
+ * or its proposer ends, only a sweep frees its room.
+ */
 export function noteDeleted({ deleted }: CasState, now: number, key: string, { vote }: Cell): void {
-  if (vote?.value === null) deleted.set(key, now);
+  if (vote === null ? key !== MEMBERS_KEY : vote.value === null) deleted.set(key, now);
   else if (deleted.size > 0) deleted.delete(key);
 }
 

@@ -142,7 +142,7 @@ export interface CasState {
   readonly slots: Map<string, Slot>;
   /** Every ballot in which a dropped key was voted for lies below this one. It is the promise for all keys that are not in `slots`. */
   floor: Ballot | null;
-  /** Keys without a value, and when they were last heard of. */
+  /** Keys without a value, be they deleted or only promised, and when they were last heard of. */
   readonly deleted: Map<string, number>;
   /** Records were lost, so the acceptor may have forgotten a promise. */
   hasForgotten: boolean;

@@ -183,6 +183,39 @@ test('a deleted key that its proposer has left behind is dropped in time', () =>
   expect(['n1', 'n2', 'n3'].map((id) => hand.state(id).slots.size)).toEqual([0, 0, 0]);
 });
 
+test.each([
+  ['goes on', false],
+  ['starts again', true],
+])('keys that were asked for without a majority are dropped once it is back, if their node %s', (_, isRestarted) => {
+  const hand = new Hand({ keys: 2, patienceMs: 1_000 });
+  for (const key of ['a', 'b']) expect(hand.answered('n1', hand.ask('n1', 'get', '', key), ['n1'])).toBe('unavailable');
+  expect(hand.done('n1', 'set', '1', 'c')).toBe('too-many-keys');
+  hand.take();
+  if (isRestarted) hand.restart('n1');
+  for (let i = 0; i < 12 && hand.state('n1').sweepAtMs !== null; i++) {
+    hand.wake('n1');
+    hand.settle();
+  }
+  expect(['n1', 'n2', 'n3'].map((id) => hand.state(id).slots.size)).toEqual([0, 0, 0]);
+  expect(hand.done('n1', 'set', '1', 'c')).toBe('1');
+});
+
+test('a key that a node has only promised keeps the value that the others have', () => {
+  const hand = new Hand({ patienceMs: 1_000 });
+  const set = hand.ask('n2', 'set', '1');
+  hand.settle(['n2', 'n3']);
+  expect(hand.outcome(set)).toBe('1');
+  hand.take();
+  expect(hand.answered('n1', hand.ask('n1', 'get'), ['n1'])).toBe('unavailable');
+  hand.take();
+  for (let i = 0; i < 12 && hand.state('n1').sweepAtMs !== null; i++) {
+    hand.wake('n1');
+    hand.settle();
+  }
+  expect(hand.state('n1').deleted.size).toBe(0);
+  expect(hand.done('n3', 'get')).toBe('1');
+});
+
 test('a deleted key is dropped, though a node has promised a higher ballot to a start of its proposer that is gone', () => {
   const hand = begun({ sweepMs: 10 });
   hand.restart('n1');
