@@ -67,6 +67,7 @@ export function checkVoters(voters: CasTarget['voters'], option: string, since: 
     if (typeof address !== 'string') throw wrongType(`${at}.address`, 'a string', address);
     if (address.length > MAX_ADDRESS_UNITS)
       throw outOfRange(`${at}.address`, `at most ${MAX_ADDRESS_UNITS} characters`, address.length);
+    if (/\p{Surrogate}/u.test(address)) throw outOfRange(`${at}.address`, 'without half a surrogate pair', address);
     return { id, incarnation, address, since };
   });
   checked.sort((a, b) => (a.id < b.id ? -1 : 1));
