@@ -19,7 +19,7 @@ import { pairOf } from '../cas/change.js';
 import { BESIDE_BYTES, MAX_KEY_BYTES } from '../cas/codec/limits.js';
 import type { CasPaxosCore } from '../cas/core.js';
 import { type CasGroup, checkGroup } from '../cas/group.js';
-import { type CasMembers, type CasTarget, checkVoters } from '../cas/members.js';
+import type { CasMembers, CasTarget } from '../cas/members.js';
 import { MEMBERS_KEY } from '../cas/message.js';
 import { type CasOptions, withDefaults } from '../cas/options.js';
 import { casPaxos } from '../cas/protocol.js';
@@ -27,6 +27,7 @@ import { encodeRequest } from '../cas/request.js';
 import { mayVote } from '../cas/state.js';
 import type { CasAnswer, CasChangeAnswer, CasEvent, CasWords } from '../cas/words.js';
 import { NO_MACHINE } from './no-machine.js';
+import { checkTarget } from './targets.js';
 
 /**
  * The name of the cluster; this node's id, transport and storage; and its settings. The members are on its disk, or another node names them. Where
@@ -265,9 +266,8 @@ export class CasRegister {
    * and of the target run. After an abort the change goes on.
    */
   async changeMembers(target: CasTarget, options: AskOptions = {}): Promise<CasChangeResult> {
-    const { voters } = optionsOf(target);
-    checkVoters(voters, 'voters', 1);
-    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: { voters } }) as const;
+    const checked = checkTarget(target);
+    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: checked }) as const;
     return (await this.driver.ask(make, options)) as CasChangeResult;
   }
 

@@ -30,6 +30,7 @@ import { type MultiPaxosOptions, withDefaults } from '../multi/options.js';
 import { multiPaxos } from '../multi/protocol.js';
 import { type LogState, mayLead } from '../multi/state.js';
 import type { LogRole, LogTarget, MultiPaxosAnswer, MultiPaxosEvent, MultiPaxosWords } from '../multi/words.js';
+import { copyTarget } from './targets.js';
 import { fitting, withinParts } from './within-parts.js';
 
 /** The name of the log; this node's id, parts, and settings. Its members are on its disk, or a leader names them. */
@@ -207,7 +208,8 @@ export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, 
    * by themselves, so that the others can be stopped; or with why not. After an abort the change goes on.
    */
   async changeMembers(target: LogTarget, options: AskOptions = {}): Promise<MultiPaxosChangeResult> {
-    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target }) as const;
+    const copy = copyTarget(target);
+    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: copy }) as const;
     const answer = (await this.driver.ask(make, options)) as MultiPaxosChangeResult;
     if (answer.outcome !== 'not-caught-up') return answer;
     const known = this.driver.status().troubles.filter(({ peer }) => answer.members.includes(peer));
@@ -224,7 +226,9 @@ export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, 
    * election timeout it is given up.
    */
   async transferLeadership(to: NodeId, options: AskOptions = {}): Promise<MultiPaxosTransferResult> {
-    return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to }), options)) as MultiPaxosTransferResult;
+    // The core's refusal quotes `to`, and an object without a text would throw there and stop the node.
+    const id = Object(to) === to ? Object.prototype.toString.call(to) : to;
+    return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to: id }), options)) as MultiPaxosTransferResult;
   }
 
   /**

@@ -1,5 +1,4 @@
 import {
-  BadRequest,
   backupReply,
   jsonOf,
   jsonReply,
@@ -10,8 +9,10 @@ import {
   type Routes,
 } from '@dsys/core/operator';
 import type { StorageStatus } from '@dsys/wal';
-import { type CasTarget, checkVoters } from '../cas/members.js';
+import type { CasTarget } from '../cas/members.js';
 import type { CasRegister, CasRegisterHealth, CasRegisterStatus } from '../driver/cas-register.js';
+import { checkTarget } from '../driver/targets.js';
+import { isSameMembers } from './same-members.js';
 
 /** The answer of a `CasRegister` to `GET status`: plain data, to which later releases may add. */
 export interface CasOperatorStatus extends Omit<CasRegisterStatus, 'storage' | 'counts' | 'outstanding' | 'lag'> {
@@ -32,16 +33,17 @@ export const casRoutes = (node: CasRegister): Routes => ({
 });
 
 async function changeMembers(node: CasRegister, question: Question): Promise<Reply> {
-  const { voters, from } = await jsonOf(question);
+  const { voters, learners, from } = await jsonOf(question);
   const { members } = node.status();
   // An operator has worked out this target from the members that they saw, and must not undo a later change.
-  if (from !== undefined && JSON.stringify(from) !== JSON.stringify(members))
+  if (from !== undefined && !isSameMembers(from, members))
     return jsonReply(409, { outcome: 'members-changed', members });
-  const target = { voters } as CasTarget;
+  let target: CasTarget;
   try {
-    checkVoters(target.voters, 'voters', 1);
+    target = checkTarget({ voters, learners } as CasTarget);
   } catch (error) {
-    throw new BadRequest(400, (error as Error).message);
+    // A log and a Raft node answer a bad target in this way.
+    return jsonReply(409, { outcome: 'refused', reason: 'bad-member', message: (error as Error).message });
   }
   return outcomeReply(await node.changeMembers(target, question), ['changed']);
 }

@@ -12,6 +12,7 @@ import {
 import type { StorageStatus } from '@dsys/wal';
 import type { MultiPaxosHealth, MultiPaxosNode, MultiPaxosStatus } from '../driver/multi-paxos-node.js';
 import type { LogTarget } from '../multi/words.js';
+import { isSameMembers } from './same-members.js';
 
 /** The answer of a `MultiPaxosNode` to `GET status`: plain data, to which later releases may add. */
 export interface LogOperatorStatus extends Omit<MultiPaxosStatus, 'storage' | 'counts' | 'outstanding' | 'lag'> {
@@ -39,7 +40,7 @@ async function changeMembers(node: MultiPaxosNode, question: Question): Promise<
   const { voters, learners, quorums, from } = await jsonOf(question);
   const { members } = node.status();
   // An operator has worked out this target from the members that they saw, and must not undo a later change.
-  if (from !== undefined && JSON.stringify(from) !== JSON.stringify(members))
+  if (from !== undefined && !isSameMembers(from, members))
     return jsonReply(409, { outcome: 'members-changed', members });
   const target = { voters, learners, ...(quorums !== undefined && { quorums }) };
   return answer(await node.changeMembers(target as LogTarget, question));

@@ -13,7 +13,7 @@
  *
  * A node that keeps registers has two more: `GET backup`, its part of a backup, and `POST members { voters, from? }`.
  *
- * A refusal by the log is 409, 503 or 504, with `outcome` as `MultiPaxosNode` has it.
+ * A refusal by the node is 409, 503 or 504, with `outcome` as `MultiPaxosNode` or `CasRegister` has it. A bad target is 409 on both.
  */
 import { wrongType } from '@dsys/codec';
 import type { Health } from '@dsys/core/driver';

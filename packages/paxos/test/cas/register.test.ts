@@ -347,6 +347,6 @@ describe('members change', () => {
     const target = ['n1', 'n2', 'n4'].map((id) => ({ id }));
     expect(await ask({ voters: target, from })).toEqual([200, 'changed']);
     expect(await ask({ voters: [{ id: 'n1' }], from })).toEqual([409, 'members-changed']);
-    expect((await ask({ voters: 'n1' }))[0]).toBe(400);
+    expect(await ask({ voters: 'n1' })).toEqual([409, 'refused']);
   });
 });
