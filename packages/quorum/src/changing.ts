@@ -57,13 +57,25 @@ export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): v
   } else if (rings.next.mark === next.mark)
     want(s, { ...rings, lost: union(rings.lost, gone), choice: instead ? choice : rings.choice });
   else if (instead && rings.step === KNOWN) want(s, { ...rings, next, choice, lost: gone });
-  else if (rings.step === NEW || gone.some((id) => rings.next!.ids.includes(id))) {
+  else if (mayFollow(rings, next, gone)) {
     // Another node may already have said that the change before is done, or that one needs a node which is gone for good. It ends without
     // such nodes, and this one follows.
     want(s, { ...rings, lost: union(rings.lost, gone) });
     return void s.nextChanges.push(asked);
   } else return answer('other-change');
   s.changing.set(ref, next.mark);
+}
+
+/** Whether the change that is under way can end without the nodes that are `gone`, and the ring `after` follow it. */
+function mayFollow({ now, next, step, lost }: PlacedRings, after: Placement, gone: readonly NodeId[]): boolean {
+  const leaving = now.ids.filter((id) => !next!.ids.includes(id));
+  // A node that has left can't come back: the second change would wait for it for ever.
+  if (leaving.some((id) => after.ids.includes(id))) return false;
+  if (step === NEW) return true;
+  // A node that leaves would take the last copy of a key with it, where all new homes of that key are gone.
+  const isLost = (id: NodeId) => lost.includes(id) || gone.includes(id);
+  if (!leaving.every(isLost) && next!.ids.filter(isLost).length >= next!.n) return false;
+  return gone.some((id) => next!.ids.includes(id));
 }
 
 /** Another node tells where it stands. */
@@ -160,6 +172,7 @@ export function onRingsKept(s: QuorumState, id: number, now: number, out: Output
   if (after.now !== before.now || (isElsewhere && !hasLeft)) enter(s, before, now, out);
   if (hasLeft) for (const ref of s.changing.keys()) out.push({ type: 'answer', ref, answer: { outcome: 'unknown' } });
   if (hasLeft) s.changing.clear();
+  if (hasLeft) for (const asked of s.nextChanges.splice(0)) changeNodes(s, asked, out);
   if (hasLeft) endAll(s, out);
   if (hasLeft) s.moving = null;
   tell(s, union(nodesOf(before), nodesOf(after)), out);
@@ -235,10 +248,13 @@ function enter(s: QuorumState, before: PlacedRings, now: number, out: Outputs): 
 
 /**
  * Drops the records of which the node is no home any more: all homes have them. Where the node had only now heard of its ring, it keeps
- * them for one of these instead.
+ * them for one of these instead. A record whose homes are all gone for good stays: the change that leaves these out gives it to others.
  */
 export function leaveBehind(s: QuorumState, areTheyMissed = false): void {
-  const strays = [...s.shelves.get(s.id)!.keys()].filter((key) => !homeOf(s.placement, key).includes(s.id));
+  const strays = [...s.shelves.get(s.id)!.keys()].filter((key) => {
+    const home = homeOf(s.placement, key);
+    return !home.includes(s.id) && home.some((id) => !s.rings.lost.includes(id));
+  });
   if (areTheyMissed)
     for (const key of strays) keep(s, { home: homeOf(s.placement, key)[0]!, key, record: durableOf(s, s.id, key) });
   forget(s, strays);

@@ -51,7 +51,8 @@ export type PutResult =
 export interface ChangeNodesOptions extends AskOptions {
   /**
    * Nodes that are gone for good: the change doesn't wait for them. Writes that they alone had confirmed are lost, and they are not
-   * heard any more if they come back. They can be named while the change is under way.
+   * heard any more if they come back. They can be named while the change is under way, unless a node that leaves
+   * would take the last copy of a key with it: then the answer is `other-change`.
    */
   readonly lost?: readonly NodeId[];
   /**
