@@ -165,6 +165,9 @@ function askAgain(s: QuorumState, number: number, request: Request, now: number,
   const { key, phase, to, heard, standIns } = request;
   const silent = to.filter((id) => !hasHeard(heard, id));
   for (const id of silent) s.versions.delete(id);
+  // Stand-ins have nothing to read. A change of a counter, a set or a map goes by the replicas that have answered, and others keep it.
+  if (phase === 'reading' && standIns && heard.length > 0 && s.rings.step < BOTH)
+    return onEnoughRead(s, number, request, now, out);
   const mayStandIn = phase === 'storing' && standIns && s.rings.step < BOTH;
   const others = mayStandIn ? standInsOf(s.placement, key).slice(0, silent.length) : [];
   const at = now + halfPatience(s);

@@ -258,3 +258,21 @@ test.each([
   hand.settle();
   expect(countIn(answer().values)).toBe(sum);
 });
+
+test('a set takes an element with stand-ins while two of its three homes are away, as a key with siblings does', () => {
+  const nodes = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
+  const hand = new Hand({ nodes, ranges: { '': 'set' } });
+  const [first, ...away] = hand.home('cart');
+  hand.part(...away);
+  const add = (item, standIns) => {
+    const input = { type: 'put', key: 'cart', value: putting(bytes(item)), context: [], timeMs: 0, w: 2, standIns };
+    const answer = hand.ask(first, input);
+    hand.pass(3_000);
+    return answer().outcome;
+  };
+  expect([add('bread', false), add('milk', true)]).toEqual(['unavailable', 'stored']);
+  hand.stop(first);
+  hand.heal();
+  hand.pass(10_000);
+  expect(hand.read(away[0], 'cart', { r: 2 }).values).toEqual(['milk']);
+});
