@@ -10,6 +10,9 @@ import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { dsys } from './dsys.js';
 
+/** Ends a test that hangs: no machine is so slow. */
+const PATIENT = { timeout: 500_000 };
+
 let folder: string;
 let urls: Map<string, string>;
 let running: { node: QuorumNode; server: Server }[];
@@ -145,6 +148,42 @@ test('a node that is added at the last step of a change does not take the place 
     ['n1', 'n2', 'n3', 'n4'],
   ]);
 });
+
+test('a removal with --instead removes no node that only the other change was to remove', async () => {
+  await start('n4', 'join');
+  await quorum('add', 'n4=n4:7000');
+  const [{ node }] = running as [{ node: QuorumNode }];
+  await expect.poll(() => running.every((each) => each.node.status().ring.step === 'rest'), PATIENT).toBe(true);
+  // The node n4 is down, so the change lasts.
+  const { node: dead, server } = running.pop()!;
+  server.close();
+  await dead.close();
+  const isKnown = new Promise((resolve) => void node.on('ring', resolve));
+  const other = node.changeNodes(node.status().ring.members.filter(({ id }) => id !== 'n3'));
+  await isKnown;
+  const removed = await quorum('remove', 'n4', '--lost', '--instead', '--yes');
+  expect(removed.out).toContain('then  n1, n2, n3\n');
+  expect(await other).toEqual({ outcome: 'other-change' });
+  expect(node.status().ring.nodes).toEqual(['n1', 'n2', 'n3']);
+});
+
+test.each([
+  [['remove', 'n4'], 'n1, n2, n3'],
+  [['replace', 'n4', 'n5=n5:7000'], 'n2, n3, n5'],
+  [['replace', 'n2', 'n5=n5:7000'], 'n1, n3, n5'],
+])(
+  '%j with --instead, while n4 is to take the place of n1 and never comes, leaves %s',
+  async ([command, ...more], then) => {
+    await start('n5', 'join');
+    const [, { node }] = running as [unknown, { node: QuorumNode }];
+    const areKnown = running.slice(0, 3).map((each) => new Promise((resolve) => void each.node.on('ring', resolve)));
+    void node.changeNodes(['n2', 'n3', 'n4'].map((id) => ({ id, address: `${id}:7000` })));
+    await Promise.all(areKnown);
+    urls.delete('n1'); // A node that leaves may answer unknown.
+    const { out, code } = await quorum(command!, ...more, '--instead', '--yes');
+    expect([out, code]).toEqual([expect.stringContaining(`then  ${then}\n`), 0]);
+  },
+);
 
 test('a backup has all keys, and a new store is made of it', async () => {
   const [{ node }] = running as [{ node: QuorumNode }];

@@ -78,7 +78,13 @@ export const removeNodesCommand: CommandSpec<LossOptions> = {
     change(
       context,
       options,
-      (members, next) => ({ nodes: without(members, next, ids), lost: options.lost ? ids : [] }),
+      (members, next, step) => {
+        const isInstead = options.instead && step === 'known';
+        // A change that is given up removes no node. Its other new nodes still join where the command names one of them.
+        const joining = next.filter(({ id }) => !has(members, id));
+        const stay = ids.some((id) => has(joining, id)) ? [...members, ...joining] : [];
+        return { nodes: without(members, isInstead ? stay : next, ids), lost: options.lost ? ids : [] };
+      },
       `Remove ${ids.map((id) => showText(id)).join(', ')}?`,
     ),
 };
@@ -101,8 +107,9 @@ export const replaceNodeCommand: CommandSpec<LossOptions> = {
     change(
       context,
       options,
-      (members, next) => {
-        const others = without(members, next, [id!]);
+      (members, next, step) => {
+        const isInstead = options.instead && step === 'known' && has(members, id!);
+        const others = without(members, isInstead ? [] : next, [id!]);
         const { zone, weight } = [...members, ...next].find((member) => member.id === id)!;
         const place = { ...(zone !== undefined && { zone }), ...(weight !== undefined && { weight: `${weight}` }) };
         return { nodes: [...others, newNode(members, spec!, place)], lost: options.lost ? [id!] : [] };
@@ -170,13 +177,15 @@ function refusalText({ outcome, message }: Changed): string {
   }
 }
 
+const has = (nodes: readonly QuorumMember[], id: string): boolean => nodes.some((node) => node.id === id);
+
 function newNode(
   members: readonly QuorumMember[],
   spec: string,
   { zone, weight, clientUrl }: Pick<NodeOptions, 'zone' | 'weight' | 'clientUrl'>,
 ): QuorumMember {
   const { id, address } = memberOf(spec, 1);
-  if (members.some((member) => member.id === id))
+  if (has(members, id))
     throw usageError(`${showText(id)} is in the store already`, 'A new node needs an id that the store never had.');
   if (weight !== undefined && !(Number(weight) > 0))
     throw usageError(`--weight must be a number above 0, got ${showText(weight)}`);
