@@ -13,12 +13,12 @@ import { sendHeartbeats } from './feeding.js';
 import { hasLease } from './leasing.js';
 import type { LogMessage } from './message.js';
 import { send } from './saying.js';
-import { isSameBallot, type LogState, type Outputs, type PendingRead, type Question } from './state.js';
+import { isSameBallot, type LogState, type Outputs, type Question } from './state.js';
 
 /** A caller of this node asks for a read. */
 export function onRead(s: LogState, ref: Ref, now: number, out: Outputs): void {
   if (s.leader === null) out.push({ type: 'answer', ref, answer: { outcome: 'not-leader', hint: null } });
-  else s.reads = [...s.reads, { ref, number: ++s.readNumber, since: now, index: null }];
+  else s.reads.push({ ref, number: ++s.readNumber, since: now, index: null });
 }
 
 /** Ends each step: asks for the reads that wait, and answers those that may take place. */
@@ -99,15 +99,21 @@ export function onReadable(s: LogState, message: Extract<LogMessage, { type: 're
 
 function settleReads(s: LogState, number: number, index: number): void {
   if (number >= s.askedNumber) s.askedNumber = 0;
-  s.reads = s.reads.map((read) => (read.index === null && read.number <= number ? { ...read, index } : read));
+  const { reads } = s;
+  // The reads without an index are the last ones.
+  for (let i = reads.length - 1; i >= 0 && reads[i]!.index === null; i--)
+    if (reads[i]!.number <= number) reads[i] = { ...reads[i]!, index };
 }
 
-function answerReads(s: LogState, out: Outputs): void {
-  const isReady = ({ index }: PendingRead) => index !== null && index <= s.appliedIndex;
-  if (!s.reads.some(isReady)) return;
-  for (const read of s.reads)
-    if (isReady(read)) out.push({ type: 'answer', ref: read.ref, answer: { outcome: 'readable', index: read.index! } });
-  s.reads = s.reads.filter((read) => !isReady(read));
+/** Answers reads in the order in which they came. Each step ends here, so it must not look at all that wait. */
+function answerReads({ reads, appliedIndex }: LogState, out: Outputs): void {
+  let count = 0;
+  for (const { ref, index } of reads) {
+    if (index === null || index > appliedIndex) break;
+    out.push({ type: 'answer', ref, answer: { outcome: 'readable', index } });
+    count++;
+  }
+  if (count > 0) reads.splice(0, count);
 }
 
 /** Asks again after a heartbeat's time, and gives up reads that have waited for the longest election timeout. */

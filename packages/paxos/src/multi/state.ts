@@ -218,7 +218,7 @@ export interface LogState extends Keeper<LogSnapshot>, Receiver<LogSnapshot>, Se
   waiting: Waiting[];
   giveUpAt: number | null;
   /** The reads of this node, their number so far, and the question that is under way: its number (0 for none) and its time. */
-  reads: readonly PendingRead[];
+  reads: PendingRead[];
   readNumber: number;
   askedNumber: number;
   askedAt: number;
@@ -253,6 +253,7 @@ export function cloneState(s: LogState): LogState {
     inFlight: s.inFlight.slice(),
     marks: s.marks.slice(),
     waiting: s.waiting.slice(),
+    reads: s.reads.slice(),
     leading: s.leading && {
       ...s.leading,
       peers: new Map(Array.from(s.leading.peers, ([id, peer]) => [id, { ...peer }])),
