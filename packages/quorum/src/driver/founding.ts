@@ -15,8 +15,8 @@ export interface StoreFounder {
 }
 
 /**
- * Writes a backup to an empty storage, as a store of its own. `QuorumNode.restart` goes on from there, with `nodes: [member]` and the `n` and
- * `ranges` of the old store. Rejects with `RangeError` for a storage that holds something and for the old name. After any failure nothing that
+ * Writes a backup to an empty storage, as a store of its own. `QuorumNode.restart` goes on from there, with `nodes: [member]` and the `n`, `ranges`
+ * and `valueBytes` of the old store. Rejects with `RangeError` for a storage that holds something and for the old name. After any failure nothing that
  * was written is of use: throw the storage away.
  */
 export async function foundStore(storage: Storage, founder: StoreFounder, backup: StoreBackup): Promise<void> {

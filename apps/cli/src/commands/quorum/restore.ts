@@ -21,8 +21,8 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
   summary: 'make a new store from a backup: writes the data folder of its first node',
   description:
     'Verifies the backup to its last byte, and makes a data folder from it. Start the node there with QuorumNode.restart, with itself alone ' +
-    'in nodes, and with the n and the ranges of the old store. Further nodes join on empty disks, and are added with dsys quorum add. The ' +
-    'new store needs another name, so that nodes of the two never talk to each other.',
+    'in nodes, and with the n, the ranges and the valueBytes of the old store. Further nodes join on empty disks, and are added with dsys ' +
+    'quorum add. The new store needs another name, so that nodes of the two never talk to each other.',
   operands: [
     ['<file>', 'a file of dsys quorum backup'],
     ['<folder>', 'the data folder of the first node: empty, or not there yet'],
