@@ -5,6 +5,7 @@
  * Keys that a voter has only promised are among them: a ballot that a majority has promised may have got a single vote. Without a later decision
  * the next members could begin below it, and their value would lose against that vote.
  */
+import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { type CasPart, MEMBERS_KEY } from './message.js';
 import { begin } from './proposer.js';
@@ -19,11 +20,18 @@ const KEYS_AT_ONCE = 256;
 const NOTHING = new Uint8Array(0);
 
 /** The keys that this node has to see carried over, its own first; null where it had no vote before, or nothing changes. */
-export function carriedBy({ id, settings, members, isVoter, hasForgotten, slots }: CasState): Set<string> | null {
+export function carriedBy(s: CasState): Set<string> | null {
+  const { id, settings, members, isVoter, hasForgotten, slots, random } = s;
   const isOld = isVoter && members.voters.some((each) => each.id === id && each.incarnation === settings.incarnation);
   if (members.next === null || !isOld || hasForgotten) return null;
   const [own, others]: [string[], string[]] = [[], []];
   for (const [key, { saved }] of slots) (proposerOf(saved) === id ? own : others).push(key);
+  // Voters that went through the keys in one order would all ask for the same ones at once, and refuse each other.
+  if (others.length > KEYS_AT_ONCE)
+    for (let i = others.length - 1; i > 0; i--) {
+      const other = below(random, i + 1);
+      [others[i], others[other]] = [others[other]!, others[i]!];
+    }
   return new Set([...own, ...others]);
 }
 

@@ -72,3 +72,17 @@ test('the transport reaches new nodes before they are members, and no more where
   expect(hand.answered('n1', ref, OLD)).toBe('not-caught-up');
   expect(hand.peers.get('n1')).toEqual(['at n2', 'at n3']);
 });
+
+test('voters that are late with many keys begin with different ones, and don’t refuse each other', () => {
+  const hand = begun();
+  for (let i = 0; i < 2_000; i++) hand.ask('n1', 'set', '1', `key ${i}`);
+  hand.settle();
+  hand.change('n1', ['n2', 'n3', 'n4']);
+  until(hand, () => ['n2', 'n3'].every((id) => eraOf(hand, id) === 2));
+  const [second, third] = ['n2', 'n3'].map((id) => {
+    while (hand.state(id).works.size < 100) hand.wake(id);
+    return [...hand.state(id).works.keys()];
+  });
+  // Two random choices of 256 among 2,000 share 33.
+  expect(second!.filter((key) => third!.includes(key)).length).toBeLessThan(80);
+});
