@@ -70,7 +70,7 @@ export type RegisterBackupResult =
     }
   /** The members change: ask again once they have. */
   | { readonly outcome: 'change-under-way' }
-  /** This node has no vote: ask others. */
+  /** This node has no vote, or has ended: ask others. */
   | { readonly outcome: 'unavailable' };
 
 /** The events of a node: those of its registers, and those of the driver. */
@@ -97,7 +97,7 @@ export interface CasRegisterStatus extends DriverStatus {
   readonly deletedKeys: number;
   /** Keys for which requests wait here. */
   readonly busyKeys: number;
-  /** Whether this node has its memory, and votes. */
+  /** Whether this node runs, has its memory, and votes. */
   readonly votes: boolean;
 }
 
@@ -277,7 +277,7 @@ export class CasRegister {
    */
   async backup(): Promise<RegisterBackupResult> {
     const { state } = this.core;
-    if (!mayVote(state)) return { outcome: 'unavailable' };
+    if (!this.status().votes) return { outcome: 'unavailable' };
     return state.members.next === null
       ? { outcome: 'backed-up', bytes: backUp(state) }
       : { outcome: 'change-under-way' };
@@ -285,16 +285,17 @@ export class CasRegister {
 
   /** Figures as of now. */
   status(): CasRegisterStatus {
+    const driver = this.driver.status();
     const { state } = this.core;
     return {
-      ...this.driver.status(),
+      ...driver,
       cluster: state.group.cluster,
       members: state.members.era === 0 ? null : state.members,
       incarnation: state.settings.incarnation,
       keys: state.slots.size - (state.slots.has(MEMBERS_KEY) ? 1 : 0),
       deletedKeys: state.deleted.size,
       busyKeys: state.works.size,
-      votes: mayVote(state),
+      votes: driver.state === 'running' && mayVote(state),
     };
   }
 

@@ -77,6 +77,18 @@ test('a backup has what was decided while one of its nodes was away, and needs a
   await expect(openRegisterBackup(inChunks(await collect([a, a]), 100))).rejects.toThrow(/twice: n1,n1/);
 });
 
+test('a node that has ended gives no part of a backup: its disk may have gone on without it', async () => {
+  const disk = new MemoryDisk();
+  const options = { cluster: 'old', members: [{ id: 'n1' }] };
+  const ended = await start(memoryNetwork(), 'n1', 'bootstrap', { ...options, storage: openMemory(disk) });
+  await ended.set('k', bytes('1'));
+  await ended.close();
+  const node = await start(memoryNetwork(), 'n1', 'restart', { ...options, storage: openMemory(disk) });
+  await node.set('k', bytes('2'));
+  expect((await ended.backup()).outcome).toBe('unavailable');
+  expect(ended.status().votes).toBe(false);
+});
+
 test('version 1 is frozen, and bytes that are no whole backup are refused, wherever they are cut or damaged', async () => {
   const node = await start(memoryNetwork(), 'n1', 'bootstrap', { cluster: 'frozen', members: [{ id: 'n1' }] });
   await node.set('flag', bytes('Zürich'));
