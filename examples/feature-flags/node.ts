@@ -43,7 +43,8 @@ const server = createServer(async (request, response) => {
       }
       const value = Buffer.concat(chunks);
       result = await (was === null ? flags.set(flag, value) : flags.compareAndSet(flag, Buffer.from(was), value));
-    } else result = await flags.get(flag);
+    } else if (request.method === 'GET' || request.method === 'HEAD') result = await flags.get(flag);
+    else return response.writeHead(405, { allow: 'GET, HEAD, PUT' }).end();
     const value = 'value' in result ? result.value : null;
     const code = { applied: value === null ? 404 : 200, refused: 409 }[result.outcome as string] ?? 503;
     response.writeHead(code).end(value ?? undefined);

@@ -1,5 +1,10 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { freePorts } from '../http-kv/free-ports.js';
+import { ended, run, start } from './example.js';
 
 test('feature-flags: three processes have one value for a flag, and go on when one is killed', async () => {
   expect(await run('feature-flags/main.ts')).toEqual([
@@ -8,4 +13,24 @@ test('feature-flags: three processes have one value for a flag, and go on when o
     'n1 is killed, and n2 goes on: 200 100%',
     'n1 is back, and says 100%',
   ]);
+});
+
+test('feature-flags: a DELETE or a POST is refused, and not answered as a read', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'feature-flags-methods-'));
+  const [port] = await freePorts(1);
+  const child = start('feature-flags/node.ts', 'bootstrap', 'n1', folder, `${port! + 1000}`, `n1=${port}`);
+  const ending = ended(child);
+  try {
+    await Promise.race([once(child.stdout, 'data'), ending]);
+    const statuses = [];
+    for (const method of ['PUT', 'DELETE', 'POST', 'GET']) {
+      const init = { method, ...(method !== 'GET' && { body: 'on' }) };
+      statuses.push((await fetch(`http://127.0.0.1:${port! + 1000}/flag`, init)).status);
+    }
+    expect(statuses).toEqual([200, 405, 405, 200]);
+  } finally {
+    child.kill('SIGKILL');
+    await ending;
+    rmSync(folder, { recursive: true });
+  }
 });
