@@ -49,15 +49,20 @@ export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): v
   const next = ringAfter(rings.now, nodes);
   const choice = 1 + Math.max(rings.choice, s.choiceHeard);
   const gone = lost.filter((id) => nodesOf(rings).includes(id));
+  // A node that was given up stays so while the ring has it: keys whose homes are all gone wait on other nodes (`leaveBehind`).
+  const goneBefore = rings.lost.filter((id) => rings.now.ids.includes(id));
   if (rings.next === null) {
     // The nodes of the first ring may have been started with other addresses than this one: only a new ring gives them all the same.
     const isToldToAll = rings.now.version > 1 || nodes.every(({ address, url }) => (address ?? url) === undefined);
     if (isToldToAll && markOf({ ...next, members: rings.now.members }) === next.mark) return answer('changed');
-    want(s, { ...rings, next, step: KNOWN, choice: 0, lost: gone });
+    want(s, { ...rings, next, step: KNOWN, choice: 0, lost: union(goneBefore, gone) });
   } else if (rings.next.mark === next.mark)
     want(s, { ...rings, lost: union(rings.lost, gone), choice: instead ? choice : rings.choice });
-  else if (instead && rings.step === KNOWN) want(s, { ...rings, next, choice, lost: gone });
-  else if (mayFollow(rings, next, gone)) {
+  else if (instead && rings.step === KNOWN) {
+    // The operator may take back that a node is gone, by naming it in the ring that they choose.
+    const stillGone = goneBefore.filter((id) => !next.ids.includes(id));
+    want(s, { ...rings, next, choice, lost: union(stillGone, gone) });
+  } else if (mayFollow(rings, next, gone)) {
     // Another node may already have said that the change before is done, or that one needs a node which is gone for good. It ends without
     // such nodes, and this one follows.
     want(s, { ...rings, lost: union(rings.lost, gone) });

@@ -78,3 +78,19 @@ test('a node that is given up answers the change that was to follow', () => {
   expect(hand.state('n1').rings.standing).toBe('left');
   expect(queued()).toEqual({ outcome: 'unavailable' });
 });
+
+test.each([false, true])('a node that was given up stays so in the next change (chosen instead: %s)', (instead) => {
+  const hand = filled(1);
+  hand.change('n1', [...OLD, 'n4']);
+  hand.pass(1_000);
+  hand.change('n1', [...OLD, 'n4'], { lost: ['n4'] });
+  hand.pass(10_000);
+  expect(hand.state('n1').rings.now.ids).toContain('n4');
+  if (instead) hand.change('n1', [...OLD, 'n5']);
+  const changed = hand.change('n1', OLD, { instead });
+  hand.untilStep(1, ['n2']);
+  hand.restart('n2');
+  hand.pass(10_000);
+  expect(missingIn(hand)).toEqual([]);
+  expect(changed()).toEqual({ outcome: 'changed' });
+});
