@@ -38,10 +38,14 @@ export interface PbsOptions {
   readonly r: number;
   readonly w: number;
   readonly latencies: Latencies;
-  /** Writes that are simulated, up to 1,000,000: about a second. Default 100,000. */
+  /** Writes that are simulated, up to 1,000,000: about a second with three copies. Default 100,000. */
   readonly runs?: number;
   /** Default 0. */
   readonly seed?: number;
+  /** Called before each 10,000 runs, with the number of those that are done. */
+  readonly onProgress?: (progress: { readonly done: number; readonly runs: number }) => void;
+  /** Looked at behind each call of `onProgress`, which may abort it: the simulation does not return to the event loop. */
+  readonly signal?: AbortSignal;
 }
 
 /** How stale reads are, and how long they and writes take. */
@@ -56,17 +60,24 @@ export interface Staleness {
   readonly writeMs: (share: number) => number;
 }
 
-/** See the top of `pbs.ts`. Throws `RangeError` or `TypeError` naming the option. */
+/** See the top of `pbs.ts`. Throws `RangeError` or `TypeError` naming the option, and the reason of an aborted signal. */
 export function pbs(options: PbsOptions): Staleness {
-  const { n, r, w, latencies, runs = 100_000, seed = 0 } = optionsOf(options);
+  const { n, r, w, latencies, runs = 100_000, seed = 0, onProgress, signal } = optionsOf(options);
   checkInteger('n', n, 1, 32);
   checkInteger('r', r, 1, n);
   checkInteger('w', w, 1, n);
   checkInteger('runs', runs, 1, 1_000_000);
   checkInteger('seed', seed, 0, Number.MAX_SAFE_INTEGER);
+  if (onProgress !== undefined && typeof onProgress !== 'function')
+    throw wrongType('onProgress', 'a function', onProgress);
+  if (signal !== undefined && typeof signal?.throwIfAborted !== 'function')
+    throw wrongType('signal', 'an AbortSignal', signal);
   const parts = checkLatencies(latencies);
   const missed = missedBy({ n, r, w });
-  const { reads, writes, waits } = simulateRuns({ n, r, w }, parts, runs, seededRandom(seed));
+  const { reads, writes, waits } = simulateRuns({ n, r, w, runs }, parts, seededRandom(seed), (done) => {
+    onProgress?.({ done, runs });
+    signal?.throwIfAborted();
+  });
   return {
     withinVersions(k) {
       checkInteger('k', k, 1, Number.MAX_SAFE_INTEGER);
@@ -80,6 +91,8 @@ export function pbs(options: PbsOptions): Staleness {
     writeMs: (share) => quantile(writes, share),
   };
 }
+
+const RUNS_PER_REPORT = 10_000;
 
 interface Counts {
   readonly n: number;
@@ -95,12 +108,18 @@ function missedBy({ n, r, w }: Counts): number {
 }
 
 /** Latencies of all runs, and how long after its acknowledgement each write can be missed. All sorted. */
-function simulateRuns({ n, r, w }: Counts, latencies: Latencies, runs: number, random: Random) {
+function simulateRuns(
+  { n, r, w, runs }: Counts & { readonly runs: number },
+  latencies: Latencies,
+  random: Random,
+  report: (done: number) => void,
+) {
   const reads = new Float64Array(runs);
   const writes = new Float64Array(runs);
   const waits = new Float64Array(runs);
   const replicas = Array.from({ length: n }, () => ({ wrote: 0, acknowledged: 0, asked: 0, answered: 0 }));
   for (let run = 0; run < runs; run++) {
+    if (run % RUNS_PER_REPORT === 0) report(run);
     for (const replica of replicas) {
       replica.wrote = draw(latencies.w, random);
       replica.acknowledged = replica.wrote + draw(latencies.a, random);

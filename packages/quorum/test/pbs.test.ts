@@ -55,7 +55,22 @@ describe('the simulation gives the paper’s figures for R = W = 1', () => {
   });
 });
 
+test('a simulation tells how far it is, and ends where its signal is aborted', () => {
+  const controller = new AbortController();
+  const told = [];
+  const onProgress = ({ done, runs }) => {
+    told.push(`${done} of ${runs}`);
+    if (done > 0) controller.abort(new Error('enough'));
+  };
+  expect(() => pbs({ n: 3, r: 1, w: 1, latencies: FITS.YMMR, onProgress, signal: controller.signal })).toThrow(
+    'enough',
+  );
+  expect(told).toEqual(['0 of 100000', '10000 of 100000']);
+});
+
 test.each([
+  [{ signal: 'now' }, 'signal must be'],
+  [{ onProgress: true }, 'onProgress must be'],
   [{ r: 4 }, 'r must be'],
   [{ runs: 2_000_000 }, 'runs must be'],
   [{ latencies: { ...FITS.YMMR, a: [] } }, 'latencies.a must be'],
