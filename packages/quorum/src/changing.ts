@@ -79,7 +79,8 @@ function mayFollow({ now, next, step, lost }: PlacedRings, after: Placement, gon
   if (step === NEW) return true;
   // A node that leaves would take the last copy of a key with it, where all new homes of that key are gone.
   const isLost = (id: NodeId) => lost.includes(id) || gone.includes(id);
-  if (!leaving.every(isLost) && next!.ids.filter(isLost).length >= next!.n) return false;
+  const leastHomes = Math.min(next!.leastCopies, next!.ids.length);
+  if (!leaving.every(isLost) && next!.ids.filter(isLost).length >= leastHomes) return false;
   return gone.some((id) => next!.ids.includes(id));
 }
 

@@ -6,13 +6,14 @@
  *     key ──► ring ──► n2 n5 n1 │ n4 n3
  *                      home: N  │ stand-ins, in this order
  */
-import { ByteWriter, optionsOf, outOfRange, writeString, wrongType } from '@dsys/codec';
+import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { xxh64 } from '@dsys/hash';
 import { Ring } from '@dsys/hashring/lean';
 import { checkNodeId, type NodeId } from '@dsys/transport';
+import { checkText } from './check-text.js';
 import { MAX_CLUSTER_BYTES, MAX_COPIES, MAX_KEY_BYTES, MAX_NODES } from './codec/limits.js';
-import { isPlain } from './record.js';
+import { checkCopies, copiesOf, type KeyRange, type PlacedRange, type Rule, rangesOf, spanOfCopies } from './ranges.js';
 
 /** A node of the ring. */
 export interface QuorumMember {
@@ -27,29 +28,19 @@ export interface QuorumMember {
   readonly url?: string;
 }
 
-/**
- * The rule by which the keys of a range are written and read.
- *
- * - `siblings`: concurrent writes stand side by side until a client that has read them writes again;
- * - `newest`: the write with the latest time stays, others are lost;
- * - `linearizable`: reads and writes are as those of one copy, and need a majority of the key's home;
- * - `counter`, `set`, `map`: concurrent changes merge by themselves.
- */
-export type Rule = 'siblings' | 'newest' | 'linearizable' | MergingRule;
-
-/** The rules of values that merge by themselves. */
-export type MergingRule = 'counter' | 'set' | 'map';
-
 /** A cluster and the rules of its keys. Plain data, the same on all nodes. All but the nodes is fixed for good. */
 export interface QuorumCluster {
   /** Tells this store from others between the same nodes. 1 to 64 bytes of UTF-8. */
   readonly cluster: string;
   /** The nodes with which the store begins. */
   readonly nodes: readonly QuorumMember[];
-  /** How many nodes keep each key, up to 32. Default 3, or all while there are fewer. */
+  /** How many nodes keep each key, up to 32, unless its range says otherwise. Default 3, or all while there are fewer. */
   readonly n?: number;
-  /** The rule of each range of keys, by the prefix that its keys have; the longest prefix counts. Default: `siblings` for all keys. */
-  readonly ranges?: Readonly<Record<string, Rule>>;
+  /**
+   * The rule of each range of keys, or its rule and its `n`, by the prefix that its keys have. The longest prefix alone counts. Default:
+   * `siblings` for all keys.
+   */
+  readonly ranges?: Readonly<Record<string, Rule | KeyRange>>;
 }
 
 /** One of the rings that follow each other in a store. */
@@ -67,12 +58,14 @@ export interface Placement extends RingPlan {
   readonly cluster: string;
   /** In the order of the ids. */
   readonly ids: readonly NodeId[];
-  /** Copies of each key in this ring, and in one that has nodes enough. */
-  readonly n: number;
+  /** Copies of a key whose range says nothing else, in a ring that has nodes enough. */
   readonly copies: number;
+  /** The fewest and the most copies of any key, in such a ring. */
+  readonly leastCopies: number;
+  readonly mostCopies: number;
   readonly hasZones: boolean;
   /** The longest prefix first. */
-  readonly ranges: readonly (readonly [prefix: string, rule: Rule])[];
+  readonly ranges: readonly PlacedRange[];
   /** XXH64 of what is fixed for good: copies and ranges. */
   readonly rules: bigint;
   /** XXH64 of the ring, and of those before it. */
@@ -81,18 +74,14 @@ export interface Placement extends RingPlan {
 
 export const MAX_WEIGHT = 1_000_000;
 
-const MERGING: readonly Rule[] = ['counter', 'set', 'map'];
-const RULES: readonly Rule[] = ['siblings', 'newest', 'linearizable', ...MERGING];
-
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
 export function checkCluster(of: QuorumCluster): Placement {
   const { cluster, nodes, ranges = {} } = optionsOf(of);
   checkText('cluster', cluster, MAX_CLUSTER_BYTES);
   const members = checkMembers(nodes);
   const { n: copies = 3 } = of;
-  if (typeof copies !== 'number') throw wrongType('n', 'a number', copies);
-  if (!Number.isInteger(copies) || copies < 1 || copies > MAX_COPIES) throw outOfRange('n', `1..${MAX_COPIES}`, copies);
-  const sorted = rangesOf(ranges);
+  checkCopies('n', copies, MAX_COPIES);
+  const sorted = rangesOf(ranges, copies);
   const rules = xxh64(JSON.stringify([copies, sorted]));
   return checkRing(placementOf({ cluster, copies, ranges: sorted, rules }, { version: 1, follows: 0n, members }));
 }
@@ -110,7 +99,7 @@ export const placementOf = (
   follows,
   members,
   ids: members.map(({ id }) => id),
-  n: Math.min(copies, members.length),
+  ...spanOfCopies(copies, ranges),
   hasZones: members[0]?.zone !== undefined,
   mark: markOf({ version, follows, members }),
 });
@@ -157,21 +146,14 @@ export function homeOf(placement: Placement, key: string): readonly NodeId[] {
   let home = homes.get(key);
   if (home !== undefined) return home;
   if (homes.size === MAX_HOMES) homes.clear();
-  home = listOf(placement, key, placement.n);
+  home = listOf(placement, key, copiesOf(placement, key));
   homes.set(key, home);
   return home;
 }
 
 /** The nodes that may keep a copy for a home node that can't be reached. */
 export const standInsOf = (placement: Placement, key: string): readonly NodeId[] =>
-  listOf(placement, key, placement.ids.length).slice(placement.n);
-
-export function ruleOf({ ranges }: Placement, key: string): Rule {
-  for (const [prefix, rule] of ranges) if (key.startsWith(prefix)) return rule;
-  return 'siblings';
-}
-
-export const isMerging = (rule: Rule): rule is MergingRule => MERGING.includes(rule);
+  listOf(placement, key, placement.ids.length).slice(copiesOf(placement, key));
 
 /** The name on a node's disk. */
 export const identityOf = ({ cluster }: Placement, id: NodeId, incarnation: number): Identity => ({
@@ -180,19 +162,6 @@ export const identityOf = ({ cluster }: Placement, id: NodeId, incarnation: numb
   id,
   incarnation,
 });
-
-/** Refuses an empty text, one that is too long, and half a surrogate pair. */
-export function checkText(option: string, text: string, maxBytes: number): void {
-  if (typeof text !== 'string') throw wrongType(option, 'a string', text);
-  if (text !== '' && text.length <= maxBytes && isPlain(text)) return;
-  const expected = `1 to ${maxBytes} bytes of UTF-8`;
-  if (text === '' || text.length > maxBytes) throw outOfRange(option, expected, text.slice(0, 100));
-  try {
-    writeString(new ByteWriter(), text, maxBytes);
-  } catch {
-    throw outOfRange(option, expected, text.slice(0, 100));
-  }
-}
 
 function listOf(placement: Placement, key: string, n: number): readonly NodeId[] {
   const owners = pointsOf(placement).owners(key, placement.hasZones ? { n, spread: 'zone' } : { n });
@@ -236,15 +205,4 @@ function checkMember(member: QuorumMember, i: number): QuorumMember {
     ...(address !== undefined && { address }),
     ...(url !== undefined && { url }),
   };
-}
-
-function rangesOf(ranges: Readonly<Record<string, Rule>>): (readonly [string, Rule])[] {
-  if (typeof ranges !== 'object' || ranges === null || Array.isArray(ranges))
-    throw wrongType('ranges', 'rules by prefix', ranges);
-  const entries = Object.entries(ranges);
-  for (const [prefix, rule] of entries) {
-    if (prefix !== '') checkText('ranges', prefix, MAX_KEY_BYTES);
-    if (!RULES.includes(rule)) throw outOfRange(`ranges[${JSON.stringify(prefix)}]`, RULES.join(', '), rule);
-  }
-  return entries.sort(([a], [b]) => b.length - a.length || (a < b ? -1 : 1));
 }

@@ -14,10 +14,11 @@
  */
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { homeOf, ruleOf } from './cluster.js';
+import { homeOf } from './cluster.js';
 import { ticketOf } from './coordinator.js';
 import { durableOf, keep, latestOf, sendWhenKept } from './disk.js';
 import type { CollectStep, KeyDigest, Said } from './message.js';
+import { ruleOf } from './ranges.js';
 import { compareTickets, isDeleted, type Ticket } from './record.js';
 import { REST } from './rings.js';
 import { nameOf, type Outputs, type QuorumState } from './state.js';

@@ -11,10 +11,11 @@
  * The last two lines are the register of Attiya, Bar-Noy and Dolev (1995), with many writers (Lynch and Shvartsman, 1997).
  */
 import type { NodeId } from '@dsys/transport';
-import { isMerging, ruleOf, standInsOf } from './cluster.js';
+import { standInsOf } from './cluster.js';
 import { keep, latestOf } from './disk.js';
 import type { Said } from './message.js';
 import { isEnough } from './quorums.js';
+import { isMerging, ruleOf } from './ranges.js';
 import { entriesOf, isSameRecord, type KeyRecord, mergeRecords, type Stamp, type Ticket, valuesOf } from './record.js';
 import { isOfRule, isUpdated } from './replica.js';
 import { BOTH, homesOf, isServing, joined, type Place, placeOf } from './rings.js';

@@ -234,7 +234,7 @@ const changeBytes = ({ key, record }: Change): number => (record === null ? 64 +
 
 /** A log takes four of them at once: the driver sees to it. */
 const largestRecord = ({ settings, placement }: QuorumState): number =>
-  mostRecordBytes(placement.copies, settings.valueBytes);
+  mostRecordBytes(placement.mostCopies, settings.valueBytes);
 
 function recordOf({ id }: QuorumState, { home, key, record }: Change): QuorumRecord {
   if (record === null) return home === id ? { type: 'forget', key } : { type: 'drop', home, key };

@@ -5,12 +5,13 @@
  * @module
  */
 export { openStoreBackup, type StoreBackup, WrongStoreBackup } from './backup.js';
-export type { MergingRule, QuorumCluster, QuorumMember, RingPlan, Rule } from './cluster.js';
+export type { QuorumCluster, QuorumMember, RingPlan } from './cluster.js';
 export type { Collected, Memory, QuorumRecord } from './disk-record.js';
 export type { CollectStep, Fence, KeyDigest, PlacedSum, QuorumMessage, Said } from './message.js';
 export type { QuorumOptions } from './options.js';
 export { type Latencies, type LatencyPart, type PbsOptions, pbs, type Staleness } from './pbs.js';
 export { quorum } from './protocol.js';
+export type { KeyRange, MergingRule, Rule } from './ranges.js';
 export { type DiskState, readDisk } from './read-disk.js';
 export type { KeyRecord, Register, Stamp, Ticket } from './record.js';
 export { OtherRing } from './recover.js';

@@ -27,8 +27,8 @@ import {
   writeString,
   writeVarint,
 } from '@dsys/codec';
-import type { Rule } from './cluster.js';
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from './codec/limits.js';
+import type { Rule } from './ranges.js';
 import { isSameValue } from './record.js';
 import { compareDots, countOf, joinSeen, type Versions } from './versions.js';
 

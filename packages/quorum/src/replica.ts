@@ -1,11 +1,11 @@
 /** The part of a node that keeps records, and answers coordinators. */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { isMerging, ruleOf } from './cluster.js';
 import { MAX_BESIDE_BYTES, MAX_ENTRIES } from './codec/limits.js';
 import { durableOf, keep, latestOf, replyWhenDurable } from './disk.js';
 import { isRemoval, withChange } from './merging.js';
 import type { Said } from './message.js';
+import { isMerging, ruleOf } from './ranges.js';
 import { besideBytesOf, compareStamps, type KeyRecord, mergeRecords, type Ticket, valueBytesOf } from './record.js';
 import { placeOf } from './rings.js';
 import { nameOf, type Outputs, type QuorumState } from './state.js';
@@ -111,7 +111,7 @@ function hasRoom(s: QuorumState, home: NodeId, latest: KeyRecord | null, merged:
   const { settings, placement } = s;
   if (home !== s.id && latest === null && hintCountOf(s) >= settings.hints) return false;
   return (
-    valueBytesOf(merged) <= 2 * placement.copies * settings.valueBytes && besideBytesOf(merged) <= MAX_BESIDE_BYTES
+    valueBytesOf(merged) <= 2 * placement.mostCopies * settings.valueBytes && besideBytesOf(merged) <= MAX_BESIDE_BYTES
   );
 }
 

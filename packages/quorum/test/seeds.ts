@@ -9,6 +9,7 @@ import { system as moving, options as movingRun } from '../sim/quorum-moving.sys
 import { system as movingDeleted, options as movingDeletedRun } from '../sim/quorum-moving-deleted.system.js';
 import { system as movingRegisters, options as movingRegistersRun } from '../sim/quorum-moving-linearizable.system.js';
 import { system as movingMerging, options as movingMergingRun } from '../sim/quorum-moving-merging.system.js';
+import { system as ranges, options as rangesRun } from '../sim/quorum-ranges.system.js';
 import { system as upgrades } from '../sim/quorum-upgrades.system.js';
 import { variants as newest, system as siblings } from '../sim/system.js';
 
@@ -21,6 +22,7 @@ export const SYSTEMS = [
   ['nodes that join and leave', moving, movingRun],
   ['nodes that join and leave, and run two releases', upgrades, RUN],
   ['nodes that join and leave, and deleted keys', movingDeleted, movingDeletedRun],
+  ['nodes that join and leave, and ranges with copies of their own', ranges, rangesRun],
   ['nodes that join and leave, and linearizable keys', movingRegisters, { ...movingRegistersRun, judge }],
   ['nodes that join and leave, and counters and sets', movingMerging, movingMergingRun],
 ];

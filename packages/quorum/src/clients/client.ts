@@ -12,7 +12,7 @@ import {
   type Reply,
 } from '@dsys/core/clients';
 import { type Clock, systemClock } from '@dsys/core/driver';
-import { checkText, type MergingRule } from '../cluster.js';
+import { checkText } from '../check-text.js';
 import { MAX_COPIES, MAX_KEY_BYTES } from '../codec/limits.js';
 import {
   counterOf,
@@ -25,6 +25,7 @@ import {
   setOf,
 } from '../driver/merging.js';
 import type { GetOptions, GetResult, PutOptions, PutResult } from '../driver/requests.js';
+import type { MergingRule } from '../ranges.js';
 import { type ClientWords, decodeNodes, NODES_QUESTION, type StoreAnswer, type StoreRequest, WORDS } from './words.js';
 
 /** How a client is opened. */

@@ -29,9 +29,9 @@ import {
   writeString,
   writeU8,
 } from '@dsys/codec';
-import type { MergingRule } from '../cluster.js';
 import { readKey, writeKey } from '../codec/fields.js';
 import { MAX_KEY_BYTES, MAX_NODES, MAX_SIBLINGS, MAX_VALUE_BYTES, VERSION } from '../codec/limits.js';
+import type { MergingRule } from '../ranges.js';
 
 /** A client's request to one node. `count` is R or W, and 0 leaves it to the node. */
 export type StoreRequest = {

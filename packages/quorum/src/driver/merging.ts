@@ -1,6 +1,6 @@
 /** Counters, sets and maps as a client sees them. */
 import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
-import { checkText } from '../cluster.js';
+import { checkText } from '../check-text.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
 import { amountEntry, countIn, elementsIn, fieldEntry, fieldName, fieldsIn, putting, removing } from '../merging.js';
 import type { QuorumAnswer } from '../words.js';

@@ -14,20 +14,14 @@ import {
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
 import { backUp } from '../backup.js';
-import {
-  checkText,
-  isMerging,
-  type MergingRule,
-  type QuorumCluster,
-  type QuorumMember,
-  ringAfter,
-  ruleOf,
-} from '../cluster.js';
+import { checkText } from '../check-text.js';
+import { checkCluster, type QuorumCluster, type QuorumMember, ringAfter } from '../cluster.js';
 import { decodeContext, encodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
 import type { QuorumCore } from '../core.js';
 import { type QuorumOptions, withDefaults } from '../options.js';
 import { quorum } from '../protocol.js';
+import { checkNodesSuffice, copiesOf, isMerging, type MergingRule, ruleOf } from '../ranges.js';
 import { isDeleted, mostRecordBytes } from '../record.js';
 import { hintCountOf } from '../replica.js';
 import { isServing, REST, type RingStep, STEPS } from '../rings.js';
@@ -146,8 +140,7 @@ export class QuorumNode {
     const isFounder = given.nodes.some(({ id }) => id === given.id);
     if (how === 'bootstrap' && !isFounder)
       throw outOfRange('id', `a node of ${JSON.stringify(given.cluster)}`, given.id);
-    if (how === 'bootstrap' && given.n !== undefined && given.n > given.nodes.length)
-      throw outOfRange('n', `1..${given.nodes.length}`, given.n);
+    if (how === 'bootstrap') checkNodesSuffice(given);
     if (how === 'join' && isFounder) throw outOfRange('nodes', 'those that the store has without this one', given.id);
     const { incarnation, seed, patienceMs, compareMs, handOffMs, collectMs, siblings, hints, compactAfterBytes } =
       given;
@@ -362,8 +355,9 @@ export class QuorumNode {
     if (typeof count !== 'number') throw wrongType(option, 'a number', count);
     if (ruleOf(placement, key) === 'linearizable')
       throw outOfRange(option, 'left out for a linearizable key: a majority answers', count);
-    if (!Number.isInteger(count) || count < 1 || count > placement.n)
-      throw outOfRange(option, `1..${placement.n}, the copies of a key`, count);
+    const copies = copiesOf(placement, key);
+    if (!Number.isInteger(count) || count < 1 || count > copies)
+      throw outOfRange(option, `1..${copies}, the copies of a key`, count);
     return count;
   }
 
@@ -395,7 +389,8 @@ const HEAD_BYTES = 2_048;
  * and a record of the log all the same, and four of them one write: one that doesn't would end the node.
  */
 function valueBytesFor(given: QuorumNodeOptions): number {
-  const { n = 3, valueBytes, transport, storage } = given;
+  const { valueBytes, transport, storage } = given;
+  const n = checkCluster(given).mostCopies;
   const largest = Math.min(transport?.maxFrameBytes, storage?.maxRecordBytes, Math.floor(storage?.maxAppendBytes / 4));
   const most = Math.floor((largest - HEAD_BYTES - mostRecordBytes(1, 0)) / (2 * n));
   if (Number.isNaN(most)) return valueBytes ?? 0; // the driver says what is missing

@@ -1,0 +1,14 @@
+/** Ranges with two, three and five copies, while keys are deleted and nodes join and leave. `npm run sim -- quorum-ranges` */
+import type { System } from '@dsys/sim';
+import type { ChangeWords } from './changes.js';
+import { type Op, storeSystem } from './cluster.js';
+
+export { SHOW as show } from './cluster.js';
+export { options } from './quorum-deleted.system.js';
+
+export const system: System<ChangeWords, Op> = storeSystem({
+  name: 'quorum-ranges',
+  ranges: { 1: { n: 2 }, 2: { n: 5 } },
+  deletes: true,
+  moves: true,
+});
