@@ -27,6 +27,14 @@ test('bank-balance: of two withdrawals on both sides of a partition one is paid'
   ]);
 });
 
+test('two-data-centres: one centre decides without the other, and elects no leader without it', async () => {
+  expect(await run('two-data-centres.ts')).toEqual([
+    "the line is down, and the leader's centre decides: open until six",
+    'the leader dies, and without the line no node takes over',
+    'the line is back, and the other centre reads: open until six',
+  ]);
+});
+
 test('store-figures: sketches of five nodes say how many keys they have together, and which are asked for most', async () => {
   const [copies, most] = await run('store-figures.ts');
   expect(copies).toBe('3000 copies on all nodes, of about 1000 keys');
