@@ -23,8 +23,10 @@ export function transfer(s: RaftState, ref: Ref, to: NodeId, now: number, out: O
   if (s.role !== 'leader') return answer({ outcome: 'not-leader', hint: s.leader });
   if (s.transfer !== null) return answer({ outcome: 'transferring', to: s.transfer.to });
   if (to === s.id) return answer(refused('leads-already', `${to} leads already.`));
+  // Plain JavaScript may hand in an object that has no text, and a core that throws ends its node.
+  const name = typeof to === 'string' ? to : 'That';
   if (memberOf(s.configuration, to) === null)
-    return answer(refused('unknown-member', `${String(to)} is no member: name one of the voters.`));
+    return answer(refused('unknown-member', `${name} is no member: name one of the voters.`));
   if (!s.configuration.voters.some(({ id }) => id === to))
     return answer(refused('not-a-voter', `${to} does not vote, so it can't lead: name one of the voters.`));
   begin(s, ref, to, now, out);

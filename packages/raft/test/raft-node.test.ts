@@ -235,7 +235,8 @@ describe('members', () => {
     const none = await c.during(leader.changeMembers({ voters: [], learners: [] }));
     expect(none).toMatchObject({ outcome: 'refused', reason: 'no-voters' });
     expect(await c.during(leader.cancelChange())).toMatchObject({ outcome: 'refused', reason: 'no-change' });
-    expect(await c.during(leader.transferLeadership('n9'))).toMatchObject({ outcome: 'refused' });
+    for (const to of ['n9', Object.create(null)])
+      expect(await c.during(leader.transferLeadership(to))).toMatchObject({ reason: 'unknown-member' });
     const asked = await c.during(follower.changeMembers({ voters: addressed('n1'), learners: [] }));
     expect(asked).toEqual({ outcome: 'not-leader', hint: leader.id });
   });
