@@ -55,7 +55,9 @@ export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): v
     // The nodes of the first ring may have been started with other addresses than this one: only a new ring gives them all the same.
     const isToldToAll = rings.now.version > 1 || nodes.every(({ address, url }) => (address ?? url) === undefined);
     if (isToldToAll && markOf({ ...next, members: rings.now.members }) === next.mark) return answer('changed');
-    want(s, { ...rings, next, step: KNOWN, choice: 0, lost: union(goneBefore, gone) });
+    const allGone = union(goneBefore, gone);
+    if (mayLoseLastCopy(rings.now, next, allGone)) return answer('other-change');
+    want(s, { ...rings, next, step: KNOWN, choice: 0, lost: allGone });
   } else if (rings.next.mark === next.mark)
     want(s, { ...rings, lost: union(rings.lost, gone), choice: instead ? choice : rings.choice });
   else if (instead && rings.step === KNOWN) {
@@ -77,11 +79,14 @@ function mayFollow({ now, next, step, lost }: PlacedRings, after: Placement, gon
   // A node that has left can't come back: the second change would wait for it for ever.
   if (leaving.some((id) => after.ids.includes(id))) return false;
   if (step === NEW) return true;
-  // A node that leaves would take the last copy of a key with it, where all new homes of that key are gone.
-  const isLost = (id: NodeId) => lost.includes(id) || gone.includes(id);
-  const leastHomes = Math.min(next!.leastCopies, next!.ids.length);
-  if (!leaving.every(isLost) && next!.ids.filter(isLost).length >= leastHomes) return false;
-  return gone.some((id) => next!.ids.includes(id));
+  return !mayLoseLastCopy(now, next!, union(lost, gone)) && gone.some((id) => next!.ids.includes(id));
+}
+
+/** A node that leaves would take the last copy of a key with it, where all new homes of that key are gone. */
+function mayLoseLastCopy(now: Placement, next: Placement, lost: readonly NodeId[]): boolean {
+  const isLeaving = (id: NodeId) => !next.ids.includes(id) && !lost.includes(id);
+  const leastHomes = Math.min(next.leastCopies, next.ids.length);
+  return now.ids.some(isLeaving) && next.ids.filter((id) => lost.includes(id)).length >= leastHomes;
 }
 
 /** Another node tells where it stands. */
@@ -111,7 +116,9 @@ export function onRing(
   } else if (theirs.lost.includes(s.id) && theirs.now.version >= mine.now.version) {
     if (mine.standing === 'member') leave(s);
   } else if (mine.next !== null && [theirs.now.mark, theirs.next?.mark].includes(mine.next.mark)) {
-    if (isSame) want(s, { ...mine, lost: union(mine.lost, theirs.lost), choice: Math.max(mine.choice, theirs.choice) });
+    // The other node may have ended the change already: this one must know the lost nodes before it drops old copies.
+    const choice = isSame ? Math.max(mine.choice, theirs.choice) : mine.choice;
+    want(s, { ...mine, lost: union(mine.lost, theirs.lost), choice });
     // A node that only knows of the ring may since have taken another one, by a choice of which this one has not heard.
     if (isTaken || theirs.choice === s.ringsWanted.choice)
       s.stages.set(from, Math.max(at.stage, s.stages.get(from) ?? 0));

@@ -84,8 +84,10 @@ export function goOnMoving(s: QuorumState, now: number, out: Outputs): void {
   }
   if (moving.sent.size > 0) return;
   // The new homes have what was kept for others: it is dropped, and again where the disk was full. An old copy would come back one day.
+  // A record whose new homes are all gone for good stays, for the change that leaves these out.
+  const isGiven = (key: string) => homeOf(s.rings.next!, key).some((id) => !s.rings.lost.includes(id));
   const kept = [...s.shelves].flatMap(([home, shelf]) =>
-    home === s.id ? [] : Array.from(shelf.keys(), (key) => ({ home, key, record: null })),
+    home === s.id ? [] : [...shelf.keys()].filter(isGiven).map((key) => ({ home, key, record: null })),
   );
   for (const change of kept) if (latestOf(s, change.home, change.key) !== null) keep(s, change);
   if (kept.length === 0) s.moving = null;

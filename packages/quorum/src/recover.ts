@@ -19,7 +19,7 @@ import type { Memory } from './disk-record.js';
 import { beginMoving } from './moving.js';
 import { type QuorumOptions, withDefaults } from './options.js';
 import { type Past, replaying } from './replay.js';
-import { BOTH, firstRings, MOVING, NEW, type PlacedRings } from './rings.js';
+import { firstRings, MOVING, NEW, type PlacedRings, REST } from './rings.js';
 import type { Outputs, QuorumState } from './state.js';
 import type { QuorumWords } from './words.js';
 
@@ -125,7 +125,8 @@ export function* recovering(
       out.push({ type: 'event', event: { type: 'forgot', reason: memory.hasForgotten ? 'damaged' : 'replaced' } });
     if (rings.now.version > 1 || rings.next !== null) reach(s, out);
     if (rings.step === MOVING) beginMoving(s);
-    if (rings.step < BOTH && rings.now.version > 1) leaveBehind(s);
+    // A change may have taken back that a node is gone: keys that wait for that node stay until the change ends.
+    if (rings.step === REST && rings.now.version > 1) leaveBehind(s);
     persistChanges(s, out);
     return { core: new QuorumCore(s), outputs: from(s, out) };
   };

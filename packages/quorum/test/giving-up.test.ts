@@ -1,5 +1,6 @@
 /** An operator gives up nodes that were to take keys over. The keys that other nodes still have must stay. */
 import { expect, test } from 'vitest';
+import { homeOf, ringAfter } from '../src/cluster.js';
 import { Hand } from './hand.js';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
@@ -93,4 +94,71 @@ test.each([false, true])('a node that was given up stays so in the next change (
   hand.pass(10_000);
   expect(missingIn(hand)).toEqual([]);
   expect(changed()).toEqual({ outcome: 'changed' });
+});
+
+/** The ring has n4, which is given up: the node that was to ask for the second change has restarted. */
+function withDeadNode(hand) {
+  hand.change('n1', [...OLD, 'n4']);
+  hand.settle();
+  hand.change('n1', OLD, { lost: ['n4'] });
+  hand.flush('n1');
+  hand.restart('n1');
+  hand.pass(10_000);
+  expect(hand.state('n2').rings).toMatchObject({ now: { ids: [...OLD, 'n4'] }, next: null });
+  return hand;
+}
+
+test('a node does not leave where the next ring keeps a node that was given up before', () => {
+  const hand = withDeadNode(filled(1));
+  const refused = hand.change('n2', ['n2', 'n3', 'n4']);
+  hand.pass(10_000);
+  const changed = hand.change('n2', ['n2', 'n3']);
+  hand.pass(10_000);
+  expect(missingIn(hand)).toEqual([]);
+  expect([refused(), changed()]).toEqual([{ outcome: 'other-change' }, { outcome: 'changed' }]);
+});
+
+test('old homes that restart keep their keys while a change waits for a node that was given up before', () => {
+  const hand = withDeadNode(filled(1));
+  hand.change('n1', [...OLD, 'n4', 'n5']);
+  hand.change('n1', [...OLD, 'n4', 'n6'], { instead: true });
+  hand.pass(1_000);
+  for (const id of OLD) hand.restart(id);
+  const changed = hand.change('n1', OLD, { lost: ['n4'], instead: true });
+  hand.pass(10_000);
+  expect(changed()).toEqual({ outcome: 'changed' });
+  expect(missingIn(hand)).toEqual([]);
+});
+
+test('an old home keeps its keys where it hears of the loss from a node that has ended the change', () => {
+  const hand = filled(1);
+  hand.join('n4');
+  hand.change('n1', [...OLD, 'n4']);
+  hand.until(() => {
+    if (hand.state('n4').rings.step === 5) hand.take({ from: 'n4' });
+    return OLD.every((id) => hand.state(id).rings.step === 5) && hand.mail.length === 0;
+  });
+  hand.stop('n4');
+  hand.part('n2');
+  const changed = hand.change('n1', OLD, { lost: ['n4'] });
+  hand.settle();
+  hand.heal();
+  hand.pass(10_000);
+  expect(changed()).toEqual({ outcome: 'changed' });
+  expect(missingIn(hand)).toEqual([]);
+});
+
+test('a stand-in keeps a write whose new homes are all given up', () => {
+  const hand = new Hand({ ranges: { '': { rule: 'newest', n: 1 } } }, { handOffMs: 60_000 });
+  const { now } = hand.state('n1').rings;
+  const next = ringAfter(now, [...now.members, { id: 'n4' }]);
+  const key = KEYS.find((each) => homeOf(now, each)[0] === 'n3' && homeOf(next, each)[0] === 'n4');
+  hand.part('n3');
+  const written = hand.put('n1', key, 'one', { standIns: true });
+  hand.pass(2_000);
+  expect(written()).toEqual({ outcome: 'stored' });
+  hand.heal();
+  withDeadNode(hand).change('n1', OLD);
+  hand.pass(10_000);
+  expect(hand.read('n2', key).values).toEqual(['one']);
 });
