@@ -338,6 +338,7 @@ describe('a client', () => {
     expect(() => openClient({ nodes: { n1: 'x' }, tryMs: 0 })).toThrow('tryMs');
     expect(() => openClient({ nodes: { n1: '127.0.0.1:8001' } })).toThrow('nodes.n1 must be a URL');
     expect(() => openClient({ nodes: { n1: 'localhost:8001' } })).toThrow('nodes.n1 must be a URL');
+    expect(() => openClient({ nodes: { n1: 'http://[' } })).toThrow('nodes.n1 must be a URL');
   });
 });
 

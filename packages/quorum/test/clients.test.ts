@@ -237,6 +237,7 @@ test('where a node is cut off from the others, a client turns to the next', asyn
 test.each([
   [{ nodes: {} }, 'nodes must be one node or more'],
   [{ nodes: { n1: 'shop.example' } }, 'nodes.n1 must be an http or https URL'],
+  [{ nodes: { n1: 'http://[' } }, 'nodes.n1 must be an http or https URL'],
   [{ nodes: urls, line: {} }, 'line must be an object with ask'],
   [{ nodes: urls, line: { ask: () => null }, tryMs: 0 }, 'tryMs must be more than 0 ms'],
 ])('no client is opened with %j', (options, message) => {

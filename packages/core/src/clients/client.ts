@@ -336,8 +336,14 @@ function unless<T>(over: AbortSignal, promise: Promise<T>): Promise<T | null> {
 
 function checkUrls(nodes: ClientOptions['nodes'], pattern: RegExp): void {
   for (const [id, url] of Object.entries(nodes))
-    if (!pattern.test(url))
+    if (!pattern.test(url) || !isUrl(url))
       throw outOfRange(`nodes.${id}`, `a URL such as http${pattern.test('http://x') ? '' : 's'}://host:8001/`, url);
+}
+
+/** Whether the runtime can read the URL. An older browser does not tell before the first request. */
+function isUrl(url: string): boolean {
+  const { URL } = globalThis as unknown as { readonly URL: { canParse?(url: string): boolean } };
+  return URL.canParse?.(url) ?? true;
 }
 
 /** Throws where a node's state machine is not `withSessions`: its answers are bytes of another kind. */

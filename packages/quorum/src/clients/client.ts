@@ -100,7 +100,7 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
   const scheme = tls === undefined ? /^https?:\/\/[^/]/iu : /^https:\/\/[^/]/iu;
   for (const [id, url] of places) {
     if (typeof url !== 'string') throw wrongType(`nodes.${id}`, 'a URL', url);
-    if (options.line === undefined && !scheme.test(url))
+    if (options.line === undefined && !(scheme.test(url) && isUrl(url)))
       throw outOfRange(`nodes.${id}`, tls === undefined ? 'an http or https URL' : 'an https URL', url);
   }
   const closing = new AbortController();
@@ -249,6 +249,12 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
       line.close?.();
     },
   };
+}
+
+/** Whether the runtime can read the URL. An older browser does not tell before the first request. */
+function isUrl(url: string): boolean {
+  const { URL } = globalThis as unknown as { readonly URL: { canParse?(url: string): boolean } };
+  return URL.canParse?.(url) ?? true;
 }
 
 /** The number of replicas that must answer; 0 leaves it to the node. */
