@@ -127,7 +127,7 @@ function checkMembers(nodes: readonly QuorumMember[]): readonly QuorumMember[] {
   if (!Array.isArray(nodes)) throw wrongType('nodes', 'an array of { id }', nodes);
   if (nodes.length === 0 || nodes.length > MAX_NODES)
     throw outOfRange('nodes', `1 to ${MAX_NODES} nodes`, nodes.length);
-  const members = nodes.map(checkMember).sort((a, b) => (a.id < b.id ? -1 : 1));
+  const members = Array.from(nodes, checkMember).sort((a, b) => (a.id < b.id ? -1 : 1));
   for (const [i, { id }] of members.entries())
     if (id === members[i + 1]?.id) throw outOfRange('nodes', 'each node once', id);
   const withZone = members.filter(({ zone }) => zone !== undefined).length;

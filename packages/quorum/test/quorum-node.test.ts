@@ -95,6 +95,7 @@ describe('a clear error', () => {
     ['n above the nodes', { n: 4 }, 'bad-option'],
     ['a node that is not in the ring', { nodes: [{ id: 'n2' }] }, 'bad-option'],
     ['a node twice', { nodes: [...NODES, NODES[0]] }, 'bad-option'],
+    ['a hole among the nodes', { nodes: NODES.concat(new Array(1)) }, 'bad-option'],
     ['a rule that there is not', { ranges: { x: 'eventually' } }, 'bad-option'],
     ['values that fit no frame', { valueBytes: 16 << 20 }, 'bad-option'],
   ])('for %s, and nothing is written', async (_what, more, code) => {
