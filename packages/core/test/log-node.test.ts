@@ -56,7 +56,7 @@ test('a command that is too large is answered, and one that no node could read i
   await sessions.node.close();
 });
 
-test('a session whose number another client uses too has expired; an answered command is acknowledged', async () => {
+test('a session whose number another client uses too has expired; an answered command is acknowledged, also in a resumed session', async () => {
   const timed = withSessions(stateMachine);
   const apply = (entries) => timed.apply(entries.map((entry) => ({ ...entry, timeMs: 0 })));
   const { node, clock } = await begin('bootstrap', new MemoryDisk(), { stateMachine: { ...timed, apply } });
@@ -70,6 +70,8 @@ test('a session whose number another client uses too has expired; an answered co
   expect(await propose(first, session)).toBe('applied');
   expect(await propose(session.command(bytes('b')), session)).toBe('applied');
   expect(await propose(first, session)).toBe('acknowledged');
+  const resumed = new ClientSession(session.session);
+  expect(await propose(resumed.command(bytes('a')), resumed)).toBe('acknowledged');
   const other = new ClientSession(session.session, { firstSequence: 1000 });
   expect(await propose(other.command(bytes('c')), other)).toBe('applied');
   expect(await propose(session.command(bytes('d')), session)).toBe('session-expired');

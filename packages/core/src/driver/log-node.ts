@@ -158,7 +158,7 @@ export class LogNode<V extends Vocabulary, No = V['answer'], Events extends obje
     const answer = await this.driver.propose(encodeCommand({ type: 'open' }), options);
     if (answer.outcome !== 'applied') return answer as OpenResult<No>;
     const { result } = answer as Applied;
-    return { outcome: 'opened', session: new ClientSession(openedSession(result)) };
+    return { outcome: 'opened', session: new ClientSession(openedSession(result), { firstSequence: 1 }) };
   }
 
   /** Takes a snapshot, if anything was applied since the last. */

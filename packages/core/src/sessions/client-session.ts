@@ -6,8 +6,7 @@ export interface ClientSessionOptions {
   /**
    * The number of the first command, 1..2^52. Default 1. A client that may outlive its log draws it at random. A log that
    * was restored or begun anew gives out the numbers of sessions once more, and two clients that count from 1 in one
-   * session get each other's answers. With numbers far apart the lower client is answered `acknowledged`, and needs a new
-   * session.
+   * session get each other's answers. With numbers far apart the lower client loses the session: see `isTakenOver`.
    */
   readonly firstSequence?: number;
 }
@@ -21,6 +20,8 @@ export class ClientSession {
   /** The session's number, from the result `opened`. */
   readonly session: number;
   #last: number;
+  /** Without a `firstSequence` this may be a session that a program takes up again, to repeat its commands from 1. */
+  readonly #isNew: boolean;
   readonly #unanswered = new Set<number>();
 
   constructor(session: number, options: ClientSessionOptions = {}) {
@@ -30,6 +31,7 @@ export class ClientSession {
       throw outOfRange('firstSequence', '1..2^52', firstSequence);
     this.session = session;
     this.#last = firstSequence - 1;
+    this.#isNew = options.firstSequence !== undefined;
   }
 
   /** All commands below it were answered. */
@@ -54,6 +56,15 @@ export class ClientSession {
   answered(sequence: number): void {
     if (typeof sequence !== 'number') throw wrongType('sequence', 'a number', sequence);
     this.#unanswered.delete(sequence);
+  }
+
+  /**
+   * Whether the outcome `acknowledged` for this command shows that another client has the session: this one has never acknowledged it.
+   * Open a new session then. False for a session that was made without a `firstSequence`.
+   */
+  isTakenOver(sequence: number): boolean {
+    if (typeof sequence !== 'number') throw wrongType('sequence', 'a number', sequence);
+    return this.#isNew && sequence >= this.firstUnanswered;
   }
 
   /** Bytes to propose now and then while there is nothing else to ask for. */

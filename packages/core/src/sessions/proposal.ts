@@ -48,8 +48,7 @@ export function answerOf(
       session.answered(sequence);
       return { outcome: 'applied', answer: decoded.result };
     case 'acknowledged':
-      // Where this client has not acknowledged the command, another one has taken the session over (`firstSequence`).
-      return { outcome: sequence < session.firstUnanswered ? 'acknowledged' : 'session-expired' };
+      return { outcome: session.isTakenOver(sequence) ? 'session-expired' : 'acknowledged' };
     case 'session-expired':
     case 'too-many-unanswered':
       return { outcome: decoded.outcome };
