@@ -1,3 +1,4 @@
+import { backupOf, inChunks } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
@@ -40,20 +41,6 @@ async function threeNodes() {
   return Promise.all(options.nodes.map(({ id }) => start(network, id, 'bootstrap', options)));
 }
 
-async function collect(nodes) {
-  const pieces = [];
-  for (const node of nodes) {
-    const { outcome, bytes: part } = await node.backup();
-    expect(outcome).toBe('backed-up');
-    for await (const piece of part) pieces.push(piece);
-  }
-  return Buffer.concat(pieces);
-}
-
-async function* inChunks(all, size) {
-  for (let at = 0; at < all.length; at += size) yield all.subarray(at, at + size);
-}
-
 test('a store that is made of a backup has all values of the old one, takes changes, and gives its keys to nodes that join', async () => {
   const [a, b, c] = await threeNodes();
   await a.put('cart/1', bytes('milk'));
@@ -68,7 +55,7 @@ test('a store that is made of a backup has all values of the old one, takes chan
   await c.mapAt('map/1').set('name', bytes('Ada'));
   await Promise.all(Array.from({ length: 500 }, (_, i) => a.put(`many/${i}`, new Uint8Array(500).fill(i))));
 
-  const all = await collect([a, b, c]);
+  const all = await backupOf([a, b, c]);
   const backup = await openStoreBackup(inChunks(all, 10_007));
   expect(backup).toMatchObject({ cluster: 'old', nodes: ['n1', 'n2', 'n3'], from: ['n1', 'n2', 'n3'], keys: 506 });
 
@@ -107,7 +94,7 @@ test('a store that is made of a backup has all values of the old one, takes chan
 test('Q1: the nodes of a store that is made of a backup begin their writes anew', async () => {
   const nodes = await threeNodes();
   for (const node of nodes) await node.put('k', bytes(`old ${node.id}`));
-  const backup = await openStoreBackup(inChunks(await collect(nodes), 100));
+  const backup = await openStoreBackup(inChunks(await backupOf(nodes), 100));
   const record = inNewStore(backup.records.get('k'), 'n1');
   // A new node that is called like an old one takes a write before it has the record of the key.
   for (const { by } of backup.records.get('k').seen) {
@@ -126,7 +113,7 @@ test('a write of the new store has another stamp than an old one with the same t
   );
   for (const key of keys) await old[1].put(key, bytes('old'), { timeMs: 7 });
   const storage = openMemory();
-  const backup = await openStoreBackup(inChunks(await collect(old), 1_000));
+  const backup = await openStoreBackup(inChunks(await backupOf(old), 1_000));
   await foundStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
 
   const founder = { cluster: 'new', nodes: [{ id: 'n1' }], n: 1 };
@@ -143,15 +130,15 @@ test('a node that missed a write or a deletion hides neither in a backup', async
   const [a, b, c] = await threeNodes();
   await a.put('k', bytes('1'), { w: 3 });
   await a.put('gone', bytes('1'), { w: 3 });
-  const part = await collect([c]);
+  const part = await backupOf([c]);
   await running.splice(running.indexOf(c), 1)[0].close();
   await a.put('k', bytes('2'), { context: (await a.get('k')).context });
   await a.delete('gone', { context: (await a.get('gone')).context });
-  const backup = await openStoreBackup(inChunks(Buffer.concat([part, await collect([a, b])]), 1 << 20));
+  const backup = await openStoreBackup(inChunks(Buffer.concat([part, await backupOf([a, b])]), 1 << 20));
   expect(backup.keys).toBe(1);
   expect(texts(backup.records.get('k').siblings.map(({ value }) => value))).toEqual(['2']);
   // Between two backups a deletion may have been forgotten.
-  await expect(openStoreBackup(inChunks(await collect([a, b, a]), 100))).rejects.toThrow(/twice: n1,n1,n2/);
+  await expect(openStoreBackup(inChunks(await backupOf([a, b, a]), 100))).rejects.toThrow(/twice: n1,n1,n2/);
 });
 
 test('version 1 is frozen: a backup has the bytes that it had, and those give the keys back', async () => {
@@ -163,7 +150,7 @@ test('version 1 is frozen: a backup has the bytes that it had, and those give th
   });
   await node.put('cart/42', bytes('Zürich'));
   await node.put('lock/1', bytes('mine'));
-  expect((await collect([node])).toString('hex')).toBe(frozen.backup);
+  expect((await backupOf([node])).toString('hex')).toBe(frozen.backup);
   const backup = await openStoreBackup(inChunks(Buffer.from(frozen.backup, 'hex'), 100));
   expect(backup).toMatchObject({ cluster: 'frozen', nodes: ['n1'], from: ['n1'], keys: 2 });
   expect(texts([backup.records.get('cart/42').siblings[0].value])).toEqual(['Zürich']);
@@ -172,7 +159,7 @@ test('version 1 is frozen: a backup has the bytes that it had, and those give th
 test('bytes that are no whole backup are refused, wherever they are cut or damaged', async () => {
   const [a] = await threeNodes();
   await a.put('k', bytes('1'), { w: 3 });
-  const all = await collect([a]);
+  const all = await backupOf([a]);
   const read = (of) => openStoreBackup(inChunks(of, 100));
   for (let length = 0; length < all.length; length++)
     await expect(read(all.subarray(0, length)), `${length} bytes`).rejects.toThrow(WrongStoreBackup);
@@ -188,7 +175,7 @@ test('bytes that are no whole backup are refused, wherever they are cut or damag
 
 test('the first node of a store that was made of a backup has the address and the URL with which it starts', async () => {
   const [a] = await threeNodes();
-  const backup = await openStoreBackup(inChunks(await collect([a]), 100));
+  const backup = await openStoreBackup(inChunks(await backupOf([a]), 100));
   const storage = openMemory();
   await foundStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
   const self = { id: 'n1', address: '10.0.0.1:7000', url: 'https://10.0.0.1' };
@@ -204,7 +191,7 @@ test('the first node of a store that was made of a backup has the address and th
 test('a store is made of a backup on a log with small segments, too', async () => {
   const [a] = await threeNodes();
   await Promise.all(Array.from({ length: 300 }, (_, i) => a.put(`k/${i}`, new Uint8Array(5_000), { w: 3 })));
-  const backup = await openStoreBackup(inChunks(await collect([a]), 100_000));
+  const backup = await openStoreBackup(inChunks(await backupOf([a]), 100_000));
   const storage = openMemory(new MemoryDisk({ maxRecordBytes: 1 << 18, maxAppendBytes: 1 << 19 }));
   await foundStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
   const node = await start(memoryNetwork(), 'n1', 'restart', { cluster: 'new', nodes: [{ id: 'n1' }], storage });
@@ -213,7 +200,7 @@ test('a store is made of a backup on a log with small segments, too', async () =
 
 test('no store is made of a backup under its old name, or on a disk that is used', async () => {
   const [a] = await threeNodes();
-  const backup = await openStoreBackup(inChunks(await collect([a]), 100));
+  const backup = await openStoreBackup(inChunks(await backupOf([a]), 100));
   const founder = { cluster: 'new', member: { id: 'n1' } };
   await expect(foundStore(openMemory(), { ...founder, cluster: 'old' }, backup)).rejects.toThrow(/another than "old"/);
   await expect(foundStore(openMemory(), founder, { records: [] })).rejects.toThrow(TypeError);

@@ -1,4 +1,5 @@
 /** A cluster is backed up while it runs, and another is made of the file. */
+import { inChunks } from '@dsys/machine-kit';
 import { type Backup, openBackup, recoverFromSurvivor, WrongBackup, withSessions } from '@dsys/raft';
 import { foundCluster, RaftNode } from '@dsys/raft/driver';
 import { MemoryDisk, openMemory, WalError } from '@dsys/wal';
@@ -22,10 +23,6 @@ async function fileOf(node: RaftNode): Promise<Uint8Array> {
   return file;
 }
 
-async function* inPieces(file: Uint8Array, size = 7): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < file.length; at += size) yield file.subarray(at, at + size);
-}
-
 async function readAll(backup: Backup): Promise<string> {
   let all = '';
   for await (const chunk of backup.bytes) all += text(chunk);
@@ -38,7 +35,7 @@ test('a backup has all that was committed, whoever is asked for it, and becomes 
   const file = await fileOf(await cluster.follower());
   await cluster.during(leader.propose(bytesOf('too late')));
 
-  const backup = await openBackup(inPieces(file));
+  const backup = await openBackup(inChunks(file));
   expect(backup.from.cluster).toBe('diary');
   const member = { id: 'm1', incarnation: 1, address: 'm1' };
   const survived = recoverFromSurvivor(backup.records, { to: { cluster: 'second' }, member });
@@ -147,7 +144,7 @@ test('what is cut, spoilt, longer or something else is refused at the latest at 
   const leader = await cluster.leader();
   await cluster.during(leader.propose(bytesOf('a word that can be spoilt')));
   const file = await fileOf(leader);
-  const reading = async (bytes: Uint8Array) => readAll(await openBackup(inPieces(bytes)));
+  const reading = async (bytes: Uint8Array) => readAll(await openBackup(inChunks(bytes)));
   expect(await reading(file)).toContain('a word that can be spoilt');
   for (let length = 0; length < file.length; length++)
     await expect(reading(file.subarray(0, length)), `${length} bytes`).rejects.toThrow(WrongBackup);

@@ -2,6 +2,7 @@
 export { type Browser, bundleForBrowser, joinBrowser, openBrowser, shareBrowser } from './browser.js';
 export { Bundles } from './bundles.js';
 export { Authority, type CertificateOptions, type Credentials, certify } from './certificates.js';
+export { backupOf, inChunks } from './chunks.js';
 export { type DiskFault, FaultyDisk } from './disk.js';
 export { type FileSystemKind, LoopDisk, MKFS, MOUNTS } from './loop-disk.js';
 export { isMore, more, test } from './more.js';

@@ -1,3 +1,4 @@
+import { backupOf, inChunks } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
@@ -25,20 +26,6 @@ async function threeNodes() {
   return Promise.all(options.members.map(({ id }) => start(network, id, 'bootstrap', options)));
 }
 
-async function collect(nodes) {
-  const pieces = [];
-  for (const node of nodes) {
-    const { outcome, bytes: part } = await node.backup();
-    expect(outcome).toBe('backed-up');
-    for await (const piece of part) pieces.push(piece);
-  }
-  return Buffer.concat(pieces);
-}
-
-async function* inChunks(all, size) {
-  for (let at = 0; at < all.length; at += size) yield all.subarray(at, at + size);
-}
-
 test('registers that are made of a backup have the values of the old ones, take changes, and go to nodes that join', async () => {
   const [a, b, c] = await threeNodes();
   await a.set('flag', bytes('on'));
@@ -46,7 +33,7 @@ test('registers that are made of a backup have the values of the old ones, take 
   await c.set('gone', bytes('old'));
   await a.delete('gone');
   for (let i = 0; i < 300; i++) await b.set(`many/${i}`, new Uint8Array(1_000).fill(i));
-  const backup = await openRegisterBackup(inChunks(await collect([a, c]), 10_007));
+  const backup = await openRegisterBackup(inChunks(await backupOf([a, c]), 10_007));
   expect(backup).toMatchObject({ cluster: 'old', from: ['n1', 'n3'] });
   expect(backup.registers.size).toBe(302);
 
@@ -69,12 +56,12 @@ test('a backup has what was decided while one of its nodes was away, and needs a
   const nodes = await threeNodes();
   const [a, b, c] = nodes;
   await a.set('k', bytes('1'));
-  const before = await collect([c]);
+  const before = await backupOf([c]);
   await a.set('k', bytes('2'));
-  const backup = await openRegisterBackup(inChunks(Buffer.concat([before, await collect([b])]), 100));
+  const backup = await openRegisterBackup(inChunks(Buffer.concat([before, await backupOf([b])]), 100));
   expect(text({ value: backup.registers.get('k') })).toBe('2');
-  await expect(openRegisterBackup(inChunks(await collect([a]), 100))).rejects.toThrow(/1 of 3 members/);
-  await expect(openRegisterBackup(inChunks(await collect([a, a]), 100))).rejects.toThrow(/twice: n1,n1/);
+  await expect(openRegisterBackup(inChunks(await backupOf([a]), 100))).rejects.toThrow(/1 of 3 members/);
+  await expect(openRegisterBackup(inChunks(await backupOf([a, a]), 100))).rejects.toThrow(/twice: n1,n1/);
 });
 
 test('a node that has ended gives no part of a backup: its disk may have gone on without it', async () => {
@@ -92,7 +79,7 @@ test('a node that has ended gives no part of a backup: its disk may have gone on
 test('version 1 is frozen, and bytes that are no whole backup are refused, wherever they are cut or damaged', async () => {
   const node = await start(memoryNetwork(), 'n1', 'bootstrap', { cluster: 'frozen', members: [{ id: 'n1' }] });
   await node.set('flag', bytes('Zürich'));
-  const all = await collect([node]);
+  const all = await backupOf([node]);
   expect(all.toString('hex')).toBe(frozen.backup);
   const read = (of) => openRegisterBackup(inChunks(of, 100));
   expect(text({ value: (await read(all)).registers.get('flag') })).toBe('Zürich');
@@ -119,7 +106,7 @@ test('a group is made of a backup on a log with small segments, too, and with lo
 });
 
 test('no group is made of a backup under its old name, or on a disk that is used', async () => {
-  const backup = await openRegisterBackup(inChunks(await collect(await threeNodes()), 100));
+  const backup = await openRegisterBackup(inChunks(await backupOf(await threeNodes()), 100));
   const founder = { cluster: 'new', member: { id: 'n1' } };
   await expect(foundRegisters(openMemory(), { ...founder, cluster: 'old' }, backup)).rejects.toThrow(
     /another than "old"/,

@@ -1,4 +1,5 @@
 /** A log is backed up while it runs, and another is made of the file. */
+import { inChunks } from '@dsys/machine-kit';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
 import { foundLog, type MultiPaxosNode } from '../../src/driver/index.js';
@@ -22,10 +23,6 @@ async function fileOf(node: MultiPaxosNode): Promise<Uint8Array> {
   return file;
 }
 
-async function* inPieces(file: Uint8Array, size = 7): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < file.length; at += size) yield file.subarray(at, at + size);
-}
-
 test('a backup has all that was chosen, whoever is asked for it, and becomes a new log that others join', async () => {
   await cluster.all();
   const leader = await cluster.leader();
@@ -38,7 +35,7 @@ test('a backup has all that was chosen, whoever is asked for it, and becomes a n
   const disk = new MemoryDisk();
   const storage = openMemory(disk);
   const founder = { cluster: 'second', member: { id: 'n7', address: 'n7' } };
-  await foundLog(storage, founder, await openLogBackup(inPieces(file)));
+  await foundLog(storage, founder, await openLogBackup(inChunks(file)));
   await storage.close();
   expect(readLogDisk(disk.inspect())).toMatchObject({
     identity: { cluster: 'second', id: 'n7' },
@@ -96,7 +93,7 @@ test('operators back a log up, and change its members', async () => {
     return cluster.during(operatorHandler(leader)(new Request(`http://n/${what}`, init)));
   };
   const file = new Uint8Array(await cluster.during((await ask('backup')).arrayBuffer()));
-  expect((await openLogBackup(inPieces(file))).snapshot.index).toBe(1);
+  expect((await openLogBackup(inChunks(file))).snapshot.index).toBe(1);
   const voters = cluster.ids.filter((id) => id !== leader.id).map((id) => ({ id, incarnation: 1, address: id }));
   const stale = await ask('members', { voters, learners: [], from: { voters: [] } });
   expect([stale.status, await stale.json()]).toEqual([409, expect.objectContaining({ outcome: 'members-changed' })]);
@@ -111,7 +108,7 @@ test('a file that is no whole backup makes no log, and neither does an old name 
   const file = await fileOf(await cluster.leader());
   const founder = { cluster: 'second', member: { id: 'n7' } };
   const found = async (bytes: Uint8Array, of = founder) =>
-    foundLog(openMemory(), of, await openLogBackup(inPieces(bytes)));
+    foundLog(openMemory(), of, await openLogBackup(inChunks(bytes)));
   const spoiled = file.slice();
   spoiled[spoiled.length - 1]! ^= 1;
   for (const bytes of [file.subarray(0, -1), new Uint8Array([...file, 0]), spoiled, bytesOf('nothing of the kind')])
@@ -122,10 +119,10 @@ test('a file that is no whole backup makes no log, and neither does an old name 
   });
   const used = openMemory();
   await used.append([bytesOf('a record')]);
-  await expect(foundLog(used, founder, await openLogBackup(inPieces(file)))).rejects.toMatchObject({
+  await expect(foundLog(used, founder, await openLogBackup(inChunks(file)))).rejects.toMatchObject({
     code: 'bad-option',
     message: expect.stringContaining('storage must be empty'),
   });
-  const { bytes } = await openLogBackup(inPieces(file));
+  const { bytes } = await openLogBackup(inChunks(file));
   await expect(foundLog(openMemory(), founder, { bytes } as never)).rejects.toMatchObject({ code: 'bad-option' });
 });
