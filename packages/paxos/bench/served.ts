@@ -1,5 +1,5 @@
 /**
- * Three processes each, over TCP, with disks that are synced, and clients that have one request under way: `examples/lin-kv` with a log
+ * Three processes each, over TCP, with disks that are synced, and clients that have one request under way: `examples/lin-kv` with both logs
  * and with registers, and beside them etcd and npm gryadka, where these are there.
  */
 import { Bench } from '@dsys/bench-kit';
@@ -13,6 +13,7 @@ if (!bench.skips(title))
     title,
     contenders: [
       { name: 'multi-paxos', start: (folder) => startLinKv(folder, 'multi-paxos') },
+      { name: 'raft', start: (folder) => startLinKv(folder, 'raft') },
       { name: 'caspaxos', start: (folder) => startLinKv(folder, 'caspaxos') },
       ...etcd(),
       ...gryadka(),
