@@ -82,6 +82,14 @@ export async function visitWithoutTime(page: Page, url: string): Promise<void> {
   await page.clock.pauseAt(aMinuteLater);
 }
 
+/** Presses Play by keyboard, and moves the clock of `visitWithoutTime` until Play has stopped and takes another press. */
+export async function pressPlay(page: Page): Promise<void> {
+  await page.getByRole('button', { name: 'Play' }).press('Enter');
+  const pause = page.getByRole('button', { name: 'Pause' });
+  for (let seconds = 0; seconds < 60 && (await pause.isVisible()); seconds++) await page.clock.runFor(1_000);
+  await page.clock.runFor(1_000);
+}
+
 /** Opens every part of a demo that opens on demand. */
 export const openParts = (page: Page): Promise<void> =>
   page.evaluate(() => {

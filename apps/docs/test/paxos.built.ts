@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { openPage, openSite, overflow, type Site, textOf, visit, visitWithoutTime } from './browser.js';
+import { openPage, openSite, overflow, pressPlay, type Site, textOf, visit, visitWithoutTime } from './browser.js';
 import type { FrozenRun } from './frozen-runs.js';
 
 const PATH = 'demos/paxos/index.html';
@@ -16,26 +16,38 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
   more('on a phone one press of a key plays a decision, an event a second', async () => {
     const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
     await visitWithoutTime(page, site.url + PATH);
-    await page.getByRole('button', { name: 'Play' }).focus();
-    await page.keyboard.press('Enter');
-    const pause = page.getByRole('button', { name: 'Pause' });
-    for (let seconds = 0; seconds < 20 && (await pause.isVisible()); seconds++) await page.clock.runFor(1_000);
+    await pressPlay(page);
     expect(await textOf(page, '.kit-event')).toBe('Event 15 of 15');
     expect(await textOf(page, '.kit-sentence')).toBe('p2 gets “red is chosen” from p1. p2 is now sure of red.');
     expect(await overflow(page)).toBeLessThanOrEqual(0);
     await close();
   });
 
+  test('the first press of Play marks the node that is asked at once; it pulses, unless the reader wants no motion', async () => {
+    const { page, close } = await openPage(site);
+    await visitWithoutTime(page, site.url + PATH);
+    await page.getByRole('button', { name: 'Play' }).press('Enter');
+    expect(await textOf(page, '.kit-event')).toBe('The start');
+    expect(await page.locator('.player-node:has(.acts) .name').allTextContents()).toEqual(['p1']);
+    const animation = () => page.locator('.acts').evaluate((mark) => getComputedStyle(mark).animationName);
+    expect(await animation()).toBe('player-pulse');
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    expect(await animation()).toBe('none');
+    await page.clock.runFor(1_000);
+    expect(await page.locator('.acts').count()).toBe(0);
+    await close();
+  });
+
   test('one thing to try comes after the other; the way to it is laid out and stepped through by keyboard', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
-    expect(await textOf(page, '.paxos-next')).toContain('To try, 1 of 7');
-    await page.locator('.paxos-next').getByRole('button', { name: 'Show a way' }).focus();
+    expect(await textOf(page, '.kit-next')).toContain('To try, 1 of 7');
+    await page.locator('.kit-next').getByRole('button', { name: 'Show a way' }).focus();
     await page.keyboard.press('Enter');
     expect(await textOf(page, '.kit-sentence')).toBe('9 events are laid out. Now press Play.');
-    expect(await textOf(page, '.paxos-next')).toContain('To try, 1 of 7');
+    expect(await textOf(page, '.kit-next')).toContain('To try, 1 of 7');
     for (let i = 0; i < 9; i++) await page.keyboard.press('f');
-    expect(await textOf(page, '.paxos-next')).toContain('To try, 2 of 7');
+    expect(await textOf(page, '.kit-next')).toContain('To try, 2 of 7');
     await close();
   });
 
@@ -57,16 +69,19 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     await close();
   });
 
-  more('each link that was sent once shows what it showed when it was made', async () => {
-    const folder = new URL('paxos-runs/', import.meta.url);
-    const { page, close } = await openPage(site);
-    for (const name of readdirSync(folder)) {
-      const { link, sentence } = JSON.parse(readFileSync(new URL(name, folder), 'utf8')) as FrozenRun;
-      await visit(page, `${site.url}${PATH}#run=${link}`);
-      await expect.poll(() => textOf(page, '.kit-sentence'), { message: name }).toBe(sentence);
-    }
-    await close();
-  });
+  more.each(['paxos'])(
+    'each link to %s that was sent once shows what it showed when it was made',
+    async (demo) => {
+      const folder = new URL(`${demo}-runs/`, import.meta.url);
+      const { page, close } = await openPage(site);
+      for (const name of readdirSync(folder)) {
+        const { link, sentence } = JSON.parse(readFileSync(new URL(name, folder), 'utf8')) as FrozenRun;
+        await visit(page, `${site.url}demos/${demo}/index.html#run=${link}`);
+        await expect.poll(() => textOf(page, '.kit-sentence'), { message: name }).toBe(sentence);
+      }
+      await close();
+    },
+  );
 
   more('an acceptor that forgets has two values chosen, and the page says so', async () => {
     const { page, close } = await openPage(site);

@@ -2,23 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { costs } from '../demos/paxos/cost.js';
 import { paxosScene } from '../demos/paxos/scene.js';
 import { rulesOf } from '../demos/player/rules.js';
-import { choices, demoOf } from '../demos/player/scene.js';
-import { chosenBySeed } from '../demos/player/seed.js';
+import { demoOf } from '../demos/player/scene.js';
+import { atRandom, holdGoals, playOf } from './scenes.js';
 
 const demo = demoOf(paxosScene);
 const rules = rulesOf(paxosScene);
 
-/** What Play says until it stops. */
-function played(stage) {
-  const said = [];
-  for (let id = rules.next(stage) ?? rules.begin(stage); id !== null; id = rules.next(stage)) {
-    const before = stage;
-    stage = demo.step(before, id);
-    said.push(demo.say(before, id, stage));
-    if (rules.isStop(before, stage)) break;
-  }
-  return { stage, said };
-}
+const played = playOf(paxosScene);
 
 describe('Play', () => {
   test('shows one decision, until all know it, and says why at each step', () => {
@@ -42,16 +32,7 @@ describe('Play', () => {
   });
 });
 
-test.each(demo.goals)('the way that is laid out for “$title” leads there', ({ solution, reachedBy }) => {
-  const { options, actions } = solution();
-  let stage = demo.start(demo.readOptions(options));
-  const reached = actions.some((action) => {
-    const before = stage;
-    stage = demo.step(before, demo.readAction(action));
-    return reachedBy(before, action, stage);
-  });
-  expect(reached).toBe(true);
-});
+holdGoals(paxosScene);
 
 test('two values are chosen only by an acceptor that forgets, and that is said', () => {
   const { options, actions } = demo.goals.find(({ id }) => id === 'forget').solution();
@@ -71,12 +52,7 @@ test('two values are chosen only by an acceptor that forgets, and that is said',
 test('a person who chooses at random breaks nothing that is right, whatever is lost, repeated or crashed', () => {
   let decided = 0;
   for (let seed = 1; seed <= 12; seed++) {
-    let stage = demo.start(demo.defaults);
-    for (let i = 0; i < 150; i++) {
-      const id = chosenBySeed(stage, choices(paxosScene, stage), 'some', seed * 1_000 + i);
-      if (id === null) break;
-      stage = demo.step(stage, id);
-    }
+    const { stage } = atRandom(paxosScene, { seed, events: 150 });
     expect(stage.world.violation()).toBeNull();
     if (stage.world.history().some(({ type }) => type === 'ok')) decided++;
   }

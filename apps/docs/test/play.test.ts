@@ -6,6 +6,7 @@ import { renderToString } from 'vue/server-renderer';
 import { twoPhaseScene } from '../demos/explore/scene.js';
 import { BEAT_MS, type Play, usePlay } from '../demos/kit/use-play.js';
 import { type RunInPage, useRun } from '../demos/kit/use-run.js';
+import { actorsOf, readAct } from '../demos/player/acts.js';
 import { rulesOf } from '../demos/player/rules.js';
 import { choices, demoOf, type Scene, type SceneOptions, type Stage } from '../demos/player/scene.js';
 import { type Slot, slotsAfter } from '../demos/player/slots.js';
@@ -114,4 +115,17 @@ test('timers that run beside the first have as much less to wait', () => {
   const fired = demo.step(start, 'timeout n1');
   expect(left(fired, 'n2')).toBe(left(start, 'n2') - left(start, 'n1'));
   expect(left(fired, 'n1')).toBeGreaterThan(0);
+});
+
+test('before each event the picture has something to move: a node is marked, or else a message travels', () => {
+  const demo = demoOf(raftScene);
+  const { world } = ['timeout n1', 'flushed n1', 'cut n3>n2'].reduce(demo.step, demo.start(demo.defaults));
+  const frame = world.network.inOrder()[0]!.id;
+  const marked = (id: string): string[] => actorsOf(world, readAct(id));
+  expect(marked('ask n2 1 "read"')).toEqual(['n2']);
+  expect(marked('crash n3 0')).toEqual(['n3']);
+  expect(marked('sever n1>n2,n2>n1')).toEqual(['n1', 'n2']);
+  expect(marked('mend all')).toEqual(['n3']);
+  expect(marked(`hold ${frame}`)).toEqual(['n1']);
+  expect(marked(`deliver ${frame}`)).toEqual([]);
 });

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { type History, pathTo } from '../kit/history.js';
+import NextThing from '../kit/NextThing.vue';
 import WorldPlayer from '../player/WorldPlayer.vue';
 import Costs from './Costs.vue';
-import NextThing from './NextThing.vue';
 import './paxos.css';
 import { paxosScene } from './scene.js';
 
@@ -14,7 +14,9 @@ const arrivedIn = (history: History<string>): number =>
 <template>
   <WorldPlayer :scene="paxosScene">
     <template #picture="{ run, goals }">
-      <NextThing :goals="goals" :run="run" />
+      <NextThing :goals="goals" :run="run">
+        Two values are chosen only where an acceptor forgets. That is why it writes a promise to its disk before it says it.
+      </NextThing>
     </template>
     <template #default="{ run }">
       <Costs :arrived="arrivedIn(run.history.value)" />

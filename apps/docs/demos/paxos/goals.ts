@@ -3,7 +3,7 @@ import type { PaxosWords } from '@dsys/paxos';
 import type { SceneGoal, Stage } from '../player/scene.js';
 import { statesOf } from './say.js';
 import { accepts, ask, duel, prepares } from './scenarios.js';
-import { textOf } from './system.js';
+import { textOf } from './words.js';
 
 const isChosen = (stage: Stage<PaxosWords>): boolean =>
   [...statesOf(stage).values()].some(({ saved }) => saved.chosen !== null);

@@ -2,25 +2,22 @@
 import type { Ballot, PaxosCore, PaxosWords } from '@dsys/paxos';
 import type { SimNode } from '@dsys/sim';
 import { type Act, listed } from '../player/acts.js';
+import { historySince } from '../player/clients.js';
 import type { NodeLook, Stage } from '../player/scene.js';
-import { textOf } from './system.js';
+import { statesBy } from '../player/states.js';
+import { shortBallot, textOf } from './words.js';
 
 type State = PaxosCore['state'];
 
 export const stateIn = ({ executor }: SimNode<PaxosWords>): State => (executor!.core as PaxosCore).state;
 
 /** The states of all nodes that are up. */
-export const statesOf = ({ world }: Stage<PaxosWords>): ReadonlyMap<string, State> =>
-  new Map([...world.nodes].flatMap(([id, node]) => (node.isUp ? [[id, stateIn(node)] as const] : [])));
+export const statesOf = (stage: Stage<PaxosWords>): ReadonlyMap<string, State> => statesBy(stage, stateIn);
 
 export const knows = (stage: Stage<PaxosWords>, id: string): boolean =>
   (statesOf(stage).get(id)?.saved.chosen ?? null) !== null;
 export const isProposing = (stage: Stage<PaxosWords>, id: string): boolean =>
   (statesOf(stage).get(id)?.attempt ?? null) !== null;
-
-/** `1.p1`: round 1 of p1. After a restart its start is told too: `1.p1, start 2`. */
-export const shortBallot = ({ round, boot, id }: Ballot): string =>
-  round === 0 ? 'fast' : `${round}.${id}${boot > 1 ? `, start ${boot}` : ''}`;
 
 export function labelOfMessage(message: PaxosWords['message']): string {
   switch (message.type) {
@@ -102,7 +99,7 @@ export function changesOf(before: Stage<PaxosWords>, after: Stage<PaxosWords>, a
       told.push(`the votes of the fast round differ, and ${id} settles it: all shall vote for ${textOf(vote.value)}`);
   }
   if (act?.type === 'deliver' || act?.type === 'repeat') told.push(...meaningOf(before, act.frame, after));
-  for (const { type, value } of after.world.history().slice(before.world.history().length))
+  for (const { type, value } of historySince(before, after))
     if (type === 'ok') told.push(`the client hears: ${String(value)}`);
     else if (type === 'info') told.push('the client hears nothing, and can’t know whether it was chosen');
   return told;

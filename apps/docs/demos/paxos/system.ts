@@ -1,15 +1,14 @@
 /** Paxos as systems to be run in a world: the published protocol with several kinds of quorums, and an acceptor that forgets. */
-import type { Protocol } from '@dsys/core';
+import type { Protocol, Vocabulary } from '@dsys/core';
 import { type PaxosInstance, type PaxosWords, paxos } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
+import { textOf } from './words.js';
 
 /** A client's request to a proposer: to propose this word. */
 export type Op = string;
 
 /** Learners ask for the decision at their start, and then once a day: it comes without that. */
 const OPTIONS = { learnMs: 86_400_000, retryMs: { min: 300, max: 5_000 } };
-
-export const textOf = (value: Uint8Array): string => new TextDecoder().decode(value);
 
 const oneValue: Monitor<PaxosWords, string | null> = {
   name: 'One value is chosen',
@@ -63,7 +62,7 @@ function paxosSystem(of: PaxosInstance, change = (right: Protocol<PaxosWords>) =
 }
 
 /** A node that is restarted finds nothing of what it had written. */
-const forgets = (right: Protocol<PaxosWords>): Protocol<PaxosWords> => ({
+export const forgets = <V extends Vocabulary>(right: Protocol<V>): Protocol<V> => ({
   ...right,
   recover: (options, recovery, _records, now) => right.recover(options, recovery, [], now),
 });

@@ -1,22 +1,22 @@
 <script setup lang="ts" generic="V extends Vocabulary">
 /**
  * Nodes on a circle, and what is on its way between them. A line that is drawn across links cuts them. Everything that
- * can be clicked or drawn here is a button elsewhere too.
+ * can be clicked or drawn here is a button elsewhere too. The slot is for the state of all nodes, right under them.
  */
 import type { Vocabulary } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import { computed, ref } from 'vue';
-import { readAct, severing } from './acts.js';
+import { actorsOf, readAct, severing } from './acts.js';
 import FrameButtons from './FrameButtons.vue';
 import { cross, inRows, onCircle, placeLabels, textWidth } from './layout.js';
-import { colourOf, type Scene, type Stage, shownNodes } from './scene.js';
+import { colourOf, isWaiting, type Scene, type Stage, shownNodes } from './scene.js';
 import { labelOf } from './sentences.js';
 
 const props = defineProps<{
   scene: Scene<V>;
   stage: Stage<V>;
   actions: readonly SimAction[];
-  /** The act that is about to happen while the run plays: its message travels, its timer runs out. */
+  /** The act that is about to happen while the run plays: its message travels, its timer runs out, its node pulses. */
   coming: string | null;
 }>();
 const emit = defineEmits<{ act: [id: string]; link: [from: string, to: string] }>();
@@ -35,9 +35,10 @@ const nodes = computed(() => {
   });
 });
 const coming = computed(() => (props.coming === null ? null : readAct(props.coming)));
+const actors = computed(() => (coming.value === null ? [] : actorsOf(props.stage.world, coming.value)));
 /** How much of each timer is left, 0..1 of the longest: those that run down now are drawn as they will be. */
 const timers = computed(() => {
-  const all = props.stage.timers;
+  const all = new Map([...props.stage.timers].filter(([id]) => isWaiting(props.scene, props.stage, id)));
   const longest = Math.max(...[...all.values()].map(({ lengthMs }) => lengthMs));
   const passing = coming.value?.type === 'timeout' ? (all.get(coming.value.node)?.leftMs ?? 0) : 0;
   return new Map([...all].map(([id, { leftMs }]) => [id, Math.max(0, leftMs - passing) / longest]));
@@ -170,6 +171,7 @@ function click(what: () => void): void {
         <title>{{ link.from }} to {{ link.to }}{{ link.isCut ? ': cut' : '' }}</title>
       </g>
       <g v-for="{ node, look, r, colour, x, y, role } in nodes" :key="node.id" :class="['player-node', look?.tone ?? 'down']">
+        <circle v-if="actors.includes(node.id)" class="acts" :cx="x" :cy="y" :r="r + 10" />
         <circle
           v-if="timers.has(node.id)"
           class="timer"
@@ -193,12 +195,13 @@ function click(what: () => void): void {
       </g>
       <line v-if="stroke && hasDrawn" class="player-stroke" v-bind="stroke" />
     </svg>
+    <slot />
     <p v-if="picked" class="player-picked" role="group" :aria-label="`The chosen message: ${picked.label}`">
       <span><b>{{ picked.label }}</b> {{ picked.frame.from }} → {{ picked.frame.to }}</span>
       <FrameButtons :frame="picked.frame.id" :label="picked.label" :from="picked.frame.from" :to="picked.frame.to" :actions="actions" :is-held="picked.isHeld" @act="emit('act', $event)" />
     </p>
     <figcaption>
-      {{ timers.size > 0 ? 'The ring round a node is its timer: the first to run out acts.' : '' }} Click a message to lose or delay it, a link to cut it; a line drawn
+      {{ timers.size > 0 || scene.isWaiting ? 'The ring round a node is its timer: the first to run out acts.' : '' }} Click a message to lose or delay it, a link to cut it; a line drawn
       across links cuts them all.
       <label class="player-pen"><input v-model="isPen" type="checkbox" /> Draw by touch</label>
     </figcaption>

@@ -51,7 +51,7 @@ const lanes = computed(() => shownNodes(props.scene, run.stateAt(whole.value.at(
 const performed = computed(() =>
   path.value.flatMap((step) => {
     const { action, parent } = run.history.value.steps[step]!;
-    return worldActions(run.stateAt(parent).world, readAct(action)).map(({ id }) => id);
+    return worldActions(run.stateAt(parent).world, readAct(action), stage.value.variant).map(({ id }) => id);
   }),
 );
 const code = computed(() =>
@@ -108,7 +108,9 @@ const choose = (variant: string): void => run.begin({ variant });
   <DemoFrame :demo="demo" :run="run" :play="play" :code="code" code-title="The run as a test">
     <div class="kit-two player-parts">
       <div>
-        <ClusterPicture :scene="scene" :stage="stage" :actions="enabled" :coming="play.coming.value" @act="run.act($event)" @link="toggleLink" />
+        <ClusterPicture :scene="scene" :stage="stage" :actions="enabled" :coming="play.coming.value" @act="run.act($event)" @link="toggleLink">
+          <slot name="state" :stage="stage" />
+        </ClusterPicture>
         <slot name="picture" :run="run" :stage="stage" :goals="demo.goals" />
         <p v-if="violation" class="player-verdict broken" role="status"><strong>Broken: {{ violation.invariant }}.</strong> {{ violation.detail }}</p>
         <p v-else class="player-verdict"><span aria-hidden="true">✓</span> Every invariant holds.</p>

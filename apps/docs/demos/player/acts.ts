@@ -58,9 +58,15 @@ export function readAct(id: string): Act {
   return parseAction(id);
 }
 
-/** The world's actions for an act, in order. Throws `RangeError` for links that are not there. */
-export function worldActions<V extends Vocabulary>(world: World<V, unknown>, act: Act): readonly SimAction[] {
+/** The world's actions for an act, in order; `hasOneClock` is that of the variant. Throws `RangeError` for links that are not there. */
+export function worldActions<V extends Vocabulary>(
+  world: World<V, unknown>,
+  act: Act,
+  { hasOneClock = false }: { readonly hasOneClock?: boolean } = {},
+): readonly SimAction[] {
   switch (act.type) {
+    case 'timeout':
+      return hasOneClock ? [...jumpsUntilTimeout(world, act.node), act] : [act];
     case 'hold':
     case 'release':
       return [];
@@ -77,6 +83,21 @@ export function worldActions<V extends Vocabulary>(world: World<V, unknown>, act
     default:
       return [act];
   }
+}
+
+/** A timeout moves the clock of its node to the deadline. These actions move the other clocks as far. */
+function jumpsUntilTimeout<V extends Vocabulary>({ nodes, now }: World<V, unknown>, id: string): SimAction[] {
+  const node = nodes.get(id);
+  const ms = node?.isUp === true ? (node.deadline() ?? 0) - node.nowMs(now) : 0;
+  const others = [...nodes.keys()].filter((other) => other !== id);
+  return ms > 0 ? others.map((other) => named({ type: 'jump', node: other, ms })) : [];
+}
+
+/** The nodes that the picture marks before this act. A message that is about to arrive or get lost travels instead. */
+export function actorsOf<V extends Vocabulary>(world: World<V, unknown>, act: Act): string[] {
+  if ('node' in act) return [act.node];
+  if (act.type === 'hold') return [world.network.get(act.frame)!.from];
+  return worldActions(world, act).flatMap((action) => ('from' in action ? [action.from] : []));
 }
 
 /** The links that let nothing through. */

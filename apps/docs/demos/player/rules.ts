@@ -9,9 +9,11 @@ import { firstToFire } from './timers.js';
 export function rulesOf<V extends Vocabulary>(scene: Scene<V>): Rules<string, Stage<V>> {
   const leading = ({ world }: Stage<V>): string[] =>
     [...world.nodes.values()].filter((node) => node.isUp && scene.look(node).tone === 'leads').map(({ id }) => id);
+  const begin = (stage: Stage<V>): string | null =>
+    scene.begin === undefined ? beginning(scene, stage) : scene.begin(stage);
   return {
-    next: nextByItself,
-    begin: (stage) => (scene.begin === undefined ? beginning(scene, stage) : scene.begin(stage)),
+    next: (stage) => nextByItself(stage) ?? (scene.playsThrough === true ? begin(stage) : null),
+    begin,
     isStop(before, after) {
       if (after.world.violation() !== null) return true;
       if (scene.isStop !== undefined) return scene.isStop(before, after);

@@ -4,6 +4,7 @@
  *
  *     deliver n1>n2 RequestVote, term 2      the first message on that link that says so
  *     quiet                                  everything that happens by itself, until nothing does
+ *     on                                     the same, up to the event at which the scene stops Play
  */
 import type { Vocabulary } from '@dsys/core';
 import { nextByItself } from './by-itself.js';
@@ -28,9 +29,16 @@ export function actsOf<V extends Vocabulary>(
     stage = step(stage, id);
     acts.push(id);
   };
+  const goOn = (stops: boolean): void => {
+    for (let id = nextByItself(stage); id !== null; id = nextByItself(stage)) {
+      const before = stage;
+      act(id);
+      if (stops && scene.isStop?.(before, stage) === true) return;
+    }
+  };
   for (const wish of wishes)
-    if (wish !== 'quiet') act(actOf(scene, stage, wish));
-    else for (let id = nextByItself(stage); id !== null; id = nextByItself(stage)) act(id);
+    if (wish === 'quiet' || wish === 'on') goOn(wish === 'on');
+    else act(actOf(scene, stage, wish));
   return acts;
 }
 

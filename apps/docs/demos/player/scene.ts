@@ -48,6 +48,8 @@ export interface Variant<V extends Vocabulary> {
   readonly system: System<V, unknown>;
   /** The actions before the reader begins, by name. Default: nothing. */
   readonly opening?: readonly string[];
+  /** A timeout moves the clocks of all nodes: for a protocol that asks how long ago it heard a node. Default: only that node's clock. */
+  readonly hasOneClock?: boolean;
   /** The name of the system in `from` of the scene. */
   readonly exported: string;
 }
@@ -67,7 +69,7 @@ export interface Scene<V extends Vocabulary> {
   changes?(before: Stage<V>, after: Stage<V>, act: Act | null): readonly string[];
   /** The requests that a client may make to a node now. */
   asks(stage: Stage<V>): readonly Ask[];
-  /** The title of any other request: `take n4 in`. */
+  /** The title of any other request, or of the only one: `take n4 in`. */
   askTitle?(op: unknown): string;
   /** Whether a node is shown. A hidden node does nothing, and no other node knows of it. Default: all are. */
   isShown?(stage: Stage<V>, id: string): boolean;
@@ -77,6 +79,8 @@ export interface Scene<V extends Vocabulary> {
   restarts?(stage: Stage<V>, id: string): readonly Restart[] | null;
   /** How the timeout of this node is called. Default: “Time out”. */
   timeoutTitle?(node: SimNode<V>): string;
+  /** Whether this node's timer matters now. Otherwise it has no ring and no button. Default: every timer does. */
+  isWaiting?(node: SimNode<V>): boolean;
   readonly goals: readonly SceneGoal<V>[];
   /** How much may happen; with `asks` in it, so that all of it can be explored. Default: anything but lost disks, as often as one likes. */
   readonly budget?: Budget;
@@ -90,6 +94,8 @@ export interface Scene<V extends Vocabulary> {
   isLinked?(stage: Stage<V>, from: string, to: string): boolean;
   /** The action that Play begins with once all is quiet; null for none. Default: the timer that runs out first, or else a client. */
   begin?(stage: Stage<V>): string | null;
+  /** Play goes on with `begin` when all is quiet, and ends only at `isStop`. Default: it ends when all is quiet, too. */
+  readonly playsThrough?: boolean;
   /** Whether Play stops after this event. Default: when somebody begins to lead. */
   isStop?(before: Stage<V>, after: Stage<V>): boolean;
 }
@@ -174,7 +180,7 @@ function stepped<V extends Vocabulary>({ world, variant, events, held, timers }:
   const act = readAct(id);
   const after = world.fork();
   if (world.violation() !== null) throw new RangeError('An invariant is broken: step back, or start again.');
-  const actions = worldActions(world, act);
+  const actions = worldActions(world, act, variant);
   const isPossible =
     act.type === 'hold' || act.type === 'release'
       ? world.network.get(act.frame) !== undefined && held.has(act.frame) === (act.type === 'release')
@@ -222,6 +228,10 @@ export const shownNodes = <V extends Vocabulary>(scene: Scene<V>, stage: Stage<V
 export const colourOf = <V extends Vocabulary>({ world }: Stage<V>, id: string): number =>
   [...world.nodes.keys()].indexOf(id);
 
+/** Whether the timer of this node, which is up, is shown. */
+export const isWaiting = <V extends Vocabulary>(scene: Scene<V>, { world }: Stage<V>, id: string): boolean =>
+  scene.isWaiting?.(world.nodes.get(id)!) ?? true;
+
 /** All actions that can happen, the reader's own part included. */
 export function choices<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>): readonly SimAction[] {
   const { world } = stage;
@@ -234,6 +244,7 @@ export function choices<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>):
     ...world
       .enabled()
       .filter((each) => !('node' in each) || ids.includes(each.node))
+      .filter((each) => each.type !== 'timeout' || isWaiting(scene, stage, each.node))
       .flatMap((each) => (each.type === 'restart' ? restartsOf(scene, stage, each) : [each])),
     ...(scene.canRot === true ? nodes.flatMap(rotOf) : []),
     ...asked.flatMap(({ id }) => asks.map(({ op }) => named({ type: 'ask', node: id, client: 1, op }))),

@@ -53,7 +53,7 @@ function what<V extends Vocabulary>(scene: Scene<V>, before: Stage<V>, action: A
       return `A record on the disk of ${action.node} has rotted: with it all behind it is lost. The node will see that when it starts.`;
     case 'ask': {
       const asks = scene.asks(before);
-      const title = asks.length > 1 ? (askTitle(asks, action.op) ?? scene.askTitle?.(action.op) ?? null) : null;
+      const title = (asks.length > 1 ? askTitle(asks, action.op) : null) ?? scene.askTitle?.(action.op) ?? null;
       return `A client asks ${action.node}${title === null ? '' : `: ${title}`}.`;
     }
     case 'sever':

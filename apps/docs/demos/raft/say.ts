@@ -1,6 +1,7 @@
 /** Raft in a few words: its messages, and what changed in a step. */
 import type { RaftMessage, RaftState, RaftWords, Role, Version } from '@dsys/raft';
 import type { Act } from '../player/acts.js';
+import { heardByClients } from '../player/clients.js';
 import type { Stage } from '../player/scene.js';
 import { stateOf } from './broken.js';
 import { configurationText, isKnown } from './members.js';
@@ -83,12 +84,7 @@ export function changesOf(before: Stage<RaftWords>, after: Stage<RaftWords>, act
     if (is.missedVersion > was.missedVersion) told.push(`${id} can’t follow: what comes next is for the next release`);
     if (is.doubt === null && was.doubt !== null) told.push(`${id} is whole again, and votes`);
   }
-  for (const { type, value } of after.world.history().slice(before.world.history().length)) {
-    if (type === 'ok') told.push(`the client hears: ${String(value)}`);
-    if (type === 'fail') told.push(`the client hears: no, ${String(value ?? 'it did not happen')}`);
-    if (type === 'info') told.push('the client hears nothing, and can’t know whether it happened');
-  }
-  return told;
+  return [...told, ...heardByClients(before, after)];
 }
 
 /** The news of one node: about the commit, of snapshots, members and the version. */

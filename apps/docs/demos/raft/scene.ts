@@ -1,6 +1,7 @@
 /** Raft in the player. */
 import type { RaftWords } from '@dsys/raft';
-import type { NodeLook, Scene, Stage, Variant } from '../player/scene.js';
+import { nextLetter } from '../player/clients.js';
+import type { NodeLook, Scene, Variant } from '../player/scene.js';
 import { stateOf } from './broken.js';
 import { goals } from './goals.js';
 import { asideRole, configurationList, isKnown, memberRequest } from './members.js';
@@ -29,12 +30,6 @@ const MARKS = { noop: '∅', configuration: 'C', version: 'V' } as const;
 const TONES = { follower: 'plain', preCandidate: 'asks', candidate: 'asks', leader: 'leads' } as const;
 const saved = ({ term, votedFor }: { readonly term: number; readonly votedFor: string | null }, lastIndex: number) =>
   `term ${term}, votedFor ${votedFor ?? '–'}, log to ${lastIndex}`;
-
-/** The next letter that nobody has proposed. */
-function nextLetter({ world }: Stage<RaftWords>): string {
-  const count = world.history().filter(({ type, f }) => type === 'invoke' && f === 'propose').length;
-  return String.fromCharCode(97 + (count % 26)) + (count < 26 ? '' : Math.floor(count / 26));
-}
 
 export const raftScene: Scene<RaftWords> = {
   name: 'raft',

@@ -1,9 +1,9 @@
 <script setup lang="ts" generic="A, S">
-/** One thing to try after the other: the first goal that the reader has not reached, in any variant. */
+/** One thing to try after the other: the first goal that the reader has not reached, in any variant. The slot is shown after the last. */
 import { computed, ref, watch } from 'vue';
-import { pathTo } from '../kit/history.js';
-import type { Goal } from '../kit/run.js';
-import type { RunInPage } from '../kit/use-run.js';
+import { pathTo } from './history.js';
+import type { Goal } from './run.js';
+import type { RunInPage } from './use-run.js';
 
 const props = defineProps<{ goals: readonly Goal<A, S>[]; run: RunInPage<unknown, A, S> }>();
 
@@ -27,12 +27,12 @@ function show({ solution }: Goal<A, S>): void {
 </script>
 
 <template>
-  <section class="paxos-next" aria-labelledby="paxos-next">
-    <h2 id="paxos-next" class="kit-h">{{ next ? `To try, ${done.length + 1} of ${goals.length}` : 'You have tried it all' }}</h2>
+  <section class="kit-next" aria-labelledby="kit-next">
+    <h2 id="kit-next" class="kit-h">{{ next ? `To try, ${done.length + 1} of ${goals.length}` : 'You have tried it all' }}</h2>
     <template v-if="next">
       <p><b>{{ next.title }}</b> {{ next.hint }}</p>
       <button type="button" class="kit-button" @click="show(next)">Show a way</button>
     </template>
-    <p v-else>Two values are chosen only where an acceptor forgets. That is why it writes a promise to its disk before it says it.</p>
+    <p v-else><slot /></p>
   </section>
 </template>

@@ -1,0 +1,31 @@
+/** The clients of a scene: their requests so far, and the answers in words. */
+import type { Vocabulary } from '@dsys/core';
+import type { HistoryEvent } from '@dsys/sim';
+import type { Stage } from './scene.js';
+
+/** The requests and answers from one stage to a later one. */
+export const historySince = <V extends Vocabulary>(before: Stage<V>, after: Stage<V>): HistoryEvent[] =>
+  after.world.history().slice(before.world.history().length);
+
+/** The answers from one stage to a later one, as clauses. */
+export function heardByClients<V extends Vocabulary>(before: Stage<V>, after: Stage<V>): string[] {
+  const events = historySince(before, after);
+  const told = events.flatMap(({ type, value }) => {
+    if (type === 'ok') return [`the client hears: ${String(value)}`];
+    return type === 'fail' ? [`the client hears: no, ${String(value ?? 'it did not happen')}`] : [];
+  });
+  const unanswered = events.filter(({ type }) => type === 'info').length;
+  if (unanswered === 1) told.push('the client hears nothing, and can’t know whether it happened');
+  if (unanswered > 1) told.push('the clients hear nothing, and can’t know what became of their requests');
+  return told;
+}
+
+/** How many requests of this kind were made. */
+export const askedCount = <V extends Vocabulary>({ world }: Stage<V>, kind: string): number =>
+  world.history().filter(({ type, f }) => type === 'invoke' && f === kind).length;
+
+/** The next letter that no client has proposed. */
+export function nextLetter<V extends Vocabulary>(stage: Stage<V>): string {
+  const count = askedCount(stage, 'propose');
+  return String.fromCharCode(97 + (count % 26)) + (count < 26 ? '' : Math.floor(count / 26));
+}

@@ -1,0 +1,36 @@
+/** The states of the cores in a scene, for its sentences and goals. */
+import type { Vocabulary } from '@dsys/core';
+import type { SimNode } from '@dsys/sim';
+import type { Act } from './acts.js';
+import type { Stage } from './scene.js';
+
+type StateIn<V extends Vocabulary, S> = (node: SimNode<V>) => S;
+
+/** The states of all nodes that are up, by node. */
+export const statesBy = <V extends Vocabulary, S>({ world }: Stage<V>, stateIn: StateIn<V, S>): Map<string, S> =>
+  new Map([...world.nodes].flatMap(([id, node]) => (node.isUp ? [[id, stateIn(node)] as const] : [])));
+
+/** A node before and after an event. */
+export interface Step<V extends Vocabulary, S> {
+  readonly was: S;
+  readonly is: S;
+  /** The message that it got in the event, and its sender; both null for none. */
+  readonly got: V['message'] | null;
+  readonly from: string | null;
+}
+
+/** The steps of all nodes that are up both before and after. `act` is null over many events. */
+export function stepsBy<V extends Vocabulary, S>(
+  before: Stage<V>,
+  after: Stage<V>,
+  stateIn: StateIn<V, S>,
+  act: Act | null = null,
+): Step<V, S>[] {
+  const frame = act?.type === 'deliver' || act?.type === 'repeat' ? before.world.network.get(act.frame) : undefined;
+  const known = statesBy(before, stateIn);
+  return [...statesBy(after, stateIn)].flatMap(([id, is]) => {
+    const was = known.get(id);
+    const got = frame?.to === id ? before.variant.system.protocol.decodeMessage(frame.bytes) : null;
+    return was === undefined ? [] : [{ was, is, got, from: got === null ? null : frame!.from }];
+  });
+}
