@@ -69,7 +69,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     await close();
   });
 
-  more.each(['paxos'])(
+  more.each(['paxos', 'multi-paxos', 'caspaxos'])(
     'each link to %s that was sent once shows what it showed when it was made',
     async (demo) => {
       const folder = new URL(`${demo}-runs/`, import.meta.url);

@@ -30,6 +30,8 @@ const PAGES = [
   'demos/protocol/index.html',
   'demos/raft/index.html',
   'demos/paxos/index.html',
+  'demos/multi-paxos/index.html',
+  'demos/caspaxos/index.html',
   'demos/tabs/index.html',
   'demos/explain/index.html',
   'demos/check/index.html',

@@ -1,0 +1,24 @@
+<script setup lang="ts">
+import type { CasWords } from '@dsys/paxos';
+import NextThing from '../kit/NextThing.vue';
+import { askedCount } from '../player/clients.js';
+import type { Stage } from '../player/scene.js';
+import WorldPlayer from '../player/WorldPlayer.vue';
+import { casPaxosScene } from './scene.js';
+
+const sumsHeard = ({ world }: Stage<CasWords>): string[] =>
+  world.history().flatMap(({ type, value }) => (type === 'ok' ? [String(value)] : []));
+</script>
+
+<template>
+  <WorldPlayer :scene="casPaxosScene">
+    <template #state="{ stage }">
+      <p class="cas-sums">
+        Additions: <b>{{ askedCount(stage, 'add') }}</b>. Sums that clients heard: <b>{{ sumsHeard(stage).join(', ') || 'none' }}</b>.
+      </p>
+    </template>
+    <template #picture="{ run, goals }">
+      <NextThing :goals="goals" :run="run">Now crash a second node: one node alone is no majority, and answers no sum.</NextThing>
+    </template>
+  </WorldPlayer>
+</template>

@@ -1,0 +1,41 @@
+/** The goals of the register, one thing after the other. */
+import type { CasVote, CasWords } from '@dsys/paxos';
+import type { SceneGoal, Stage } from '../player/scene.js';
+import { stepsBy } from '../player/states.js';
+import { decidedIn, isShort, type Register, registerIn } from './say.js';
+
+/** The act by which a client asks this node to add 1. */
+export const add = (node: string): string => `ask ${node} 1 "add"`;
+
+/** A goal that is reached when such a vote is decided. `proposer` is its node just before. */
+const decides =
+  (isWanted: (decision: { vote: CasVote; proposer: Register; stage: Stage<CasWords> }) => boolean) =>
+  (before: Stage<CasWords>, _action: string, stage: Stage<CasWords>): boolean =>
+    stepsBy(before, stage, registerIn).some((step) => {
+      const vote = decidedIn(step);
+      return vote !== null && isWanted({ vote, proposer: step.was, stage });
+    });
+
+export const goals: readonly SceneGoal<CasWords>[] = [
+  {
+    id: 'again',
+    title: 'Add 1 in a single round trip.',
+    hint: 'Ask the node that made the last change.',
+    reachedBy: decides(({ vote }) => isShort(vote)),
+    solution: { variant: 'three', wishes: [add('n1'), 'quiet', add('n1'), 'on'] },
+  },
+  {
+    id: 'collide',
+    title: 'Let two nodes get in each other’s way, and lose no addition.',
+    hint: 'Ask n1 and n2 before any message arrives, then press Play. The node that is refused tries again.',
+    reachedBy: decides(({ proposer }) => proposer.work!.refusedCount > 0),
+    solution: { variant: 'three', wishes: [add('n1'), add('n2'), 'quiet', 'timeout n1', 'on'] },
+  },
+  {
+    id: 'down',
+    title: 'Add 1 while a node is down.',
+    hint: 'Crash the node that made the last change, and ask another one. No election comes first.',
+    reachedBy: decides(({ stage }) => [...stage.world.nodes.values()].some(({ isUp }) => !isUp)),
+    solution: { variant: 'three', wishes: [add('n1'), 'quiet', 'crash n1 0', add('n2'), 'on'] },
+  },
+];

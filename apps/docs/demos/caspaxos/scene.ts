@@ -1,0 +1,38 @@
+/** CASPaxos in the player: three nodes that are all alike. */
+import type { CasWords } from '@dsys/paxos';
+import { askedCount, historySince } from '../player/clients.js';
+import type { Scene, Stage } from '../player/scene.js';
+import { statesBy } from '../player/states.js';
+import { firstToFire } from '../player/timers.js';
+import { add, goals } from './goals.js';
+import { changesOf, labelOfPart, lookOf, registerIn } from './say.js';
+import { threeNodes } from './system.js';
+
+/** A node that waits tries again. Otherwise clients ask each node twice in turn: two round trips, then one. */
+function begin(stage: Stage<CasWords>): string | null {
+  const up = [...statesBy(stage, registerIn).values()];
+  if (up.length < 2) return null;
+  const waiting = up.filter(({ work }) => work !== null).map(({ id }) => id);
+  const first = firstToFire(stage.timers, waiting);
+  return first === null ? add(up[Math.floor(askedCount(stage, 'add') / 2) % up.length]!.id) : `timeout ${first}`;
+}
+
+export const casPaxosScene: Scene<CasWords> = {
+  name: 'caspaxos',
+  version: 1,
+  from: '../demos/caspaxos/system.js',
+  variants: [{ id: 'three', title: 'three nodes', fault: null, system: threeNodes, exported: 'threeNodes' }],
+  look: (node) => lookOf(registerIn(node)),
+  label: ({ parts }) => parts.map(labelOfPart).join(' and '),
+  changes: changesOf,
+  asks: () => [{ op: 'add', title: 'Add 1' }],
+  askTitle: () => 'Add 1',
+  timeoutTitle: () => 'Try again',
+  isWaiting: (node) => registerIn(node).work !== null,
+  isFused: true,
+  begin,
+  playsThrough: true,
+  isStop: (before, after) => historySince(before, after).some(({ type }) => type !== 'invoke'),
+  greeting: 'The register is empty, and no node leads. Press Play: a client asks n1 to add 1.',
+  goals,
+};

@@ -1,0 +1,18 @@
+<script setup lang="ts">
+import NextThing from '../kit/NextThing.vue';
+import WorldPlayer from '../player/WorldPlayer.vue';
+import './multi-paxos.css';
+import Slots from './Slots.vue';
+import { multiPaxosScene } from './scene.js';
+</script>
+
+<template>
+  <WorldPlayer :scene="multiPaxosScene">
+    <template #state="{ stage }">
+      <Slots :stage="stage" />
+    </template>
+    <template #picture="{ run, goals }">
+      <NextThing :goals="goals" :run="run">Now restart the old leader and press Play: the new leader brings its slots up to date.</NextThing>
+    </template>
+  </WorldPlayer>
+</template>

@@ -1,0 +1,55 @@
+/** Multi-Paxos in the player: three nodes, of which one leads. */
+import type { MultiPaxosWords } from '@dsys/paxos';
+import { named } from '@dsys/sim';
+import { shortBallot } from '../paxos/words.js';
+import { nextLetter } from '../player/clients.js';
+import type { NodeLook, Scene, Stage } from '../player/scene.js';
+import { statesBy, stepsBy } from '../player/states.js';
+import { firstToFire } from '../player/timers.js';
+import { goals } from './goals.js';
+import { changesOf, chosenIn, labelOfMessage, stateIn } from './say.js';
+import { threeNodes } from './system.js';
+
+const TONES = { follower: 'plain', candidate: 'asks', leader: 'leads' } as const;
+const TIMEOUTS = { follower: 'Time out', candidate: 'Ask again', leader: 'Heartbeat' } as const;
+
+/** A capital, so that a sentence does not read “has accepted a in slot 1”. */
+const nextCommand = (stage: Stage<MultiPaxosWords>): string => nextLetter(stage).toUpperCase();
+
+/** A leader with no open slot gets the next command. Otherwise a timer runs out, as long as a majority is up. */
+function begin(stage: Stage<MultiPaxosWords>): string | null {
+  const states = statesBy(stage, stateIn);
+  if (states.size < 2) return null;
+  const idle = [...states.values()].find(
+    ({ role, log, chosenIndex }) => role === 'leader' && chosenIndex === log.lastIndex,
+  );
+  if (idle !== undefined) return named({ type: 'ask', node: idle.id, client: 1, op: nextCommand(stage) }).id;
+  const first = firstToFire(stage.timers, [...states.keys()]);
+  return first === null ? null : `timeout ${first}`;
+}
+
+export const multiPaxosScene: Scene<MultiPaxosWords> = {
+  name: 'multi-paxos',
+  version: 1,
+  from: '../demos/multi-paxos/system.js',
+  variants: [
+    // A follower answers a candidate only once its leader has been silent for an election timeout: its clock must go on.
+    { id: 'three', title: 'three nodes', fault: null, system: threeNodes, exported: 'threeNodes', hasOneClock: true },
+  ],
+  look(node): NodeLook {
+    const { role, promised } = stateIn(node);
+    const memory = promised === null ? 'no promise' : `ballot ${shortBallot(promised)}`;
+    return { role, tone: TONES[role], memory, disk: memory };
+  },
+  label: labelOfMessage,
+  changes: changesOf,
+  asks: (stage) => [{ op: nextCommand(stage), title: `Propose ${nextCommand(stage)}` }],
+  askTitle: (op) => `Propose ${String(op)}`,
+  timeoutTitle: (node) => TIMEOUTS[stateIn(node).role],
+  isFused: true,
+  begin,
+  playsThrough: true,
+  isStop: (before, after) => stepsBy(before, after, stateIn).some((step) => chosenIn(step).length > 0),
+  greeting: 'The log is empty, and no node leads. Press Play: n1 asks for promises, and then has a command chosen.',
+  goals,
+};

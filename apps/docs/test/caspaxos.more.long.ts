@@ -1,0 +1,3 @@
+/** What `npm test` has no time for. */
+import './caspaxos.built.js';
+import './caspaxos.test.js';

@@ -1,0 +1,82 @@
+import { more, test } from '@dsys/machine-kit';
+import { replay } from '@dsys/sim';
+import { expect } from 'vitest';
+import { multiPaxosScene as scene } from '../demos/multi-paxos/scene.js';
+import { slotTable } from '../demos/multi-paxos/slots.js';
+import { forgets } from '../demos/paxos/system.js';
+import { readAct, worldActions } from '../demos/player/acts.js';
+import { demoOf } from '../demos/player/scene.js';
+import { changed, holdAtRandom, holdGoals, playOf, wayTo, wished } from './scenes.js';
+
+const played = playOf(scene);
+/** The used slots of each node, in words. */
+const slotsOf = (stage) =>
+  slotTable(stage).rows.map(
+    ({ cells }) =>
+      cells?.filter(({ kind }) => kind !== 'unused').map((cell) => Object.values(cell).join(' ')) ?? 'down',
+  );
+
+test('Play shows an election and a first chosen command, and then a command in one round trip', () => {
+  const first = played();
+  expect(first.said).toHaveLength(13);
+  expect(first.said[3]).toContain('n1 is now leader; a majority has promised, once for all slots to come');
+  expect(first.said.at(-1)).toContain('A majority has accepted A in slot 1, so it is chosen');
+  expect(slotsOf(first.stage)).toEqual([['chosen A 1.n1'], ['accepted A 1.n1'], ['accepted A 1.n1']]);
+  const { said } = played(first.stage);
+  expect(said).toHaveLength(5);
+  expect(said.join()).not.toContain('prepare');
+  expect(said.at(-1)).toContain('the client hears: B is in the log');
+});
+
+holdGoals(scene);
+
+test('a new leader proposes the value of an older one again, in its own ballot', () => {
+  const { stage, said } = wayTo(scene, 'recover');
+  expect(said.join()).toContain('n3 is now leader; it proposes A in slot 1 again, which may be chosen already');
+  expect(slotsOf(stage)).toEqual(['down', ['accepted A 2.n3'], ['chosen A 2.n3']]);
+});
+
+test('a hole is shown, and filled with a no-op, which takes the place of the old leader’s vote when it is back', () => {
+  const { wishes } = scene.goals.find(({ id }) => id === 'hole').solution;
+  const crashed = wished(scene, wishes.slice(0, wishes.indexOf('timeout n3')));
+  expect(slotsOf(crashed.stage)).toEqual(['down', ['hole', 'accepted B 1.n1'], []]);
+  expect(crashed.said.at(-1)).toContain('The clients hear nothing');
+  const { stage, said } = wayTo(scene, 'hole');
+  expect(said.join()).toContain('it fills the empty slot 1 with a no-op, and proposes B in slot 2 again');
+  const back = wished(scene, ['restart n1'], stage).stage;
+  expect(slotsOf(back)[0]).toEqual(['accepted A 1.n1', 'accepted B 1.n1']);
+  expect(slotsOf(played(back).stage)[0].slice(0, 2)).toEqual(['chosen no-op 2.n3', 'chosen B 2.n3']);
+});
+
+test('after the leader’s crash the first timeout elects another: the other follower’s clock has gone on too', () => {
+  const { said } = played(wished(scene, ['crash n1 0'], played().stage).stage);
+  expect(said.filter((text) => text.startsWith('The timer'))).toHaveLength(1);
+  expect(said.at(-1)).toContain('so it is chosen');
+});
+
+test('the run as a test moves the clocks too, and so ends where the page does', () => {
+  const demo = demoOf(scene);
+  let stage = demo.start(demo.defaults);
+  const actions = [];
+  for (const act of demo.goals.find(({ id }) => id === 'hole').solution().actions) {
+    actions.push(...worldActions(stage.world, readAct(act), stage.variant).map(({ id }) => [0, id]));
+    stage = demo.step(stage, act);
+  }
+  const { world } = replay(stage.variant.system, { options: { fused: true, clocks: {} }, actions }, { strict: true });
+  expect(slotsOf({ world })).toEqual(slotsOf(stage));
+});
+
+test('Play has nothing to go on with while only one node is up', () => {
+  expect(played(wished(scene, ['crash n1 0', 'crash n2 0']).stage).said).toEqual([]);
+});
+
+test('nodes that forget their votes break the invariant, and that is said', () => {
+  const first = ['crash n3 0', 'timeout n1', 'quiet', 'ask n1 1 "A"', 'quiet', 'crash n1 0', 'crash n2 0'];
+  const second = ['cut n1>n3', 'restart n2', 'restart n3', 'timeout n3', 'quiet', 'ask n3 1 "B"', 'on'];
+  expect(wished(changed(scene, forgets), [...first, ...second]).said.at(-1)).toBe(
+    'Broken: One value is chosen for each slot. n3 has B in slot 1, and A was chosen before.',
+  );
+});
+
+test('a person who chooses at random breaks nothing, and Play goes on from there', () => holdAtRandom(scene, 3));
+more('so it is with many seeds', () => holdAtRandom(scene, 60));
