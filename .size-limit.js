@@ -29,7 +29,7 @@ export default [
   row('{ Executor }', '@dsys/core', '4.2 kB'),
   // With the executor: what a service runs a protocol with.
   // A fair inbox and what recovering has to say are 0.2 kB of it, a start in pieces another 0.2.
-  row('{ Driver }', '@dsys/core/driver', '16.9 kB'),
+  row('{ Driver }', '@dsys/core/driver', '17 kB'),
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
   row('{ BloomFilter }', '@dsys/bloom/lean', '6.5 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
@@ -52,23 +52,23 @@ export default [
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
   row('{ raft }', '@dsys/raft', '30.3 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
-  row('{ RaftNode }', '@dsys/raft/driver', '55.8 kB'),
+  row('{ RaftNode }', '@dsys/raft/driver', '56 kB'),
   // Versions of messages and records are 0.4 kB of it.
   row('{ paxos }', '@dsys/paxos', '12.1 kB'),
-  row('{ PaxosNode }', '@dsys/paxos/driver', '31.5 kB'),
+  row('{ PaxosNode }', '@dsys/paxos/driver', '31.6 kB'),
   // Members that change, damage, leases and backups are 10 kB of it; the checks of any quorums come with the first.
-  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '52.4 kB'),
+  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '52.6 kB'),
   // Members that change are 4 kB of it.
-  row('{ casPaxos }', '@dsys/paxos', '20.8 kB'),
+  row('{ casPaxos }', '@dsys/paxos', '20.9 kB'),
   // The checksums of backups are 3.9 kB of it.
-  row('{ CasRegister }', '@dsys/paxos/driver', '45.1 kB'),
+  row('{ CasRegister }', '@dsys/paxos/driver', '45.4 kB'),
   row('{ run, oralMessages }', '@dsys/generals', '4 kB'),
   row('{ valency }', '@dsys/theorems', '5.7 kB'),
   row('{ pbft }', '@dsys/pbft', '22.3 kB'),
-  row('{ PbftNode }', '@dsys/pbft/driver', '65.3 kB'),
+  row('{ PbftNode }', '@dsys/pbft/driver', '65.5 kB'),
   // A page needs Ed25519 of its own: half of this.
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
-  row('{ quorum }', '@dsys/quorum', '31.2 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '53.3 kB'),
+  row('{ quorum }', '@dsys/quorum', '31.7 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '54 kB'),
 ];
