@@ -12,7 +12,7 @@ const BOTH = { asked: [append('n1', 'x'), append('n2', 'y')], maxStates: 20_000 
 
 test('each value is made from the one that was decided before it, in every state', () => {
   const { violation, isComplete, states, sometimes } = exploreSpace(BOTH);
-  expect({ violation, isComplete, states }).toEqual({ violation: null, isComplete: true, states: 3_348 });
+  expect({ violation, isComplete, states }).toEqual({ violation: null, isComplete: true, states: 17_104 });
   for (const [what, count] of Object.entries(sometimes)) expect(count, what).toBeGreaterThan(0);
 });
 

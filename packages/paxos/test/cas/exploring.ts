@@ -1,6 +1,7 @@
 /**
  * Registers as worlds of which every state is visited. The network only grows, so messages are lost, repeated and overtake one
- * another for nothing. No clock runs: proposers have the ballots that they begin when they are asked.
+ * another for nothing. Each node's timer runs out once at most: a proposer gives up then, and an acceptor sweeps. Further sweeps would
+ * begin ballots without end.
  */
 import { type Exploration, explore, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
@@ -31,7 +32,7 @@ export function exploreSpace({ asked, protocol, maxStates }: Space): Exploration
       network: 'set',
       recordHistory: false,
       fused: true,
-      budget: { asks: asked.map(({ node, op }, i) => ({ node, client: i + 1, op })) },
+      budget: { timeouts: 1, asks: asked.map(({ node, op }, i) => ({ node, client: i + 1, op })) },
     },
   ).boot();
   return explore(worldSystem<CasWorld, SimAction>(world, { complete: dropDeadLetters }), {
@@ -43,7 +44,7 @@ export function exploreSpace({ asked, protocol, maxStates }: Space): Exploration
   });
 }
 
-/** Requests that an acceptor has passed can't matter any more: nobody begins a ballot after a refusal, since no clock runs. */
+/** Requests that an acceptor has passed can't matter any more: refusals are lost, so no node begins a second ballot. */
 function dropDeadLetters(world: CasWorld): void {
   for (const frame of world.network.inOrder()) {
     const { parts } = world.system.protocol.decodeMessage(frame.bytes);
