@@ -75,6 +75,7 @@ export {
 export { joinBytes } from './join-bytes.js';
 export { type Kept, keepFrom } from './kept-bytes.js';
 export { decodeOfKind } from './of-kind.js';
+export { type OptionNames, resolveOptions, type UnknownOptionPolicy } from './option-names.js';
 export { ByteReader, type Read, type Scope } from './reader.js';
 export { readVarint, readVarint64, readZigzag, writeVarint, writeVarint64, writeZigzag } from './varint.js';
 export { ByteWriter, type ByteWriterOptions, type Write } from './writer.js';
