@@ -40,5 +40,6 @@ export type {
   ObservableResult,
 } from './metrics.js';
 export type { Log, LogField, LogLevel, Trace, TraceStep } from './observe.js';
+export { CALL_OPTION_NAMES, LOG_NODE_OPTION_NAMES, NODE_OPTION_NAMES } from './option-names.js';
 export type { DriverOptions } from './options.js';
 export type { DriverStatus } from './status.js';
