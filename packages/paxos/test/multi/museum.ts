@@ -307,6 +307,16 @@ export const logRows: readonly Row[] = [
     systems: BOTH,
   },
   {
+    id: 'P24',
+    sentence: 'A leader counts acknowledgements from another ballot.',
+    file: 'src/multi/feeding.ts',
+    find: 'if (peer === undefined || !isSameBallot(message.ballot, s.promised)) return;',
+    replace: 'if (peer === undefined) return;',
+    killedBy: SCENARIOS,
+    regression: 'P24: a re-elected leader ignores an acknowledgement from its earlier ballot',
+    systems: BOTH,
+  },
+  {
     id: 'G5',
     sentence: 'A node says that it is ready while it lacks slots that are chosen.',
     file: 'src/multi/following.ts',

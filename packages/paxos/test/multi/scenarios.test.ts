@@ -282,3 +282,25 @@ test('a new leader is not deposed by the late refusal of a candidate that follow
   hand.deliverOne(refusal!);
   expect(hand.state('n1').role).toBe('follower');
 });
+
+test('P24: a re-elected leader ignores an acknowledgement from its earlier ballot', () => {
+  const hand = begun();
+  hand.propose('n1', 'b');
+  hand.flush('n1');
+  hand.deliver({ from: 'n1', to: 'n2', type: 'accept' });
+  hand.flush('n2');
+  const stale = hand.waiting({ from: 'n2', to: 'n1', type: 'accepted' }).at(-1)!;
+  expect(stale.message).toMatchObject({ index: 2 });
+  hand.lose();
+  while (hand.state('n1').role === 'leader') hand.wake('n1');
+  hand.lose();
+  hand.elect('n1', ['n3']);
+  hand.flush('n1');
+  // Heartbeat rounds restart with each ballot. Catch up, so that only the ballot marks the message as stale.
+  const { round } = stale.message as Extract<LogMessage, { type: 'accepted' }>;
+  while (hand.state('n1').leading!.round < round) hand.wake('n1');
+  hand.deliverOne(stale);
+  expect(hand.applied('n1')).toEqual(['a']);
+  hand.settle(['n1', 'n3']);
+  expect(hand.applied('n1')).toEqual(['a', 'b']);
+});
