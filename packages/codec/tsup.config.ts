@@ -4,4 +4,5 @@ export default library({
   index: 'src/index.ts',
   rehearsal: 'src/rehearsal.ts',
   testing: 'src/testing/index.ts',
+  'upgrade-testing': 'src/upgrade-testing.ts',
 });

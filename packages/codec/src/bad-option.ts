@@ -25,7 +25,7 @@ export function wrongType(option: string, type: string, value: unknown): TypeErr
  * Returns the options unchanged. Throws `TypeError` for a value that is not an object. Otherwise a number would count
  * as an object without fields, and silently get all defaults.
  */
-export function optionsOf<T extends object>(options: T): T {
+export function requireOptions<T extends object>(options: T): T {
   if (typeof options !== 'object' || options === null || Array.isArray(options))
     throw wrongType('options', 'an object', options);
   return options;

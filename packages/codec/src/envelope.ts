@@ -12,7 +12,7 @@
  * over all before it) finds damage, not malice.
  */
 import { xxh64Bytes } from '@dsys/hash';
-import { optionsOf, wrongType } from './bad-option.js';
+import { requireOptions, wrongType } from './bad-option.js';
 import { checkBytes, readFixedBytes, writeFixedBytes } from './bytes.js';
 import { EncodeError } from './errors.js';
 import { readU8, readU32, writeU8, writeU32, writeU64Lanes } from './fixed.js';
@@ -61,7 +61,7 @@ export interface Envelope {
 
 /** Puts a payload of less than 4 GiB into an envelope: 24 bytes more, in an `ArrayBuffer` of its own. */
 export function sealEnvelope(options: EnvelopeKind, payload: Uint8Array): Uint8Array<ArrayBuffer> {
-  const { kind, version } = optionsOf(options);
+  const { kind, version } = requireOptions(options);
   checkBytes('payload', payload);
   if (!/^[a-z0-9-]{1,7}$/.test(kind) || !(version > 0))
     throw new EncodeError(
@@ -86,7 +86,7 @@ export function sealEnvelope(options: EnvelopeKind, payload: Uint8Array): Uint8A
  * once and copies none.
  */
 export function openEnvelope(bytes: Uint8Array, options: OpenEnvelopeOptions): Envelope {
-  const { kind, versions, maxBytes } = optionsOf(options);
+  const { kind, versions, maxBytes } = requireOptions(options);
   if (typeof versions?.join !== 'function') throw wrongType('versions', 'an array of numbers', versions);
   const reader = new ByteReader(bytes);
   if (readU32(reader, 'magic') !== MAGIC)

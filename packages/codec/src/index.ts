@@ -16,7 +16,7 @@
  */
 
 export { assert, InvariantViolation, unreachable } from './assert.js';
-export { type BadOption, mustBe, optionsOf, outOfRange, wrongType } from './bad-option.js';
+export { type BadOption, mustBe, outOfRange, requireOptions, wrongType } from './bad-option.js';
 export {
   readBytes,
   readBytesCopy,
@@ -35,6 +35,7 @@ export {
   writeList,
   writeNullable,
 } from './compose.js';
+export { optionsOf, writers } from './deprecated.js';
 export {
   type Envelope,
   type EnvelopeHead,
@@ -79,4 +80,4 @@ export { type OptionNames, resolveOptions, type UnknownOptionPolicy } from './op
 export { ByteReader, type Read, type Scope } from './reader.js';
 export { readVarint, readVarint64, readZigzag, writeVarint, writeVarint64, writeZigzag } from './varint.js';
 export { ByteWriter, type ByteWriterOptions, type Write } from './writer.js';
-export { writers } from './writers.js';
+export { writerPool } from './writers.js';

@@ -1,5 +1,6 @@
-import { mustBe, optionsOf, outOfRange } from './bad-option.js';
+import { mustBe, outOfRange } from './bad-option.js';
 import { EncodeError } from './errors.js';
+import { type OptionNames, resolveOptions } from './option-names.js';
 
 /** A function that writes one value: `writeU8`, `writeVarint`, or your own. */
 export type Write<T> = (writer: ByteWriter, value: T) => void;
@@ -15,6 +16,7 @@ export interface ByteWriterOptions {
   readonly chunkBytes?: number;
 }
 
+const OPTION_NAMES: OptionNames<ByteWriterOptions> = { maxBytes: true, chunkBytes: true };
 const LARGEST_CHUNK = 32 * 1024;
 
 /**
@@ -37,7 +39,7 @@ export class ByteWriter {
   #chunkBytes: number;
 
   constructor(options: ByteWriterOptions = {}) {
-    const { maxBytes = 64 * 1024 * 1024, chunkBytes = 256 } = optionsOf(options);
+    const { maxBytes = 64 * 1024 * 1024, chunkBytes = 256 } = resolveOptions('ByteWriter', options, OPTION_NAMES);
     checkOption('maxBytes', maxBytes);
     checkOption('chunkBytes', chunkBytes);
     this.maxBytes = maxBytes;

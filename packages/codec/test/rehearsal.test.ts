@@ -1,29 +1,29 @@
 import { expect, test } from 'vitest';
 import { isDecodeError } from '../src/index.js';
-import { asFirst, inVersion, NEXT_VERSION, needsNewer } from '../src/rehearsal.js';
+import { NEXT_VERSION, needsNewer, toVersion, toVersion1 } from '../src/upgrade-testing.js';
 
 const FIRST = Uint8Array.of(1, 250, 7);
 
 test('bytes come back from the next version as they were', () => {
-  const next = inVersion(NEXT_VERSION, FIRST);
+  const next = toVersion(NEXT_VERSION, FIRST);
   expect([...next]).toEqual([2, 250, 7, 3]);
-  expect(asFirst(next)).toEqual(FIRST);
+  expect(toVersion1(next)).toEqual(FIRST);
   expect(FIRST[0]).toBe(1);
 });
 
 test('bytes of version 1 stay', () => {
-  for (const version of [undefined, 1]) expect(inVersion(version, FIRST)).toBe(FIRST);
-  expect(asFirst(FIRST)).toBe(FIRST);
+  for (const version of [undefined, 1]) expect(toVersion(version, FIRST)).toBe(FIRST);
+  expect(toVersion1(FIRST)).toBe(FIRST);
 });
 
 test('a flipped bit is refused', () => {
-  const next = inVersion(NEXT_VERSION, FIRST);
+  const next = toVersion(NEXT_VERSION, FIRST);
   next[1] ^= 1;
-  expect(() => asFirst(next)).toThrow(expect.toSatisfy(isDecodeError));
+  expect(() => toVersion1(next)).toThrow(expect.toSatisfy(isDecodeError));
 });
 
 test('the older release refuses a log with one record of the next version', () => {
   expect(needsNewer([{ bytes: FIRST }])).toBe(false);
-  expect(needsNewer([{ bytes: FIRST }, { bytes: inVersion(NEXT_VERSION, FIRST) }])).toBe(true);
+  expect(needsNewer([{ bytes: FIRST }, { bytes: toVersion(NEXT_VERSION, FIRST) }])).toBe(true);
   expect(() => needsNewer([{}])).toThrow(TypeError);
 });

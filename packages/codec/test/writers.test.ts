@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { joinBytes, keepFrom, writeBytes, writers } from '../src/index.js';
+import { joinBytes, keepFrom, writeBytes, writerPool } from '../src/index.js';
 
-describe('writers', () => {
+describe('writerPool', () => {
   test('small messages share one writer, and each is whole though the one before was given up half way', () => {
-    const writerFor = writers();
+    const writerFor = writerPool();
     const first = writerFor();
     writeBytes(first, Uint8Array.of(1));
     const message = first.finish();
@@ -18,7 +18,7 @@ describe('writers', () => {
   });
 
   test('a large message has memory of its own, and two codecs don’t write into each other', () => {
-    const [one, other] = [writers(), writers()];
+    const [one, other] = [writerPool(), writerPool()];
     expect(one(100_000).buffer.length).toBe(100_000);
     expect(one()).not.toBe(other());
   });

@@ -1,4 +1,5 @@
-import { optionsOf, wrongType } from '../bad-option.js';
+import { wrongType } from '../bad-option.js';
+import { resolveOptions } from '../option-names.js';
 import type { CheckOptions, CodecUnderTest } from './codec-under-test.js';
 import { LAWS } from './laws.js';
 import { type Tally, Trial } from './trial.js';
@@ -14,7 +15,7 @@ export interface CodecLaw {
 export function codecLaws<T>(codec: CodecUnderTest<T>, options: CheckOptions = {}): CodecLaw[] {
   if (typeof codec?.encode !== 'function' || typeof codec.decode !== 'function')
     throw wrongType('codec', 'an object with `encode`, `decode` and `samples`', codec);
-  optionsOf(options);
+  resolveOptions('codecLaws', options, { seed: true, runs: true, sampleCount: true, only: true });
   return LAWS.map(({ name, check }) => ({
     name,
     check: () => new Trial(name, codec, options).run(check),
