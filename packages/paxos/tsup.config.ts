@@ -4,5 +4,6 @@ export default library({
   index: 'src/index.ts',
   driver: 'src/driver/index.ts',
   operator: 'src/operator/index.ts',
+  'upgrade-testing': 'src/upgrade-testing.ts',
   rehearsal: 'src/rehearsal.ts',
 });

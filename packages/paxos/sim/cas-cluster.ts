@@ -1,7 +1,7 @@
 /** Nodes that keep registers, as a system for seeds. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System } from '@dsys/sim';
-import { type CasGroup, type CasOptions, type CasPaxosCore, type CasWords, casPaxos } from '../src/index.js';
+import { type CasGroup, type CasOptions, type CasPaxosCore, type CasTypes, casPaxos } from '../src/index.js';
 import {
   CAS_FOUNDERS,
   CAS_POOL,
@@ -19,17 +19,17 @@ export interface CasClusterOptions {
   readonly nodes?: readonly string[];
   readonly options?: CasOptions;
   /** Default: the right one. */
-  readonly protocol?: (of: CasGroup) => Protocol<CasWords>;
+  readonly protocol?: (of: CasGroup) => Protocol<CasTypes>;
 }
 
 /** Everything is small, so that disks are compacted and messages are split. */
 const SMALL: CasOptions = {
-  ballotMs: 150,
+  ballotTimeoutMs: 150,
   retryMs: { min: 10, max: 200 },
-  patienceMs: 2_000,
-  sweepMs: 100,
+  requestTimeoutMs: 2_000,
+  tombstoneGcIntervalMs: 100,
   batchBytes: 400,
-  spareRecords: 20,
+  maxObsoleteRecords: 20,
 };
 
 export const casSystem = ({
@@ -37,7 +37,7 @@ export const casSystem = ({
   nodes = ['n1', 'n2', 'n3'],
   options = {},
   protocol = casPaxos,
-}: CasClusterOptions = {}): System<CasWords, CasOp> => ({
+}: CasClusterOptions = {}): System<CasTypes, CasOp> => ({
   name,
   protocol: protocol({ cluster: 'sim', members: nodes.map((id) => ({ id })), changes: CHANGES }),
   nodes,
@@ -61,8 +61,8 @@ export const casMembersSystem = ({
   more = [],
 }: Pick<CasClusterOptions, 'name' | 'options' | 'protocol'> & {
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
-  readonly more?: readonly Monitor<CasWords, any>[];
-} = {}): System<CasWords, CasMembersOp> => ({
+  readonly more?: readonly Monitor<CasTypes, any>[];
+} = {}): System<CasTypes, CasMembersOp> => ({
   name,
   protocol: protocol(CAS_MEMBERS_GROUP),
   nodes: CAS_POOL,
@@ -84,7 +84,7 @@ export const CAS_RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 };
 
 /** How a trace shows a node. */
-export const CAS_SHOW: Show<CasWords> = {
+export const CAS_SHOW: Show<CasTypes> = {
   core(core) {
     const { slots, works, floor, members } = (core as CasPaxosCore).state;
     return `era ${members.era}, ${slots.size} keys, ${works.size} at work, floor ${floor?.round ?? 'none'}`;

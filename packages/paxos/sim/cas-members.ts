@@ -1,7 +1,7 @@
 /** Clients that also change the members, and the monitors of that. */
 import { below } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, System, Workload } from '@dsys/sim';
-import type { CasMembers, CasPaxosCore, CasWords } from '../src/index.js';
+import type { CasMembers, CasPaxosCore, CasTypes } from '../src/index.js';
 import { type CasOp, casJudge, casWorkload } from './cas-work.js';
 
 /** The voters of a target are ids. */
@@ -14,7 +14,7 @@ export const CAS_FOUNDERS: readonly string[] = CAS_POOL.slice(0, 3);
 /** So many of a hundred requests are for other members. In peace none is. */
 const CHANGES = 4;
 
-export const casMembersWorkload: Workload<CasWords, CasMembersOp> = {
+export const casMembersWorkload: Workload<CasTypes, CasMembersOp> = {
   next(random, client, count, isPeaceful) {
     const op = casWorkload.next(random, client, count, isPeaceful);
     if (isPeaceful || below(random, 100) >= CHANGES) return op;
@@ -50,7 +50,7 @@ const SIGHTS = {
 } as const;
 
 /** Every node knows the same members for an era. */
-export const casMembersAgree: Monitor<CasWords, Readonly<Record<number, string>>> = {
+export const casMembersAgree: Monitor<CasTypes, Readonly<Record<number, string>>> = {
   name: 'an era has one list of members, on every node',
   init: {},
   sometimes: Object.values(SIGHTS),
@@ -86,7 +86,7 @@ function see({ voters, next, era }: CasMembers, isAsked: boolean, sometimes: (wh
 }
 
 /** Faults have ended a while ago: no change is left half-way, and all members know of the last. */
-export const casMembersAtPeace: NonNullable<System<CasWords, CasMembersOp>['atPeace']> = (world) => {
+export const casMembersAtPeace: NonNullable<System<CasTypes, CasMembersOp>['atPeace']> = (world) => {
   const states = [...world.nodes.values()].flatMap(({ executor }) =>
     executor === null ? [] : [(executor.core as CasPaxosCore).state],
   );

@@ -8,13 +8,13 @@ import {
   type CasPart,
   type CasPaxosCore,
   type CasRecord,
+  type CasTypes,
   type CasVote,
-  type CasWords,
   compareBallots,
 } from '../src/index.js';
 import { ByKey } from './by-key.js';
 
-type Stepped = Extract<WorldEvent<CasWords>, { type: 'stepped' }>;
+type Stepped = Extract<WorldEvent<CasTypes>, { type: 'stepped' }>;
 
 const NOTHING: readonly CasPart[] = [];
 
@@ -47,7 +47,7 @@ interface Course {
 }
 
 /** A quorum's votes decide, whether or not any node ever learns of it. */
-export const changesFollow: Monitor<CasWords, Course> = {
+export const changesFollow: Monitor<CasTypes, Course> = {
   name: 'each value is made from the one that was decided before it',
   init: { polls: new ByKey(), writes: new Map() },
   observe(course, event, report) {
@@ -135,7 +135,7 @@ interface Disk {
 
 const EMPTY: Disk = { era: 0, promised: new ByKey(), voted: new ByKey(), writes: [] };
 
-export const disksHold: Monitor<CasWords, ReadonlyMap<string, Disk>> = {
+export const disksHold: Monitor<CasTypes, ReadonlyMap<string, Disk>> = {
   name: 'promises and votes are on disk before they are said',
   init: new Map(),
   observe(disks, event, report) {
@@ -218,7 +218,7 @@ const AGAIN = 'a deleted key is written again';
 const COMPACTED = 'the disk is compacted';
 
 /** Sights without which a green run proves little. */
-export const casSightings: Monitor<CasWords, ReadonlySet<string>> = {
+export const casSightings: Monitor<CasTypes, ReadonlySet<string>> = {
   name: 'sightings',
   init: new Set(),
   sometimes: [MET, ADOPTED, SHORT, DROPPED, AGAIN, COMPACTED],

@@ -1,15 +1,15 @@
 /** Nodes of registers that are started as this release and as the next one, in any order. */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
-import type { CasGroup, CasPaxosCore, CasWords } from '../src/index.js';
-import { needsNewer, twoCasReleases } from '../src/rehearsal.js';
+import type { CasGroup, CasPaxosCore, CasTypes } from '../src/index.js';
+import { mockCasUpgrade, needsNewer } from '../src/upgrade-testing.js';
 
 const SPOKEN = 'a message of version 2 is delivered';
 const WRITTEN = 'a record of version 2 is written';
 const BACK = 'a node goes back to the older release';
 
 /** The nodes that have last run the newer release. */
-export const casVersions: Monitor<CasWords, readonly string[]> = {
+export const casVersions: Monitor<CasTypes, readonly string[]> = {
   name: 'versions',
   init: [],
   sometimes: [SPOKEN, WRITTEN, BACK],
@@ -29,9 +29,9 @@ export const casVersions: Monitor<CasWords, readonly string[]> = {
 /** The same system, where each start of a node draws the release, as far as its disk allows. */
 export function ofTwoCasReleases<Op>(
   of: CasGroup,
-  make: (protocol: () => System<CasWords, Op>['protocol']) => System<CasWords, Op>,
-): System<CasWords, Op> {
-  const { older, newer } = twoCasReleases(of);
+  make: (protocol: () => System<CasTypes, Op>['protocol']) => System<CasTypes, Op>,
+): System<CasTypes, Op> {
+  const { older, newer } = mockCasUpgrade(of);
   return {
     ...make(() => newer),
     software(id, { boot, records }) {

@@ -7,7 +7,7 @@ import { keyValue, linearizable } from '@dsys/check';
 import { below } from '@dsys/core';
 import type { HistoryEvent, Judgement, Workload } from '@dsys/sim';
 import { pairOf } from '../src/cas/change.js';
-import { type CasWords, type Changes, encodeRequest } from '../src/index.js';
+import { type CasTypes, type Changes, encodeRequest } from '../src/index.js';
 import { textOf } from './decisions.js';
 
 /** An operation on one register. Its values are texts. */
@@ -35,7 +35,7 @@ export const CLIENTS = 8;
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const NOTHING = new Uint8Array(0);
 
-export const casWorkload: Workload<CasWords, CasOp> = {
+export const casWorkload: Workload<CasTypes, CasOp> = {
   next(random, client, count) {
     const place = below(random, 2 * KEYS);
     const unknown = Math.floor(client / CLIENTS);

@@ -37,7 +37,7 @@ export function rowSystem({
       incarnation: disk,
       seed: of.acceptors.indexOf(id),
       retryMs: { min: 40, max: 400 },
-      learnMs: 600,
+      learnIntervalMs: 600,
     }),
     workload,
     monitors: [decisionsAgree, votesAgree, memoriesLast, sightings, ...more],

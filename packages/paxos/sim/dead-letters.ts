@@ -4,7 +4,7 @@
  * is judged by what is durable there.
  */
 import type { Frame, World } from '@dsys/sim';
-import { compareBallots, type PaxosMessage, type PaxosState, type PaxosWords } from '../src/index.js';
+import { compareBallots, type PaxosMessage, type PaxosState, type PaxosTypes } from '../src/index.js';
 import { stateOf } from './instance.js';
 
 export interface LettersOptions {
@@ -15,7 +15,7 @@ export interface LettersOptions {
 }
 
 /** Takes them out. */
-export function dropDeadLetters<Op>(world: World<PaxosWords, Op>, options: LettersOptions): void {
+export function dropDeadLetters<Op>(world: World<PaxosTypes, Op>, options: LettersOptions): void {
   const stateAt = (id: string) => stateOf(world.nodes.get(id)!.executor!.core);
   for (const frame of world.network.inOrder()) {
     const message = messageIn(world, frame);
@@ -63,7 +63,7 @@ function isDead(
 /** Frames of all forks share their bytes. */
 const READ = /* @__PURE__ */ new WeakMap<Uint8Array, PaxosMessage>();
 
-function messageIn<Op>(world: World<PaxosWords, Op>, { bytes }: Frame): PaxosMessage {
+function messageIn<Op>(world: World<PaxosTypes, Op>, { bytes }: Frame): PaxosMessage {
   let message = READ.get(bytes);
   if (message === undefined) {
     message = world.system.protocol.decodeMessage(bytes);

@@ -1,19 +1,19 @@
 /** The two promises of Paxos (Paxos Made Simple §2.1), as nodes tell them to their users. */
 import type { Monitor } from '@dsys/sim';
-import type { PaxosWords } from '../src/index.js';
+import type { PaxosTypes } from '../src/index.js';
 
 /** A value as text. */
 export const textOf = (value: Uint8Array): string => new TextDecoder().decode(value);
 
 /** The values that nodes have called chosen in this step. */
-function chosenIn(event: Parameters<Monitor<PaxosWords>['observe']>[1]): string[] {
+function chosenIn(event: Parameters<Monitor<PaxosTypes>['observe']>[1]): string[] {
   if (event.type !== 'stepped') return [];
   return event.outputs.flatMap((output) =>
     output.type === 'event' && output.event.type === 'chosen' ? [textOf(output.event.value)] : [],
   );
 }
 
-export const oneValue: Monitor<PaxosWords, string | null> = {
+export const oneValue: Monitor<PaxosTypes, string | null> = {
   name: 'one value is chosen',
   init: null,
   sometimes: ['a value is chosen'],
@@ -28,7 +28,7 @@ export const oneValue: Monitor<PaxosWords, string | null> = {
   },
 };
 
-export const wasProposed: Monitor<PaxosWords, readonly string[]> = {
+export const wasProposed: Monitor<PaxosTypes, readonly string[]> = {
   name: 'a chosen value was proposed',
   init: [],
   observe(proposed, event, report) {

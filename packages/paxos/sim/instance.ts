@@ -2,7 +2,7 @@
 import type { CoreOf, Protocol } from '@dsys/core';
 import { coreBehind } from '@dsys/core/testing';
 import type { Monitor, System, Workload } from '@dsys/sim';
-import { type PaxosCore, type PaxosInstance, type PaxosOptions, type PaxosWords, paxos } from '../src/index.js';
+import { type PaxosCore, type PaxosInstance, type PaxosOptions, type PaxosTypes, paxos } from '../src/index.js';
 import { oneValue, textOf, wasProposed } from './decisions.js';
 
 /** A value as text. */
@@ -16,9 +16,9 @@ export interface InstanceOptions {
   readonly of?: PaxosInstance;
   readonly options?: PaxosOptions;
   /** Default: the right one. */
-  readonly protocol?: Protocol<PaxosWords>;
+  readonly protocol?: Protocol<PaxosTypes>;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
-  readonly monitors?: readonly Monitor<PaxosWords, any>[];
+  readonly monitors?: readonly Monitor<PaxosTypes, any>[];
 }
 
 export function instanceSystem({
@@ -27,7 +27,7 @@ export function instanceSystem({
   options = {},
   protocol = paxos(of),
   monitors = [oneValue, wasProposed],
-}: InstanceOptions = {}): System<PaxosWords, Op> {
+}: InstanceOptions = {}): System<PaxosTypes, Op> {
   const { acceptors, proposers = acceptors, learners = acceptors } = of;
   const nodes = [...new Set([...acceptors, ...proposers, ...learners])].sort();
   return {
@@ -40,7 +40,7 @@ export function instanceSystem({
   };
 }
 
-const proposals = (proposers: readonly string[]): Workload<PaxosWords, Op> => ({
+const proposals = (proposers: readonly string[]): Workload<PaxosTypes, Op> => ({
   next: (_random, client, count) => `${client}.${count}`,
   takes: (id) => proposers.includes(id),
   describe: (value) => ({ f: 'propose', value }),
@@ -52,4 +52,4 @@ const proposals = (proposers: readonly string[]): Workload<PaxosWords, Op> => ({
 });
 
 /** The state of a core, or of the one behind a planted fault. */
-export const stateOf = (core: CoreOf<PaxosWords>): PaxosCore['state'] => (coreBehind(core) as PaxosCore).state;
+export const stateOf = (core: CoreOf<PaxosTypes>): PaxosCore['state'] => (coreBehind(core) as PaxosCore).state;

@@ -1,7 +1,7 @@
 /** Nodes that keep a log, as a system for seeds. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
-import { type MultiPaxosGroup, type MultiPaxosOptions, type MultiPaxosWords, multiPaxos } from '../src/index.js';
+import { type MultiPaxosGroup, type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../src/index.js';
 import { disksHold, stateOf } from './multi-disks.js';
 import { inOneMind, sightings, slotsAgree } from './multi-logs.js';
 import { FOUNDERS, type MembersOp, membersAgree, membersInOneMind, membersWorkload, POOL } from './multi-members.js';
@@ -15,9 +15,9 @@ export interface LogOptions {
   readonly options?: MultiPaxosOptions;
   readonly isMachineDurable?: boolean;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
-  readonly more?: readonly Monitor<MultiPaxosWords, any>[];
+  readonly more?: readonly Monitor<MultiPaxosTypes, any>[];
   /** Default: the right one. */
-  readonly protocol?: (of: MultiPaxosGroup) => Protocol<MultiPaxosWords>;
+  readonly protocol?: (of: MultiPaxosGroup) => Protocol<MultiPaxosTypes>;
 }
 
 /** Everything is small, so that promises have pages, logs are compacted, and windows are full. */
@@ -29,7 +29,7 @@ const SMALL: MultiPaxosOptions = {
   chunkBytes: 100,
   appendBytes: 130,
   windowBytes: 1_000,
-  unchosenBytes: 2_000,
+  maxUnchosenBytes: 2_000,
 };
 
 export function logSystem({
@@ -40,7 +40,7 @@ export function logSystem({
   isMachineDurable = false,
   more = [],
   protocol = multiPaxos,
-}: LogOptions = {}): System<MultiPaxosWords, Op> {
+}: LogOptions = {}): System<MultiPaxosTypes, Op> {
   const members = nodes.map((id) => ({ id, address: id }));
   return {
     name,
@@ -67,13 +67,19 @@ export function membersSystem({
   nodes = POOL,
   more = [],
 }: Pick<LogOptions, 'name' | 'options' | 'protocol' | 'nodes' | 'more'> & {
-  readonly workload?: Workload<MultiPaxosWords, MembersOp>;
-} = {}): System<MultiPaxosWords, MembersOp> {
+  readonly workload?: Workload<MultiPaxosTypes, MembersOp>;
+} = {}): System<MultiPaxosTypes, MembersOp> {
   return {
     name,
     protocol: protocol(GROUP),
     nodes,
-    options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: POOL.indexOf(id), changeSlots: 5, ...options }),
+    options: (id, { disk }) => ({
+      ...SMALL,
+      incarnation: disk,
+      seed: POOL.indexOf(id),
+      reconfigurationDelaySlots: 5,
+      ...options,
+    }),
     machine: store,
     workload: work,
     monitors: [slotsAgree, disksHold, membersAgree, sightings, ...more],
@@ -94,7 +100,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 };
 
 /** How a trace shows a node. */
-export const SHOW: Show<MultiPaxosWords> = {
+export const SHOW: Show<MultiPaxosTypes> = {
   core(core) {
     const { role, promised, log, storedIndex, chosenIndex, appliedIndex } = stateOf(core);
     const ballot = promised === null ? 'no ballot' : `round ${promised.round} of ${promised.id}`;

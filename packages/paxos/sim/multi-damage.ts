@@ -1,6 +1,6 @@
 /** The monitor of damaged disks: a node that has forgotten what it said is no voter until the members name it anew. */
 import type { Monitor } from '@dsys/sim';
-import type { MultiPaxosWords } from '../src/index.js';
+import type { MultiPaxosTypes } from '../src/index.js';
 import { partsOf } from '../src/multi/members.js';
 import { mayLead } from '../src/multi/state.js';
 import { stateOf } from './multi-disks.js';
@@ -12,7 +12,7 @@ const SIGHTS = {
   leads: 'a node leads whose disk was damaged',
 } as const;
 
-export const damageIsKept: Monitor<MultiPaxosWords, null> = {
+export const damageIsKept: Monitor<MultiPaxosTypes, null> = {
   name: 'a damaged disk is no voter until it is named anew',
   init: null,
   sometimes: Object.values(SIGHTS),

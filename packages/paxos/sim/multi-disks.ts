@@ -8,7 +8,7 @@ import {
   type LogRecord,
   type LogState,
   type MultiPaxosCore,
-  type MultiPaxosWords,
+  type MultiPaxosTypes,
   type SlotEntry,
 } from '../src/index.js';
 import { partsOf } from '../src/multi/members.js';
@@ -38,7 +38,7 @@ const EMPTY: Disk = {
   former: null,
 };
 
-export const disksHold: Monitor<MultiPaxosWords, ReadonlyMap<string, Disk>> = {
+export const disksHold: Monitor<MultiPaxosTypes, ReadonlyMap<string, Disk>> = {
   name: 'votes are on disk before they are said, stay there, and choose a value as a quorum',
   init: new Map(),
   observe(disks, event, report) {

@@ -1,11 +1,11 @@
 /** Shows that leases are used. Whether they hold, the judge of the clients' reads finds out. */
 import type { Monitor } from '@dsys/sim';
-import type { MultiPaxosWords } from '../src/index.js';
+import type { MultiPaxosTypes } from '../src/index.js';
 import { stateOf } from './multi-disks.js';
 
 const BY_LEASE = 'a leader answers a read at once, by its lease';
 
-export const leaseSightings: Monitor<MultiPaxosWords, null> = {
+export const leaseSightings: Monitor<MultiPaxosTypes, null> = {
   name: 'reads by leases',
   init: null,
   sometimes: [BY_LEASE],

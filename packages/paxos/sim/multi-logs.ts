@@ -1,6 +1,6 @@
 /** The promise of every replicated log, as state machines see it; and sights without which a green run proves little. */
 import type { Monitor, SimNode, System } from '@dsys/sim';
-import { compareBallots, type LogState, type MultiPaxosWords, type SlotEntry } from '../src/index.js';
+import { compareBallots, type LogState, type MultiPaxosTypes, type SlotEntry } from '../src/index.js';
 import { stateOf } from './multi-disks.js';
 import type { Op } from './multi-store.js';
 
@@ -15,7 +15,7 @@ const NOOP = 'noop';
 /** With the time, by which sessions expire: that has to be the same everywhere too (P21). */
 const textOf = ({ timeMs, bytes }: Pick<SlotEntry, 'timeMs' | 'bytes'>): string => `${bytes.join()} at ${timeMs}`;
 
-export const slotsAgree: Monitor<MultiPaxosWords, Logs> = {
+export const slotsAgree: Monitor<MultiPaxosTypes, Logs> = {
   name: 'a slot has one value, on every node',
   init: { values: [], handed: {} },
   only: ['recover', 'install', 'apply'],
@@ -60,7 +60,7 @@ const SIGHTS = {
   full: 'a disk is full',
 } as const;
 
-export const sightings: Monitor<MultiPaxosWords, null> = {
+export const sightings: Monitor<MultiPaxosTypes, null> = {
   name: 'sightings',
   init: null,
   only: ['answered', 'refused', 'install', 'send', 'answer', 'event'],
@@ -101,7 +101,7 @@ function* recoveredBy({ log, chosenIndex, agreedIndex, promised }: Readonly<LogS
 const UNDER_WAY = 32;
 
 /** Faults have ended a while ago: all nodes run, follow one leader, and have equal state machines where they have come as far. */
-export const inOneMind: NonNullable<System<MultiPaxosWords, Op>['atPeace']> = (world) => {
+export const inOneMind: NonNullable<System<MultiPaxosTypes, Op>['atPeace']> = (world) => {
   const nodes = [...world.nodes.values()];
   const down = nodes.find(({ executor }) => executor === null);
   if (down !== undefined) return `${down.id} is down.`;
@@ -122,7 +122,7 @@ export const inOneMind: NonNullable<System<MultiPaxosWords, Op>['atPeace']> = (w
   return null;
 };
 
-const isAsFar = (one: SimNode<MultiPaxosWords>, other: SimNode<MultiPaxosWords>): boolean =>
+const isAsFar = (one: SimNode<MultiPaxosTypes>, other: SimNode<MultiPaxosTypes>): boolean =>
   one.work === null &&
   other.work === null &&
   stateOf(one.executor!.core).appliedIndex === stateOf(other.executor!.core).appliedIndex;

@@ -1,7 +1,7 @@
 /** Clients that also change the members and the leader, and the monitors of that. */
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, System, Workload } from '@dsys/sim';
-import { compareBallots, type LogState, type MultiPaxosWords } from '../src/index.js';
+import { compareBallots, type LogState, type MultiPaxosTypes } from '../src/index.js';
 import { stateOf } from './multi-disks.js';
 import { judge, type Op, workload } from './multi-store.js';
 
@@ -26,7 +26,7 @@ export const membersWorkload = ({
   changes = 8,
   transfers = 3,
   leastVoters = 2,
-}: Unrest = {}): Workload<MultiPaxosWords, MembersOp> => ({
+}: Unrest = {}): Workload<MultiPaxosTypes, MembersOp> => ({
   next(random, client, count, isPeaceful) {
     const op = workload.next(random, client, count, isPeaceful);
     if (op.f === 'add' || isPeaceful) return op; // The second of a pair follows its first.
@@ -78,7 +78,7 @@ const SIGHTS = {
 } as const;
 
 /** Every node knows the same members for a slot. */
-export const membersAgree: Monitor<MultiPaxosWords, Readonly<Record<number, string>>> = {
+export const membersAgree: Monitor<MultiPaxosTypes, Readonly<Record<number, string>>> = {
   name: 'a slot has one list of members, on every node',
   init: {},
   sometimes: Object.values(SIGHTS),
@@ -119,7 +119,7 @@ function see(
 const NEW_DISK = 'a new disk votes';
 
 /** Shows that a node whose disk was lost leads again, where disks are lost. */
-export const newDisks: Monitor<MultiPaxosWords, null> = {
+export const newDisks: Monitor<MultiPaxosTypes, null> = {
   name: 'disks that are lost',
   init: null,
   sometimes: [NEW_DISK],
@@ -137,7 +137,7 @@ export const newDisks: Monitor<MultiPaxosWords, null> = {
 const UNDER_WAY = 32;
 
 /** Faults have ended a while ago: all voters of today follow one leader, and have its slots. Others may know less, and nothing else. */
-export const membersInOneMind: NonNullable<System<MultiPaxosWords, MembersOp>['atPeace']> = (world) => {
+export const membersInOneMind: NonNullable<System<MultiPaxosTypes, MembersOp>['atPeace']> = (world) => {
   const nodes = [...world.nodes.values()];
   const down = nodes.find(({ executor }) => executor === null);
   if (down !== undefined) return `${down.id} is down.`;

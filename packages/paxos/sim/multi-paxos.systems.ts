@@ -100,7 +100,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     options: damage as unknown as SystemModule['options'],
     system: logSystem({
       name: 'multi-paxos-damage',
-      options: { changeSlots: 5 },
+      options: { reconfigurationDelaySlots: 5 },
       more: [damageIsKept],
     }) as SystemModule['system'],
   },
@@ -110,7 +110,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     options: damage as unknown as SystemModule['options'],
     system: logSystem({
       name: 'multi-paxos-durable',
-      options: { changeSlots: 5 },
+      options: { reconfigurationDelaySlots: 5 },
       isMachineDurable: true,
       more: [damageIsKept],
     }) as SystemModule['system'],

@@ -12,7 +12,7 @@ import {
   sessionMachine,
 } from '@dsys/core/sessions';
 import type { HistoryEvent, Judgement, Machine, Workload } from '@dsys/sim';
-import type { MultiPaxosWords } from '../src/index.js';
+import type { MultiPaxosTypes } from '../src/index.js';
 
 /** Values are `1..255`; 0 stands for none. */
 export type Op =
@@ -77,7 +77,7 @@ function bytesOf(op: Exclude<Op, { f: 'read' }>): Uint8Array {
   return encodeCommand({ type: 'command', session, sequence, firstUnanswered: Math.max(1, sequence - 8), payload });
 }
 
-export const workload: Workload<MultiPaxosWords, Op> = {
+export const workload: Workload<MultiPaxosTypes, Op> = {
   next(random, client, count) {
     const place = client % SESSIONS;
     // The second of a pair asks for the same command again, whatever became of the first.

@@ -1,8 +1,8 @@
 /** Nodes of a log that are started as this release and as the next one, in any order. */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
-import type { MultiPaxosGroup, MultiPaxosWords } from '../src/index.js';
-import { needsNewer, twoLogReleases } from '../src/rehearsal.js';
+import type { MultiPaxosGroup, MultiPaxosTypes } from '../src/index.js';
+import { mockLogUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { stateOf } from './multi-disks.js';
 
 const SPOKEN = 'a message of version 2 is delivered';
@@ -10,7 +10,7 @@ const WRITTEN = 'a record of version 2 is written';
 const BACK = 'a node goes back to the older release';
 
 /** The nodes that have last run the newer release. */
-export const versions: Monitor<MultiPaxosWords, readonly string[]> = {
+export const versions: Monitor<MultiPaxosTypes, readonly string[]> = {
   name: 'versions',
   init: [],
   sometimes: [SPOKEN, WRITTEN, BACK],
@@ -30,9 +30,9 @@ export const versions: Monitor<MultiPaxosWords, readonly string[]> = {
 /** The same system, where each start of a node draws the release, as far as its disk allows. */
 export function ofTwoReleases<Op>(
   of: MultiPaxosGroup,
-  make: (protocol: () => System<MultiPaxosWords, Op>['protocol']) => System<MultiPaxosWords, Op>,
-): System<MultiPaxosWords, Op> {
-  const { older, newer } = twoLogReleases(of);
+  make: (protocol: () => System<MultiPaxosTypes, Op>['protocol']) => System<MultiPaxosTypes, Op>,
+): System<MultiPaxosTypes, Op> {
+  const { older, newer } = mockLogUpgrade(of);
   return {
     ...make(() => newer),
     software(id, { boot, records }) {

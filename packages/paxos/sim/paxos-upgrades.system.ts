@@ -2,14 +2,14 @@
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
 import type { PaxosInstance } from '../src/index.js';
-import { needsNewer, twoReleases } from '../src/rehearsal.js';
+import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { type Proposal, rowSystem } from './cluster.js';
 import { type Row, type RowWords, recordsIn, rowOf } from './row.js';
 
 export { RUN as options, SHOW as show } from './cluster.js';
 
 const OF: PaxosInstance = { name: 'row', acceptors: ['n1', 'n2', 'n3'] };
-const { older, newer } = twoReleases(OF);
+const { older, newer } = mockUpgrade(OF);
 const OLDER = rowOf(older);
 const NEWER = rowOf(newer);
 

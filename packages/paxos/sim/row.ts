@@ -6,7 +6,7 @@
 import { ByteReader, ByteWriter, readBytes, readVarint, writeBytes, writeVarint } from '@dsys/codec';
 import type { Answer, CoreOf, Input, Output, Protocol, Recovered, Rename } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import type { PaxosEvent, PaxosMessage, PaxosOptions, PaxosRecord, PaxosWords } from '../src/index.js';
+import type { PaxosEvent, PaxosMessage, PaxosOptions, PaxosRecord, PaxosTypes } from '../src/index.js';
 import { stateOf } from './instance.js';
 
 /** Something of one instance. */
@@ -19,12 +19,12 @@ export type RowWords = {
   options: PaxosOptions;
   message: Of<PaxosMessage>;
   writes: Of<readonly PaxosRecord[]>;
-  answer: Exclude<Answer<PaxosWords>, { outcome: 'applied' | 'unknown' }>;
+  answer: Exclude<Answer<PaxosTypes>, { outcome: 'applied' | 'unknown' }>;
   event: PaxosEvent & { readonly instance: number };
   input: never;
 };
 
-type Begin = (instance: number, now: number) => Recovered<PaxosWords>;
+type Begin = (instance: number, now: number) => Recovered<PaxosTypes>;
 
 /**
  * A node with its instances, each begun when somebody first speaks of it. Most of them are settled: their decision is on the
@@ -33,9 +33,9 @@ type Begin = (instance: number, now: number) => Recovered<PaxosWords>;
  */
 export class Row implements CoreOf<RowWords> {
   /** The instances that go on. */
-  readonly cores: Map<number, CoreOf<PaxosWords>>;
+  readonly cores: Map<number, CoreOf<PaxosTypes>>;
   /** The others. Null for one that nobody has asked about since the node's start. */
-  settled: ReadonlyMap<number, CoreOf<PaxosWords> | null>;
+  settled: ReadonlyMap<number, CoreOf<PaxosTypes> | null>;
   /** The instances that the last step was about. */
   touched: readonly number[] = [];
   private readonly begin: Begin;
@@ -43,8 +43,8 @@ export class Row implements CoreOf<RowWords> {
   private lastId = 0;
 
   constructor(
-    cores: Map<number, CoreOf<PaxosWords>>,
-    settled: ReadonlyMap<number, CoreOf<PaxosWords> | null>,
+    cores: Map<number, CoreOf<PaxosTypes>>,
+    settled: ReadonlyMap<number, CoreOf<PaxosTypes> | null>,
     begin: Begin,
   ) {
     this.cores = cores;
@@ -89,7 +89,7 @@ export class Row implements CoreOf<RowWords> {
     return out;
   }
 
-  private pass(instance: number, input: Input<PaxosWords>, now: number, out: Output<RowWords>[]): void {
+  private pass(instance: number, input: Input<PaxosTypes>, now: number, out: Output<RowWords>[]): void {
     this.touched = [...this.touched, instance];
     const core = this.find(instance, now, out);
     this.say(instance, core.step(input, now), out);
@@ -99,7 +99,7 @@ export class Row implements CoreOf<RowWords> {
   }
 
   /** The core of an instance, begun if it is not there. */
-  find(instance: number, now: number, out: Output<RowWords>[]): CoreOf<PaxosWords> {
+  find(instance: number, now: number, out: Output<RowWords>[]): CoreOf<PaxosTypes> {
     const known = this.cores.get(instance) ?? this.settled.get(instance);
     if (known) return known;
     const { core, outputs } = this.begin(instance, now);
@@ -109,7 +109,7 @@ export class Row implements CoreOf<RowWords> {
   }
 
   /** Hands on the outputs of an instance. Compactions are left out: they would free what others have written. */
-  private say(instance: number, outputs: readonly Output<PaxosWords>[], out: Output<RowWords>[]): void {
+  private say(instance: number, outputs: readonly Output<PaxosTypes>[], out: Output<RowWords>[]): void {
     for (const output of outputs) {
       if (output.type === 'send') out.push({ ...output, message: { instance, it: output.message } });
       else if (output.type === 'event') out.push({ type: 'event', event: { ...output.event, instance } });
@@ -147,7 +147,7 @@ export class Row implements CoreOf<RowWords> {
 }
 
 /** Its decision is on the disk, and nothing is under way. */
-function isSettled(core: CoreOf<PaxosWords>): boolean {
+function isSettled(core: CoreOf<PaxosTypes>): boolean {
   const { saved, durable, inFlight } = stateOf(core);
   return saved.chosen !== null && saved === durable && inFlight.length === 0;
 }
@@ -160,7 +160,7 @@ export const recordsIn = (records: readonly StoredRecord[]): StoredRecord[] =>
   records.map(({ position, bytes }) => ({ position, bytes: readOnce(bytes).it }));
 
 /** `inner` is the protocol of every instance. */
-export function rowOf(inner: Protocol<PaxosWords>): Protocol<RowWords> {
+export function rowOf(inner: Protocol<PaxosTypes>): Protocol<RowWords> {
   return {
     name: 'paxos-row',
     recover(options, recovery, records, now) {

@@ -1,10 +1,10 @@
 /** The protocol with one fault each, which explorers and seeds must find. */
 import type { Protocol } from '@dsys/core';
 import { intercept } from '@dsys/core/testing';
-import { type PaxosInstance, type PaxosWords, paxos } from '../src/index.js';
+import { type PaxosInstance, type PaxosTypes, paxos } from '../src/index.js';
 
 /** Broken: an acceptor that comes back has forgotten what it promised, and knows its votes alone. */
-export function forgetful(of: PaxosInstance): Protocol<PaxosWords> {
+export function forgetful(of: PaxosInstance): Protocol<PaxosTypes> {
   const protocol = paxos(of);
   return {
     ...protocol,
@@ -21,7 +21,7 @@ export function forgetful(of: PaxosInstance): Protocol<PaxosWords> {
 }
 
 /** Broken: a node takes every write for durable at once. */
-export const hasty = (of: PaxosInstance): Protocol<PaxosWords> =>
+export const hasty = (of: PaxosInstance): Protocol<PaxosTypes> =>
   intercept(paxos(of), {
     step(core, input, now) {
       if (input.type === 'persisted') return [];
@@ -33,7 +33,7 @@ export const hasty = (of: PaxosInstance): Protocol<PaxosWords> =>
   });
 
 /** Broken: a proposer that has a quorum's promises proposes its own value, whatever they report. */
-export function selfish(of: PaxosInstance): Protocol<PaxosWords> {
+export function selfish(of: PaxosInstance): Protocol<PaxosTypes> {
   const protocol = paxos(of);
   return {
     ...protocol,

@@ -22,17 +22,18 @@ import type { PaxosMessage } from './message.js';
 import { beginBallot, onPromise, onRefused, propose, takeOver } from './proposer.js';
 import type { Outputs, PaxosState } from './state.js';
 import { hearVersion, speakInVersion } from './version.js';
-import type { PaxosWords } from './words.js';
+import type { PaxosTypes } from './words.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
-export class PaxosCore implements CoreOf<PaxosWords> {
+export class PaxosCore implements CoreOf<PaxosTypes> {
   private readonly s: PaxosState;
 
+  /** @internal */
   constructor(state: PaxosState) {
     this.s = state;
   }
 
-  step(input: Input<PaxosWords>, now: number): Output<PaxosWords>[] {
+  step(input: Input<PaxosTypes>, now: number): Output<PaxosTypes>[] {
     const { s } = this;
     const out: Outputs = [];
     take(s, input, now, out);
@@ -48,7 +49,11 @@ export class PaxosCore implements CoreOf<PaxosWords> {
     return times.reduce((least, at) => (least === null || (at !== null && at < least) ? at : least), null);
   }
 
-  /** All of it, to be looked at: by monitors, and by whoever draws it. */
+  /**
+   * All of it, to be looked at: by monitors, and by whoever draws it.
+   *
+   * @internal
+   */
   get state(): Readonly<PaxosState> {
     return this.s;
   }
@@ -62,7 +67,7 @@ export class PaxosCore implements CoreOf<PaxosWords> {
   }
 }
 
-function take(s: PaxosState, input: Input<PaxosWords>, now: number, out: Outputs): void {
+function take(s: PaxosState, input: Input<PaxosTypes>, now: number, out: Outputs): void {
   switch (input.type) {
     case 'receive':
       hearVersion(s, input.from, input.message);

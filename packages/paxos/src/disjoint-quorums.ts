@@ -17,7 +17,7 @@ export interface DisjointQuorums {
 }
 
 /** Two systems that can't serve one instance of Paxos together: `phase1` and `phase2` could choose two values. */
-export class QuorumsMissEachOther extends RangeError implements DisjointQuorums {
+export class NonIntersectingQuorums extends RangeError implements DisjointQuorums {
   override readonly name: string = 'QuorumsMissEachOther';
   readonly code = 'quorums-miss-each-other';
   readonly phase1: readonly NodeId[];
@@ -33,12 +33,12 @@ export class QuorumsMissEachOther extends RangeError implements DisjointQuorums 
 }
 
 /**
- * Throws `QuorumsMissEachOther`, which names a quorum of each, unless the two systems can serve the two phases of Paxos;
+ * Throws `NonIntersectingQuorums`, which names a quorum of each, unless the two systems can serve the two phases of Paxos;
  * `bad-option` for what is no quorum system. Takes milliseconds for 100 members, and about a second at the limit of 1,000.
  */
 export function checkQuorums(phase1: QuorumSystem, phase2: QuorumSystem = phase1): void {
   const missed = disjointQuorums(phase1, phase2);
-  if (missed !== null) throw new QuorumsMissEachOther(missed);
+  if (missed !== null) throw new NonIntersectingQuorums(missed);
 }
 
 /** Does every quorum of the one system have a member in common with every quorum of the other? */

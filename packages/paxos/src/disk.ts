@@ -18,6 +18,8 @@ export interface DiskState {
   /** The acceptor's latest vote. */
   readonly vote: Vote | null;
   /** Records were lost once, so the acceptor never votes again. */
+  readonly hasLostState: boolean;
+  /** @deprecated Use `hasLostState`. */
   readonly hasForgotten: boolean;
 }
 
@@ -30,5 +32,5 @@ export function readDisk(records: readonly StoredRecord[]): DiskState {
     throw wrongType('records', 'an array of { position, bytes }', records);
   const { identity, saved } = replay(records, SPELLING);
   const { chosen: decision, promised, vote, hasForgotten } = saved;
-  return { identity, decision, promised, vote, hasForgotten };
+  return { identity, decision, promised, vote, hasLostState: hasForgotten, hasForgotten };
 }

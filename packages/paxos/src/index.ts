@@ -24,8 +24,8 @@ export {
   type CasState,
   type CasTarget,
   type CasTry,
+  type CasTypes,
   type CasVote,
-  type CasWords,
   type CasWrite,
   type CasWritten,
   type Cell,
@@ -46,17 +46,27 @@ export {
 export { type Choice, choose, type Vote } from './choose.js';
 export { PaxosCore } from './core.js';
 export {
+  type CasWords,
+  LostVotes,
+  type MultiPaxosWords,
+  OtherQuorums,
+  type PaxosWords,
+  QuorumsMissEachOther,
+  type Said,
+} from './deprecated.js';
+export {
   checkQuorums,
   type DisjointQuorums,
   disjointQuorums,
   intersects,
-  QuorumsMissEachOther,
+  NonIntersectingQuorums,
 } from './disjoint-quorums.js';
 export { type DiskState, readDisk } from './disk.js';
 export { type FastQuorumSizes, fastQuorumSizes } from './fast-quorums.js';
 export type { Instance, PaxosInstance } from './instance.js';
 export type { PaxosMessage } from './message.js';
 export {
+  AcceptorStateLost,
   type Attempt as LogAttempt,
   type Change,
   type Era,
@@ -72,13 +82,13 @@ export {
   type LogMember,
   type LogMembers,
   type LogMessage,
+  type LogMessageBody,
   type LogRecord,
   type LogRole,
   type LogSettings,
   type LogSnapshot,
   type LogState,
   type LogTarget,
-  LostVotes,
   type Mark,
   type MessageHead,
   type MultiPaxosAnswer,
@@ -87,7 +97,7 @@ export {
   type MultiPaxosGroup,
   type MultiPaxosInput,
   type MultiPaxosOptions,
-  type MultiPaxosWords,
+  type MultiPaxosTypes,
   multiPaxos,
   openLogBackup,
   type Peer,
@@ -95,7 +105,6 @@ export {
   type Question,
   type Refused as RefusedChange,
   readLogDisk,
-  type Said,
   type SlotEntry,
   SlotLog,
   type Waiting as WaitingCommand,
@@ -114,8 +123,8 @@ export {
   type Weighted,
 } from './quorums.js';
 export type { PaxosRecord } from './record.js';
-export { OtherQuorums } from './recover.js';
+export { QuorumConfigMismatch } from './recover.js';
 export { type RegisterDiskState, readRegisterDisk } from './register-disk.js';
 export { NewerDisk } from './replay.js';
 export type { Attempt, PaxosState, Saved, Waiting } from './state.js';
-export type { PaxosAnswer, PaxosEvent, PaxosInput, PaxosWords } from './words.js';
+export type { PaxosAnswer, PaxosEvent, PaxosInput, PaxosTypes } from './words.js';

@@ -2,7 +2,7 @@
  * An instance of Paxos decides one value. Its name, its acceptors and its quorums are fixed for good: nodes that differ in
  * them could choose two values, so each frame and each disk says to which instance it belongs.
  */
-import { ByteWriter, optionsOf, outOfRange, writeString, wrongType } from '@dsys/codec';
+import { ByteWriter, type OptionNames, outOfRange, requireOptions, writeString, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import { MAX_NAME_BYTES, MAX_NODES } from './codec/limits.js';
@@ -27,7 +27,20 @@ export interface PaxosInstance {
   readonly fast?: boolean;
 }
 
-/** An instance with its defaults. All lists are in the order of the ids. */
+export const INSTANCE_NAMES: OptionNames<PaxosInstance> = {
+  name: true,
+  acceptors: true,
+  proposers: true,
+  learners: true,
+  quorums: true,
+  fast: true,
+};
+
+/**
+ * An instance with its defaults. All lists are in the order of the ids.
+ *
+ * @internal
+ */
 export interface Instance {
   readonly name: string;
   readonly acceptors: readonly NodeId[];
@@ -45,14 +58,14 @@ export interface Instance {
 }
 
 /**
- * Fills in the defaults. Throws `RangeError` or `TypeError` naming the field, and `QuorumsMissEachOther`. `called` has other names
+ * Fills in the defaults. Throws `RangeError` or `TypeError` naming the field, and `NonIntersectingQuorums`. `called` has other names
  * for two of the fields, where the caller's options have others.
  */
 export function checkInstance(
   of: PaxosInstance,
   called: { readonly name: string; readonly acceptors: string } = { name: 'name', acceptors: 'acceptors' },
 ): Instance {
-  const { name, quorums, fast = false } = optionsOf(of);
+  const { name, quorums, fast = false } = requireOptions(of);
   checkName(called.name, name);
   const acceptors = nodesOf(called.acceptors, of.acceptors);
   if (acceptors.length === 0) throw outOfRange(called.acceptors, 'at least one node', 'none');
@@ -62,7 +75,7 @@ export function checkInstance(
   if (typeof fast !== 'boolean') throw wrongType('fast', 'true or false', fast);
   if (fast && quorums !== undefined) throw outOfRange('fast', 'false where quorums are given', fast);
   const majority: QuorumSystem = { kind: 'majority', members: acceptors };
-  const { phase1, phase2 } = quorums === undefined ? { phase1: majority, phase2: majority } : optionsOf(quorums);
+  const { phase1, phase2 } = quorums === undefined ? { phase1: majority, phase2: majority } : requireOptions(quorums);
   for (const [phase, system] of Object.entries({ phase1, phase2 })) {
     checkQuorumSystem(system, `quorums.${phase}`);
     for (const member of membersOf(system))

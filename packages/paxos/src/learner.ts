@@ -55,7 +55,7 @@ export function waitForDecision(s: PaxosState, ref: Ref, now: number, out: Outpu
 
 /** Asks all nodes that may know, this one too. The decision comes back, or votes that may add up to it. */
 export function askForDecision(s: PaxosState, now: number, out: Outputs): void {
-  s.learnAt = now + s.settings.learnMs;
+  s.learnAt = now + s.settings.learnIntervalMs;
   const { acceptors, audience } = s.instance;
   out.push({ type: 'send', to: [...new Set([...acceptors, ...audience])], message: { type: 'learn' } });
 }

@@ -1,20 +1,21 @@
+import { resolveOptions } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
 import { fingerprintMessage, fingerprintRecords } from './codec/fingerprints.js';
 import { SPELLING, type Spelling } from './codec/spelling.js';
-import { checkInstance, type PaxosInstance } from './instance.js';
+import { checkInstance, INSTANCE_NAMES, type PaxosInstance } from './instance.js';
 import { recover } from './recover.js';
-import type { PaxosWords } from './words.js';
+import type { PaxosTypes } from './words.js';
 
 /**
  * Single-decree Paxos between the nodes of one instance, for whoever drives it: `@dsys/core`'s driver, a world of
- * `@dsys/sim`, a hand. Throws `RangeError` or `TypeError` for a bad instance, and `QuorumsMissEachOther`.
+ * `@dsys/sim`, a hand. Throws `RangeError` or `TypeError` for a bad instance, and `NonIntersectingQuorums`.
  */
-export function paxos(of: PaxosInstance): Protocol<PaxosWords> {
-  return paxosOf(of, SPELLING);
+export function paxos(of: PaxosInstance): Protocol<PaxosTypes> {
+  return paxosOf(resolveOptions('paxos', of, INSTANCE_NAMES), SPELLING);
 }
 
 /** The same with the bytes of another release: see `Spelling`. */
-export function paxosOf(of: PaxosInstance, spelling: Spelling): Protocol<PaxosWords> {
+export function paxosOf(of: PaxosInstance, spelling: Spelling): Protocol<PaxosTypes> {
   const instance = checkInstance(of);
   return {
     name: 'paxos',

@@ -17,10 +17,10 @@ import { type Instance, identityOf } from './instance.js';
 import { type PaxosOptions, withDefaults } from './options.js';
 import { replay } from './replay.js';
 import type { Outputs, PaxosState, Saved } from './state.js';
-import type { PaxosWords } from './words.js';
+import type { PaxosTypes } from './words.js';
 
 /** The disk was begun with other acceptors or quorums. */
-export class OtherQuorums extends Error {
+export class QuorumConfigMismatch extends Error {
   override readonly name: string = 'OtherQuorums';
   readonly code = 'other-quorums';
 
@@ -38,7 +38,7 @@ export function recover(
   records: readonly StoredRecord[],
   now: number,
   spelling: Spelling,
-): Recovered<PaxosWords> {
+): Recovered<PaxosTypes> {
   const settings = withDefaults(options);
   const { acceptors, audience } = instance;
   if (!acceptors.includes(id) && !audience.includes(id))
@@ -47,7 +47,7 @@ export function recover(
   const identity = identityOf(instance, id, settings.incarnation);
   if (past.identity !== null) {
     if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
-    if (past.mark !== instance.mark) throw new OtherQuorums(identity);
+    if (past.mark !== instance.mark) throw new QuorumConfigMismatch(identity);
   }
   const hasForgotten = past.saved.hasForgotten || damage !== null;
   const saved: Saved = {

@@ -14,6 +14,8 @@ export interface RegisterDiskState {
   /** Count of the keys for which it has voted for none: they were deleted, or only read. */
   readonly emptyKeys: number;
   /** Records were lost once, so the node never votes again. */
+  readonly hasLostState: boolean;
+  /** @deprecated Use `hasLostState`. */
   readonly hasForgotten: boolean;
 }
 
@@ -34,5 +36,5 @@ export function readRegisterDisk(records: readonly StoredRecord[]): RegisterDisk
       valueBytes += vote.value.length;
     }
   }
-  return { identity, keys, valueBytes, emptyKeys, hasForgotten };
+  return { identity, keys, valueBytes, emptyKeys, hasLostState: hasForgotten, hasForgotten };
 }

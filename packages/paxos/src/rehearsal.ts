@@ -1,57 +1,31 @@
 /**
- * Rehearses an upgrade before there is one. A made-up next release reads and writes version 1 as this one does, and a version
- * 2 of its own: each message and record has one byte more, the sum of those before. It is for worlds of `@dsys/sim`, tests
- * and demos; a node in service has no use for it.
+ * The deprecated name of `@dsys/paxos/upgrade-testing`.
  *
+ * @deprecated Use `@dsys/paxos/upgrade-testing`.
  * @module
  */
-import { asFirst, inVersion, NEXT_VERSION } from '@dsys/codec/rehearsal';
-import type { Protocol } from '@dsys/core';
-import { FAST_BALLOT } from './ballot.js';
-import { SPELLING, type Spelling } from './codec/spelling.js';
-import type { PaxosInstance } from './instance.js';
-import type { PaxosMessage } from './message.js';
-import { paxos, paxosOf } from './protocol.js';
-import type { PaxosWords } from './words.js';
+import {
+  type MockCasUpgrade,
+  type MockLogUpgrade,
+  type MockUpgrade,
+  mockCasUpgrade,
+  mockLogUpgrade,
+  mockUpgrade,
+} from './upgrade-testing.js';
 
-export { needsNewer } from '@dsys/codec/rehearsal';
-export { type TwoCasReleases, twoCasReleases } from './cas/rehearsal.js';
-export { type TwoLogReleases, twoLogReleases } from './multi/rehearsal.js';
+export { needsNewer } from './upgrade-testing.js';
 
-const NEXT: Spelling = {
-  highest: NEXT_VERSION,
-  encodeMessage: (of, message) => inVersion(message.version, SPELLING.encodeMessage(of, message)),
-  decodeMessage(of, bytes) {
-    if (bytes[0] !== NEXT_VERSION) return SPELLING.decodeMessage(of, bytes);
-    return { ...SPELLING.decodeMessage(of, asFirst(bytes)), version: NEXT_VERSION };
-  },
-  encodeRecords: (records) => SPELLING.encodeRecords(records).map((bytes, i) => inVersion(records[i]!.version, bytes)),
-  decodeRecord(bytes) {
-    if (bytes[0] !== NEXT_VERSION) return SPELLING.decodeRecord(bytes);
-    return { ...SPELLING.decodeRecord(asFirst(bytes)), version: NEXT_VERSION };
-  },
-};
+/** @deprecated Use `mockUpgrade` from `@dsys/paxos/upgrade-testing`. */
+export const twoReleases: typeof mockUpgrade = mockUpgrade;
+/** @deprecated Use `MockUpgrade` from `@dsys/paxos/upgrade-testing`. */
+export type TwoReleases = MockUpgrade;
 
-/** The same instance as two releases run it. */
-export interface TwoReleases {
-  /** This release. */
-  readonly older: Protocol<PaxosWords>;
-  /** The next release, which reads the bytes of both. */
-  readonly newer: Protocol<PaxosWords>;
-}
+/** @deprecated Use `mockLogUpgrade` from `@dsys/paxos/upgrade-testing`. */
+export const twoLogReleases: typeof mockLogUpgrade = mockLogUpgrade;
+/** @deprecated Use `MockLogUpgrade` from `@dsys/paxos/upgrade-testing`. */
+export type TwoLogReleases = MockLogUpgrade;
 
-/** A message without effect: nobody has to pass the fast round. */
-const NOTHING: PaxosMessage = { type: 'refused', ballot: FAST_BALLOT, promised: FAST_BALLOT };
-
-/**
- * Both releases, for `software` of a system: each node can be started as either, as far as its disk allows (`needsNewer`). A
- * node in service drops a frame that it can't read. In a simulated world that is a fault, so here the older release takes a
- * frame of version 2 for one that says nothing. Throws as `paxos`.
- */
-export function twoReleases(of: PaxosInstance): TwoReleases {
-  const older = paxos(of);
-  return {
-    older: { ...older, decodeMessage: (bytes) => (bytes[0] === NEXT_VERSION ? NOTHING : older.decodeMessage(bytes)) },
-    newer: paxosOf(of, NEXT),
-  };
-}
+/** @deprecated Use `mockCasUpgrade` from `@dsys/paxos/upgrade-testing`. */
+export const twoCasReleases: typeof mockCasUpgrade = mockCasUpgrade;
+/** @deprecated Use `MockCasUpgrade` from `@dsys/paxos/upgrade-testing`. */
+export type TwoCasReleases = MockCasUpgrade;

@@ -5,11 +5,15 @@ import type { Ballot } from './ballot.js';
 import type { Vote } from './choose.js';
 import type { Instance } from './instance.js';
 import type { Settings } from './options.js';
-import type { PaxosWords } from './words.js';
+import type { PaxosTypes } from './words.js';
 
-export type Outputs = Output<PaxosWords>[];
+export type Outputs = Output<PaxosTypes>[];
 
-/** All that a node must not forget. Replaced as a whole, never changed. */
+/**
+ * All that a node must not forget. Replaced as a whole, never changed.
+ *
+ * @internal
+ */
 export interface Saved {
   readonly hasIdentity: boolean;
   /** Records were lost, so the acceptor may have forgotten a promise. */
@@ -22,7 +26,11 @@ export interface Saved {
   readonly chosen: Uint8Array | null;
 }
 
-/** A proposer's ballot, and how far it has come. */
+/**
+ * A proposer's ballot, and how far it has come.
+ *
+ * @internal
+ */
 export interface Attempt {
   readonly ballot: Ballot;
   /** The promises for exactly this ballot, by acceptor, in the order of the ids. */
@@ -31,13 +39,21 @@ export interface Attempt {
   readonly value: Uint8Array | null;
 }
 
-/** Questions, the latest first. A chain grows by one without being copied, however many wait. */
+/**
+ * Questions, the latest first. A chain grows by one without being copied, however many wait.
+ *
+ * @internal
+ */
 export interface Waiting {
   readonly ref: Ref;
   readonly before: Waiting | null;
 }
 
-/** A node as plain data. Its fields are replaced, never changed, but for `random`. */
+/**
+ * A node as plain data. Its fields are replaced, never changed, but for `random`.
+ *
+ * @internal
+ */
 export interface PaxosState {
   readonly id: NodeId;
   readonly boot: number;

@@ -24,7 +24,7 @@ export type PaxosInput =
   { readonly type: 'learn'; readonly ref: Ref };
 
 /** The words of this protocol. */
-export type PaxosWords = {
+export type PaxosTypes = {
   options: PaxosOptions;
   message: PaxosMessage;
   writes: readonly PaxosRecord[];

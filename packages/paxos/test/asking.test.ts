@@ -16,7 +16,14 @@ afterEach(async () => {
 
 async function begin(id: string, network = memoryNetwork(), more: Partial<PaxosNodeOptions> = {}, disk?: MemoryDisk) {
   const parts = { transport: network.join(id), storage: openMemory(disk) };
-  const node = await PaxosNode.bootstrap({ name: 'asked', acceptors: ACCEPTORS, id, ...parts, learnMs: 5, ...more });
+  const node = await PaxosNode.bootstrap({
+    name: 'asked',
+    acceptors: ACCEPTORS,
+    id,
+    ...parts,
+    learnIntervalMs: 5,
+    ...more,
+  });
   nodes.push(node);
   return node;
 }
@@ -44,7 +51,7 @@ describe('a question that has no answer yet', () => {
 
   test('is one of very many, and all have the same answer', async () => {
     const network = memoryNetwork();
-    const node = await begin('n1', network, { learnMs: 60_000 });
+    const node = await begin('n1', network, { learnIntervalMs: 60_000 });
     const waiting = Array.from({ length: 60_000 }, () => node.decided());
     await nextTurn();
     const other = await begin('n2', network);

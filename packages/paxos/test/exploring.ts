@@ -10,9 +10,9 @@ import type { Protocol } from '@dsys/core';
 import { named, type SimAction, World } from '@dsys/sim';
 import { dropDeadLetters } from '../sim/dead-letters.js';
 import { instanceSystem, type Op, stateOf, THREE } from '../sim/instance.js';
-import type { PaxosInstance, PaxosWords } from '../src/index.js';
+import type { PaxosInstance, PaxosTypes } from '../src/index.js';
 
-export type PaxosWorld = World<PaxosWords, Op>;
+export type PaxosWorld = World<PaxosTypes, Op>;
 
 /** How large a space is. */
 export interface Space {
@@ -24,7 +24,7 @@ export interface Space {
   readonly retries?: number;
   /** Flushes take no time: fewer states, and what is said too early is not found. */
   readonly fused?: boolean;
-  readonly protocol?: Protocol<PaxosWords>;
+  readonly protocol?: Protocol<PaxosTypes>;
   /** Frames that can't matter any more stay: far more states, and nodes come to the same. */
   readonly keepsDeadLetters?: boolean;
   readonly maxStates: number;
@@ -35,7 +35,7 @@ export interface Space {
 export function exploreSpace(space: Space): Exploration<PaxosWorld> {
   const { of = THREE, asked, crashes = 0, retries = 0, fused = false, protocol, maxStates, order = 'breadth' } = space;
   const { keepsDeadLetters = false } = space;
-  const options = { retryMs: { min: 1, max: 1 }, learnMs: 86_400_000 };
+  const options = { retryMs: { min: 1, max: 1 }, learnIntervalMs: 86_400_000 };
   const world: PaxosWorld = new World(instanceSystem({ of, options, ...(protocol && { protocol }) }), {
     network: 'set',
     recordHistory: false,

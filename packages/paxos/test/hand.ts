@@ -9,7 +9,7 @@ import {
   type PaxosInstance,
   type PaxosMessage,
   type PaxosOptions,
-  type PaxosWords,
+  type PaxosTypes,
   paxos,
 } from '../src/index.js';
 
@@ -17,7 +17,7 @@ type Software = ReturnType<typeof paxos>;
 
 interface Node {
   software: Software;
-  core: CoreOf<PaxosWords>;
+  core: CoreOf<PaxosTypes>;
   boot: number;
   records: readonly StoredRecord[];
   writes: {
@@ -201,7 +201,7 @@ export class Hand {
     this.perform(id, outputs);
   }
 
-  private step(id: string, input: Input<PaxosWords>): void {
+  private step(id: string, input: Input<PaxosTypes>): void {
     this.perform(id, this.nodes.get(id)!.core.step(input, this.now));
   }
 

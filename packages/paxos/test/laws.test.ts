@@ -1,19 +1,19 @@
 /** The laws that every protocol keeps, on Paxos: with classic ballots, with a fast round, and with roles apart. */
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
-import { type PaxosInstance, type PaxosWords, paxos } from '../src/index.js';
+import { type PaxosInstance, type PaxosTypes, paxos } from '../src/index.js';
 
 /** The names that trials give their nodes. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~', '~Grace~', '~Leslie~'];
 
-const subject = (instance: Partial<PaxosInstance> = {}, nodeCount = 3): ProtocolUnderTest<PaxosWords> => ({
+const subject = (instance: Partial<PaxosInstance> = {}, nodeCount = 3): ProtocolUnderTest<PaxosTypes> => ({
   protocol: paxos({ name: 'laws', acceptors: NODES.slice(0, nodeCount), ...instance }),
   nodeCount,
-  options: (nodes, id) => ({ seed: nodes.indexOf(id), retryMs: { min: 10, max: 80 }, learnMs: 50 }),
+  options: (nodes, id) => ({ seed: nodes.indexOf(id), retryMs: { min: 10, max: 80 }, learnIntervalMs: 50 }),
   appliesProposals: false,
 });
 
-const SUBJECTS: Record<string, ProtocolUnderTest<PaxosWords>> = {
+const SUBJECTS: Record<string, ProtocolUnderTest<PaxosTypes>> = {
   'three nodes': subject(),
   'three nodes with a fast round': subject({ fast: true }),
   'acceptors, a proposer and a learner apart': subject(

@@ -30,7 +30,7 @@ function partsOf(
     transport,
     storage,
     retryMs: { min: 5, max: 50 },
-    learnMs: 5,
+    learnIntervalMs: 5,
     ...more,
   };
 }

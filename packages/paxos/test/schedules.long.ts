@@ -11,7 +11,7 @@ test(`one value at most is chosen in ${SCHEDULES} schedules, and all nodes learn
     const random = seededRandom(seed);
     const draw = (count: number) => below(random, count);
     const acceptors = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, 3 + draw(3));
-    const hand = new Hand({ fast: draw(3) > 0, acceptors }, { retryMs: { min: 5, max: 50 }, learnMs: 20 });
+    const hand = new Hand({ fast: draw(3) > 0, acceptors }, { retryMs: { min: 5, max: 50 }, learnIntervalMs: 20 });
     const seen = new Set<string>();
     const look = () => {
       for (const value of hand.decisions) seen.add(value);

@@ -1,11 +1,11 @@
 /** A rolling upgrade to a release that doesn't exist yet, and what happens to a node that goes back. */
 import { expect, test } from 'vitest';
 import { NewerDisk } from '../src/index.js';
-import { needsNewer, twoReleases } from '../src/rehearsal.js';
+import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { Hand } from './hand.js';
 
 const NODES = ['n1', 'n2', 'n3'];
-const { older, newer } = twoReleases({ name: 'by hand', acceptors: NODES });
+const { older, newer } = mockUpgrade({ name: 'by hand', acceptors: NODES });
 const ONE_PROPOSER = { name: 'by hand', acceptors: NODES, proposers: ['n1'], learners: ['n1'] };
 
 /** The versions of the messages on their way, and of the records on all disks. */
@@ -52,7 +52,7 @@ test('once all nodes have said that they read version 2 they speak it, and write
 });
 
 test('a node that comes back as the older release misses what it can’t read, and is understood in the next ballot', () => {
-  const hand = new Hand({ proposers: ['n1'], learners: ['n1'] }, {}, twoReleases(ONE_PROPOSER).newer);
+  const hand = new Hand({ proposers: ['n1'], learners: ['n1'] }, {}, mockUpgrade(ONE_PROPOSER).newer);
   const prepare = () => {
     hand.deliver({ type: 'prepare' });
     for (const id of NODES) hand.flush(id);
@@ -61,7 +61,7 @@ test('a node that comes back as the older release misses what it can’t read, a
   prepare();
   hand.deliver({ type: 'promise' });
   hand.lose({});
-  hand.restart('n3', twoReleases(ONE_PROPOSER).older);
+  hand.restart('n3', mockUpgrade(ONE_PROPOSER).older);
 
   hand.nextBallot('n1');
   prepare();

@@ -67,7 +67,7 @@ export function onCarried(s: CasState, t: Turn, key: string): void {
 export function carryOn(s: CasState, t: Turn): void {
   const { toCarry, slots, works, nodes } = s;
   if (toCarry === null || toCarry.size === 0) return;
-  const isLate = t.now >= s.eraSinceMs + SILENT_BALLOTS * s.settings.ballotMs;
+  const isLate = t.now >= s.eraSinceMs + SILENT_BALLOTS * s.settings.ballotTimeoutMs;
   let room = KEYS_AT_ONCE;
   for (const key of toCarry) {
     if (room-- === 0) return;

@@ -52,7 +52,7 @@ export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): 
   if (underWay !== null) {
     if (!areSame(wanted, underWay)) return refuse('change-under-way', 'Another change is under way.');
     // An operator asks again, or at another node.
-    const untilMs = t.now + settings.patienceMs;
+    const untilMs = t.now + settings.requestTimeoutMs;
     const { refs, ...change } = s.change ?? {
       refs: [],
       target: underWay,
@@ -65,7 +65,13 @@ export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): 
   }
   if (membersBytes({ ...members, next: wanted }) > Math.max(settings.valueBytes, settings.batchBytes))
     return refuse('bad-member', 'These members are too many for a message. Raise valueBytes.');
-  s.change = { refs: [ref], target: wanted, era: members.era, isDecided: false, untilMs: t.now + settings.patienceMs };
+  s.change = {
+    refs: [ref],
+    target: wanted,
+    era: members.era,
+    isDecided: false,
+    untilMs: t.now + settings.requestTimeoutMs,
+  };
   s.adopted.clear(); // Nodes that have answered before may have gone since.
   tellPeers(s, t); // A transport lets in no node that it was not told of.
   onMembersDue(s, t);
@@ -112,7 +118,7 @@ export function adopt(s: CasState, t: Turn, members: CasMembers): void {
   t.out.push({ type: 'event', event: { type: 'configuration', configuration: members } });
   tellPeers(s, t);
   followChange(s, t);
-  s.membersAtMs = t.now + settings.ballotMs;
+  s.membersAtMs = t.now + settings.ballotTimeoutMs;
   for (const [key, work] of [...s.works]) {
     work.attempt = null;
     work.atMs = t.now;
@@ -167,20 +173,20 @@ export function onMembersDue(s: CasState, t: Turn): void {
   const { change, members, settings, leaving } = s;
   s.membersAtMs = null;
   const isOver = change === null && members.next === null;
-  if (isOver && t.now >= s.eraSinceMs + SILENT_BALLOTS * settings.ballotMs) {
+  if (isOver && t.now >= s.eraSinceMs + SILENT_BALLOTS * settings.ballotTimeoutMs) {
     s.leaving = [];
     if (leaving.length > 0) tellPeers(s, t);
     if (hasUnheardMembers(s)) {
-      s.membersAtMs = t.now + SILENT_BALLOTS * settings.ballotMs;
+      s.membersAtMs = t.now + SILENT_BALLOTS * settings.ballotTimeoutMs;
       return propose(s, t, members); // It finds those that were decided, if any were.
     }
     // A member that was away may know only former ones, and these may be gone.
     const unheard = s.nodes.filter((id) => id !== s.id && !s.adopted.has(id));
-    if (unheard.length > 0 && s.isVoter) s.membersAtMs = t.now + settings.sweepMs;
+    if (unheard.length > 0 && s.isVoter) s.membersAtMs = t.now + settings.tombstoneGcIntervalMs;
     for (const id of unheard) tell(s, t, id, { type: 'greeting', key: MEMBERS_KEY });
     return;
   }
-  s.membersAtMs = t.now + settings.ballotMs;
+  s.membersAtMs = t.now + settings.ballotTimeoutMs;
   const asked = new Set([...s.nodes, ...leaving.map(({ id }) => id), ...(change?.target ?? []).map(({ id }) => id)]);
   for (const id of asked) tell(s, t, id, { type: 'greeting', key: MEMBERS_KEY });
   advance(s, t);
@@ -194,7 +200,7 @@ function hasUnheardMembers({ slots, members }: CasState): boolean {
 
 /** This acceptor was asked to vote for other members: looks after a while whether something has come of it. */
 export function expectMembers(s: CasState, t: Turn): void {
-  s.membersAtMs ??= t.now + SILENT_BALLOTS * s.settings.ballotMs;
+  s.membersAtMs ??= t.now + SILENT_BALLOTS * s.settings.ballotTimeoutMs;
 }
 
 export function onGreeting(s: CasState, t: Turn, from: NodeId): void {
@@ -211,7 +217,7 @@ function advance(s: CasState, t: Turn): void {
   const { change, members, settings } = s;
   const has = ({ id, incarnation }: CasMember): boolean => s.adopted.get(id)?.incarnation === incarnation;
   if (members.next !== null) {
-    const isSilent = t.now >= s.eraSinceMs + SILENT_BALLOTS * settings.ballotMs;
+    const isSilent = t.now >= s.eraSinceMs + SILENT_BALLOTS * settings.ballotTimeoutMs;
     const carriers = members.voters.filter((voter) => has(voter) && s.adopted.get(voter.id)!.hasCarried);
     const ids = carriers.map(({ id }) => id);
     if ((change === null && !isSilent) || !isMajority(members.voters, ids)) return;
@@ -265,7 +271,11 @@ export function onMembersDecided(s: CasState, t: Turn, members: CasMembers): voi
   if (to.length > 0) t.out.push({ type: 'send', to, message });
 }
 
-/** A change of members that this node was asked for. */
+/**
+ * A change of members that this node was asked for.
+ *
+ * @internal
+ */
 export interface CasMembersChange {
   /** Callers that wait for its end. */
   readonly refs: readonly Ref[];

@@ -18,8 +18,8 @@ export function maybeCompact(s: CasState, t: Turn): void {
   if (s.writeAgainAtMs !== null || inFlight.some(({ compactTo }) => compactTo !== null)) return;
   if (s.compactingTo === null) {
     // A key has a vote and a promise at most.
-    if (t.changed.length === 0 || wordCount - freedWords <= 3 * slots.size + settings.spareRecords) return;
-    s.compactingTo = wordCount - Math.floor((slots.size + settings.spareRecords) / 2);
+    if (t.changed.length === 0 || wordCount - freedWords <= 3 * slots.size + settings.maxObsoleteRecords) return;
+    s.compactingTo = wordCount - Math.floor((slots.size + settings.maxObsoleteRecords) / 2);
   }
   const batch = new Batch(identityRecords(s));
   const next = carry(s, batch, s.compactingTo);

@@ -37,17 +37,18 @@ import { type CasState, type Turn, tell, type Work } from './state.js';
 import { sweep } from './sweeping.js';
 import { newTurn, sendParts } from './turn.js';
 import { hearVersion, speakInVersion } from './versions.js';
-import type { CasAnswer, CasWords } from './words.js';
+import type { CasAnswer, CasTypes } from './words.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
-export class CasPaxosCore implements CoreOf<CasWords> {
+export class CasPaxosCore implements CoreOf<CasTypes> {
   private readonly s: CasState;
 
+  /** @internal */
   constructor(state: CasState) {
     this.s = state;
   }
 
-  step(input: Input<CasWords>, now: number): Output<CasWords>[] {
+  step(input: Input<CasTypes>, now: number): Output<CasTypes>[] {
     const t = newTurn(now);
     take(this.s, t, input);
     carryOn(this.s, t);
@@ -65,7 +66,11 @@ export class CasPaxosCore implements CoreOf<CasWords> {
     return least;
   }
 
-  /** All of it, to be looked at: by monitors, and by whoever draws it. */
+  /**
+   * All of it, to be looked at: by monitors, and by whoever draws it.
+   *
+   * @internal
+   */
   get state(): Readonly<CasState> {
     return this.s;
   }
@@ -99,7 +104,7 @@ export class CasPaxosCore implements CoreOf<CasWords> {
   }
 }
 
-function take(s: CasState, t: Turn, input: Input<CasWords>): void {
+function take(s: CasState, t: Turn, input: Input<CasTypes>): void {
   switch (input.type) {
     case 'receive':
       hearVersion(s, input.from, input.message);
@@ -130,7 +135,8 @@ export function settle(s: CasState, t: Turn): void {
     for (const part of t.toSelf.splice(0)) if (s.members.era === era) hear(s, t, s.id, part);
   }
   persistChanges(s, t);
-  if (s.sweepAtMs === null && (s.deleted.size > 0 || s.clearing.size > 0)) s.sweepAtMs = t.now + s.settings.sweepMs;
+  if (s.sweepAtMs === null && (s.deleted.size > 0 || s.clearing.size > 0))
+    s.sweepAtMs = t.now + s.settings.tombstoneGcIntervalMs;
   sendParts(s, t);
 }
 
@@ -183,7 +189,7 @@ function propose(s: CasState, t: Turn, commands: readonly Command[]): void {
   const { slots, works, settings } = s;
   const touched: Work[] = [];
   // Far from the limit nobody has to know which keys are new.
-  const isNearlyFull = Math.max(slots.size, works.size) + commands.length > settings.keys;
+  const isNearlyFull = Math.max(slots.size, works.size) + commands.length > settings.maxKeys;
   let newKeys = 0;
   for (const { ref, bytes } of commands) {
     const request = decodeRequest(bytes);
@@ -210,8 +216,8 @@ function refusalOf(
   newKeys: number,
 ): CasAnswer | null {
   if (!nodes.includes(id)) return { outcome: 'unavailable' };
-  if (waitingCount >= settings.waiting) return { outcome: 'busy' };
-  return isNew && Math.max(slots.size + newKeys, works.size) >= settings.keys ? { outcome: 'too-many-keys' } : null;
+  if (waitingCount >= settings.maxPendingRequests) return { outcome: 'busy' };
+  return isNew && Math.max(slots.size + newKeys, works.size) >= settings.maxKeys ? { outcome: 'too-many-keys' } : null;
 }
 
 function onTimeout(s: CasState, t: Turn): void {

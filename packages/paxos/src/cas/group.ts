@@ -1,5 +1,5 @@
 /** The group of nodes that keeps the registers, as a node is told of it: each frame and each disk says to which group it belongs. */
-import { optionsOf, wrongType } from '@dsys/codec';
+import { type OptionNames, requireOptions, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { checkInstance } from '../instance.js';
@@ -19,7 +19,13 @@ export interface CasGroup {
   readonly changes?: Changes;
 }
 
-/** The same, checked. */
+export const CAS_GROUP_NAMES: OptionNames<CasGroup> = { cluster: true, members: true, changes: true };
+
+/**
+ * The same, checked.
+ *
+ * @internal
+ */
 export interface CheckedGroup {
   readonly cluster: string;
   /** None for a node that joins. */
@@ -31,7 +37,7 @@ export interface CheckedGroup {
 
 /** Throws `RangeError` or `TypeError` naming the option. */
 export function checkGroup(of: CasGroup): CheckedGroup {
-  const { cluster, members, changes = {} } = optionsOf(of);
+  const { cluster, members, changes = {} } = requireOptions(of);
   const all = withBuiltIn(changes);
   if (members === undefined) {
     checkInstance({ name: cluster, acceptors: ['joins'] }, NAMES);

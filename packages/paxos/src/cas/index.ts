@@ -23,4 +23,4 @@ export type {
   Work,
 } from './state.js';
 export type { CasVote, Run } from './vote.js';
-export type { CasAnswer, CasChangeAnswer, CasEvent, CasInput, CasWords } from './words.js';
+export type { CasAnswer, CasChangeAnswer, CasEvent, CasInput, CasTypes } from './words.js';

@@ -9,7 +9,7 @@
  * Each message says the era of its sender, and a node hears only those of its own. So an acceptor that knows the next members never answers for
  * the former ones again.
  */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
 
@@ -59,7 +59,7 @@ export function checkVoters(voters: CasTarget['voters'], option: string, since: 
   const checked = voters.map((voter: CasTarget['voters'][number], i) => {
     const at = `${option}[${i}]`;
     if (typeof voter !== 'object' || voter === null) throw wrongType(at, '{ id }', voter);
-    const { id, incarnation = 1, address = '' } = optionsOf(voter);
+    const { id, incarnation = 1, address = '' } = requireOptions(voter);
     checkNodeId(`${at}.id`, id);
     if (typeof incarnation !== 'number') throw wrongType(`${at}.incarnation`, 'a number', incarnation);
     if (!Number.isSafeInteger(incarnation) || incarnation < 1)

@@ -35,11 +35,11 @@ export function begin(s: CasState, t: Turn, key: string, work: Work): void {
   }
   const round = Math.max(s.round, promised?.round ?? 0) + 1;
   // The round after it must be one that acceptors read, too. No ballot is left: requests are given up in time.
-  if (round >= MAX_ROUND) return wakeAt(s, work, t.now + s.settings.ballotMs);
+  if (round >= MAX_ROUND) return wakeAt(s, work, t.now + s.settings.ballotTimeoutMs);
   s.round = round;
   const ballot: Ballot = { round, incarnation: s.settings.incarnation, boot: s.boot, id: s.id };
   work.attempt = { ballot, promises: NONE, refusals: NONE, vote: null, voters: NONE, answers: NONE };
-  wakeAt(s, work, t.now + s.settings.ballotMs);
+  wakeAt(s, work, t.now + s.settings.ballotTimeoutMs);
   tellAll(t, { type: 'prepare', key, ballot });
 }
 
@@ -56,7 +56,7 @@ function ask(
   const vote = voteOn(base, floor, { ballot, value });
   s.round = Math.max(s.round, ballot.round + 1); // the votes promise it
   work.attempt = { ballot, promises: NONE, refusals: NONE, vote, voters: NONE, answers };
-  wakeAt(s, work, t.now + s.settings.ballotMs);
+  wakeAt(s, work, t.now + s.settings.ballotTimeoutMs);
   tellAll(t, { type: 'accept', key, vote });
 }
 

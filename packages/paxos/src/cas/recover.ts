@@ -1,7 +1,7 @@
 /** How a node comes back from its disk: promises and votes are there, all else begins anew. */
 import { isSameIdentity, type Recovering, type Recovery, seededRandom, split, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { OtherQuorums } from '../recover.js';
+import { QuorumConfigMismatch } from '../recover.js';
 import { noteDeleted } from './acceptor.js';
 import { carriedBy } from './carrying.js';
 import { tellPeers } from './changing.js';
@@ -15,7 +15,7 @@ import { replaying } from './replay.js';
 import type { CasState } from './state.js';
 import { newTurn } from './turn.js';
 import { speakInVersion } from './versions.js';
-import type { CasWords } from './words.js';
+import type { CasTypes } from './words.js';
 
 /** A node from the records of its disk, in pieces: see `inPieces`. */
 export function* recovering(
@@ -23,13 +23,13 @@ export function* recovering(
   options: CasOptions,
   { id, boot, nextPosition, damage }: Recovery,
   records: readonly StoredRecord[],
-): Recovering<CasWords> {
+): Recovering<CasTypes> {
   const settings = withDefaults(options);
   const past = yield* replaying(records, spelling);
   const identity = identityOf(group, id, settings.incarnation);
   if (past.identity !== null) {
     if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
-    if (past.mark !== group.mark && past.mark !== 0 && group.mark !== 0) throw new OtherQuorums(identity);
+    if (past.mark !== group.mark && past.mark !== 0 && group.mark !== 0) throw new QuorumConfigMismatch(identity);
   }
   const hasForgotten = past.hasForgotten || damage !== null;
   // A node that is not among the first members waits until it is let in.
@@ -62,7 +62,7 @@ export function* recovering(
       leaving: [],
       toCarry: null,
       change: null,
-      membersAtMs: members.era > 1 || past.cells.has(MEMBERS_KEY) ? now + settings.ballotMs : null,
+      membersAtMs: members.era > 1 || past.cells.has(MEMBERS_KEY) ? now + settings.ballotTimeoutMs : null,
       slots,
       floor: past.floor,
       deleted: new Map(),

@@ -2,9 +2,9 @@
 import {
   ByteReader,
   isDecodeError,
-  optionsOf,
   readBytes,
   readString,
+  requireOptions,
   writeBytes,
   writers,
   writeString,
@@ -24,7 +24,7 @@ const writerFor = /* @__PURE__ */ writers();
 
 /** The command to be proposed. Throws `EncodeError` for a key, name or argument that is too long. */
 export function encodeRequest(request: CasRequest): Uint8Array {
-  const { key, change, argument } = optionsOf(request);
+  const { key, change, argument } = requireOptions(request);
   if (!(argument instanceof Uint8Array)) throw wrongType('argument', 'a Uint8Array', argument);
   if (typeof key !== 'string') throw wrongType('key', 'a string', key);
   const writer = writerFor(argument.length + key.length + 32);

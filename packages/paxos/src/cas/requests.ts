@@ -6,7 +6,7 @@ import type { CasAnswer } from './words.js';
 
 /** Lets a request wait for its key, and returns the key's work. The caller begins it once all requests of the turn wait. */
 export function enqueue(s: CasState, t: Turn, { key, change, argument }: CasRequest, ref: Ref | null): Work {
-  const untilMs = t.now + s.settings.patienceMs;
+  const untilMs = t.now + s.settings.requestTimeoutMs;
   const request = { ref, key, change, argument, untilMs, isOver: false, tries: NONE };
   s.waitingCount++;
   const known = s.works.get(key);

@@ -10,18 +10,26 @@ import type { CasSettings } from './options.js';
 import type { CasRecord } from './record.js';
 import type { CasRequest } from './request.js';
 import { type CasVote, isSameValue } from './vote.js';
-import type { CasAnswer, CasWords } from './words.js';
+import type { CasAnswer, CasTypes } from './words.js';
 
-export type Outputs = Output<CasWords>[];
+export type Outputs = Output<CasTypes>[];
 
-/** An acceptor's memory of one key. Replaced as a whole, never changed. */
+/**
+ * An acceptor's memory of one key. Replaced as a whole, never changed.
+ *
+ * @internal
+ */
 export interface Cell {
   /** The lowest ballot that is taken. With a vote, at least the one after it. */
   readonly promised: Ballot | null;
   readonly vote: CasVote | null;
 }
 
-/** A write that lies on the disk, as one record. */
+/**
+ * A write that lies on the disk, as one record.
+ *
+ * @internal
+ */
 export interface CasWritten {
   readonly position: Position;
   /** How many votes, promises and other words were written before it since the start. */
@@ -30,7 +38,11 @@ export interface CasWritten {
   readonly keys: readonly string[];
 }
 
-/** A cell as the acceptor goes by it, and as it is on the disk. */
+/**
+ * A cell as the acceptor goes by it, and as it is on the disk.
+ *
+ * @internal
+ */
 export interface Slot {
   readonly key: string;
   saved: Cell;
@@ -41,7 +53,11 @@ export interface Slot {
   written: CasWritten | null;
 }
 
-/** A request that waits for its answer. */
+/**
+ * A request that waits for its answer.
+ *
+ * @internal
+ */
 export interface Pending extends CasRequest {
   /** Null where this node asks itself. */
   readonly ref: Ref | null;
@@ -52,7 +68,11 @@ export interface Pending extends CasRequest {
   tries: readonly CasTry[];
 }
 
-/** A ballot in which a change was proposed, what it was to make of which value, and its answer there. */
+/**
+ * A ballot in which a change was proposed, what it was to make of which value, and its answer there.
+ *
+ * @internal
+ */
 export interface CasTry {
   readonly ballot: Ballot;
   readonly answer: CasAnswer;
@@ -63,7 +83,11 @@ export interface CasTry {
 /** A change that left the value as it was can be made again without harm. Only few have to know: to compare all values takes time. */
 export const hasChanged = ({ before, after }: CasTry): boolean => !isSameValue(before, after);
 
-/** A ballot for one key, and how far it has come. */
+/**
+ * A ballot for one key, and how far it has come.
+ *
+ * @internal
+ */
 export interface CasAttempt {
   readonly ballot: Ballot;
   promises: readonly {
@@ -79,7 +103,11 @@ export interface CasAttempt {
   readonly answers: readonly CasAnswer[];
 }
 
-/** A key for which requests wait. */
+/**
+ * A key for which requests wait.
+ *
+ * @internal
+ */
 export interface Work {
   /** In the order in which they came. */
   requests: Pending[];
@@ -90,13 +118,21 @@ export interface Work {
   atMs: number;
 }
 
-/** A key without a value, which its proposer wants all acceptors to drop. */
+/**
+ * A key without a value, which its proposer wants all acceptors to drop.
+ *
+ * @internal
+ */
 export interface Clearing {
   readonly vote: CasVote;
   readonly voters: readonly NodeId[];
 }
 
-/** A write that is on its way to the disk. */
+/**
+ * A write that is on its way to the disk.
+ *
+ * @internal
+ */
 export interface CasWrite {
   readonly id: number;
   readonly wordCount: number;
@@ -109,7 +145,11 @@ export interface CasWrite {
   readonly compactTo: Omit<CasWritten, 'keys'> | null;
 }
 
-/** A node as plain data. */
+/**
+ * A node as plain data.
+ *
+ * @internal
+ */
 export interface CasState {
   readonly id: NodeId;
   readonly boot: number;

@@ -17,7 +17,7 @@ export function sweep(s: CasState, t: Turn): void {
     if (cellOf(s, key).vote?.ballot === vote.ballot) tellAll(t, { type: 'accept', key, vote });
     else s.clearing.delete(key); // somebody has changed it since
   }
-  const before = t.now - SWEEPS_UNTIL_TAKEN * s.settings.sweepMs;
+  const before = t.now - SWEEPS_UNTIL_TAKEN * s.settings.tombstoneGcIntervalMs;
   count = 0;
   for (const [key, heardAt] of s.deleted) {
     if (heardAt > before || s.works.has(key) || s.clearing.has(key)) continue;

@@ -22,13 +22,13 @@ export function speakInVersion({ id, nodes, highestVersion: reads, versions }: C
   if (reads === FIRST_VERSION) return;
   let version = reads;
   for (const node of nodes) if (node !== id) version = Math.min(version, versions.get(node) ?? FIRST_VERSION);
-  const inVersion = version === FIRST_VERSION ? {} : { version };
+  const toVersion = version === FIRST_VERSION ? {} : { version };
   for (const [i, output] of out.entries()) {
     if (output.type === 'persist')
-      out[i] = { ...output, writes: output.writes.map((record) => ({ ...record, ...inVersion })) };
+      out[i] = { ...output, writes: output.writes.map((record) => ({ ...record, ...toVersion })) };
     else if (output.type === 'send') {
       const isOpening = output.message.parts.some(({ type }) => OPENING.includes(type));
-      out[i] = { ...output, message: { ...output.message, reads, ...(!isOpening && inVersion) } };
+      out[i] = { ...output, message: { ...output.message, reads, ...(!isOpening && toVersion) } };
     }
   }
 }

@@ -45,7 +45,7 @@ export type CasEvent =
   | { readonly type: 'abstains'; readonly reason: 'damaged' | 'replaced' };
 
 /** The words of this protocol. */
-export type CasWords = {
+export type CasTypes = {
   options: CasOptions;
   message: CasMessage;
   writes: readonly CasRecord[];

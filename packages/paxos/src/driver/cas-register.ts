@@ -1,4 +1,13 @@
-import { ByteReader, ByteWriter, optionsOf, outOfRange, unreachable, writeString, wrongType } from '@dsys/codec';
+import {
+  ByteReader,
+  ByteWriter,
+  type OptionNames,
+  outOfRange,
+  resolveOptions,
+  unreachable,
+  writeString,
+  wrongType,
+} from '@dsys/codec';
 import type { Applied, CoreOf, Protocol, Ref, Unknown } from '@dsys/core';
 import {
   type AskOptions,
@@ -11,6 +20,7 @@ import {
   type HealthReason,
   LogNode,
   type LogNodeOptions,
+  NODE_OPTION_NAMES,
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
@@ -18,16 +28,19 @@ import { backUp } from '../cas/backup.js';
 import { pairOf } from '../cas/change.js';
 import { BESIDE_BYTES, MAX_KEY_BYTES } from '../cas/codec/limits.js';
 import type { CasPaxosCore } from '../cas/core.js';
-import { type CasGroup, checkGroup } from '../cas/group.js';
+import { CAS_GROUP_NAMES, type CasGroup, checkGroup } from '../cas/group.js';
 import type { CasMembers, CasTarget } from '../cas/members.js';
 import { MEMBERS_KEY } from '../cas/message.js';
-import { type CasOptions, withDefaults } from '../cas/options.js';
+import { CAS_OPTION_NAMES, CAS_SUGGESTIONS, type CasOptions, withDefaults } from '../cas/options.js';
 import { casPaxos } from '../cas/protocol.js';
 import { encodeRequest } from '../cas/request.js';
 import { mayVote } from '../cas/state.js';
-import type { CasAnswer, CasChangeAnswer, CasEvent, CasWords } from '../cas/words.js';
+import type { CasAnswer, CasChangeAnswer, CasEvent, CasTypes } from '../cas/words.js';
+import { pickOptions } from '../option-checks.js';
+import { callOptions, closeOptions } from './call-options.js';
 import { NO_MACHINE } from './no-machine.js';
 import { checkTarget } from './targets.js';
+import { onVotingDisabled, type VotingDisabledEvent } from './voting-disabled.js';
 
 /**
  * The name of the cluster; this node's id, transport and storage; and its settings. The members are on its disk, or another node names them. Where
@@ -36,11 +49,25 @@ import { checkTarget } from './targets.js';
 export interface CasRegisterRestartOptions
   extends CasGroup,
     CasOptions,
-    Omit<LogNodeOptions<CasWords>, 'stateMachine' | 'commandBytes'> {}
+    Omit<LogNodeOptions<CasTypes>, 'stateMachine' | 'commandBytes'> {}
 
 /** The options of a node of a new group: `members` is the same on all of them. */
 export interface CasRegisterOptions extends CasRegisterRestartOptions {
   readonly members: NonNullable<CasGroup['members']>;
+}
+
+const OPTION_NAMES: OptionNames<CasRegisterRestartOptions> = {
+  ...NODE_OPTION_NAMES,
+  ...CAS_GROUP_NAMES,
+  ...CAS_OPTION_NAMES,
+};
+
+/** Reports unknown options and conflicting names. Returns the options as given, so that errors can name them. */
+function checkNames<T extends CasRegisterRestartOptions>(options: T): T {
+  resolveOptions<CasRegisterRestartOptions>('CasRegister', options, OPTION_NAMES, {
+    suggestions: { ...CAS_SUGGESTIONS, name: 'cluster', nodes: 'members' },
+  });
+  return options;
 }
 
 /** The outcome of a change of members. After `unknown` ask again for the same: that does no harm. */
@@ -54,11 +81,11 @@ export type CasResult =
   | { readonly outcome: 'refused'; readonly value: Uint8Array | null }
   /** The change may have been made, may be yet, or never: the node has ended, `signal` has aborted, or votes were asked for and too few came. */
   | { readonly outcome: 'unknown' }
-  /** No majority has answered within `patienceMs`, or this node is no member. */
+  /** No majority has answered within `requestTimeoutMs`, or this node is no member. */
   | { readonly outcome: 'unavailable' }
-  /** Too much waits. Ask again later, or wait for `room()`. */
+  /** Too much waits. Ask again later, or wait for `waitForCapacity()`. */
   | Busy
-  /** The register would be one more than `keys` allows. */
+  /** The register would be one more than `maxKeys` allows. */
   | { readonly outcome: 'too-many-keys' };
 
 /** A node's part of a backup, or why there is none. */
@@ -74,8 +101,10 @@ export type RegisterBackupResult =
   | { readonly outcome: 'unavailable' };
 
 /** The events of a node: those of its registers, and those of the driver. */
-export interface CasRegisterEvents extends Omit<DriverEvents<CasWords>, 'event'> {
+export interface CasRegisterEvents extends Omit<DriverEvents<CasTypes>, 'event'> {
   /** This disk has lost records, and never votes again; or it took the place of another, and has no vote until the members name it. */
+  readonly votingDisabled: VotingDisabledEvent;
+  /** @deprecated Use `votingDisabled`. */
   readonly abstains: Extract<CasEvent, { type: 'abstains' }>;
   /** Other members decide from now on; during a change both those of before and the next ones. */
   readonly configuration: Extract<CasEvent, { type: 'configuration' }>;
@@ -91,6 +120,10 @@ export interface CasRegisterStatus extends DriverStatus {
   readonly cluster: string;
   /** The newest members that this node knows. Null on one that joins, until another node has told it. */
   readonly members: CasMembers | null;
+  /** Configuration epoch of `members`. It starts at 1 and grows with membership changes; 0 if no members are known. */
+  readonly configEpoch: number;
+  /** Configuration epoch in which this node became a member, or `null` if it is not a member. */
+  readonly memberSince: number | null;
   readonly incarnation: number;
   /** Keys that this node keeps, deleted ones among them until all nodes have dropped them. */
   readonly keys: number;
@@ -98,6 +131,8 @@ export interface CasRegisterStatus extends DriverStatus {
   /** Keys for which requests wait here. */
   readonly busyKeys: number;
   /** Whether this node runs, has its memory, and votes. */
+  readonly isVoter: boolean;
+  /** @deprecated Use `isVoter`. */
   readonly votes: boolean;
 }
 
@@ -116,8 +151,8 @@ export class ChangeFailed extends Error {
  * its disk and quietly began anew could vote a second time, and changes would be lost.
  */
 export class CasRegister {
-  private readonly driver: Driver<CasWords>;
-  private readonly face: LogNode<CasWords, never, CasRegisterEvents>;
+  private readonly driver: Driver<CasTypes>;
+  private readonly face: LogNode<CasTypes, never, CasRegisterEvents>;
 
   /**
    * Begins on an empty disk. If it takes the place of one that was lost, `incarnation` must be higher than that one's.
@@ -125,7 +160,7 @@ export class CasRegister {
    * nothing was written, and transport and storage are the caller's to close.
    */
   static async bootstrap(options: CasRegisterOptions): Promise<CasRegister> {
-    const { id, cluster, members } = optionsOf(options);
+    const { id, cluster, members } = checkNames(options);
     if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', members);
     if (!members.some((each) => each?.id === id)) {
       checkGroup(options);
@@ -140,21 +175,21 @@ export class CasRegister {
    * `bootstrap`.
    */
   static async join(options: Omit<CasRegisterRestartOptions, 'members'>): Promise<CasRegister> {
-    return CasRegister.start({ ...optionsOf(options), members: undefined } as never, 'join');
+    return CasRegister.start({ ...checkNames(options), members: undefined } as never, 'join');
   }
 
   /** Goes on from the disk. Rejects with `NotBegun` on an empty one, with `WrongDisk` on one of another node or cluster, else as `bootstrap`. */
-  static restart(options: CasRegisterRestartOptions): Promise<CasRegister> {
-    return CasRegister.start(options, 'restart');
+  static async restart(options: CasRegisterRestartOptions): Promise<CasRegister> {
+    return CasRegister.start(checkNames(options), 'restart');
   }
 
   private static async start(
     given: CasRegisterRestartOptions,
     how: 'bootstrap' | 'join' | 'restart',
   ): Promise<CasRegister> {
-    const most = Math.min(optionsOf(given).transport?.maxFrameBytes, given.storage?.maxRecordBytes);
-    const protocol = fitting(casPaxos(given), given.storage?.maxRecordBytes);
-    const checked = withDefaults(given);
+    const most = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes);
+    const protocol = fitting(casPaxos(pickOptions(given, CAS_GROUP_NAMES)), given.storage?.maxRecordBytes);
+    const checked = withDefaults(pickOptions(given, CAS_OPTION_NAMES));
     // Without a transport or a storage, the driver says what is missing.
     const room = Number.isNaN(most) ? Number.POSITIVE_INFINITY : Math.max(1, most - BESIDE_BYTES);
     const options = {
@@ -163,14 +198,14 @@ export class CasRegister {
       batchBytes: Math.min(checked.batchBytes, room),
     };
     const commandBytes = Math.min(2 * options.valueBytes + BESIDE_BYTES, Number.isNaN(most) ? 1 : most);
-    const driver = await beginLog<CasWords>(
+    const driver = await beginLog<CasTypes>(
       { ...given, limits: { commandBytes, ...given.limits }, stateMachine: NO_MACHINE },
       { how, protocol, options, hasBegun, face: 'CasRegister' },
     );
     return new CasRegister(driver);
   }
 
-  private constructor(driver: Driver<CasWords>) {
+  private constructor(driver: Driver<CasTypes>) {
     this.driver = driver;
     this.face = new LogNode({ driver, stateMachine: NO_MACHINE, events: ['abstains', 'configuration'] });
   }
@@ -238,7 +273,10 @@ export class CasRegister {
       const both = name === 'compareAndSet' ? ', which are both values,' : '';
       throw outOfRange('argument', `at most ${room} bytes${both} here`, argument.length);
     }
-    const answer = (await this.driver.propose(command, options)) as CasAnswer | Applied | Unknown;
+    const answer = (await this.driver.propose(command, callOptions('CasRegister', options))) as
+      | CasAnswer
+      | Applied
+      | Unknown;
     switch (answer.outcome) {
       case 'decided':
         return {
@@ -268,16 +306,16 @@ export class CasRegister {
   async changeMembers(target: CasTarget, options: AskOptions = {}): Promise<CasChangeResult> {
     const checked = checkTarget(target);
     const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: checked }) as const;
-    return (await this.driver.ask(make, options)) as CasChangeResult;
+    return (await this.driver.ask(make, callOptions('CasRegister.changeMembers', options))) as CasChangeResult;
   }
 
   /**
    * This node's part of a backup. The backup of a group has the parts of a majority, one behind the other, asked for at the same time:
-   * `openRegisterBackup` reads it, and `foundRegisters` makes a new group of it.
+   * `openRegisterBackup` reads it, and `restoreRegisters` makes a new group of it.
    */
   async backup(): Promise<RegisterBackupResult> {
     const { state } = this.core;
-    if (!this.status().votes) return { outcome: 'unavailable' };
+    if (!this.status().isVoter) return { outcome: 'unavailable' };
     return state.members.next === null
       ? { outcome: 'backed-up', bytes: backUp(state) }
       : { outcome: 'change-under-way' };
@@ -287,15 +325,23 @@ export class CasRegister {
   status(): CasRegisterStatus {
     const driver = this.driver.status();
     const { state } = this.core;
+    const isVoter = driver.state === 'running' && mayVote(state);
+    const { era, voters, next } = state.members;
+    const self = [...voters, ...(next ?? [])].find(
+      ({ id, incarnation }) => id === state.id && incarnation === state.settings.incarnation,
+    );
     return {
       ...driver,
       cluster: state.group.cluster,
-      members: state.members.era === 0 ? null : state.members,
+      members: era === 0 ? null : state.members,
+      configEpoch: era,
+      memberSince: self?.since ?? null,
       incarnation: state.settings.incarnation,
       keys: state.slots.size - (state.slots.has(MEMBERS_KEY) ? 1 : 0),
       deletedKeys: state.deleted.size,
       busyKeys: state.works.size,
-      votes: driver.state === 'running' && mayVote(state),
+      isVoter,
+      votes: isVoter,
     };
   }
 
@@ -309,19 +355,25 @@ export class CasRegister {
   }
 
   /** Resolves once half of every limit that makes requests `busy` is free, or when the node has ended. */
-  room(): Promise<void> {
+  waitForCapacity(): Promise<void> {
     const { state } = this.core;
-    return this.driver.room(() => state.waitingCount * 2 <= state.settings.waiting);
+    return this.driver.room(() => state.waitingCount * 2 <= state.settings.maxPendingRequests);
+  }
+
+  /** @deprecated Use {@link CasRegister.waitForCapacity}. */
+  room(): Promise<void> {
+    return this.waitForCapacity();
   }
 
   /** Calls `listener` at each event of this name, and returns the way to stop. Throws `TypeError` for a name that there is not. */
   on<K extends keyof CasRegisterEvents>(name: K, listener: (event: CasRegisterEvents[K]) => void): () => void {
+    if (name === 'votingDisabled') return onVotingDisabled(this.face, listener as (event: VotingDisabledEvent) => void);
     return this.face.on(name, listener);
   }
 
   /** Ends the node, with its transport and storage. Requests that wait are answered `unknown`. `abandon` waits for no disk. */
   close(options: CloseOptions = {}): Promise<void> {
-    return this.driver.close(options);
+    return this.driver.close(closeOptions('CasRegister.close', options));
   }
 
   /** As `close()`, for `await using`. */
@@ -360,7 +412,7 @@ function checkKey(key: string): void {
 }
 
 /** Refuses values that the disk can't keep. A peer may be set up for larger ones; writing one of them would end this node. */
-function fitting(protocol: Protocol<CasWords>, maxRecordBytes = Number.POSITIVE_INFINITY): Protocol<CasWords> {
+function fitting(protocol: Protocol<CasTypes>, maxRecordBytes = Number.POSITIVE_INFINITY): Protocol<CasTypes> {
   return {
     ...protocol,
     decodeMessage(bytes) {
@@ -376,7 +428,7 @@ function fitting(protocol: Protocol<CasWords>, maxRecordBytes = Number.POSITIVE_
 }
 
 /** Whether the disk had the node's identity before this start. */
-function hasBegun(core: CoreOf<CasWords>): boolean {
+function hasBegun(core: CoreOf<CasTypes>): boolean {
   const { inFlight, hasForgotten } = (core as CasPaxosCore).state;
   return hasForgotten || !inFlight.some(({ hasIdentity }) => hasIdentity);
 }

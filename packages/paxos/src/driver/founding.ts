@@ -1,5 +1,5 @@
 /** The disk of the first node of a new log, or of new registers, made from a backup. */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
 import type { RegisterBackup } from '../cas/backup.js';
@@ -11,21 +11,23 @@ import { encodeRecords } from '../multi/codec/records.js';
 import { checkGroup, type FirstMember, identityOf } from '../multi/group.js';
 
 /** A new log or group, and its only member. Others can join once it runs. */
-export interface LogFounder {
+export interface RestoreTarget {
   /** Another name than the old one, so that nodes of the two never talk to each other. */
   readonly cluster: string;
   readonly member: FirstMember;
 }
+
+const TARGET_NAMES: OptionNames<RestoreTarget> = { cluster: true, member: true };
 
 /**
  * Writes a backup to an empty storage, as a log of its own; `MultiPaxosNode.restart` goes on from there. Rejects with `RangeError` for a
  * storage that holds something or a name that is the old one, and with `WrongLogBackup`. After any failure nothing that was written is of use:
  * throw the storage away.
  */
-export async function foundLog(storage: Storage, founder: LogFounder, backup: LogBackup): Promise<void> {
+export async function restoreLog(storage: Storage, target: RestoreTarget, backup: LogBackup): Promise<void> {
   const isBackup = typeof backup?.bytes?.[Symbol.asyncIterator] === 'function' && backup.from && backup.snapshot;
   if (!isBackup) throw wrongType('backup', 'a LogBackup', backup);
-  const { cluster, member } = optionsOf(founder);
+  const { cluster, member } = resolveOptions('restoreLog', target, TARGET_NAMES);
   const { founders, mark } = checkGroup({ cluster, members: [member] });
   const { from, snapshot } = backup;
   checkNewDisk(storage, { cluster, old: from.cluster });
@@ -46,11 +48,11 @@ export async function foundLog(storage: Storage, founder: LogFounder, backup: Lo
 }
 
 /**
- * Writes a backup to an empty storage, as registers of a group of their own; `CasRegister.restart` goes on from there. Rejects as `foundLog`.
+ * Writes a backup to an empty storage, as registers of a group of their own; `CasRegister.restart` goes on from there. Rejects as `restoreLog`.
  */
-export async function foundRegisters(storage: Storage, founder: LogFounder, backup: RegisterBackup): Promise<void> {
+export async function restoreRegisters(storage: Storage, target: RestoreTarget, backup: RegisterBackup): Promise<void> {
   if (!(backup?.registers instanceof Map)) throw wrongType('backup', 'a RegisterBackup', backup);
-  const { cluster, member } = optionsOf(founder);
+  const { cluster, member } = resolveOptions('restoreRegisters', target, TARGET_NAMES);
   const group = checkRegisters({ cluster, members: [member] });
   if ((member.incarnation ?? 1) !== 1) throw outOfRange('member.incarnation', '1', member.incarnation);
   checkNewDisk(storage, { cluster, old: backup.cluster });

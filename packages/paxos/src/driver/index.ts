@@ -18,7 +18,8 @@ export {
   ChangeFailed,
   type RegisterBackupResult,
 } from './cas-register.js';
-export { foundLog, foundRegisters, type LogFounder } from './founding.js';
+export { foundLog, foundRegisters, type LogFounder } from './deprecated.js';
+export { type RestoreTarget, restoreLog, restoreRegisters } from './founding.js';
 export {
   type MultiPaxosBackupResult,
   type MultiPaxosChangeResult,
@@ -40,3 +41,4 @@ export {
   type PaxosNodeOptions,
   type PaxosStatus,
 } from './paxos-node.js';
+export type { VotingDisabledEvent } from './voting-disabled.js';

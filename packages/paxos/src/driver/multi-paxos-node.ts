@@ -1,4 +1,4 @@
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { CoreOf, Ref } from '@dsys/core';
 import {
   type AskOptions,
@@ -9,6 +9,7 @@ import {
   type DriverStatus,
   type Health,
   type HealthReason,
+  LOG_NODE_OPTION_NAMES,
   LogNode,
   type LogNodeOptions,
   type OpenResult,
@@ -22,14 +23,16 @@ import { encodeLogBackupHead } from '../multi/backup.js';
 import type { MultiPaxosCore } from '../multi/core.js';
 import type { LogSnapshot } from '../multi/entry.js';
 import { isBehind } from '../multi/following.js';
-import type { FirstMember, MultiPaxosGroup } from '../multi/group.js';
+import { type FirstMember, LOG_GROUP_NAMES, type MultiPaxosGroup } from '../multi/group.js';
 import { hasRoom } from '../multi/leading.js';
 import { type LogMembers, partsOf } from '../multi/members.js';
 import { newestEra } from '../multi/membership.js';
-import { type MultiPaxosOptions, withDefaults } from '../multi/options.js';
+import { LOG_OPTION_NAMES, LOG_SUGGESTIONS, type MultiPaxosOptions, withDefaults } from '../multi/options.js';
 import { multiPaxos } from '../multi/protocol.js';
 import { type LogState, mayLead } from '../multi/state.js';
-import type { LogRole, LogTarget, MultiPaxosAnswer, MultiPaxosEvent, MultiPaxosWords } from '../multi/words.js';
+import type { LogRole, LogTarget, MultiPaxosAnswer, MultiPaxosEvent, MultiPaxosTypes } from '../multi/words.js';
+import { pickOptions } from '../option-checks.js';
+import { callOptions } from './call-options.js';
 import { copyTarget } from './targets.js';
 import { fitting, withinParts } from './within-parts.js';
 
@@ -37,7 +40,7 @@ import { fitting, withinParts } from './within-parts.js';
 export interface MultiPaxosRestartOptions
   extends Pick<MultiPaxosGroup, 'cluster'>,
     MultiPaxosOptions,
-    LogNodeOptions<MultiPaxosWords> {
+    LogNodeOptions<MultiPaxosTypes> {
   readonly commandBytes?: number;
 }
 
@@ -45,6 +48,21 @@ export interface MultiPaxosRestartOptions
 export interface MultiPaxosNodeOptions extends MultiPaxosRestartOptions, MultiPaxosGroup {
   /** The first members, up to 100, this node among them. */
   readonly members: readonly FirstMember[];
+}
+
+/** `join` and `restart` also accept `members` and `quorums`, so that one options object serves every start. */
+const OPTION_NAMES: OptionNames<MultiPaxosRestartOptions & MultiPaxosGroup> = {
+  ...LOG_NODE_OPTION_NAMES,
+  ...LOG_GROUP_NAMES,
+  ...LOG_OPTION_NAMES,
+};
+
+/** Reports unknown options and conflicting names. Returns the options as given, so that errors can name them. */
+function checkNames<T extends MultiPaxosRestartOptions>(options: T): T {
+  resolveOptions<MultiPaxosRestartOptions & MultiPaxosGroup>('MultiPaxosNode', options, OPTION_NAMES, {
+    suggestions: { ...LOG_SUGGESTIONS, name: 'cluster', nodes: 'members' },
+  });
+  return options;
 }
 
 /** The outcome of a change of members. After `unknown` ask the next leader for the same: that does no harm. */
@@ -85,7 +103,7 @@ export type MultiPaxosProposeResult = ProposeResult<MultiPaxosRefusal>;
 export type MultiPaxosOpenResult = OpenResult<MultiPaxosRefusal>;
 
 /** The events of a node: those of the log, and those of the driver. */
-export interface MultiPaxosNodeEvents extends Omit<DriverEvents<MultiPaxosWords>, 'event'> {
+export interface MultiPaxosNodeEvents extends Omit<DriverEvents<MultiPaxosTypes>, 'event'> {
   /** The node became leader, candidate or follower, or learned which node leads. */
   readonly role: Extract<MultiPaxosEvent, { type: 'role' }>;
   readonly snapshot: Extract<MultiPaxosEvent, { type: 'snapshot' }>;
@@ -131,16 +149,16 @@ export interface MultiPaxosHealth extends Omit<Health, 'reasons'> {
  *
  * Its calls are those of `RaftNode`. From the start on, transport and storage belong to the node, and are closed with it.
  */
-export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, MultiPaxosNodeEvents> {
+export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, MultiPaxosNodeEvents> {
   private readonly snapshots: Storage['snapshots'];
 
   /**
    * Begins a new log together with the other `members`, each of which does the same, once. Rejects with `AlreadyBegun` on a disk
-   * where this node has begun, with `RangeError` or `TypeError` naming a bad option, and with `QuorumsMissEachOther`; transport and
+   * where this node has begun, with `RangeError` or `TypeError` naming a bad option, and with `NonIntersectingQuorums`; transport and
    * storage are then the caller's to close, and nothing was written.
    */
   static async bootstrap(options: MultiPaxosNodeOptions): Promise<MultiPaxosNode> {
-    const { id, incarnation = 1, members } = optionsOf(options);
+    const { id, incarnation = 1, members } = checkNames(options);
     if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', members);
     const self = members.find((member: FirstMember | null) => member?.id === id) as FirstMember | undefined;
     if (self === undefined)
@@ -151,7 +169,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, 
       );
     if ((self.incarnation ?? 1) !== incarnation)
       throw outOfRange('incarnation', `${self.incarnation ?? 1}, as in members`, incarnation);
-    return MultiPaxosNode.start(options, options, 'bootstrap');
+    return MultiPaxosNode.start(options, pickOptions(options, LOG_GROUP_NAMES), 'bootstrap');
   }
 
   /**
@@ -160,16 +178,16 @@ export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, 
    * one's. Rejects as `bootstrap`.
    */
   static async join(options: MultiPaxosRestartOptions): Promise<MultiPaxosNode> {
-    return MultiPaxosNode.start(options, { cluster: optionsOf(options).cluster }, 'join');
+    return MultiPaxosNode.start(options, { cluster: checkNames(options).cluster }, 'join');
   }
 
   /**
    * Goes on from the disk: its members and its log are there. Rejects with `NotBegun` on an empty one, with `WrongDisk` on one of
-   * another node or log, with `LostVotes` where the state machine is ahead of a sound log or the file of a snapshot is gone, else as
+   * another node or log, with `AcceptorStateLost` where the state machine is ahead of a sound log or the file of a snapshot is gone, else as
    * `bootstrap`. A disk that has lost records is brought up to date by the leader.
    */
   static async restart(options: MultiPaxosRestartOptions): Promise<MultiPaxosNode> {
-    return MultiPaxosNode.start(options, { cluster: optionsOf(options).cluster }, 'restart');
+    return MultiPaxosNode.start(options, { cluster: checkNames(options).cluster }, 'restart');
   }
 
   private static async start(
@@ -178,22 +196,22 @@ export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, 
     how: 'bootstrap' | 'join' | 'restart',
   ): Promise<MultiPaxosNode> {
     const protocol = multiPaxos(group);
-    const options = withinParts(given, withDefaults(tuningOf(given)));
+    const options = withinParts(given, withDefaults(pickOptions(given, LOG_OPTION_NAMES)));
     // The driver refuses commands by the same limit, and names it.
-    const driver = await beginLog<MultiPaxosWords>(
+    const driver = await beginLog<MultiPaxosTypes>(
       { ...given, commandBytes: options.commandBytes },
       {
         how,
         protocol: fitting(protocol, given.storage?.maxRecordBytes),
         options,
-        hasBegun: (core: CoreOf<MultiPaxosWords>) => hasBegun((core as MultiPaxosCore).state),
+        hasBegun: (core: CoreOf<MultiPaxosTypes>) => hasBegun((core as MultiPaxosCore).state),
         face: 'MultiPaxosNode',
       },
     );
     return new MultiPaxosNode(driver, given);
   }
 
-  private constructor(driver: Driver<MultiPaxosWords>, { stateMachine, storage }: MultiPaxosRestartOptions) {
+  private constructor(driver: Driver<MultiPaxosTypes>, { stateMachine, storage }: MultiPaxosRestartOptions) {
     super({
       driver,
       stateMachine,
@@ -210,7 +228,10 @@ export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, 
   async changeMembers(target: LogTarget, options: AskOptions = {}): Promise<MultiPaxosChangeResult> {
     const copy = copyTarget(target);
     const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: copy }) as const;
-    const answer = (await this.driver.ask(make, options)) as MultiPaxosChangeResult;
+    const answer = (await this.driver.ask(
+      make,
+      callOptions('MultiPaxosNode.changeMembers', options),
+    )) as MultiPaxosChangeResult;
     if (answer.outcome !== 'not-caught-up') return answer;
     const known = this.driver.status().troubles.filter(({ peer }) => answer.members.includes(peer));
     return { ...answer, reasons: Object.fromEntries(known.map(({ peer, detail }) => [peer, detail])) };
@@ -218,7 +239,10 @@ export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, 
 
   /** Gives up a change of members that is not proposed yet. */
   async cancelChange(options: AskOptions = {}): Promise<MultiPaxosChangeResult> {
-    return (await this.driver.ask((ref) => ({ type: 'cancelChange', ref }), options)) as MultiPaxosChangeResult;
+    return (await this.driver.ask(
+      (ref) => ({ type: 'cancelChange', ref }),
+      callOptions('MultiPaxosNode.cancelChange', options),
+    )) as MultiPaxosChangeResult;
   }
 
   /**
@@ -228,18 +252,21 @@ export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, 
   async transferLeadership(to: NodeId, options: AskOptions = {}): Promise<MultiPaxosTransferResult> {
     // The core's refusal quotes `to`, and an object without a text would throw there and stop the node.
     const id = Object(to) === to ? Object.prototype.toString.call(to) : to;
-    return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to: id }), options)) as MultiPaxosTransferResult;
+    return (await this.driver.ask(
+      (ref) => ({ type: 'transfer', ref, to: id }),
+      callOptions('MultiPaxosNode.transferLeadership', options),
+    )) as MultiPaxosTransferResult;
   }
 
   /**
-   * A file with all that was chosen when this was called, for a new log: `openLogBackup` and `foundLog` make one of it. Works on every node, and
+   * A file with all that was chosen when this was called, for a new log: `openLogBackup` and `restoreLog` make one of it. Works on every node, and
    * takes a snapshot for it if the newest is older.
    */
   async backup(options: AskOptions = {}): Promise<MultiPaxosBackupResult> {
     const { driver, snapshots } = this;
     const parts = { node: this, newest: () => this.core.state.snapshot, snapshots, ended: driver.ended };
     const headOf = (snapshot: LogSnapshot): Uint8Array => encodeLogBackupHead(this.core.state, snapshot);
-    const backup = await backUpLog<LogSnapshot>({ ...parts, headOf }, options);
+    const backup = await backUpLog<LogSnapshot>({ ...parts, headOf }, callOptions('MultiPaxosNode.backup', options));
     if (backup.outcome !== 'backed-up') return backup;
     const { snapshot, ...file } = backup;
     return { ...file, index: snapshot.index, members: snapshot.eras.at(-1)!.members };
@@ -299,9 +326,3 @@ export class MultiPaxosNode extends LogNode<MultiPaxosWords, MultiPaxosRefusal, 
 
 /** Whether a node has begun on this disk. One that was damaged has. */
 const hasBegun = ({ durable, disk }: Readonly<LogState>): boolean => durable.mark !== null || partsOf(disk).since > 0;
-
-/** The options of the core. Its defaults have a name for each of them, so there is no second list. */
-function tuningOf(given: MultiPaxosRestartOptions): MultiPaxosOptions {
-  const names = Object.keys(withDefaults({})) as (keyof MultiPaxosOptions)[];
-  return Object.fromEntries(names.filter((name) => given[name] !== undefined).map((name) => [name, given[name]]));
-}

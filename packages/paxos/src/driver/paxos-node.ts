@@ -1,4 +1,4 @@
-import { ByteReader, optionsOf, outOfRange, unreachable } from '@dsys/codec';
+import { ByteReader, type OptionNames, outOfRange, resolveOptions, unreachable } from '@dsys/codec';
 import type { Answer, CoreOf, Protocol } from '@dsys/core';
 import {
   type AskOptions,
@@ -10,29 +10,37 @@ import {
   type Health,
   LogNode,
   type LogNodeOptions,
+  NODE_OPTION_NAMES,
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
 import type { Ballot } from '../ballot.js';
 import type { PaxosCore } from '../core.js';
-import type { PaxosInstance } from '../instance.js';
-import { type PaxosOptions, withDefaults } from '../options.js';
+import { INSTANCE_NAMES, type PaxosInstance } from '../instance.js';
+import { pickOptions } from '../option-checks.js';
+import { PAXOS_OPTION_NAMES, PAXOS_SUGGESTIONS, type PaxosOptions, withDefaults } from '../options.js';
 import { paxos } from '../protocol.js';
 import { mayVote } from '../state.js';
-import type { PaxosEvent, PaxosWords } from '../words.js';
+import type { PaxosEvent, PaxosTypes } from '../words.js';
+import { callOptions, closeOptions } from './call-options.js';
 import { NO_MACHINE } from './no-machine.js';
+import { onVotingDisabled, type VotingDisabledEvent } from './voting-disabled.js';
 
 /** The instance, the same on all nodes; this node's id, transport and storage; and its settings. */
 export interface PaxosNodeOptions
   extends PaxosInstance,
     PaxosOptions,
-    Omit<LogNodeOptions<PaxosWords>, 'stateMachine' | 'commandBytes'> {}
+    Omit<LogNodeOptions<PaxosTypes>, 'stateMachine' | 'commandBytes'> {}
+
+const OPTION_NAMES: OptionNames<PaxosNodeOptions> = { ...NODE_OPTION_NAMES, ...INSTANCE_NAMES, ...PAXOS_OPTION_NAMES };
 
 /** The events of a node: those of Paxos, and those of the driver. */
-export interface PaxosNodeEvents extends Omit<DriverEvents<PaxosWords>, 'event'> {
+export interface PaxosNodeEvents extends Omit<DriverEvents<PaxosTypes>, 'event'> {
   /** The node has learned the decision. */
   readonly chosen: Extract<PaxosEvent, { type: 'chosen' }>;
   /** This acceptor never votes again: its disk has lost records, or is not its first. */
+  readonly votingDisabled: VotingDisabledEvent;
+  /** @deprecated Use `votingDisabled`. */
   readonly abstains: Extract<PaxosEvent, { type: 'abstains' }>;
 }
 
@@ -47,6 +55,8 @@ export interface PaxosStatus extends DriverStatus {
   /** The highest ballot in which this node takes part as an acceptor. Null with the decision known, or before the first. */
   readonly promised: Ballot | null;
   /** Whether this node is an acceptor that has its memory. */
+  readonly isVoter: boolean;
+  /** @deprecated Use `isVoter`. */
   readonly votes: boolean;
 }
 
@@ -67,13 +77,13 @@ export class NotAProposer extends Error {
  * lost its disk and quietly began anew could vote a second time, and two values could be chosen.
  */
 export class PaxosNode {
-  private readonly driver: Driver<PaxosWords>;
-  private readonly face: LogNode<PaxosWords, never, PaxosNodeEvents>;
+  private readonly driver: Driver<PaxosTypes>;
+  private readonly face: LogNode<PaxosTypes, never, PaxosNodeEvents>;
 
   /**
    * Begins on an empty disk. If it takes the place of one that was lost, `incarnation` must be higher than that one's.
    * Rejects with `AlreadyBegun` on a disk where this node has begun; with `RangeError` or `TypeError` naming a bad option, and
-   * `QuorumsMissEachOther`. Then nothing was written, and transport and storage are the caller's to close.
+   * `NonIntersectingQuorums`. Then nothing was written, and transport and storage are the caller's to close.
    */
   static bootstrap(options: PaxosNodeOptions): Promise<PaxosNode> {
     return PaxosNode.start(options, 'bootstrap');
@@ -85,23 +95,25 @@ export class PaxosNode {
   }
 
   private static async start(given: PaxosNodeOptions, how: 'bootstrap' | 'restart'): Promise<PaxosNode> {
-    const protocol = fitting(paxos(optionsOf(given)), given.storage?.maxRecordBytes);
-    const { incarnation, seed, retryMs, learnMs, valueBytes } = given;
-    const options = withDefaults(defined({ incarnation, seed, retryMs, learnMs, valueBytes }));
+    resolveOptions('PaxosNode', given, OPTION_NAMES, {
+      suggestions: { ...PAXOS_SUGGESTIONS, cluster: 'name', members: 'acceptors' },
+    });
+    const protocol = fitting(paxos(pickOptions(given, INSTANCE_NAMES)), given.storage?.maxRecordBytes);
+    const options = withDefaults(pickOptions(given, PAXOS_OPTION_NAMES));
     const most = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes) - BESIDE_BYTES;
     const commandBytes = Math.max(1, Number.isNaN(most) ? options.valueBytes : Math.min(options.valueBytes, most));
     const limits = {
       ...given.limits,
       commandBytes: Math.min(given.limits?.commandBytes ?? commandBytes, commandBytes),
     };
-    const driver = await beginLog<PaxosWords>(
+    const driver = await beginLog<PaxosTypes>(
       { ...given, limits, stateMachine: NO_MACHINE },
       { how, protocol, options, hasBegun, face: 'PaxosNode' },
     );
     return new PaxosNode(driver);
   }
 
-  private constructor(driver: Driver<PaxosWords>) {
+  private constructor(driver: Driver<PaxosTypes>) {
     this.driver = driver;
     this.face = new LogNode({ driver, stateMachine: NO_MACHINE, events: ['chosen', 'abstains'] });
   }
@@ -117,12 +129,15 @@ export class PaxosNode {
    * same. Rejects with `NotAProposer`, with a `RangeError` for more than `valueBytes`, and with `NodeClosed` or `NodeFailed`.
    */
   propose(value: Uint8Array, options: AskOptions = {}): Promise<Uint8Array> {
-    return this.decision(() => this.driver.propose(value, options), options);
+    return this.decision(() => this.driver.propose(value, options), callOptions('PaxosNode.propose', options));
   }
 
   /** Resolves with the decision once this node knows it, and proposes no value of its own. Rejects as `propose`. */
   decided(options: AskOptions = {}): Promise<Uint8Array> {
-    return this.decision(() => this.driver.ask((ref) => ({ type: 'learn', ref }), options), options);
+    return this.decision(
+      () => this.driver.ask((ref) => ({ type: 'learn', ref }), options),
+      callOptions('PaxosNode.decided', options),
+    );
   }
 
   /** Figures as of now. */
@@ -135,6 +150,7 @@ export class PaxosNode {
       decision: saved.chosen?.slice() ?? null,
       ballot: attempt?.ballot ?? null,
       promised: saved.promised,
+      isVoter: mayVote(state),
       votes: mayVote(state),
     };
   }
@@ -146,12 +162,13 @@ export class PaxosNode {
 
   /** Calls `listener` at each event of this name, and returns the way to stop. Throws `TypeError` for a name that there is not. */
   on<K extends keyof PaxosNodeEvents>(name: K, listener: (event: PaxosNodeEvents[K]) => void): () => void {
+    if (name === 'votingDisabled') return onVotingDisabled(this.face, listener as (event: VotingDisabledEvent) => void);
     return this.face.on(name, listener);
   }
 
   /** Ends the node, with its transport and storage. `abandon` waits for no disk. */
   close(options: CloseOptions = {}): Promise<void> {
-    return this.driver.close(options);
+    return this.driver.close(closeOptions('PaxosNode.close', options));
   }
 
   /** As `close()`, for `await using`. */
@@ -163,14 +180,14 @@ export class PaxosNode {
     return this.driver.core as PaxosCore;
   }
 
-  private async decision(ask: () => Promise<Answer<PaxosWords> | Busy>, options: AskOptions): Promise<Uint8Array> {
+  private async decision(ask: () => Promise<Answer<PaxosTypes> | Busy>, options: AskOptions): Promise<Uint8Array> {
     for (;;) {
       const answer = await ask();
       switch (answer.outcome) {
         case 'chosen':
           return answer.value.slice(); // the node goes on telling others its own bytes
         case 'busy':
-          await this.room(options.signal);
+          await this.waitForCapacity(options.signal);
           break;
         case 'not-a-proposer':
           throw new NotAProposer(this.id, this.core.state.instance.proposers);
@@ -189,7 +206,7 @@ export class PaxosNode {
   }
 
   /** Resolves once the node takes more questions, or has ended, or `signal` aborts. */
-  private room(signal: AbortSignal | undefined): Promise<void> {
+  private waitForCapacity(signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve) => {
       const done = () => {
         signal?.removeEventListener('abort', done);
@@ -212,7 +229,7 @@ const BESIDE_BYTES = 1_000;
  * Refuses frames that the disk can't keep. A peer may be set up for larger values; writing one of them would end this node. A
  * frame with a value is a little longer than the record of it.
  */
-function fitting(protocol: Protocol<PaxosWords>, maxRecordBytes = Number.POSITIVE_INFINITY): Protocol<PaxosWords> {
+function fitting(protocol: Protocol<PaxosTypes>, maxRecordBytes = Number.POSITIVE_INFINITY): Protocol<PaxosTypes> {
   return {
     ...protocol,
     decodeMessage(bytes) {
@@ -224,10 +241,7 @@ function fitting(protocol: Protocol<PaxosWords>, maxRecordBytes = Number.POSITIV
 }
 
 /** Whether the disk had the node's identity before this start. */
-function hasBegun(core: CoreOf<PaxosWords>): boolean {
+function hasBegun(core: CoreOf<PaxosTypes>): boolean {
   const { durable, saved } = (core as PaxosCore).state;
   return durable.hasIdentity || saved.hasForgotten;
 }
-
-const defined = <T extends object>(options: T): { [K in keyof T]: Exclude<T[K], undefined> } =>
-  Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as never;

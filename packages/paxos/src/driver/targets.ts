@@ -1,11 +1,11 @@
 /** The members that a caller asks for, as of the call: the core reads them a turn later, when the caller may have changed its lists. */
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { outOfRange, requireOptions } from '@dsys/codec';
 import { type CasTarget, checkVoters } from '../cas/members.js';
 import type { LogTarget } from '../multi/words.js';
 
 /** A checked copy of a target for registers. Throws `RangeError` or `TypeError` naming the option. */
 export function checkTarget(target: CasTarget): CasTarget {
-  const { voters, learners = [] } = optionsOf(target as CasTarget & { readonly learners?: unknown });
+  const { voters, learners = [] } = requireOptions(target as CasTarget & { readonly learners?: unknown });
   const checked = checkVoters(voters, 'voters', 1);
   // A member that is named as a learner would be left out, and would drop all its keys.
   if (!Array.isArray(learners) || learners.length > 0)

@@ -3,7 +3,7 @@ import { ByteReader, outOfRange } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
 import { RECORD_BYTES } from '../multi/codec/records.js';
 import type { MultiPaxosOptions } from '../multi/options.js';
-import type { MultiPaxosWords } from '../multi/words.js';
+import type { MultiPaxosTypes } from '../multi/words.js';
 import type { MultiPaxosRestartOptions } from './multi-paxos-node.js';
 
 /** A message has up to three ballots with names, and the name of the cluster, beside a value. */
@@ -36,9 +36,9 @@ export function withinParts(
 
 /** Refuses values that the disk can't keep. A peer may be set up for larger ones; writing one of them would end this node. */
 export function fitting(
-  protocol: Protocol<MultiPaxosWords>,
+  protocol: Protocol<MultiPaxosTypes>,
   maxRecordBytes: number = Number.POSITIVE_INFINITY,
-): Protocol<MultiPaxosWords> {
+): Protocol<MultiPaxosTypes> {
   const most = maxRecordBytes - BESIDE_BYTES;
   return {
     ...protocol,

@@ -2,7 +2,7 @@
  * Changing the members: the leader's half. A caller names the members that it wants, and the leader finds the way:
  *
  *     asked ─► new voters are fed until they have caught up ─► the change is proposed in slot i ─► chosen
- *          ─► slots up to i + `changeSlots` are filled ─► the new members decide, and know it ─► `changed`
+ *          ─► slots up to i + `reconfigurationDelaySlots` are filled ─► the new members decide, and know it ─► `changed`
  *
  * One change after the other: the next is proposed only once the last one counts. A leader keeps no change over its end: its
  * caller asks the next one for the same.
@@ -166,7 +166,7 @@ export function settleMembers(s: LogState, now: number, out: Outputs): void {
 
 function proposeChange(s: LogState, change: Change, now: number, out: Outputs): void {
   const { target: members } = change;
-  const from = s.log.lastIndex + 1 + s.settings.changeSlots;
+  const from = s.log.lastIndex + 1 + s.settings.reconfigurationDelaySlots;
   const index = put(s, 'members', encodeChange({ from, members }), now);
   s.leading!.proposed = { index, lastIndex: from - 1 };
   s.leading!.change = { ...change, isProposed: true };

@@ -45,17 +45,18 @@ import {
 import { cloneState, type LogState, type Outputs } from './state.js';
 import { followTransfer, onHandOver, transfer } from './transferring.js';
 import { speakInVersion } from './versions.js';
-import type { MultiPaxosWords } from './words.js';
+import type { MultiPaxosTypes } from './words.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
-export class MultiPaxosCore implements CoreOf<MultiPaxosWords> {
+export class MultiPaxosCore implements CoreOf<MultiPaxosTypes> {
   private readonly s: LogState;
 
+  /** @internal */
   constructor(state: LogState) {
     this.s = state;
   }
 
-  step(input: Input<MultiPaxosWords>, now: number): Output<MultiPaxosWords>[] {
+  step(input: Input<MultiPaxosTypes>, now: number): Output<MultiPaxosTypes>[] {
     const { s } = this;
     const out: Outputs = [];
     take(s, input, now, out);
@@ -75,7 +76,11 @@ export class MultiPaxosCore implements CoreOf<MultiPaxosWords> {
     return Math.min(at, readDeadline(s) ?? at);
   }
 
-  /** The whole state, for monitors and drawings. Never change it. */
+  /**
+   * The whole state, for monitors and drawings. Never change it.
+   *
+   * @internal
+   */
   get state(): Readonly<LogState> {
     return this.s;
   }
@@ -89,7 +94,7 @@ export class MultiPaxosCore implements CoreOf<MultiPaxosWords> {
   }
 }
 
-function take(s: LogState, input: Input<MultiPaxosWords>, now: number, out: Outputs): void {
+function take(s: LogState, input: Input<MultiPaxosTypes>, now: number, out: Outputs): void {
   switch (input.type) {
     case 'receive':
       return receive(s, input.from, input.message, now, out);

@@ -1,5 +1,5 @@
 /** The log to which a node belongs, and the nodes with which it begins. */
-import { ByteWriter, optionsOf, outOfRange, writeString, wrongType } from '@dsys/codec';
+import { ByteWriter, type OptionNames, outOfRange, requireOptions, writeString, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { QuorumSystem } from '../quorums.js';
@@ -31,7 +31,13 @@ export interface MultiPaxosGroup {
   readonly quorums?: { readonly phase1: QuorumSystem; readonly phase2: QuorumSystem };
 }
 
-/** The same, checked. */
+export const LOG_GROUP_NAMES: OptionNames<MultiPaxosGroup> = { cluster: true, members: true, quorums: true };
+
+/**
+ * The same, checked.
+ *
+ * @internal
+ */
 export interface Group {
   readonly cluster: string;
   /** Null for a node that joins. */
@@ -40,9 +46,9 @@ export interface Group {
   readonly mark: number;
 }
 
-/** Throws `RangeError` or `TypeError` naming the option, and `QuorumsMissEachOther`. */
+/** Throws `RangeError` or `TypeError` naming the option, and `NonIntersectingQuorums`. */
 export function checkGroup(of: MultiPaxosGroup): Group {
-  const { cluster, members = [], quorums } = optionsOf(of);
+  const { cluster, members = [], quorums } = requireOptions(of);
   checkName(cluster);
   if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', members);
   if (members.length > MOST_MEMBERS) throw outOfRange('members', `1..${MOST_MEMBERS} members`, members.length);

@@ -5,11 +5,11 @@ export { type LogDiskState, readLogDisk } from './disk.js';
 export type { LogSnapshot, SlotEntry } from './entry.js';
 export type { FirstMember, Group, MultiPaxosGroup } from './group.js';
 export type { Era, GivenMember, GivenMembers, LogMember, LogMembers } from './members.js';
-export type { LogMessage, MessageHead, Said } from './message.js';
+export type { LogMessage, LogMessageBody, MessageHead } from './message.js';
 export type { LogSettings, MultiPaxosOptions } from './options.js';
 export { multiPaxos } from './protocol.js';
 export type { LogRecord } from './record.js';
-export { LostVotes } from './recover.js';
+export { AcceptorStateLost } from './recover.js';
 export { type LogBase, SlotLog } from './slot-log.js';
 export type {
   Attempt,
@@ -30,6 +30,6 @@ export type {
   MultiPaxosAnswer,
   MultiPaxosEvent,
   MultiPaxosInput,
-  MultiPaxosWords,
+  MultiPaxosTypes,
   Refused,
 } from './words.js';

@@ -111,13 +111,13 @@ export function put(s: LogState, kind: SlotEntry['kind'], bytes: Uint8Array, now
 
 function refusalOf(s: LogState, bytes: Uint8Array): MultiPaxosAnswer | null {
   const { log, settings, chosenIndex } = s;
-  const { commandBytes, unchosenBytes } = settings;
+  const { commandBytes, maxUnchosenBytes } = settings;
   if (s.role !== 'leader') return { outcome: 'not-leader', hint: s.leader };
   if (s.transfer !== null) return { outcome: 'transferring', to: s.transfer.to };
   if (bytes.length > commandBytes) return { outcome: 'too-large', commandBytes };
   const waiting = log.bytesBetween(chosenIndex, log.lastIndex);
   // One command is taken in any case.
-  const isTooMuch = waiting > 0 && waiting + bytes.length + SLOT_OVERHEAD_BYTES > unchosenBytes;
+  const isTooMuch = waiting > 0 && waiting + bytes.length + SLOT_OVERHEAD_BYTES > maxUnchosenBytes;
   const areTooMany = log.lastIndex - chosenIndex >= MOST_UNDER_WAY;
   return s.isFull || isTooMuch || areTooMany || isStopped(s) ? { outcome: 'busy' } : null;
 }
@@ -131,7 +131,7 @@ export function hasRoom(s: Readonly<LogState>): boolean {
   const { role, log, chosenIndex, settings, isFull } = s;
   if (role !== 'leader') return true;
   const isHalfFree =
-    log.bytesBetween(chosenIndex, log.lastIndex) * 2 <= settings.unchosenBytes &&
+    log.bytesBetween(chosenIndex, log.lastIndex) * 2 <= settings.maxUnchosenBytes &&
     (log.lastIndex - chosenIndex) * 2 <= MOST_UNDER_WAY;
   return !isFull && isHalfFree && !isStopped(s);
 }

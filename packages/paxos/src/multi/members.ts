@@ -58,7 +58,7 @@ export interface GivenMembers {
 export const MOST_MEMBERS = 100;
 export const MAX_ADDRESS_BYTES = 256;
 
-/** The same, checked and in order, with a checksum of voters and quorums. Throws `RangeError`, `TypeError`, `QuorumsMissEachOther`. */
+/** The same, checked and in order, with a checksum of voters and quorums. Throws `RangeError`, `TypeError`, `NonIntersectingQuorums`. */
 export function checkMembers(
   { voters, learners = [], quorums }: GivenMembers,
   option = 'voters',

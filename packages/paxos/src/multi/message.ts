@@ -22,10 +22,10 @@ export interface MessageHead {
 }
 
 /** A message between two nodes of one log. */
-export type LogMessage = MessageHead & Said;
+export type LogMessage = MessageHead & LogMessageBody;
 
 /** A message without its head. */
-export type Said =
+export type LogMessageBody =
   /**
    * Asks for a promise, and for the votes in the slots from `first` on. Asked again for each further page. `newest` is the slot of the
    * latest change of members that the candidate knows to be chosen, 0 for none.

@@ -1,4 +1,5 @@
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { integer, renamedInteger } from '../option-checks.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
 import { MOST_STARTS } from './members.js';
 
@@ -17,7 +18,7 @@ export interface MultiPaxosOptions {
   /** Most bytes of slots on their way to one follower. Default 4 MiB. */
   readonly windowBytes?: number;
   /** Most bytes that are proposed and not chosen; beyond, proposals are answered `busy`. Default 32 MiB. */
-  readonly unchosenBytes?: number;
+  readonly maxUnchosenBytes?: number;
   /** Most bytes of one command, up to 16 MiB. A `MultiPaxosNode` takes what fits its frames and records. Default 1 MiB. */
   readonly commandBytes?: number;
   /** A snapshot is taken when the log since the last is larger. Default 64 MiB; `null`: only when asked for. */
@@ -35,12 +36,45 @@ export interface MultiPaxosOptions {
    * A change of members counts so many slots after its own, so that commands go on meanwhile. Slots that nobody uses are filled.
    * 1 to 65,536, default 1,000.
    */
-  readonly changeSlots?: number;
+  readonly reconfigurationDelaySlots?: number;
   /** A write that takes longer deposes a leader. Default: the least election timeout. */
   readonly hungDiskMs?: number;
+  /** @deprecated Use `maxUnchosenBytes`. */
+  readonly unchosenBytes?: number;
+  /** @deprecated Use `reconfigurationDelaySlots`. */
+  readonly changeSlots?: number;
 }
 
-/** All options, with the defaults filled in. */
+export const LOG_OPTION_NAMES: OptionNames<MultiPaxosOptions> = {
+  incarnation: true,
+  seed: true,
+  electionTimeoutMs: true,
+  heartbeatMs: true,
+  appendBytes: true,
+  windowBytes: true,
+  maxUnchosenBytes: true,
+  commandBytes: true,
+  snapshotAfterBytes: true,
+  keepBytes: true,
+  chunkBytes: true,
+  leaseReads: true,
+  reconfigurationDelaySlots: true,
+  hungDiskMs: true,
+  unchosenBytes: 'maxUnchosenBytes',
+  changeSlots: 'reconfigurationDelaySlots',
+};
+
+/** Corrections for likely mistakes that do not resemble the right name. */
+export const LOG_SUGGESTIONS: Readonly<Record<string, string>> = {
+  alpha: 'reconfigurationDelaySlots',
+  uncommittedBytes: 'maxUnchosenBytes',
+};
+
+/**
+ * All options, with the defaults filled in.
+ *
+ * @internal
+ */
 export type LogSettings = Required<MultiPaxosOptions>;
 
 /** A day: times that are added up stay far below 2^53. */
@@ -48,42 +82,46 @@ const MAX_MS = 86_400_000;
 
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
 export function withDefaults(given: MultiPaxosOptions): LogSettings {
-  const options = optionsOf(given);
+  const options = resolveOptions('multiPaxos', given, LOG_OPTION_NAMES, { suggestions: LOG_SUGGESTIONS });
+  const renamed = renamedInteger(given, LOG_OPTION_NAMES);
   const { electionTimeoutMs = { min: 300, max: 600 }, snapshotAfterBytes = 64 << 20 } = options;
   if (typeof electionTimeoutMs !== 'object' || electionTimeoutMs === null)
     throw wrongType('electionTimeoutMs', '{ min, max }', electionTimeoutMs);
   const min = integer('electionTimeoutMs.min', electionTimeoutMs.min, 3, MAX_MS);
   const max = integer('electionTimeoutMs.max', electionTimeoutMs.max, min, MAX_MS);
   const { heartbeatMs = 60 } = options;
-  const settings: LogSettings = {
+  const settings = {
     incarnation: integer('incarnation', options.incarnation ?? 1, 1, MOST_STARTS - 1),
     seed: integer('seed', options.seed ?? 0, 0),
     electionTimeoutMs: { min, max },
     heartbeatMs: integer('heartbeatMs', heartbeatMs, 1),
     appendBytes: integer('appendBytes', options.appendBytes ?? 128 << 10, 1, MAX_ENTRY_BYTES),
     windowBytes: integer('windowBytes', options.windowBytes ?? 4 << 20, 1),
-    unchosenBytes: integer('unchosenBytes', options.unchosenBytes ?? 32 << 20, 1, 1 << 30),
+    maxUnchosenBytes: renamed('maxUnchosenBytes', options.maxUnchosenBytes ?? 32 << 20, 1, 1 << 30),
     commandBytes: integer('commandBytes', options.commandBytes ?? 1 << 20, 0, MAX_ENTRY_BYTES),
     snapshotAfterBytes: snapshotAfterBytes === null ? null : integer('snapshotAfterBytes', snapshotAfterBytes, 1),
     keepBytes: integer('keepBytes', options.keepBytes ?? 4 << 20, 0),
     chunkBytes: integer('chunkBytes', options.chunkBytes ?? 256 << 10, 1, MAX_ENTRY_BYTES),
     leaseReads: leaseOf(options.leaseReads ?? null),
-    changeSlots: integer('changeSlots', options.changeSlots ?? 1_000, 1, MAX_SLOTS),
+    reconfigurationDelaySlots: renamed(
+      'reconfigurationDelaySlots',
+      options.reconfigurationDelaySlots ?? 1_000,
+      1,
+      MAX_SLOTS,
+    ),
     hungDiskMs: integer('hungDiskMs', options.hungDiskMs ?? min, 1),
   };
   if (heartbeatMs * 2 >= min)
     throw outOfRange('heartbeatMs', `less than half of electionTimeoutMs.min, which is ${min}`, heartbeatMs);
-  return settings;
+  return {
+    ...settings,
+    unchosenBytes: settings.maxUnchosenBytes,
+    changeSlots: settings.reconfigurationDelaySlots,
+  };
 }
 
 function leaseOf(lease: MultiPaxosOptions['leaseReads']): LogSettings['leaseReads'] {
   if (lease == null) return null;
   if (typeof lease !== 'object') throw wrongType('leaseReads', '{ maxDriftPpm } or null', lease);
   return { maxDriftPpm: integer('leaseReads.maxDriftPpm', lease.maxDriftPpm, 0, 999_999) };
-}
-
-function integer(option: string, value: number, least: number, most: number = Number.MAX_SAFE_INTEGER): number {
-  if (typeof value !== 'number') throw wrongType(option, 'a number', value);
-  if (Number.isSafeInteger(value) && value >= least && value <= most) return value;
-  throw outOfRange(option, most === Number.MAX_SAFE_INTEGER ? `an integer from ${least}` : `${least}..${most}`, value);
 }

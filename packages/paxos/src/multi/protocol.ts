@@ -1,18 +1,20 @@
+import { resolveOptions } from '@dsys/codec';
 import { inPieces, type Protocol } from '@dsys/core';
 import { LOG_SPELLING, type LogSpelling } from './codec/spelling.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
-import { checkGroup, type MultiPaxosGroup } from './group.js';
+import { checkGroup, LOG_GROUP_NAMES, type MultiPaxosGroup } from './group.js';
 import { recovering } from './recover.js';
-import type { MultiPaxosWords } from './words.js';
+import type { MultiPaxosTypes } from './words.js';
 
 /**
  * A replicated log kept by Paxos, as a value: for `@dsys/sim`, `@dsys/check`, and drivers of your own. `MultiPaxosNode` of `/driver`
- * runs it. Throws `RangeError` or `TypeError` naming a bad option, and `QuorumsMissEachOther`.
+ * runs it. Throws `RangeError` or `TypeError` naming a bad option, and `NonIntersectingQuorums`.
  */
-export const multiPaxos = (of: MultiPaxosGroup): Protocol<MultiPaxosWords> => multiPaxosOf(of, LOG_SPELLING);
+export const multiPaxos = (of: MultiPaxosGroup): Protocol<MultiPaxosTypes> =>
+  multiPaxosOf(resolveOptions('multiPaxos', of, LOG_GROUP_NAMES), LOG_SPELLING);
 
 /** The same with the bytes of another release: see `LogSpelling`. */
-export function multiPaxosOf(of: MultiPaxosGroup, spelling: LogSpelling): Protocol<MultiPaxosWords> {
+export function multiPaxosOf(of: MultiPaxosGroup, spelling: LogSpelling): Protocol<MultiPaxosTypes> {
   const group = checkGroup(of);
   return {
     name: 'multi-paxos',

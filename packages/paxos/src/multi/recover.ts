@@ -22,13 +22,13 @@ import { type MultiPaxosOptions, withDefaults } from './options.js';
 import { type Past, replaying } from './replay.js';
 import { SlotLog } from './slot-log.js';
 import type { LogState, Outputs } from './state.js';
-import type { MultiPaxosWords } from './words.js';
+import type { MultiPaxosTypes } from './words.js';
 
 /**
  * The log on this disk is sound, and something else is missing. Either the state machine has more than the log, which is then an older copy
  * or another node's; or the snapshot is gone with which the log begins.
  */
-export class LostVotes extends Error {
+export class AcceptorStateLost extends Error {
   override readonly name: string = 'LostVotes';
   readonly code = 'lost-votes';
 
@@ -49,7 +49,7 @@ export function* recovering(
   recovery: Recovery,
   records: readonly StoredRecord[],
   spelling: LogSpelling,
-): Recovering<MultiPaxosWords> {
+): Recovering<MultiPaxosTypes> {
   const { id, appliedIndex, snapshots, damage } = recovery;
   const settings = withDefaults(options);
   const whole = yield* replaying(records, spelling);
@@ -59,7 +59,10 @@ export function* recovering(
   const { promised, snapshot, since } = past;
   // All else is there, and a person may still have the file: nothing of the disk is thrown away.
   if (snapshot !== null && snapshot.index > appliedIndex && !snapshots.includes(snapshot.name))
-    throw new LostVotes(id, `snapshot "${snapshot.name}" is gone or damaged, and must be put back if you have it`);
+    throw new AcceptorStateLost(
+      id,
+      `snapshot "${snapshot.name}" is gone or damaged, and must be put back if you have it`,
+    );
   const log = new SlotLog(snapshot ?? undefined);
   for (const vote of [...past.votes.values()].sort((a, b) => a.index - b.index)) {
     log.put(vote, 0);
@@ -70,7 +73,7 @@ export function* recovering(
   // After damage the state machine may have more than this log. It is not applied again, and says nothing of the members.
   const chosenIndex = since > 0 ? past.chosenIndex : Math.max(past.chosenIndex, appliedIndex);
   if (chosenIndex > log.lastIndex)
-    throw new LostVotes(id, `slot ${chosenIndex} is applied, and the log ends at ${log.lastIndex}`);
+    throw new AcceptorStateLost(id, `slot ${chosenIndex} is applied, and the log ends at ${log.lastIndex}`);
   return (now) => {
     const s: LogState = {
       id,

@@ -1,12 +1,12 @@
 /** Sends a message, with the head that all messages have. */
 import type { Lane, NodeId } from '@dsys/transport';
-import type { LogMessage, Said } from './message.js';
+import type { LogMessage, LogMessageBody } from './message.js';
 import type { LogState, Outputs } from './state.js';
 
 export function send(
   { mark, disk }: LogState,
   to: NodeId | readonly NodeId[],
-  said: Said,
+  said: LogMessageBody,
   out: Outputs,
   lane?: Lane,
 ): void {

@@ -10,7 +10,11 @@
 import { assert } from '@dsys/codec';
 import { type SlotEntry, sizeOf } from './entry.js';
 
-/** The end of the part that was let go of. `timeMs` is the latest time in it. */
+/**
+ * The end of the part that was let go of. `timeMs` is the latest time in it.
+ *
+ * @internal
+ */
 export interface LogBase {
   readonly index: number;
   readonly timeMs: number;
@@ -19,7 +23,11 @@ export interface LogBase {
 /** The vote was not yet written, or its write was refused. */
 const UNASKED = Number.POSITIVE_INFINITY;
 
-/** See the top of `slot-log.ts`. */
+/**
+ * See the top of `slot-log.ts`.
+ *
+ * @internal
+ */
 export class SlotLog {
   base: LogBase;
   /** No vote below this slot waits to be written. */

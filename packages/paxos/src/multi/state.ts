@@ -7,11 +7,15 @@ import type { LogSnapshot, SlotEntry } from './entry.js';
 import { type Era, erasBehind, isVoterIn, type LogMembers } from './members.js';
 import type { LogSettings } from './options.js';
 import type { SlotLog } from './slot-log.js';
-import type { LogRole, MultiPaxosWords } from './words.js';
+import type { LogRole, MultiPaxosTypes } from './words.js';
 
-export type Outputs = Output<MultiPaxosWords>[];
+export type Outputs = Output<MultiPaxosTypes>[];
 
-/** The part of a disk that is not in slots. Replaced as a whole. */
+/**
+ * The part of a disk that is not in slots. Replaced as a whole.
+ *
+ * @internal
+ */
 export interface Written {
   /** The mark in the record that says whose disk it is; null without such a record. */
   readonly mark: number | null;
@@ -22,7 +26,11 @@ export interface Written {
   readonly inForce: number;
 }
 
-/** A write on its way to the disk, and the disk as it leaves it. */
+/**
+ * A write on its way to the disk, and the disk as it leaves it.
+ *
+ * @internal
+ */
 export interface InFlight extends Written {
   readonly id: number;
   readonly since: number;
@@ -31,13 +39,21 @@ export interface InFlight extends Written {
   readonly isEssential: boolean;
 }
 
-/** No record up to `position` has a slot above `highestSlot`. */
+/**
+ * No record up to `position` has a slot above `highestSlot`.
+ *
+ * @internal
+ */
 export interface Mark {
   readonly highestSlot: number;
   readonly position: number;
 }
 
-/** The leader's knowledge of another member. */
+/**
+ * The leader's knowledge of another member.
+ *
+ * @internal
+ */
 export interface Peer extends Fed<LogSnapshot> {
   /** The next slot to be sent to it. */
   nextIndex: number;
@@ -61,7 +77,11 @@ export interface Peer extends Fed<LogSnapshot> {
   resentRound: number;
 }
 
-/** A node's question about its reads, and the round that must be answered first. */
+/**
+ * A node's question about its reads, and the round that must be answered first.
+ *
+ * @internal
+ */
 export interface Question {
   readonly incarnation: number;
   readonly boot: number;
@@ -70,7 +90,11 @@ export interface Question {
   readonly index: number;
 }
 
-/** The state of a leader alone. */
+/**
+ * The state of a leader alone.
+ *
+ * @internal
+ */
 export interface Leading {
   readonly peers: Map<NodeId, Peer>;
   /** Every slot up to here may have been chosen by an earlier leader, so no read takes place before these are (P12). */
@@ -98,7 +122,11 @@ export interface Leading {
   isSettling: boolean;
 }
 
-/** A change of members that a caller waits for. */
+/**
+ * A change of members that a caller waits for.
+ *
+ * @internal
+ */
 export interface Change {
   /** Null for a change of the leader's own, which names the disks that the voters have by now. */
   readonly ref: Ref | null;
@@ -112,7 +140,11 @@ export interface Change {
   readonly isProposed: boolean;
 }
 
-/** The first phase of a candidate. */
+/**
+ * The first phase of a candidate.
+ *
+ * @internal
+ */
 export interface Attempt {
   readonly ballot: Ballot;
   /** The next slot that each other member is asked about; null once it has sent its last page, 0 if a snapshot covers some. */
@@ -125,14 +157,22 @@ export interface Attempt {
   readonly votes: ReadonlyMap<number, SlotEntry>;
 }
 
-/** A caller that waits for its command. */
+/**
+ * A caller that waits for its command.
+ *
+ * @internal
+ */
 export interface Waiting {
   readonly index: number;
   readonly origin: Ballot;
   readonly ref: Ref;
 }
 
-/** A caller that wants to read. `index` is null while the leader has not said from which one on that is linearizable. */
+/**
+ * A caller that wants to read. `index` is null while the leader has not said from which one on that is linearizable.
+ *
+ * @internal
+ */
 export interface PendingRead {
   readonly ref: Ref;
   readonly number: number;
@@ -140,7 +180,11 @@ export interface PendingRead {
   readonly index: number | null;
 }
 
-/** A node as plain data. `log`, `random`, `marks`, `inFlight`, `waiting` and the peers are changed in place, all else is replaced. */
+/**
+ * A node as plain data. `log`, `random`, `marks`, `inFlight`, `waiting` and the peers are changed in place, all else is replaced.
+ *
+ * @internal
+ */
 export interface LogState extends Keeper<LogSnapshot>, Receiver<LogSnapshot>, Sender {
   readonly id: NodeId;
   readonly boot: number;

@@ -104,7 +104,7 @@ export type MultiPaxosInput =
   | { readonly type: 'takeSnapshot' };
 
 /** The words of this protocol. */
-export type MultiPaxosWords = {
+export type MultiPaxosTypes = {
   options: MultiPaxosOptions;
   message: LogMessage;
   writes: readonly LogRecord[];

@@ -45,7 +45,7 @@ async function changeMembers(node: CasRegister, question: Question): Promise<Rep
     // A log and a Raft node answer a bad target in this way.
     return jsonReply(409, { outcome: 'refused', reason: 'bad-member', message: (error as Error).message });
   }
-  return outcomeReply(await node.changeMembers(target, question), ['changed']);
+  return outcomeReply(await node.changeMembers(target, { signal: question.signal }), ['changed']);
 }
 
 function statusOf(node: CasRegister): CasOperatorStatus {

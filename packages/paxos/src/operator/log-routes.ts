@@ -32,7 +32,9 @@ export const logRoutes = (node: MultiPaxosNode): Routes => ({
   ...probes({ health: () => node.health() }),
   backup: { GET: async ({ signal }) => backupReply(await node.backup({ signal })) },
   members: { POST: (question) => changeMembers(node, question) },
-  cancel: { POST: async (question) => (await jsonOf(question)) && answer(await node.cancelChange(question)) },
+  cancel: {
+    POST: async (question) => (await jsonOf(question)) && answer(await node.cancelChange({ signal: question.signal })),
+  },
   transfer: { POST: (question) => transfer(node, question) },
 });
 
@@ -43,13 +45,13 @@ async function changeMembers(node: MultiPaxosNode, question: Question): Promise<
   if (from !== undefined && !isSameMembers(from, members))
     return jsonReply(409, { outcome: 'members-changed', members });
   const target = { voters, learners, ...(quorums !== undefined && { quorums }) };
-  return answer(await node.changeMembers(target as LogTarget, question));
+  return answer(await node.changeMembers(target as LogTarget, { signal: question.signal }));
 }
 
 async function transfer(node: MultiPaxosNode, question: Question): Promise<Reply> {
   const { to } = await jsonOf(question);
   if (typeof to !== 'string') throw new BadRequest(400, 'to must be the id of a voter');
-  return answer(await node.transferLeadership(to, question));
+  return answer(await node.transferLeadership(to, { signal: question.signal }));
 }
 
 const answer = (result: { readonly outcome: string }): Reply => outcomeReply(result, ['changed', 'transferred']);

@@ -34,7 +34,10 @@ import { logRoutes } from './log-routes.js';
 
 /** The answer of a `PaxosNode` to `GET status`: plain data, to which later releases may add. */
 export interface OperatorStatus
-  extends Pick<PaxosStatus, 'id' | 'name' | 'state' | 'boot' | 'ballot' | 'promised' | 'votes' | 'peers' | 'troubles'> {
+  extends Pick<
+    PaxosStatus,
+    'id' | 'name' | 'state' | 'boot' | 'ballot' | 'promised' | 'isVoter' | 'votes' | 'peers' | 'troubles'
+  > {
   readonly kind: 'dsys-paxos-status';
   readonly version: 1;
   /** The bytes of the decision in hexadecimal digits; null while the node doesn't know it. */
@@ -65,7 +68,7 @@ function routesOf(node: PaxosNode | MultiPaxosNode | CasRegister): Routes {
 }
 
 function statusOf(node: PaxosNode): OperatorStatus {
-  const { id, name, state, boot, ballot, promised, votes, peers, troubles, decision } = node.status();
+  const { id, name, state, boot, ballot, promised, isVoter, peers, troubles, decision } = node.status();
   return {
     kind: 'dsys-paxos-status',
     version: 1,
@@ -76,7 +79,8 @@ function statusOf(node: PaxosNode): OperatorStatus {
     decision: decision && hexOf(decision),
     ballot,
     promised,
-    votes,
+    isVoter,
+    votes: isVoter,
     peers,
     troubles,
     health: node.health(),

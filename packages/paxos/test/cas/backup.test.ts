@@ -2,7 +2,7 @@ import { backupOf, inChunks } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
-import { CasRegister, foundRegisters } from '../../src/driver/index.js';
+import { CasRegister, restoreRegisters } from '../../src/driver/index.js';
 import { openRegisterBackup, WrongRegisterBackup } from '../../src/index.js';
 import frozen from './frozen-v1.json' with { type: 'json' };
 
@@ -38,7 +38,7 @@ test('registers that are made of a backup have the values of the old ones, take 
   expect(backup.registers.size).toBe(302);
 
   const storage = openMemory();
-  await foundRegisters(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
+  await restoreRegisters(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
   const network = memoryNetwork();
   const node = await start(network, 'n1', 'restart', { cluster: 'new', storage });
   expect(text(await node.add('hits', 1))).toBe('4');
@@ -96,7 +96,7 @@ test('a group is made of a backup on a log with small segments, too, and with lo
   const registers = new Map(Array.from({ length: 500 }, (_, i) => [`${i}/`.padEnd(500, 'ü'), bytes('on')]));
   const disk = new MemoryDisk({ maxRecordBytes: 1 << 17, maxAppendBytes: 1 << 18 });
   const storage = openMemory(disk);
-  await foundRegisters(
+  await restoreRegisters(
     storage,
     { cluster: 'new', member: { id: 'n1' } },
     { cluster: 'old', voters: [], from: [], registers },
@@ -108,11 +108,11 @@ test('a group is made of a backup on a log with small segments, too, and with lo
 test('no group is made of a backup under its old name, or on a disk that is used', async () => {
   const backup = await openRegisterBackup(inChunks(await backupOf(await threeNodes()), 100));
   const founder = { cluster: 'new', member: { id: 'n1' } };
-  await expect(foundRegisters(openMemory(), { ...founder, cluster: 'old' }, backup)).rejects.toThrow(
+  await expect(restoreRegisters(openMemory(), { ...founder, cluster: 'old' }, backup)).rejects.toThrow(
     /another than "old"/,
   );
-  await expect(foundRegisters(openMemory(), founder, { registers: [] })).rejects.toThrow(TypeError);
+  await expect(restoreRegisters(openMemory(), founder, { registers: [] })).rejects.toThrow(TypeError);
   const used = openMemory();
-  await foundRegisters(used, founder, backup);
-  await expect(foundRegisters(used, founder, backup)).rejects.toThrow(/storage must be empty/);
+  await restoreRegisters(used, founder, backup);
+  await expect(restoreRegisters(used, founder, backup)).rejects.toThrow(/storage must be empty/);
 });

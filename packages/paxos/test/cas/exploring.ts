@@ -9,14 +9,14 @@ import { type SimAction, World } from '@dsys/sim';
 import { casSystem } from '../../sim/cas-cluster.js';
 import { changesFollow, disksHold } from '../../sim/cas-monitors.js';
 import type { CasOp } from '../../sim/cas-work.js';
-import { type CasGroup, type CasPaxosCore, type CasWords, compareBallots } from '../../src/index.js';
+import { type CasGroup, type CasPaxosCore, type CasTypes, compareBallots } from '../../src/index.js';
 
-export type CasWorld = World<CasWords, CasOp>;
+export type CasWorld = World<CasTypes, CasOp>;
 
 /** The size of a space. */
 export interface Space {
   readonly asked: readonly { readonly node: string; readonly op: CasOp }[];
-  readonly protocol?: (of: CasGroup) => Protocol<CasWords>;
+  readonly protocol?: (of: CasGroup) => Protocol<CasTypes>;
   readonly maxStates: number;
 }
 
@@ -24,7 +24,13 @@ const stateOf = (world: CasWorld, id: string) => (world.nodes.get(id)!.executor!
 
 export function exploreSpace({ asked, protocol, maxStates }: Space): Exploration<CasWorld> {
   const day = 86_400_000;
-  const options = { ballotMs: day, patienceMs: day, sweepMs: day, retryMs: { min: 1, max: 1 }, batchBytes: 1_000 };
+  const options = {
+    ballotTimeoutMs: day,
+    requestTimeoutMs: day,
+    tombstoneGcIntervalMs: day,
+    retryMs: { min: 1, max: 1 },
+    batchBytes: 1_000,
+  };
   const system = casSystem({ options, ...(protocol && { protocol }) });
   const world: CasWorld = new World(
     { ...system, monitors: [changesFollow, disksHold] },

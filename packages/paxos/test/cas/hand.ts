@@ -9,13 +9,13 @@ import {
   type CasOptions,
   type CasPart,
   type CasPaxosCore,
-  type CasWords,
+  type CasTypes,
   casPaxos,
   encodeRequest,
 } from '../../src/index.js';
 
 interface Node {
-  core: CoreOf<CasWords>;
+  core: CoreOf<CasTypes>;
   boot: number;
   records: readonly StoredRecord[];
   writes: {
@@ -43,7 +43,7 @@ export class Hand {
   readonly full = new Set<string>();
   /** Where the transport of each node was told to reach others. */
   readonly peers = new Map<string, readonly string[]>();
-  private readonly answers = new Map<number, Answer<CasWords>>();
+  private readonly answers = new Map<number, Answer<CasTypes>>();
   private readonly protocol: ReturnType<typeof casPaxos>;
   private readonly nodes = new Map<string, Node>();
   private readonly options: CasOptions;
@@ -230,7 +230,7 @@ export class Hand {
     this.perform(id, outputs);
   }
 
-  private step(id: string, input: Input<CasWords>): void {
+  private step(id: string, input: Input<CasTypes>): void {
     this.perform(id, this.nodes.get(id)!.core.step(input, this.now));
   }
 

@@ -3,22 +3,22 @@
 import { below } from '@dsys/core';
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
 import { more, test } from '@dsys/machine-kit';
-import { type CasWords, casPaxos, encodeRequest } from '../../src/index.js';
+import { type CasTypes, casPaxos, encodeRequest } from '../../src/index.js';
 
 /** The names that trials give their nodes. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~'];
 const CHANGES = ['get', 'set', 'delete', 'add'];
 
-const subject: ProtocolUnderTest<CasWords> = {
+const subject: ProtocolUnderTest<CasTypes> = {
   protocol: casPaxos({ cluster: 'laws', members: NODES.map((id) => ({ id })) }),
   options: (nodes, id) => ({
     seed: nodes.indexOf(id),
-    ballotMs: 50,
+    ballotTimeoutMs: 50,
     retryMs: { min: 5, max: 40 },
-    patienceMs: 400,
-    sweepMs: 200,
+    requestTimeoutMs: 400,
+    tombstoneGcIntervalMs: 200,
     batchBytes: 150,
-    spareRecords: 30,
+    maxObsoleteRecords: 30,
   }),
   command: (random) =>
     encodeRequest({

@@ -196,7 +196,7 @@ test('P14: a node that joins again on an empty disk, under the same incarnation,
 });
 
 test('a change that can’t be says why, and the members stay as they are', () => {
-  const hand = begun({ patienceMs: 1_000 });
+  const hand = begun({ requestTimeoutMs: 1_000 });
   expect(hand.outcome(hand.change('n4', NEW))).toBe('not-a-member');
   expect(hand.outcome(hand.change('n1', []))).toBe('bad-member');
   expect(hand.outcome(hand.change('n1', ['n1', 'n1']))).toBe('bad-member');
@@ -210,7 +210,7 @@ test('a change that can’t be says why, and the members stay as they are', () =
 });
 
 test('a node that answered before an earlier change was given up, and has gone since, counts for no later one', () => {
-  const hand = begun({ patienceMs: 1_000 });
+  const hand = begun({ requestTimeoutMs: 1_000 });
   expect(hand.answered('n1', hand.change('n1', ['n4', 'n5']), [...OLD, 'n4'])).toBe('not-caught-up');
   expect(hand.answered('n1', hand.change('n1', ['n1', 'n4']), OLD)).toBe('not-caught-up');
   const asked = hand.ask('n2', 'append', '2');

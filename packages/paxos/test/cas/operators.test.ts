@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { begun, eraOf, NEW, OLD, until } from './members-by-hand.js';
 
 test('a change to members that could not decide does not begin', () => {
-  const hand = begun({ patienceMs: 1_000 });
+  const hand = begun({ requestTimeoutMs: 1_000 });
   const among = ['n1', 'n2'];
   const ref = hand.change('n1', ['n1', 'n3']);
   for (let i = 0; i < 10; i++) {
@@ -15,7 +15,7 @@ test('a change to members that could not decide does not begin', () => {
 });
 
 test('a damaged disk is not let in', () => {
-  const hand = begun({ patienceMs: 1_000 });
+  const hand = begun({ requestTimeoutMs: 1_000 });
   hand.restart('n4', { resumeAt: 100 });
   hand.settle();
   const ref = hand.change('n1', ['n1', 'n4']);
@@ -28,7 +28,7 @@ test('a damaged disk is not let in', () => {
 });
 
 test('a change for which there is no majority is answered', () => {
-  const hand = begun({ patienceMs: 1_000 });
+  const hand = begun({ requestTimeoutMs: 1_000 });
   const ref = hand.change('n1', ['n1', 'n2', 'n4']);
   hand.settle(['n1', 'n4']);
   for (let i = 0; i < 30; i++) {
@@ -66,7 +66,7 @@ test('a member gets another address', () => {
 });
 
 test('the transport reaches new nodes before they are members, and no more where nothing comes of that', () => {
-  const hand = begun({ patienceMs: 1_000 });
+  const hand = begun({ requestTimeoutMs: 1_000 });
   const ref = hand.change('n1', ['n1', 'n2', 'n4']);
   expect(hand.peers.get('n1')).toEqual(['at n2', 'at n3', 'at n4']);
   expect(hand.answered('n1', ref, OLD)).toBe('not-caught-up');

@@ -21,7 +21,7 @@ function partsOf(id: string, network = memoryNetwork(), disk = new MemoryDisk())
   const [transport, storage] = [network.join(id), openMemory(disk)];
   open.push(transport, storage);
   const members = IDS.map((member) => ({ id: member }));
-  return { cluster: 'flags', members, id, transport, storage, sweepMs: 5 };
+  return { cluster: 'flags', members, id, transport, storage, tombstoneGcIntervalMs: 5 };
 }
 
 async function begin(
@@ -194,7 +194,7 @@ describe('change functions of your own', () => {
 describe('without a majority', () => {
   test('a request is given up, and its change is not made later', async () => {
     const network = memoryNetwork();
-    const alone = await begin({ ...partsOf('n1', network), patienceMs: 30, ballotMs: 10 });
+    const alone = await begin({ ...partsOf('n1', network), requestTimeoutMs: 30, ballotTimeoutMs: 10 });
     expect(shown(await alone.set('a', bytes('1')))).toBe('unavailable');
     await begin(partsOf('n2', network));
     expect(shown(await alone.get('a'))).toBe('applied null');
@@ -209,13 +209,13 @@ describe('without a majority', () => {
   });
 
   test('requests beyond the limits are refused', async () => {
-    const alone = await begin({ ...partsOf('n1'), waiting: 2, keys: 1 });
+    const alone = await begin({ ...partsOf('n1'), maxPendingRequests: 2, maxKeys: 1 });
     const control = new AbortController();
     const waiting = [1, 2].map(() => alone.get('a', { signal: control.signal }));
     expect(shown(await alone.get('b'))).toBe('busy');
     control.abort();
     await Promise.all(waiting);
-    const other = await begin({ ...partsOf('n1'), keys: 1, members: [{ id: 'n1' }] });
+    const other = await begin({ ...partsOf('n1'), maxKeys: 1, members: [{ id: 'n1' }] });
     await other.set('a', bytes('1'));
     expect(shown(await other.get('b'))).toBe('too-many-keys');
   });

@@ -142,7 +142,7 @@ test('P16: a message from before the deletion, however late, brings no value bac
 });
 
 test('P16: a node that has dropped a key knows so after a compaction and a restart', () => {
-  const hand = begun({ spareRecords: 1 });
+  const hand = begun({ maxObsoleteRecords: 1 });
   expect(hand.done('n1', 'delete')).toBe('no value');
   const { floor } = hand.state('n2');
   for (let i = 0; i < 9; i++) hand.done('n1', 'set', `${i}`, 'b');
@@ -172,7 +172,7 @@ test('P16: a change that got lost on its way to a key without a value is made ag
 });
 
 test('a deleted key that its proposer has left behind is dropped in time', () => {
-  const hand = begun({ sweepMs: 10 });
+  const hand = begun({ tombstoneGcIntervalMs: 10 });
   hand.ask('n1', 'delete');
   hand.settle(['n1', 'n2']);
   hand.restart('n1');
@@ -187,7 +187,7 @@ test.each([
   ['goes on', false],
   ['starts again', true],
 ])('keys that were asked for without a majority are dropped once it is back, if their node %s', (_, isRestarted) => {
-  const hand = new Hand({ keys: 2, patienceMs: 1_000 });
+  const hand = new Hand({ maxKeys: 2, requestTimeoutMs: 1_000 });
   for (const key of ['a', 'b']) expect(hand.answered('n1', hand.ask('n1', 'get', '', key), ['n1'])).toBe('unavailable');
   expect(hand.done('n1', 'set', '1', 'c')).toBe('too-many-keys');
   hand.take();
@@ -201,7 +201,7 @@ test.each([
 });
 
 test('a key that a node has only promised keeps the value that the others have', () => {
-  const hand = new Hand({ patienceMs: 1_000 });
+  const hand = new Hand({ requestTimeoutMs: 1_000 });
   const set = hand.ask('n2', 'set', '1');
   hand.settle(['n2', 'n3']);
   expect(hand.outcome(set)).toBe('1');
@@ -217,7 +217,7 @@ test('a key that a node has only promised keeps the value that the others have',
 });
 
 test('a deleted key is dropped, though a node has promised a higher ballot to a start of its proposer that is gone', () => {
-  const hand = begun({ sweepMs: 10 });
+  const hand = begun({ tombstoneGcIntervalMs: 10 });
   hand.restart('n1');
   hand.ask('n1', 'get');
   for (let ballots = 0; ballots < 5; ballots++) {
@@ -297,14 +297,14 @@ test('P22: a message has no more keys than a node reads', () => {
 });
 
 test('a key that is being changed counts once against the limit', () => {
-  const hand = new Hand({ keys: 4 });
+  const hand = new Hand({ maxKeys: 4 });
   const refs = ['k1', 'k2', 'k3', 'k4', 'k5'].map((key) => hand.ask('n1', 'set', 'x', key));
   hand.settle();
   expect(refs.map((ref) => hand.outcome(ref))).toEqual(['x', 'x', 'x', 'x', 'too-many-keys']);
 });
 
 test('without a ballot that is left, requests are given up, and the node goes on', () => {
-  const hand = begun({ patienceMs: 1_000 });
+  const hand = begun({ requestTimeoutMs: 1_000 });
   const ballot = { round: 2 ** 48, incarnation: 1, boot: 1, id: 'n3' };
   const forged = { type: 'refused', key: 'b', ballot, promised: ballot } as const;
   hand.deliverOne({ from: 'n3', to: 'n1', message: { parts: [forged] } });
@@ -327,7 +327,7 @@ test.each([
 ])(
   'a promise survives power that fails while a compaction writes it again, of which %s is on the disk',
   (_what, count) => {
-    const hand = begun({ spareRecords: 1 });
+    const hand = begun({ maxObsoleteRecords: 1 });
     const ballot = { round: 50, incarnation: 1, boot: 1, id: 'n3' };
     hand.deliverOne({ from: 'n3', to: 'n2', message: { parts: [{ type: 'prepare', key: 'a', ballot }] } });
     hand.flush('n2');

@@ -4,9 +4,9 @@ import { systems } from '../../sim/cas.systems.js';
 import { CAS_RUN } from '../../sim/cas-cluster.js';
 import { casMembersJudge } from '../../sim/cas-members.js';
 import type { CasOp } from '../../sim/cas-work.js';
-import type { CasWords } from '../../src/index.js';
+import type { CasTypes } from '../../src/index.js';
 
-type CasSystem = System<CasWords, CasOp>;
+type CasSystem = System<CasTypes, CasOp>;
 
 export const SYSTEMS: readonly (readonly [name: string, system: CasSystem])[] = [
   ['three nodes', systems['cas']!.system as CasSystem],

@@ -1,9 +1,9 @@
 /** Registers on two releases. Many orders are tried by `npm run sim -- cas-upgrades`. */
 import { expect, test } from 'vitest';
 import type { CasRecord } from '../../src/index.js';
-import { needsNewer, twoCasReleases } from '../../src/rehearsal.js';
+import { mockCasUpgrade, needsNewer } from '../../src/upgrade-testing.js';
 
-const { older, newer } = twoCasReleases({ cluster: 'c', members: [{ id: 'n1' }] });
+const { older, newer } = mockCasUpgrade({ cluster: 'c', members: [{ id: 'n1' }] });
 const ballot = { round: 1, incarnation: 1, boot: 1, id: 'n1' };
 
 test.each([

@@ -2,7 +2,7 @@
 import { inChunks } from '@dsys/machine-kit';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
-import { foundLog, type MultiPaxosNode } from '../../src/driver/index.js';
+import { type MultiPaxosNode, restoreLog } from '../../src/driver/index.js';
 import { openLogBackup, readLogDisk } from '../../src/index.js';
 import { operatorHandler } from '../../src/operator/index.js';
 import { bytesOf, Cluster } from './running.js';
@@ -35,7 +35,7 @@ test('a backup has all that was chosen, whoever is asked for it, and becomes a n
   const disk = new MemoryDisk();
   const storage = openMemory(disk);
   const founder = { cluster: 'second', member: { id: 'n7', address: 'n7' } };
-  await foundLog(storage, founder, await openLogBackup(inChunks(file)));
+  await restoreLog(storage, founder, await openLogBackup(inChunks(file)));
   await storage.close();
   expect(readLogDisk(disk.inspect())).toMatchObject({
     identity: { cluster: 'second', id: 'n7' },
@@ -108,7 +108,7 @@ test('a file that is no whole backup makes no log, and neither does an old name 
   const file = await fileOf(await cluster.leader());
   const founder = { cluster: 'second', member: { id: 'n7' } };
   const found = async (bytes: Uint8Array, of = founder) =>
-    foundLog(openMemory(), of, await openLogBackup(inChunks(bytes)));
+    restoreLog(openMemory(), of, await openLogBackup(inChunks(bytes)));
   const spoiled = file.slice();
   spoiled[spoiled.length - 1]! ^= 1;
   for (const bytes of [file.subarray(0, -1), new Uint8Array([...file, 0]), spoiled, bytesOf('nothing of the kind')])
@@ -119,10 +119,10 @@ test('a file that is no whole backup makes no log, and neither does an old name 
   });
   const used = openMemory();
   await used.append([bytesOf('a record')]);
-  await expect(foundLog(used, founder, await openLogBackup(inChunks(file)))).rejects.toMatchObject({
+  await expect(restoreLog(used, founder, await openLogBackup(inChunks(file)))).rejects.toMatchObject({
     code: 'bad-option',
     message: expect.stringContaining('storage must be empty'),
   });
   const { bytes } = await openLogBackup(inChunks(file));
-  await expect(foundLog(openMemory(), founder, { bytes } as never)).rejects.toMatchObject({ code: 'bad-option' });
+  await expect(restoreLog(openMemory(), founder, { bytes } as never)).rejects.toMatchObject({ code: 'bad-option' });
 });

@@ -5,7 +5,7 @@ import { Hand } from './hand.js';
 
 /** The leader n1 has chosen a, and b with n2 alone. Then the disk of n2 has lost all but its first record. */
 function damaged(): Hand {
-  const hand = new Hand(undefined, { changeSlots: 2 });
+  const hand = new Hand(undefined, { reconfigurationDelaySlots: 2 });
   hand.elect('n1', ['n2', 'n3']);
   hand.propose('n1', 'a');
   hand.settle();

@@ -17,10 +17,10 @@ import {
   type LogMessage,
   type LogState,
   type MultiPaxosCore,
-  type MultiPaxosWords,
+  type MultiPaxosTypes,
 } from '../../src/index.js';
 
-export type LogWorld = World<MultiPaxosWords, MembersOp>;
+export type LogWorld = World<MultiPaxosTypes, MembersOp>;
 
 /** How large a space is. */
 export interface Space {
@@ -43,8 +43,8 @@ const BOUNDED = {
   hungDiskMs: 1_000_000_000,
   appendBytes: 10_000,
   windowBytes: 10_000,
-  unchosenBytes: 10_000,
-  changeSlots: 1,
+  maxUnchosenBytes: 10_000,
+  reconfigurationDelaySlots: 1,
 };
 
 export function exploreSpace({
@@ -92,7 +92,7 @@ const BEGUN = 'a ballot is begun';
 const ASKED = 'a command is asked for';
 
 /** How many there were decides whether another can come, and so is part of a state. */
-const counted: Monitor<MultiPaxosWords, readonly [ballots: number, commands: number]> = {
+const counted: Monitor<MultiPaxosTypes, readonly [ballots: number, commands: number]> = {
   name: 'ballots and commands',
   init: [0, 0],
   sometimes: [BEGUN, ASKED],
@@ -133,9 +133,9 @@ function asks(world: LogWorld, commands: number, voters?: readonly string[]): Si
 
 /** The core with a memory of leaders that is always too old to matter. */
 function timeless(
-  protocol: Protocol<MultiPaxosWords>,
+  protocol: Protocol<MultiPaxosTypes>,
   spoil: (core: MultiPaxosCore) => MultiPaxosCore,
-): Protocol<MultiPaxosWords> {
+): Protocol<MultiPaxosTypes> {
   const wrap = (core: MultiPaxosCore): MultiPaxosCore => {
     const { clone, step } = core;
     return Object.assign(core, {
@@ -146,7 +146,7 @@ function timeless(
         const outputs = step.call(core, input, now);
         state.heardAt = now - 1_000_000;
         return outputs;
-      }) satisfies CoreOf<MultiPaxosWords>['step'],
+      }) satisfies CoreOf<MultiPaxosTypes>['step'],
     });
   };
   return {

@@ -10,12 +10,12 @@ import {
   type MultiPaxosCore,
   type MultiPaxosGroup,
   type MultiPaxosOptions,
-  type MultiPaxosWords,
+  type MultiPaxosTypes,
   multiPaxos,
 } from '../../src/index.js';
 
 interface Node {
-  core: CoreOf<MultiPaxosWords>;
+  core: CoreOf<MultiPaxosTypes>;
   boot: number;
   records: readonly StoredRecord[];
   writes: { readonly id: number; readonly records: readonly Uint8Array[]; readonly essential: boolean }[];
@@ -47,7 +47,7 @@ export class Hand {
   mail: Letter[] = [];
   /** Nodes whose disks have room only for what is essential. */
   readonly full = new Set<string>();
-  readonly answers = new Map<number, Answer<MultiPaxosWords>>();
+  readonly answers = new Map<number, Answer<MultiPaxosTypes>>();
   private readonly protocol: ReturnType<typeof multiPaxos>;
   private readonly nodes = new Map<string, Node>();
   private readonly options: MultiPaxosOptions;
@@ -278,7 +278,7 @@ export class Hand {
     this.perform(id, outputs);
   }
 
-  private step(id: string, input: Input<MultiPaxosWords>): void {
+  private step(id: string, input: Input<MultiPaxosTypes>): void {
     this.perform(id, this.nodes.get(id)!.core.step(input, this.now));
   }
 

@@ -1,12 +1,12 @@
 /** The laws that every protocol keeps, on the log: with snapshots and pages at every turn, and alone. */
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
-import { type MultiPaxosOptions, type MultiPaxosWords, multiPaxos } from '../../src/index.js';
+import { type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../../src/index.js';
 
 /** The names that trials give their nodes. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~'];
 
-const subject = (options: MultiPaxosOptions, nodeCount = 3): ProtocolUnderTest<MultiPaxosWords> => ({
+const subject = (options: MultiPaxosOptions, nodeCount = 3): ProtocolUnderTest<MultiPaxosTypes> => ({
   protocol: multiPaxos({ cluster: 'laws', members: NODES.slice(0, nodeCount).map((id) => ({ id })) }),
   nodeCount,
   options: (nodes, id) => ({
@@ -18,7 +18,7 @@ const subject = (options: MultiPaxosOptions, nodeCount = 3): ProtocolUnderTest<M
   input: (_random, ref) => ({ type: 'read', ref }),
 });
 
-const SUBJECTS: Record<string, ProtocolUnderTest<MultiPaxosWords>> = {
+const SUBJECTS: Record<string, ProtocolUnderTest<MultiPaxosTypes>> = {
   'three nodes that take snapshots all the time': subject({
     snapshotAfterBytes: 200,
     keepBytes: 50,

@@ -4,7 +4,7 @@ import { Hand } from './hand.js';
 
 /** The leader n1 has a lease from now on. */
 function leased(): Hand {
-  const hand = new Hand(undefined, { leaseReads: { maxDriftPpm: 100_000 }, changeSlots: 1 });
+  const hand = new Hand(undefined, { leaseReads: { maxDriftPpm: 100_000 }, reconfigurationDelaySlots: 1 });
   hand.pass(300, 1, []); // Nodes that have just started promise nothing yet.
   hand.elect('n1', ['n2', 'n3']);
   hand.propose('n1', 'a');

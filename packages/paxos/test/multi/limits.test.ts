@@ -16,7 +16,7 @@ test('a record of recovered votes is no larger than others, however long the nam
 });
 
 test('a leader has no more slots under way than a candidate reads', () => {
-  const hand = new Hand(undefined, { unchosenBytes: 1 << 30 });
+  const hand = new Hand(undefined, { maxUnchosenBytes: 1 << 30 });
   hand.elect('n1', ['n2']);
   const ballot = hand.state('n1').promised!;
   const vote = { ballot, origin: ballot, kind: 'command', timeMs: 0, bytes: new Uint8Array(0) } as const;

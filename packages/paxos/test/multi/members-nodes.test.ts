@@ -64,7 +64,7 @@ test('P14: a new disk votes once the members name it', async () => {
 });
 
 test('new members are all that is needed, also after all of them have started again', async () => {
-  await cluster.all({ changeSlots: 50 });
+  await cluster.all({ reconfigurationDelaySlots: 50 });
   for (const id of ['n4', 'n5', 'n6']) await cluster.start('join', id);
   await cluster.change(['n4', 'n5', 'n6']);
   for (const node of [...cluster.nodes.values()]) await cluster.stop(node);

@@ -7,7 +7,7 @@ const NEW = ['n4', 'n5', 'n6'];
 
 /** All have the command `a` in slot 1, by the leader n1, and new nodes have caught up. Slot 2 is about to change the members. */
 function changing(options: ConstructorParameters<typeof Hand>[1] = {}): { readonly hand: Hand; readonly ref: number } {
-  const hand = new Hand(OLD, { changeSlots: 2, ...options });
+  const hand = new Hand(OLD, { reconfigurationDelaySlots: 2, ...options });
   for (const id of NEW) hand.join(id);
   hand.elect('n1', ['n2', 'n3']);
   hand.propose('n1', 'a');
@@ -40,7 +40,7 @@ test('P17: nothing is proposed for new members before the slot that names them i
 });
 
 test('P17: a leader that finds new members among the votes doesn’t go on with the old ones', () => {
-  const { hand } = changing({ changeSlots: 1 });
+  const { hand } = changing({ reconfigurationDelaySlots: 1 });
   // The vote of n3 chooses the change, and n3 never hears so. The new members go on, and choose x.
   hand.flush('n1');
   hand.deliver({ to: 'n3', type: 'accept' });
@@ -58,7 +58,7 @@ test('P17: a leader that finds new members among the votes doesn’t go on with 
 });
 
 test('P17: while slots of both are open, old members and new ones have to elect', () => {
-  const { hand } = changing({ changeSlots: 5 });
+  const { hand } = changing({ reconfigurationDelaySlots: 5 });
   hand.settle(['n1', 'n2', 'n4']);
   hand.lose();
   expect(hand.state('n4').eras).toHaveLength(2);
@@ -171,7 +171,7 @@ test('a change that is chosen can’t be cancelled any more', () => {
 });
 
 test('P15: a change waits for a voter whose disk was damaged while it was away, and which the new members can’t do without', () => {
-  const hand = new Hand(OLD, { changeSlots: 2 });
+  const hand = new Hand(OLD, { reconfigurationDelaySlots: 2 });
   hand.join('n4');
   hand.elect('n1', ['n2', 'n3']);
   hand.propose('n1', 'a');

@@ -3,9 +3,9 @@ import { type SeedsResult, type SimulateSeedsOptions, type System, simulateSeeds
 import { RUN } from '../../sim/multi-cluster.js';
 import { systems } from '../../sim/multi-paxos.systems.js';
 import { judge, type Op } from '../../sim/multi-store.js';
-import type { MultiPaxosWords } from '../../src/index.js';
+import type { MultiPaxosTypes } from '../../src/index.js';
 
-type LogSystem = System<MultiPaxosWords, Op>;
+type LogSystem = System<MultiPaxosTypes, Op>;
 
 export const SYSTEMS: readonly (readonly [name: string, system: LogSystem])[] = [
   ['three nodes', systems['multi-paxos']!.system as LogSystem],

@@ -1,10 +1,10 @@
 /** A log on two releases. Many orders are tried by `npm run sim -- multi-paxos-upgrades`. */
 import { expect, test } from 'vitest';
-import { needsNewer, twoLogReleases } from '../../src/rehearsal.js';
+import { mockLogUpgrade, needsNewer } from '../../src/upgrade-testing.js';
 
 test('an older release refuses a disk that the newer one has written, and says so', () => {
   const of = { cluster: 'c', members: [{ id: 'n1' }] };
-  const { older, newer } = twoLogReleases(of);
+  const { older, newer } = mockLogUpgrade(of);
   const promise = { type: 'promise', ballot: { round: 1, incarnation: 1, boot: 1, id: 'n1' } } as const;
   const recovery = { id: 'n1', boot: 2, appliedIndex: 0, nextPosition: 2, snapshots: [], damage: null };
   for (const [version, isNewer] of [

@@ -8,7 +8,7 @@ const RETRY_MS = 100;
 
 /** How many ballots it takes until something is decided; null where none of 200 is enough. */
 function duel(retryMs: { min: number; max: number }): number | null {
-  const hand = new Hand({ proposers: ['p', 'q'], learners: ['p'] }, { retryMs, learnMs: 86_400_000 });
+  const hand = new Hand({ proposers: ['p', 'q'], learners: ['p'] }, { retryMs, learnIntervalMs: 86_400_000 });
   const due: { at: number; run: () => void }[] = [];
   const onTheWay = new Set<unknown>();
   hand.propose('p', 'a');

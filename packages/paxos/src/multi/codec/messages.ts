@@ -35,7 +35,7 @@ import { MAX_ID_BYTES } from '@dsys/transport';
 import { writeBallot } from '../../codec/ballot.js';
 import type { SlotEntry } from '../entry.js';
 import type { Group } from '../group.js';
-import type { LogMessage, Said } from '../message.js';
+import type { LogMessage, LogMessageBody } from '../message.js';
 import type { Question } from '../state.js';
 import { readEntries, readLeadersBallot, writeEntries } from './entries.js';
 import { MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_SLOTS, VERSION } from './limits.js';
@@ -93,7 +93,7 @@ function bytesIn(message: LogMessage): number {
   return bytes;
 }
 
-function writeFields(writer: ByteWriter, message: Said): void {
+function writeFields(writer: ByteWriter, message: LogMessageBody): void {
   switch (message.type) {
     case 'prepare':
       writeBallot(writer, message.ballot);
@@ -153,7 +153,7 @@ function writeFields(writer: ByteWriter, message: Said): void {
   }
 }
 
-function readFields(reader: ByteReader, kind: number): Said {
+function readFields(reader: ByteReader, kind: number): LogMessageBody {
   const type = KINDS[kind - 1];
   if (type === undefined) throw reader.invalid('kind', `a kind of message 1..${KINDS.length}`, kind);
   if (type === 'readIndex') return { type, ...readQuestion(reader) };

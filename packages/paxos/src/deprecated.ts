@@ -1,0 +1,32 @@
+/** Deprecated names of the main entry point. */
+import type { CasTypes } from './cas/words.js';
+import { NonIntersectingQuorums } from './disjoint-quorums.js';
+import type { LogMessageBody } from './multi/message.js';
+import { AcceptorStateLost } from './multi/recover.js';
+import type { MultiPaxosTypes } from './multi/words.js';
+import { QuorumConfigMismatch } from './recover.js';
+import type { PaxosTypes } from './words.js';
+
+/** @deprecated Use {@link PaxosTypes}. */
+export type PaxosWords = PaxosTypes;
+/** @deprecated Use {@link MultiPaxosTypes}. */
+export type MultiPaxosWords = MultiPaxosTypes;
+/** @deprecated Use {@link CasTypes}. */
+export type CasWords = CasTypes;
+/** @deprecated Use {@link LogMessageBody}. */
+export type Said = LogMessageBody;
+
+/** @deprecated Use {@link NonIntersectingQuorums}. */
+export const QuorumsMissEachOther: typeof NonIntersectingQuorums = NonIntersectingQuorums;
+/** @deprecated Use {@link NonIntersectingQuorums}. */
+export type QuorumsMissEachOther = NonIntersectingQuorums;
+
+/** @deprecated Use {@link QuorumConfigMismatch}. */
+export const OtherQuorums: typeof QuorumConfigMismatch = QuorumConfigMismatch;
+/** @deprecated Use {@link QuorumConfigMismatch}. */
+export type OtherQuorums = QuorumConfigMismatch;
+
+/** @deprecated Use {@link AcceptorStateLost}. */
+export const LostVotes: typeof AcceptorStateLost = AcceptorStateLost;
+/** @deprecated Use {@link AcceptorStateLost}. */
+export type LostVotes = AcceptorStateLost;

@@ -1,0 +1,33 @@
+/** Option validation shared by the three protocols. */
+import { outOfRange, wrongType } from '@dsys/codec';
+
+/** A table of option names: `true` for a current option, or the current name for a deprecated one. */
+type NameTable = Readonly<Record<string, true | string>>;
+
+/** Returns `value` if it is an integer in `min..max`. Otherwise throws a `TypeError` or `RangeError` naming the option. */
+export function integer(option: string, value: number, min: number, max: number = Number.MAX_SAFE_INTEGER): number {
+  if (typeof value !== 'number') throw wrongType(option, 'a number', value);
+  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
+  throw outOfRange(option, max === Number.MAX_SAFE_INTEGER ? `an integer from ${min}` : `${min}..${max}`, value);
+}
+
+/**
+ * Returns {@link integer} for options that have a deprecated name. The message of an error uses the current name, but
+ * `error.option` is the name used in `given`, because programs compare it.
+ */
+export function renamedInteger(given: object, names: NameTable): typeof integer {
+  return (option, value, min, max) => {
+    try {
+      return integer(option, value, min, max);
+    } catch (error) {
+      const used = Object.keys(pickOptions(given, names)).find((name) => names[name] === option);
+      throw Object.assign(error as Error, { option: used ?? option });
+    }
+  };
+}
+
+/** Copies the defined options that `names` lists, so that an inner name check does not see a wider object. */
+export function pickOptions<T extends object, N extends NameTable>(given: T, names: N): Pick<T, keyof N & keyof T> {
+  const entries = Object.keys(names).map((name) => [name, given[name as keyof T]]);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
