@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { type Holder, type Life, lifeOfProcess, parseHolder } from '../src/file/holder.js';
+import { type Holder, type Life, lifeOfListener, lifeOfProcess, parseHolder } from '../src/file/holder.js';
 import { acquireLock } from '../src/file/lock.js';
 import { nodeFiles } from '../src/file/node-files.js';
 import { bePresent, isPresent, socketName } from '../src/file/presence.js';
@@ -31,6 +31,22 @@ test.each<[string, Partial<Holder>, Life]>([
   ['one of which only the pid is known is alive while that runs', { pid: 11, started: '' }, 'alive'],
 ])('%s', (_name, holder, life) => {
   expect(lifeOfProcess({ ...own, ...holder }, own, startOf)).toBe(life);
+});
+
+const LISTED = `0000: 00000002 00000000 00010000 0001 01 4711 /log/lock-${'a'.repeat(16)}.tmp\n`;
+
+test.each<[string, Partial<Holder>, Record<number, string>, Life]>([
+  ['a running process whose socket is listed is alive', {}, { 11: LISTED }, 'alive'],
+  ['a running process that has closed its socket is dead', {}, { 11: '' }, 'dead'],
+  ['an invisible process is left to the socket check', { namespace: 'pid:[2]' }, { 10: '', 11: LISTED }, 'dead'],
+  ['an invisible process in the same network namespace is alive', { namespace: 'pid:[2]' }, { 10: LISTED }, 'alive'],
+  ['without a socket list, a running process is unknown', {}, {}, 'unknown'],
+  ['without a socket list, an ended process is dead', { pid: 12 }, {}, 'dead'],
+  ['without a socket list, a worker thread is left to the socket check', { isWorker: true }, {}, 'dead'],
+  ['without a socket list, this process is left to the socket check', { pid: 10, started: '500' }, {}, 'dead'],
+])('process check: %s', (_name, fields, sockets, life) => {
+  const holder = { ...own, token: 'a'.repeat(16), pid: 11, started: '700', listens: true, ...fields };
+  expect(lifeOfListener(holder, own, startOf, (pid) => sockets[pid] ?? null)).toBe(life);
 });
 
 test('a dead holder’s lock is taken over by exactly one of many', async () => {

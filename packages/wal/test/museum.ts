@@ -176,7 +176,7 @@ export const mutants: readonly Mutant[] = [
     sentence:
       'An owner is judged by its process, which outlives a worker thread and can’t be seen from another container.',
     file: 'src/file/lock.ts',
-    find: 'holder.listens === true ? await isPresent(folder, holder.token) : lifeOfProcess(holder, own);',
+    find: 'holder.listens === true ? await combinedLife(folder, holder, own) : lifeOfProcess(holder, own);',
     replace: 'lifeOfProcess(holder, own);',
     killedBy: ['test/lock.test.ts'],
   },
@@ -219,5 +219,21 @@ export const mutants: readonly Mutant[] = [
     find: "kind !== '.socket' || (await isPresent(folder, token)) === 'dead'",
     replace: 'true',
     killedBy: ['test/lock.test.ts'],
+  },
+  {
+    id: 'W22',
+    sentence: 'Only the socket is checked, so a second process opens a live log through another mount.',
+    file: 'src/file/lock.ts',
+    find: "byProcess === 'dead' ? bySocket : byProcess",
+    replace: 'bySocket',
+    killedBy: ['test/owners.test.ts'],
+  },
+  {
+    id: 'W23',
+    sentence: 'A full socket backlog does not count as a live owner.',
+    file: 'src/file/presence.ts',
+    find: "if (errorCode(error) === 'EAGAIN') return 'alive';",
+    replace: '',
+    killedBy: ['test/owners.test.ts'],
   },
 ];

@@ -1,5 +1,5 @@
 /** Who may open a log: owners in containers, in worker threads, suspended ones, and those of an earlier release. */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -8,6 +8,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { openLog, readLog } from '../src/file/index.js';
 import { acquireLock } from '../src/file/lock.js';
 import { nodeFiles } from '../src/file/node-files.js';
+import { isPresent } from '../src/file/presence.js';
 import { type Child, startChild } from './kill.js';
 import { acquireLock as acquireReleased } from './released-lock.js';
 
@@ -62,6 +63,35 @@ test('a suspended owner keeps its log', async () => {
   owner.process.kill('SIGCONT');
   owner.say('append');
   await owner.hears('durable 1');
+});
+
+const tokenOf = (folder: string): string => JSON.parse(readFileSync(join(folder, 'lock'), 'utf8')).token;
+
+test('a suspended owner keeps its log when its socket backlog is full', async () => {
+  const folder = join(root, 'backlog');
+  const owner = start(folder);
+  await owner.hears('open 1');
+  owner.process.kill('SIGSTOP');
+  const token = tokenOf(folder);
+  // Node's default backlog holds 511 connections.
+  for (let attempt = 0; attempt < 600; attempt++) expect(await isPresent(folder, token)).toBe('alive');
+  await expect(openLog(folder, { takeOverLock: true })).rejects.toMatchObject(LOCKED);
+});
+
+test('a running owner keeps its log when its socket is unreachable, as through a second mount', async () => {
+  const folder = join(root, 'unreachable');
+  const owner = start(folder);
+  await owner.hears('open 1');
+  // A plain file refuses connections, as a socket does when it is reached through FUSE or NFS.
+  const socket = join(folder, `lock-${tokenOf(folder)}.socket`);
+  rmSync(socket);
+  writeFileSync(socket, '');
+  expect(await isPresent(folder, tokenOf(folder))).toBe('dead');
+  await expect(openLog(folder, { takeOverLock: true })).rejects.toMatchObject(LOCKED);
+  await expect(readLog(folder)).rejects.toMatchObject(LOCKED);
+  owner.process.kill('SIGKILL');
+  await owner.ended;
+  await (await openLog(folder)).close();
 });
 
 test('a log whose worker thread has ended opens in the next one, and not before', async () => {

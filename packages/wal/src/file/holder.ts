@@ -1,6 +1,6 @@
 /**
- * Describes the process that holds a lock, and tells whether it still runs. A holder with a socket answers there
- * (`presence.ts`). For a holder without one, this process can only look for its pid:
+ * Identifies the process that holds a lock, and checks whether it is still running. This process check complements the
+ * socket check in `presence.ts`. It starts from the holder's pid:
  *
  *     another boot of the machine                     dead
  *     this boot, our pid namespace                    alive if a process has this pid and the start time in the file;
@@ -10,6 +10,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
+import { isMainThread } from 'node:worker_threads';
 import { errorCode } from './filesystem.js';
 
 /** The process that holds a lock. */
@@ -22,11 +23,10 @@ export interface Holder {
   readonly started: string;
   /** The pid namespace of the process; '' where unknown. */
   readonly namespace: string;
-  /**
-   * Whether the process listens on a socket in the folder. Then only the socket tells whether it lives. Earlier
-   * releases ignore this field.
-   */
+  /** Whether the holder listens on a socket in the log directory. */
   readonly listens?: boolean;
+  /** Whether the holder is a worker thread, which can end before its process does. Older lock files omit this field. */
+  readonly isWorker?: boolean;
 }
 
 /** Whether a holder lives; `unknown` when this process can't see it. */
@@ -41,12 +41,20 @@ export function parseHolder(text: string): Holder | null {
     return null;
   }
   if (typeof value !== 'object' || value === null) return null;
-  const { token, pid, bootId, started, namespace, listens } = value as Record<string, unknown>;
+  const { token, pid, bootId, started, namespace, listens, isWorker } = value as Record<string, unknown>;
   const isString = (field: unknown): field is string => typeof field === 'string';
   if (!isString(token) || !/^[0-9a-f]{16}$/.test(token) || !Number.isSafeInteger(pid) || (pid as number) < 1)
     return null;
   if (!isString(bootId) || !isString(started) || !isString(namespace)) return null;
-  return { token, pid: pid as number, bootId, started, namespace, ...(listens === true ? { listens } : {}) };
+  return {
+    token,
+    pid: pid as number,
+    bootId,
+    started,
+    namespace,
+    ...(listens === true ? { listens } : {}),
+    ...(isWorker === true ? { isWorker } : {}),
+  };
 }
 
 /**
@@ -64,12 +72,49 @@ export function lifeOfProcess(
   return holder.started === '' || started === '' || holder.started === started ? 'alive' : 'dead';
 }
 
+/**
+ * The process check for a holder with a socket. It returns `dead` if it finds no sign of a live holder, which leaves
+ * the decision to the socket check.
+ *
+ * A running process is not enough, because it outlives a worker thread that held the lock. The kernel closes the socket
+ * when the thread ends, so the holder is alive exactly as long as the kernel lists the socket. Unlike a connection
+ * attempt, this does not depend on the mount through which the directory is reached.
+ */
+export function lifeOfListener(
+  holder: Holder,
+  own: Holder,
+  startOf: (pid: number) => string | null = startOfProcess,
+  socketsOf: (pid: number) => string | null = unixSocketsOf,
+): Life {
+  const isRunning = holder.pid !== 0 && lifeOfProcess(holder, own, startOf) === 'alive';
+  // A holder without a visible pid may still share the network namespace of this process.
+  const sockets = socketsOf(isRunning ? holder.pid : own.pid);
+  if (sockets !== null) return sockets.includes(`lock-${holder.token}.`) ? 'alive' : 'dead';
+  // Without the list, a pid proves nothing about a worker thread. It may also have been reused, so it is not `alive`.
+  return isRunning && holder.isWorker !== true && holder.pid !== own.pid ? 'unknown' : 'dead';
+}
+
+/** Lists the Unix sockets in the network namespace of a process, with their paths. Returns `null` if that is not possible. */
+function unixSocketsOf(pid: number): string | null {
+  const sockets = ifReadable(() => readFileSync(`/proc/${pid}/net/unix`, 'utf8'));
+  if (sockets !== '') return sockets;
+  // A zombie (a process that has ended, but that its parent has not reaped) keeps its pid and has no sockets.
+  return /\) Z [^)]*$/.test(ifReadable(() => readFileSync(`/proc/${pid}/stat`, 'utf8'))) ? '' : null;
+}
+
 /** Describes this process, with a new token. */
 export function thisProcess(): Holder {
   const token = randomBytes(8).toString('hex');
   const bootId = ifReadable(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim());
   const namespace = ifReadable(() => readlinkSync('/proc/self/ns/pid'));
-  return { token, pid: process.pid, bootId, started: startOfProcess(process.pid) ?? '', namespace };
+  return {
+    token,
+    pid: process.pid,
+    bootId,
+    started: startOfProcess(process.pid) ?? '',
+    namespace,
+    ...(isMainThread ? {} : { isWorker: true }),
+  };
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Keeps a log to one owner. The file `lock` names the owner's process in one line of JSON, and the owner listens on a
- * socket beside it (`presence.ts`). A dead owner leaves both behind. The next process gets no answer on the socket, and
- * takes over. Earlier releases know only the file and look for its process, so they and this release still keep each
+ * socket beside it (`presence.ts`). A dead owner leaves both behind. The next process takes over only if neither the
+ * socket nor the process check (`holder.ts`) shows a live owner. Earlier releases know only the file and look for its process, so they and this release still keep each
  * other out.
  *
  *     lock                     the owner
@@ -22,7 +22,7 @@ import { join } from 'node:path';
 import { WalError } from '../errors.js';
 import { errorCode, type FileSystem, isNoRoom, readWhole, removeIfThere } from './filesystem.js';
 import { ROOM_FOR_LOCK } from './folder.js';
-import { type Holder, lifeOfProcess, parseHolder, thisProcess } from './holder.js';
+import { type Holder, type Life, lifeOfListener, lifeOfProcess, parseHolder, thisProcess } from './holder.js';
 import { bePresent, isPresent, socketName } from './presence.js';
 
 /** A lock that is held. */
@@ -196,15 +196,23 @@ async function readLinkedHolder(files: FileSystem, target: string): Promise<Hold
 async function refuseAlive(folder: string, holder: Holder, own: Holder, takeOver: boolean): Promise<void> {
   if (holder.token === NOBODY) return;
   const isElsewhere = holder.pid !== 0 && holder.namespace !== own.namespace;
-  const life = holder.listens === true ? await isPresent(folder, holder.token) : lifeOfProcess(holder, own);
+  const life = holder.listens === true ? await combinedLife(folder, holder, own) : lifeOfProcess(holder, own);
   if (life === 'dead' || (life === 'unknown' && takeOver)) return;
   const who = holder.pid === 0 ? 'another process' : `process ${holder.pid}`;
   const where = isElsewhere ? `${who} of another container or pid namespace` : who;
   const advice =
     life === 'alive'
-      ? 'Close it there first'
+      ? 'Close it there first. If this directory is a copy of an open log, remove the `lock*` files from the copy'
       : 'This process can’t see whether that one still runs: if it surely has ended, open with `takeOverLock: true`';
   throw new WalError('log-in-use', `${folder} is open in ${where} (${join(folder, LOCK)}). ${advice}.`);
+}
+
+/** A holder with a socket is alive if either check finds it alive, and dead only if both find it dead. */
+async function combinedLife(folder: string, holder: Holder, own: Holder): Promise<Life> {
+  const bySocket = await isPresent(folder, holder.token);
+  if (bySocket === 'alive') return bySocket;
+  const byProcess = lifeOfListener(holder, own);
+  return byProcess === 'dead' ? bySocket : byProcess;
 }
 
 function noRoom(folder: string, cause: unknown): WalError {

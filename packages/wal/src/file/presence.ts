@@ -7,6 +7,9 @@
  * The owner need not renew anything, so an owner that stands still keeps its log. The answer holds across containers
  * too: they differ in process ids, boot ids and network namespaces, but a socket is found by its file, and they share
  * the folder.
+ *
+ * A socket cannot be reached through a second mount by FUSE or NFS, and macOS refuses connections when the backlog is
+ * full. A `dead` result is therefore confirmed by the process check in `holder.ts`.
  */
 import { close, constants, open, rename, unlink } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
@@ -73,7 +76,9 @@ export async function isPresent(folder: string, token: string): Promise<Life> {
     await knock(address.path);
     return 'alive';
   } catch (error) {
-    // unix(7): ECONNREFUSED means that no process listens. With EACCES, or EAGAIN for a full queue, one may.
+    // EAGAIN means that the listener's backlog is full, which happens while its process is suspended.
+    if (errorCode(error) === 'EAGAIN') return 'alive';
+    // ECONNREFUSED means that no listener is reachable through this mount. With EACCES, there may be one.
     return ['ECONNREFUSED', 'ENOENT'].includes(errorCode(error) ?? '') ? 'dead' : 'unknown';
   } finally {
     await address?.release();
