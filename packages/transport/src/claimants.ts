@@ -8,7 +8,7 @@
  *
  * The earlier process gets in again once no connection of the later one stands.
  */
-import type { Ledger } from './ledger.js';
+import type { TransportStats } from './ledger.js';
 import type { Machine } from './piped/machine.js';
 import type { NodeId } from './transport.js';
 
@@ -45,12 +45,12 @@ const QUIET_MS = 30_000;
 /** Tells which ids are claimed twice, from the refusals of the earlier process. */
 export class Claimants {
   private readonly machine: Machine;
-  private readonly ledger: Ledger;
+  private readonly stats: TransportStats;
   private readonly refusals = new Map<NodeId, { count: number; cancel: () => void }>();
 
-  constructor(machine: Machine, ledger: Ledger) {
+  constructor(machine: Machine, stats: TransportStats) {
     this.machine = machine;
-    this.ledger = ledger;
+    this.stats = stats;
   }
 
   /** A process that says it is `peer` was refused at the second address, since the one at the first stays. */
@@ -59,13 +59,13 @@ export class Claimants {
     before?.cancel();
     const count = (before?.count ?? 0) + 1;
     this.refusals.set(peer, { count, cancel: this.machine.after(QUIET_MS, () => this.forget(peer)) });
-    if (count >= CERTAIN_REFUSALS) this.ledger.trouble({ kind: 'claimed-twice', peer, addresses, detail });
+    if (count >= CERTAIN_REFUSALS) this.stats.warning({ kind: 'claimed-twice', peer, addresses, detail });
   }
 
   forget(peer: NodeId): void {
     this.refusals.get(peer)?.cancel();
     this.refusals.delete(peer);
-    this.ledger.mended('claimed-twice', peer);
+    this.stats.clearWarning('claimed-twice', peer);
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 import type { Lane, NodeId, Transport } from './transport.js';
-import type { Trouble } from './trouble.js';
+import type { TransportWarning } from './trouble.js';
 
 /** Why frames were dropped. New reasons may join; none changes its meaning. */
 export type DropReason =
@@ -42,10 +42,12 @@ export interface TransportEvents {
     readonly detail: string;
   };
   /**
-   * A trouble that an operator should know of has begun, or has a new reason or address. The transport's `troubles`
+   * A warning that an operator should know of has begun, or has a new reason or address. The transport's `warnings`
    * lists those that last.
    */
-  readonly trouble: Trouble;
+  readonly warning: TransportWarning;
+  /** @deprecated Use `warning`. */
+  readonly trouble: TransportWarning;
 }
 
 /** Totals since a transport was opened, both lanes together. */

@@ -19,9 +19,10 @@ export {
   type RequestReplyOptions,
   requestReply,
 } from './calls/request-reply.js';
+export { type IdClaimedTwice, Ledger, type Trouble } from './deprecated.js';
 export type { DropReason, TransportCounters, TransportEvents, WatchedTransport } from './events.js';
 export { FrameQueue } from './frame-queue.js';
-export { Ledger } from './ledger.js';
+export { TransportStats } from './ledger.js';
 export { checkedLimits, LARGEST_FRAME_BYTES, type Limits, type TransportLimits } from './limits.js';
 export {
   MemoryNetwork,
@@ -47,4 +48,4 @@ export {
   streams,
 } from './streams/streams.js';
 export type { Lane, NodeId, SendResult, Transport } from './transport.js';
-export type { ExpiringCertificate, IdClaimedTwice, Trouble, UnreachablePeer } from './trouble.js';
+export type { DuplicateNodeId, ExpiringCertificate, TransportWarning, UnreachablePeer } from './trouble.js';

@@ -1,12 +1,12 @@
 import { wrongType } from '@dsys/codec';
 import type { DropReason, TransportCounters, TransportEvents } from './events.js';
 import type { Lane, NodeId } from './transport.js';
-import { type Trouble, Troubles } from './trouble.js';
+import { ActiveWarnings, type TransportWarning } from './trouble.js';
 
 type Listeners = { [K in keyof TransportEvents]: Set<{ readonly call: (event: TransportEvents[K]) => void }> };
 
 /** Counts a carrier's frames and calls its listeners: `on` and `counters` of a `WatchedTransport` lead here. */
-export class Ledger {
+export class TransportStats {
   private readonly totals = {
     framesSent: 0,
     bytesSent: 0,
@@ -20,9 +20,10 @@ export class Ledger {
     down: new Set(),
     dropped: new Set(),
     rejected: new Set(),
+    warning: new Set(),
     trouble: new Set(),
   };
-  private readonly lasting = new Troubles();
+  private readonly lasting = new ActiveWarnings();
 
   /** As `WatchedTransport.on`. */
   on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void {
@@ -75,19 +76,36 @@ export class Ledger {
     this.tell('rejected', event);
   }
 
-  /** Tells of a trouble when it begins, and when it has a new reason. */
-  trouble(trouble: Trouble): void {
-    if (this.lasting.begin(trouble)) this.tell('trouble', trouble);
+  /** Tells of a warning when it begins, and when it has a new reason. */
+  warning(warning: TransportWarning): void {
+    if (!this.lasting.begin(warning)) return;
+    this.tell('warning', warning);
+    this.tell('trouble', warning);
   }
 
-  /** The trouble is over. */
-  mended(kind: Trouble['kind'], peer: NodeId): void {
+  /** The warning is over. */
+  clearWarning(kind: TransportWarning['kind'], peer: NodeId): void {
     this.lasting.end(kind, peer);
   }
 
-  /** The troubles that last. */
-  troubles(): readonly Trouble[] {
+  /** The warnings that last. */
+  warnings(): readonly TransportWarning[] {
     return this.lasting.list();
+  }
+
+  /** @deprecated Use `warning`. */
+  trouble(warning: TransportWarning): void {
+    this.warning(warning);
+  }
+
+  /** @deprecated Use `clearWarning`. */
+  mended(kind: TransportWarning['kind'], peer: NodeId): void {
+    this.clearWarning(kind, peer);
+  }
+
+  /** @deprecated Use `warnings`. */
+  troubles(): readonly TransportWarning[] {
+    return this.warnings();
   }
 
   private tell<K extends keyof TransportEvents>(name: K, event: TransportEvents[K]): void {

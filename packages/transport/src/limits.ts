@@ -1,4 +1,4 @@
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { outOfRange, requireOptions } from '@dsys/codec';
 
 /** Limits on the memory of a transport. */
 export interface TransportLimits {
@@ -34,7 +34,7 @@ export function checkedLimits(options: TransportLimits, defaults?: Limits): Limi
  * `ids.map(network.join, network)` hands each index on.
  */
 export function optionsOrIndex<T extends object>(options: T): T {
-  return typeof options === 'number' ? ({} as T) : optionsOf(options);
+  return typeof options === 'number' ? ({} as T) : requireOptions(options);
 }
 
 /** Gives the value back when it is an integer within `min..max`. */

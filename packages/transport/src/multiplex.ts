@@ -1,8 +1,17 @@
-import { ByteReader, ByteWriter, isDecodeError, outOfRange, readString, writeString, wrongType } from '@dsys/codec';
+import {
+  ByteReader,
+  ByteWriter,
+  isDecodeError,
+  outOfRange,
+  readString,
+  resolveOptions,
+  writeString,
+  wrongType,
+} from '@dsys/codec';
 import { integerWithin, optionsOrIndex } from './limits.js';
 import { checkTransport, type OnFrame, Receiver } from './receiver.js';
 import type { Lane, NodeId, SendResult, Transport } from './transport.js';
-import type { Trouble } from './trouble.js';
+import type { TransportWarning } from './trouble.js';
 
 /** Longest name of a channel, in bytes of UTF-8. */
 export const MAX_CHANNEL_NAME_BYTES = 64;
@@ -50,7 +59,7 @@ export class Multiplexer {
 
   constructor(transport: Transport, options: MultiplexOptions = {}) {
     checkTransport(transport);
-    const { maxChannels = 64 } = optionsOrIndex(options);
+    const { maxChannels = 64 } = resolveOptions('multiplex', optionsOrIndex(options), { maxChannels: true });
     this.transport = transport;
     this.maxChannels = integerWithin('maxChannels', maxChannels, 1, 65_536);
     this.addresses = transport.peerAddresses?.() ?? new Map();
@@ -159,8 +168,10 @@ class Channel implements Transport {
   readonly maxFrameBytes: number;
   /** Absent where the transport has none. The transport's peers are those of all channels together. */
   readonly setPeers?: (peers: ReadonlyMap<NodeId, string>) => void;
-  /** Absent where the transport has none. Lists the troubles of this node and of the channel's peers. */
-  readonly troubles?: () => readonly Trouble[];
+  /** Absent where the transport has none. Lists the warnings of this node and of the channel's peers. */
+  readonly warnings?: () => readonly TransportWarning[];
+  /** @deprecated Use `warnings`. */
+  readonly troubles?: () => readonly TransportWarning[];
   /** The peers that `setPeers` named; `null` until it is called. */
   peers: ReadonlyMap<NodeId, string> | null = null;
   private readonly transport: Transport;
@@ -179,9 +190,12 @@ class Channel implements Transport {
     this.maxFrameBytes = transport.maxFrameBytes - head.length;
     if (this.maxFrameBytes < 1)
       throw outOfRange('name', `shorter than the transport's maxFrameBytes, ${transport.maxFrameBytes}`, 'longer');
-    if (transport.troubles !== undefined)
-      this.troubles = () =>
-        transport.troubles!().filter(({ peer }) => peer === this.self || this.peers?.has(peer) !== false);
+    const method = typeof transport.warnings === 'function' ? 'warnings' : 'troubles';
+    if (transport[method] !== undefined) {
+      this.warnings = () =>
+        transport[method]!().filter(({ peer }) => peer === this.self || this.peers?.has(peer) !== false);
+      this.troubles = this.warnings;
+    }
     if (transport.setPeers !== undefined)
       this.setPeers = (peers) => {
         if (this.isClosed) return;

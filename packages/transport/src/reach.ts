@@ -1,4 +1,4 @@
-import type { Ledger } from './ledger.js';
+import type { TransportStats } from './ledger.js';
 import type { Machine } from './piped/machine.js';
 import type { NodeId } from './transport.js';
 
@@ -12,7 +12,7 @@ export interface Failure {
 
 export interface ReachParts {
   readonly machine: Machine;
-  readonly ledger: Ledger;
+  readonly stats: TransportStats;
   readonly peer: NodeId;
   /** A peer that is back within this time is not reported, since nodes restart. */
   readonly graceMs: number;
@@ -51,13 +51,13 @@ export class Reach {
   rest(): void {
     this.cancel();
     this.state = 'found';
-    this.parts.ledger.mended('unreachable', this.parts.peer);
+    this.parts.stats.clearWarning('unreachable', this.parts.peer);
   }
 
   private tell({ address, reason, detail }: Failure): void {
-    const { ledger, peer } = this.parts;
+    const { stats, peer } = this.parts;
     const where = address === '' ? '' : ` at ${address}`;
-    ledger.trouble({
+    stats.warning({
       kind: 'unreachable',
       peer,
       address,

@@ -1,4 +1,4 @@
-import type { Trouble } from './trouble.js';
+import type { TransportWarning } from './trouble.js';
 
 /** Names a node. Any text of 1 to 255 bytes in UTF-8. */
 export type NodeId = string;
@@ -70,7 +70,10 @@ export interface Transport {
    * The faults that an operator should know of now: peers that can't be reached, ids that are claimed twice,
    * certificates that run out. Carriers that can't tell leave this method out.
    */
-  troubles?(): readonly Trouble[];
+  warnings?(): readonly TransportWarning[];
+
+  /** @deprecated Use `warnings`. */
+  troubles?(): readonly TransportWarning[];
 
   /** Closes the transport. Frames that still wait may be lost. May be called again. */
   close(): Promise<void>;

@@ -4,7 +4,7 @@ import type { NodeId } from './transport.js';
  * A fault that an operator should know of, since the transport can't repair it. `peer` is the node concerned: a peer,
  * or this node itself. `detail` is a sentence for people. New kinds may join, and no kind changes its meaning.
  */
-export type Trouble = UnreachablePeer | IdClaimedTwice | ExpiringCertificate;
+export type TransportWarning = UnreachablePeer | DuplicateNodeId | ExpiringCertificate;
 
 /** This node has tried to reach the peer for the length of a connect time-out, and still does. It ends when the peer is up. */
 export interface UnreachablePeer {
@@ -21,7 +21,7 @@ export interface UnreachablePeer {
  * Two processes say that they are `peer`: a machine was cloned, or a node was started twice. The process that came later
  * stays connected, and the earlier one is refused while it does. It ends half a minute after the last refusal.
  */
-export interface IdClaimedTwice {
+export interface DuplicateNodeId {
   readonly kind: 'claimed-twice';
   readonly peer: NodeId;
   /**
@@ -47,46 +47,46 @@ export interface ExpiringCertificate {
  */
 const MAX_REASONS = 64;
 
-/** The troubles that last: at most one of each kind for each node. */
-export class Troubles {
-  private readonly lasting = new Map<string, { latest: Trouble; readonly told: Set<string> }>();
+/** The warnings that last: at most one of each kind for each node. */
+export class ActiveWarnings {
+  private readonly lasting = new Map<string, { latest: TransportWarning; readonly told: Set<string> }>();
 
   /**
-   * Records a trouble. Returns whether it is news: the trouble is new, or has a reason or address that it has not had
+   * Records a warning. Returns whether it is news: the warning is new, or has a reason or address that it has not had
    * since it began.
    */
-  begin(trouble: Trouble): boolean {
-    const key = keyOf(trouble.kind, trouble.peer);
-    const reason = reasonOf(trouble);
+  begin(warning: TransportWarning): boolean {
+    const key = keyOf(warning.kind, warning.peer);
+    const reason = reasonOf(warning);
     const known = this.lasting.get(key);
     if (known === undefined) {
-      this.lasting.set(key, { latest: trouble, told: new Set([reason]) });
+      this.lasting.set(key, { latest: warning, told: new Set([reason]) });
       return true;
     }
-    known.latest = trouble;
+    known.latest = warning;
     if (known.told.has(reason)) return false;
     if (known.told.size >= MAX_REASONS) known.told.clear();
     known.told.add(reason);
     return true;
   }
 
-  end(kind: Trouble['kind'], peer: NodeId): void {
+  end(kind: TransportWarning['kind'], peer: NodeId): void {
     this.lasting.delete(keyOf(kind, peer));
   }
 
-  /** The troubles in the order in which they began. */
-  list(): Trouble[] {
+  /** The warnings in the order in which they began. */
+  list(): TransportWarning[] {
     return [...this.lasting.values()].map(({ latest }) => latest);
   }
 }
 
-/** A lasting trouble is reported again when this text changes. */
-function reasonOf(trouble: Trouble): string {
-  switch (trouble.kind) {
+/** A lasting warning is reported again when this text changes. */
+function reasonOf(warning: TransportWarning): string {
+  switch (warning.kind) {
     case 'unreachable':
-      return `${trouble.reason} ${trouble.address}`;
+      return `${warning.reason} ${warning.address}`;
     case 'certificate':
-      return String(trouble.expiresAt);
+      return String(warning.expiresAt);
     case 'claimed-twice':
       return '';
   }

@@ -65,7 +65,7 @@ export class HandPipe {
         this.waiting.push({ to: other, message: null });
       },
     };
-    const defaults = { isDialled: true, expected: '', address: `end ${end}`, token: null, helloMs: 0 };
+    const defaults = { isDialled: true, expected: '', address: `end ${end}`, token: null, handshakeTimeoutMs: 0 };
     const link = hub.connect({ ...defaults, ...options }, () => pipe);
     this.links[end] = link;
     return link;
@@ -90,5 +90,5 @@ export class HandPipe {
 }
 
 export function handHub(self: string, machine: Machine, options: Partial<HubOptions> = {}): Hub {
-  return new Hub({ self, machine, silentMs: 0, maxWaiting: 10, ...options });
+  return new Hub({ self, machine, idleTimeoutMs: 0, maxWaiting: 10, ...options });
 }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import type { Trouble } from '../src/index.js';
+import type { TransportWarning } from '../src/index.js';
 import { openWebSocket } from '../src/websocket/index.js';
 import { HandClock, isUp, Network, until } from './tcp-network.js';
 
@@ -16,9 +16,9 @@ describe('two processes that say they are n3', () => {
     n1.setPeers(new Map([['n3', '127.0.0.1:1']]));
     let ups = 0;
     n1.on('up', () => ups++);
-    const told: Trouble[] = [];
-    n1.on('trouble', (trouble) => {
-      if (trouble.kind === 'claimed-twice') told.push(trouble);
+    const told: TransportWarning[] = [];
+    n1.on('warning', (warning) => {
+      if (warning.kind === 'claimed-twice') told.push(warning);
     });
     const peers = new Map([['n1', n1.address!]]);
     const first = await network.open('n3', { boot: boots[0], peers });
@@ -32,25 +32,25 @@ describe('two processes that say they are n3', () => {
     ['a copy that started once more', [5, 6]],
   ])('are told apart, and n3 stays the later one: %s', async (_, boots) => {
     const { n1, first, second, told, ups } = await clones(boots);
-    await until(() => told.length > 0, 'the trouble');
-    const [trouble] = told;
-    expect(trouble).toMatchObject({
+    await until(() => told.length > 0, 'the warning');
+    const [warning] = told;
+    expect(warning).toMatchObject({
       kind: 'claimed-twice',
       peer: 'n3',
       addresses: [expect.stringMatching(/^127\.0\.0\.1:\d+$/), expect.stringMatching(/^127\.0\.0\.1:\d+$/)],
     });
-    expect(trouble!.detail).toContain('Two processes say that they are n3: one at 127.0.0.1:');
-    expect(n1.troubles!()).toHaveLength(1);
+    expect(warning!.detail).toContain('Two processes say that they are n3: one at 127.0.0.1:');
+    expect(n1.warnings!()).toHaveLength(1);
     await until(() => second.peers()[0]!.isUp && !first.peers()[0]!.isUp, 'the later one');
     expect(ups()).toBeLessThanOrEqual(2);
     // The process that is refused knows it too.
-    await until(() => first.troubles!().some(({ kind, peer }) => kind === 'claimed-twice' && peer === 'n3'));
-    expect(second.troubles!()).toEqual([]);
+    await until(() => first.warnings!().some(({ kind, peer }) => kind === 'claimed-twice' && peer === 'n3'));
+    expect(second.warnings!()).toEqual([]);
   });
 
   test('the earlier one is let in again when the later one has gone', async () => {
     const { n1, first, second, told } = await clones([5, 5]);
-    await until(() => told.length > 0, 'the trouble');
+    await until(() => told.length > 0, 'the warning');
     await second.close();
     await until(() => first.peers()[0]!.isUp && isUp(n1, 'n3'), 'the first again');
   });
@@ -69,29 +69,29 @@ test('two tabs with one id are told apart at the server, and each other’s', as
   const tabs = [openWebSocket({ self: 'tab', WebSocket, peers })];
   await until(() => ups === 1, 'the first tab');
   tabs.push(openWebSocket({ self: 'tab', WebSocket, peers }));
-  await until(() => hub.troubles!().length > 0, 'the trouble');
-  expect(hub.troubles!()).toMatchObject([
+  await until(() => hub.warnings!().length > 0, 'the warning');
+  expect(hub.warnings!()).toMatchObject([
     { kind: 'claimed-twice', peer: 'tab', addresses: ['127.0.0.1', '127.0.0.1'] },
   ]);
   expect(ups).toBe(2);
-  await until(() => tabs[0]!.troubles!().some(({ kind, peer }) => kind === 'claimed-twice' && peer === 'tab'));
+  await until(() => tabs[0]!.warnings!().some(({ kind, peer }) => kind === 'claimed-twice' && peer === 'tab'));
   await tabs[1]!.close();
   await until(() => ups === 3, 'the first tab again');
   await Promise.all([hub.close(), tabs[0]!.close()]);
   server.close();
 });
 
-test('a trouble with an id ends when nobody was refused for half a minute', async () => {
+test('a warning with an id ends when nobody was refused for half a minute', async () => {
   const clock = new HandClock();
-  const n1 = await network.open('n1', { silentMs: 1e9, beatMs: 1e8 }, clock);
+  const n1 = await network.open('n1', { idleTimeoutMs: 1e9, heartbeatMs: 1e8 }, clock);
   n1.setPeers(new Map([['n3', '127.0.0.1:1']]));
   const peers = new Map([['n1', n1.address!]]);
-  const first = await network.open('n3', { peers, silentMs: 1e9 });
+  const first = await network.open('n3', { peers, idleTimeoutMs: 1e9 });
   await until(() => isUp(n1, 'n3'));
-  await network.open('n3', { peers, silentMs: 1e9 });
-  await until(() => n1.troubles!().length > 0);
+  await network.open('n3', { peers, idleTimeoutMs: 1e9 });
+  await until(() => n1.warnings!().length > 0);
   await first.close();
   await clock.advance(30_000);
-  expect(n1.troubles!()).toEqual([]);
+  expect(n1.warnings!()).toEqual([]);
   expect(isUp(n1, 'n3')).toBe(true);
 });

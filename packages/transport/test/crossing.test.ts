@@ -84,7 +84,7 @@ test('a peer that is left out when its old connection goes down is not let in by
   };
   await connect();
   expect(a.isUp('b')).toBe(true);
-  a.ledger.on('down', () => a.setNamed([]));
+  a.stats.on('down', () => a.setNamed([]));
   b.renewSession(); // b was restarted
   await connect();
   expect(a.send('b', Uint8Array.of(1))).toBe('unknown-peer');
@@ -114,7 +114,7 @@ test('a peer that says it is patient for ever is not sent beats without end', as
     session: 1,
     serial: 1,
     maxFrameBytes: 1000,
-    silentMs: 2 ** 32 - 1,
+    idleTimeoutMs: 2 ** 32 - 1,
   } as const;
   socket.write(encodeGreeting({ kind: 'hello', hello }));
   await sleep(100);

@@ -31,7 +31,7 @@ const HELLO: PipeHello = {
   session: 2 ** 52,
   maxFrameBytes: MAX_FRAME_BYTES,
   windowBytes: 1 << 20,
-  silentMs: 0,
+  idleTimeoutMs: 0,
   token: 'tök',
 };
 
@@ -62,7 +62,7 @@ const pipes: CodecUnderTest<Said> = {
   },
   samples: [
     { kind: 'hello', hello: HELLO },
-    { kind: 'hello', hello: { ...HELLO, to: 'n', token: null, silentMs: 10_000, session: 3 } },
+    { kind: 'hello', hello: { ...HELLO, to: 'n', token: null, idleTimeoutMs: 10_000, session: 3 } },
     { kind: 'goodbye', reason: 'duplicate', detail: 'why' },
     { kind: 'batch', received: 0, frames: [] },
     {
@@ -129,7 +129,7 @@ function spoiled(random: Random, good: readonly Uint8Array[]): Uint8Array {
 export async function attackLinks(seed: number, runs: number): Promise<{ frames: number; ended: number }> {
   const random = new Random(seed);
   const machine = { now: () => 0, after: () => () => undefined, random: () => 0.5 };
-  const options = { machine, silentMs: 0, maxWaiting: 10, maxFrameBytes: MAX_FRAME_BYTES, clusterId: 'c' };
+  const options = { machine, idleTimeoutMs: 0, maxWaiting: 10, maxFrameBytes: MAX_FRAME_BYTES, clusterId: 'c' };
   const hub = new Hub({ ...options, self: 'us', onEnded: () => ended++ });
   let frames = 0;
   let ended = 0;
@@ -147,10 +147,13 @@ export async function attackLinks(seed: number, runs: number): Promise<{ frames:
   ];
   let link: Link | null = null;
   const open = (): Link => {
-    const link = hub.connect({ isDialled: false, expected: '', address: '', token: null, helloMs: 0 }, () => ({
-      send: () => undefined,
-      close: () => undefined,
-    }));
+    const link = hub.connect(
+      { isDialled: false, expected: '', address: '', token: null, handshakeTimeoutMs: 0 },
+      () => ({
+        send: () => undefined,
+        close: () => undefined,
+      }),
+    );
     if (random.below(4) > 0) link.onMessage(encodeHello(HELLO));
     return link;
   };

@@ -12,9 +12,9 @@ async function connected(options: Partial<HubOptions> = {}) {
   await pipe.deliver();
   const told: string[] = [];
   for (const hub of [a, b]) {
-    hub.ledger.on('down', ({ peer, reason }) => told.push(`${hub.self}: down ${peer} ${reason}`));
-    hub.ledger.on('rejected', ({ reason }) => told.push(`${hub.self}: rejected ${reason}`));
-    hub.ledger.on('dropped', ({ frames, lane, reason }) =>
+    hub.stats.on('down', ({ peer, reason }) => told.push(`${hub.self}: down ${peer} ${reason}`));
+    hub.stats.on('rejected', ({ reason }) => told.push(`${hub.self}: rejected ${reason}`));
+    hub.stats.on('dropped', ({ frames, lane, reason }) =>
       told.push(`${hub.self}: dropped ${frames} ${lane} ${reason}`),
     );
   }
@@ -96,8 +96,8 @@ describe('under way to a peer', () => {
 });
 
 describe('silence', () => {
-  test('a link on which nothing comes ends after silentMs, and what waits is dropped', async () => {
-    const { machine, a, pipe, told } = await connected({ silentMs: 900 });
+  test('a link on which nothing comes ends after idleTimeoutMs, and what waits is dropped', async () => {
+    const { machine, a, pipe, told } = await connected({ idleTimeoutMs: 900 });
     a.send('b', new Uint8Array(1));
     a.send('b', new Uint8Array(1), 'bulk');
     await null;
@@ -115,7 +115,7 @@ describe('silence', () => {
   });
 
   test('each side says a word in time, however little it has to say', async () => {
-    const { machine, pipe, told } = await connected({ silentMs: 900 });
+    const { machine, pipe, told } = await connected({ idleTimeoutMs: 900 });
     for (let i = 0; i < 100; i++) {
       machine.pass(100);
       await pipe.deliver();
@@ -125,7 +125,7 @@ describe('silence', () => {
   });
 
   test('a program that stood still looks at what came before it says that nothing did', async () => {
-    const { machine, pipe, told } = await connected({ silentMs: 900 });
+    const { machine, pipe, told } = await connected({ idleTimeoutMs: 900 });
     machine.stall(5000);
     machine.pass(0);
     expect(told).toEqual([]);
@@ -138,7 +138,7 @@ describe('silence', () => {
   });
 
   test('a hidden tab, whose timers run once a minute and are all late, notices that nothing comes', async () => {
-    const { machine, pipe, told } = await connected({ silentMs: 180_000 });
+    const { machine, pipe, told } = await connected({ idleTimeoutMs: 180_000 });
     const after = machine.after.bind(machine);
     machine.after = (ms, callback) => {
       const minute = Math.ceil((machine.now() + ms) / 60_000);
@@ -158,15 +158,15 @@ describe('silence', () => {
         machine.after(Math.ceil((machine.now() + ms) / 60_000) * 60_000 - machine.now(), callback),
     };
     const [server, tab] = [
-      handHub('server', machine, { silentMs: 10_000 }),
-      handHub('tab', ofTab, { silentMs: 10_000 }),
+      handHub('server', machine, { idleTimeoutMs: 10_000 }),
+      handHub('tab', ofTab, { idleTimeoutMs: 10_000 }),
     ];
     const pipe = new HandPipe();
     pipe.connect(0, server, { isDialled: false });
     pipe.connect(1, tab);
     await pipe.deliver();
     const downs: string[] = [];
-    for (const hub of [server, tab]) hub.ledger.on('down', ({ reason }) => downs.push(`${hub.self} ${reason}`));
+    for (const hub of [server, tab]) hub.stats.on('down', ({ reason }) => downs.push(`${hub.self} ${reason}`));
     const before = pipe.counts[0];
     for (let second = 0; second < 600; second++) {
       machine.pass(1000);
@@ -181,14 +181,14 @@ describe('silence', () => {
     const hub = handHub('a', machine);
     const pipe = new HandPipe();
     pipe.connect(0, hub);
-    pipe.connect(1, handHub('b', machine, { silentMs: 1 }));
+    pipe.connect(1, handHub('b', machine, { idleTimeoutMs: 1 }));
     await pipe.deliver();
     const before = pipe.counts[1];
     for (let i = 0; i < 100; i++) machine.pass(1);
     expect(pipe.counts[1] - before).toBeLessThanOrEqual(10);
   });
 
-  test('without silentMs on either side no timer runs', async () => {
+  test('without idleTimeoutMs on either side no timer runs', async () => {
     const { machine } = await connected();
     expect(machine.next).toBeNull();
   });
@@ -200,7 +200,7 @@ describe('hellos', () => {
     const [a, b] = [handHub('a', machine), handHub('b', machine)];
     machine.randomness = 0.25;
     const downs: string[] = [];
-    for (const hub of [a, b]) hub.ledger.on('down', ({ reason }) => downs.push(`${hub.self} ${reason}`));
+    for (const hub of [a, b]) hub.stats.on('down', ({ reason }) => downs.push(`${hub.self} ${reason}`));
     const [byA, byB] = [new HandPipe(), new HandPipe()];
     byA.connect(0, a, { expected: 'b' });
     byB.connect(1, b, { expected: 'a' });
@@ -222,7 +222,7 @@ describe('hellos', () => {
 
   test('a node that noticed a break is let in at once, though the other side has not', async () => {
     const machine = new HandMachine();
-    const [a, b] = [handHub('a', machine, { silentMs: 10_000 }), handHub('b', machine, { silentMs: 10_000 })];
+    const [a, b] = [handHub('a', machine, { idleTimeoutMs: 10_000 }), handHub('b', machine, { idleTimeoutMs: 10_000 })];
     b.setNamed(['a']);
     machine.randomness = 0.25;
     const [first, second] = [new HandPipe(), new HandPipe()];
@@ -278,7 +278,7 @@ describe('hellos', () => {
     const pipe = new HandPipe();
     pipe.connect(0, a, { isDialled: false });
     const reasons: string[] = [];
-    a.ledger.on('rejected', ({ reason }) => reasons.push(reason));
+    a.stats.on('rejected', ({ reason }) => reasons.push(reason));
     pipe.connect(1, handHub('b', machine));
     await pipe.deliver();
     a.setNamed(['c']);

@@ -112,8 +112,8 @@ test('what is no message of ours on the port is left alone; half a message of ou
 });
 
 test('bad options are refused by name', () => {
-  expect(() => openMessagePorts({ self: 'a', silentMs: -1 })).toThrow(
-    expect.objectContaining({ code: 'bad-option', option: 'silentMs' }),
+  expect(() => openMessagePorts({ self: 'a', idleTimeoutMs: -1 })).toThrow(
+    expect.objectContaining({ code: 'bad-option', option: 'idleTimeoutMs' }),
   );
   const a = open('a');
   expect(() => a.connect({} as PortLike)).toThrow(expect.objectContaining({ code: 'bad-option', option: 'port' }));

@@ -43,8 +43,8 @@ export const mutantsOfNats: readonly Mutant[] = [
     id: 'NATS6',
     sentence: 'A line that nobody answers stays when the peer has come in by another one.',
     file: 'src/nats/exchange.ts',
-    find: 'helloMs: this.patienceMs.get(peer) ?? this.parts.helloMs,',
-    replace: 'helloMs: 0,',
+    find: 'handshakeTimeoutMs: this.patienceMs.get(peer) ?? this.parts.handshakeTimeoutMs,',
+    replace: 'handshakeTimeoutMs: 0,',
     killedBy: NATS,
   },
   {

@@ -17,7 +17,7 @@ function distinct(machine: HandMachine): void {
   machine.random = () => (++draws * 0.618) % 1;
 }
 
-test('nodes whose broker is further away than helloMs find each other, and stay together', async () => {
+test('nodes whose broker is further away than handshakeTimeoutMs find each other, and stay together', async () => {
   const machine = new HandMachine();
   distinct(machine);
   const broker = new MemoryBroker();
@@ -70,7 +70,7 @@ test.each([true, false])(
     copies.push(await open('n3', 'second', dial ? ['n1'] : []));
     await passes(machine, 60);
     const told = [n1, ...copies].map((node) =>
-      node.troubles!().some(({ kind, peer }) => kind === 'claimed-twice' && peer === 'n3'),
+      node.warnings!().some(({ kind, peer }) => kind === 'claimed-twice' && peer === 'n3'),
     );
     expect(told).toEqual([true, dial, dial]);
     const before = ups;

@@ -32,8 +32,8 @@ export function natsHarness(
       self,
       ...LIMITS,
       windowBytes: WINDOW_BYTES,
-      silentMs: 60_000,
-      helloMs: 500,
+      idleTimeoutMs: 60_000,
+      handshakeTimeoutMs: 500,
       connection: () => own.connect(user),
       peers: new Map([...nodes.keys()].map((id) => [id, ''])),
     });

@@ -49,7 +49,7 @@ describe.skipIf(NATS_SERVER === null)(suite, () => {
     const [first, second] = [await NatsServer.start(NATS_SERVER!), await NatsServer.start(NATS_SERVER!)];
     const servers = [first.address, second.address];
     const connection = await connect({ servers, noRandomize: !shuffles, maxReconnectAttempts: -1 });
-    const node = await openNats({ self: 'a', connection, silentMs: 100 });
+    const node = await openNats({ self: 'a', connection, idleTimeoutMs: 100 });
     try {
       const before = connection.getServer();
       (before === first.address ? first : second).freeze();

@@ -11,14 +11,14 @@ const peers = new Map([
   ['b', ''],
 ]);
 
-async function pair(broker: MemoryBroker, silentMs?: number) {
+async function pair(broker: MemoryBroker, idleTimeoutMs?: number) {
   const nodes = await Promise.all(
     ['a', 'b'].map((self) =>
       openNats({
         self,
         peers,
         connection: () => broker.connect(self),
-        ...(silentMs === undefined ? {} : { silentMs }),
+        ...(idleTimeoutMs === undefined ? {} : { idleTimeoutMs }),
       }),
     ),
   );
@@ -32,10 +32,10 @@ async function pair(broker: MemoryBroker, silentMs?: number) {
   return { a: nodes[0]!, b: nodes[1]!, bothUp, close: () => Promise.all(nodes.map((node) => node.close())) };
 }
 
-test('a broker that answers no more is left for another within silentMs and a quarter', () => {
+test('a broker that answers no more is left for another within idleTimeoutMs and a quarter', () => {
   const machine = new HandMachine();
   const left: number[] = [];
-  const watch = new BrokerWatch({ machine, silentMs: 1000, onSilent: () => left.push(machine.now()) });
+  const watch = new BrokerWatch({ machine, idleTimeoutMs: 1000, onSilent: () => left.push(machine.now()) });
   watch.start({ flush: () => new Promise(() => undefined) } as unknown as NatsConnectionLike);
   machine.pass(1000);
   expect(left).toEqual([]);
@@ -46,7 +46,7 @@ test('a broker that answers no more is left for another within silentMs and a qu
 test('a broker is not left while it answers, nor after a stall of this process', async () => {
   const machine = new HandMachine();
   const left: number[] = [];
-  const watch = new BrokerWatch({ machine, silentMs: 1000, onSilent: () => left.push(machine.now()) });
+  const watch = new BrokerWatch({ machine, idleTimeoutMs: 1000, onSilent: () => left.push(machine.now()) });
   watch.start({ flush: async () => undefined } as unknown as NatsConnectionLike);
   for (let i = 0; i < 40; i++) {
     machine.stall(i % 7 === 0 ? 5000 : 0);

@@ -121,7 +121,7 @@ test('a message that the broker loses ends the line on both sides, and what came
 
 test('a peer that was killed and is back is noticed by its first word, long before the silence would tell', async () => {
   const broker = new MemoryBroker();
-  const { a, b, close } = await pair(broker, { silentMs: 1_000_000 });
+  const { a, b, close } = await pair(broker, { idleTimeoutMs: 1_000_000 });
   const killed = broker.clients.get('b')!;
   killed.cut();
   broker.clients.delete('b');
@@ -187,7 +187,7 @@ test.each(['a', 'b'])(
   '%s was without the broker for a moment: it is back at once, though its peer noticed nothing',
   async (which) => {
     const broker = new MemoryBroker();
-    const { a, b, close } = await pair(broker, { silentMs: 1_000_000 });
+    const { a, b, close } = await pair(broker, { idleTimeoutMs: 1_000_000 });
     broker.cut(which);
     broker.mend(which);
     await until(() => [a, b].every(({ events }) => events.length === 3));

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import type { Trouble } from '../src/index.js';
+import type { TransportWarning } from '../src/index.js';
 import { openNats } from '../src/nats/index.js';
 import { openWebSocket } from '../src/websocket/index.js';
 import { MemoryBroker, type MemoryClient } from './nats-broker.js';
@@ -12,15 +12,15 @@ afterEach(() => network.dispose());
 describe('a peer out of reach', () => {
   test('is told with its address and the reason within the connect time-out, once', async () => {
     const clock = new HandClock();
-    const n1 = await network.open('n1', { listen: null, connectMs: 700 }, clock);
-    const told: Trouble[] = [];
-    n1.on('trouble', (trouble) => told.push(trouble));
+    const n1 = await network.open('n1', { listen: null, connectTimeoutMs: 700 }, clock);
+    const told: TransportWarning[] = [];
+    n1.on('warning', (warning) => told.push(warning));
     n1.setPeers(new Map([['n2', '127.0.0.1:1']]));
     await until(() => clock.due.filter((ms) => ms === 25).length === 2, 'both lanes were refused');
     expect(told).toEqual([]);
-    expect(n1.troubles!()).toEqual([]);
+    expect(n1.warnings!()).toEqual([]);
     await clock.advance(700);
-    await until(() => told.length > 0, 'the trouble');
+    await until(() => told.length > 0, 'the warning');
     expect(told).toEqual([
       {
         kind: 'unreachable',
@@ -30,18 +30,18 @@ describe('a peer out of reach', () => {
         detail: "n2 can't be reached at 127.0.0.1:1: connect ECONNREFUSED 127.0.0.1:1",
       },
     ]);
-    expect(n1.troubles!()).toEqual(told);
+    expect(n1.warnings!()).toEqual(told);
     for (let i = 0; i < 20; i++) await clock.advance(100);
     expect(told).toHaveLength(1);
     n1.setPeers(new Map());
-    expect(n1.troubles!()).toEqual([]);
+    expect(n1.warnings!()).toEqual([]);
   });
 
   test('is told again when it is sought at another address', async () => {
     const clock = new HandClock();
-    const n1 = await network.open('n1', { listen: null, connectMs: 700 }, clock);
+    const n1 = await network.open('n1', { listen: null, connectTimeoutMs: 700 }, clock);
     const told: string[] = [];
-    n1.on('trouble', (trouble) => told.push(trouble.kind === 'unreachable' ? trouble.address : trouble.kind));
+    n1.on('warning', (warning) => told.push(warning.kind === 'unreachable' ? warning.address : warning.kind));
     const seek = async (address: string, count: number): Promise<void> => {
       n1.setPeers(new Map([['n2', address]]));
       while (told.length < count) await clock.advance(50);
@@ -53,13 +53,17 @@ describe('a peer out of reach', () => {
     expect(told).toEqual(['127.0.0.1:1', '127.0.0.1:2']);
   });
 
-  test('that comes back is no trouble any more; a new outage is told again', async () => {
+  test('that comes back is no warning any more; a new outage is told again', async () => {
     const clock = new HandClock();
-    const n1 = await network.open('n1', { listen: null, connectMs: 700, silentMs: 1e9, beatMs: 1e8 }, clock);
-    const n2 = await network.open('n2', { silentMs: 1e9, peers: new Map([['n1', '127.0.0.1:1']]) });
+    const n1 = await network.open(
+      'n1',
+      { listen: null, connectTimeoutMs: 700, idleTimeoutMs: 1e9, heartbeatMs: 1e8 },
+      clock,
+    );
+    const n2 = await network.open('n2', { idleTimeoutMs: 1e9, peers: new Map([['n1', '127.0.0.1:1']]) });
     const wire = await network.wire(n2.address!);
     const told: string[] = [];
-    n1.on('trouble', ({ kind, peer }) => told.push(`${kind} ${peer}`));
+    n1.on('warning', ({ kind, peer }) => told.push(`${kind} ${peer}`));
     n1.on('up', ({ peer }) => told.push(`up ${peer}`));
     wire.cut();
     n1.setPeers(new Map([['n2', wire.address]]));
@@ -69,7 +73,7 @@ describe('a peer out of reach', () => {
     await pass(() => told.length === 1);
     wire.mend();
     await pass(() => isUp(n1, 'n2'));
-    expect(n1.troubles!()).toEqual([]);
+    expect(n1.warnings!()).toEqual([]);
     wire.cut();
     await pass(() => told.length === 3);
     expect(told).toEqual(['unreachable n2', 'up n2', 'unreachable n2']);
@@ -79,12 +83,12 @@ describe('a peer out of reach', () => {
     const page = openWebSocket({
       self: 'page',
       WebSocket,
-      helloMs: 50,
+      handshakeTimeoutMs: 50,
       peers: new Map([['hub', 'ws://127.0.0.1:1/']]),
     });
     // On a busy machine the first attempts may run out of time.
-    await until(() => page.troubles!()[0]?.detail.includes('ECONNREFUSED') === true);
-    expect(page.troubles!()).toEqual([
+    await until(() => page.warnings!()[0]?.detail.includes('ECONNREFUSED') === true);
+    expect(page.warnings!()).toEqual([
       {
         kind: 'unreachable',
         peer: 'hub',
@@ -94,27 +98,27 @@ describe('a peer out of reach', () => {
       },
     ]);
     await page.close();
-    expect(page.troubles!()).toEqual([]);
+    expect(page.warnings!()).toEqual([]);
   });
 
   test('over NATS is one that does not answer, or that no broker leads to', async () => {
     const broker = new MemoryBroker();
     const connection = (): Promise<MemoryClient> => broker.connect('a');
-    const a = await openNats({ self: 'a', connection, helloMs: 50, peers: new Map([['b', '']]) });
-    const detail = (): string | undefined => a.troubles!()[0]?.detail;
+    const a = await openNats({ self: 'a', connection, handshakeTimeoutMs: 50, peers: new Map([['b', '']]) });
+    const detail = (): string | undefined => a.warnings!()[0]?.detail;
     await until(() => detail() === "b can't be reached: no hello within 50 ms");
     const b = await openNats({ self: 'b', connection: () => broker.connect('b') });
-    await until(() => a.troubles!().length === 0, 'b');
+    await until(() => a.warnings!().length === 0, 'b');
     broker.cut('a');
     await until(() => detail() === "b can't be reached: there is no connection to the broker");
     await Promise.all([a.close(), b.close()]);
   });
 
   test('that refuses this node says why', async () => {
-    const n1 = await network.open('n1', { listen: null, connectMs: 50 });
+    const n1 = await network.open('n1', { listen: null, connectTimeoutMs: 50 });
     const n2 = await network.open('n2');
     n1.setPeers(new Map([['n2', n2.address!]]));
-    const why = (): string | undefined => n1.troubles!()[0]?.detail;
+    const why = (): string | undefined => n1.warnings!()[0]?.detail;
     const expected = `n2 can't be reached at ${n2.address}: n2 said: "n1" is not among the peers`;
     await until(() => why() === expected, `${expected}, but: ${why()}`);
   });

@@ -28,10 +28,10 @@ async function storm(seed: number): Promise<{ received: number; dropped: number;
     boots.set(id, boot);
     const node = await network.open(id, {
       boot,
-      silentMs: 120,
-      helloMs: 100,
-      connectMs: 100,
-      beatMs: 25,
+      idleTimeoutMs: 120,
+      handshakeTimeoutMs: 100,
+      connectTimeoutMs: 100,
+      heartbeatMs: 25,
       maxQueueFrames: 200,
     });
     nodes.set(id, node);

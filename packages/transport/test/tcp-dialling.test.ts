@@ -54,7 +54,13 @@ describe('a dial that fails is tried again', () => {
     );
     const n1 = await network.open(
       'n1',
-      { listen: null, beatMs: 100_000, silentMs: 400_000, helloMs: 300_000, connectMs: 300_000 },
+      {
+        listen: null,
+        heartbeatMs: 100_000,
+        idleTimeoutMs: 400_000,
+        handshakeTimeoutMs: 300_000,
+        connectTimeoutMs: 300_000,
+      },
       clock,
     );
     n1.setPeers(new Map([['n2', address]]));
@@ -105,10 +111,10 @@ describe('a dial that fails is tried again', () => {
     expect(clock.dueAlive).toEqual([]);
   });
 
-  test('when nothing is said over there, after helloMs', async () => {
+  test('when nothing is said over there, after handshakeTimeoutMs', async () => {
     const clock = new HandClock();
     const { address, sockets } = await network.listening();
-    const n1 = await network.open('n1', { listen: null, helloMs: 700 }, clock);
+    const n1 = await network.open('n1', { listen: null, handshakeTimeoutMs: 700 }, clock);
     const events = eventsOf(n1);
     n1.setPeers(new Map([['n2', address]]));
     await until(() => sockets.length === 2);
@@ -178,11 +184,11 @@ describe('nodes that dial each other at once', () => {
 });
 
 describe('a link that dies', () => {
-  test('without a reset is noticed within silentMs and a quarter of beatMs, on both sides, and comes back', async () => {
+  test('without a reset is noticed within idleTimeoutMs and a quarter of heartbeatMs, on both sides, and comes back', async () => {
     const clock = new HandClock();
     const [n1, n2] = [
-      await network.open('n1', { silentMs: 1000, beatMs: 200 }, clock),
-      await network.open('n2', { silentMs: 1000, beatMs: 200 }, clock),
+      await network.open('n1', { idleTimeoutMs: 1000, heartbeatMs: 200 }, clock),
+      await network.open('n2', { idleTimeoutMs: 1000, heartbeatMs: 200 }, clock),
     ];
     const wire = await network.wire(n2.address!);
     n1.setPeers(new Map([['n2', wire.address]]));
@@ -218,8 +224,8 @@ describe('a link that dies', () => {
   test('is not seen where there is none: an impatient peer hears from a patient one in time', async () => {
     const clock = new HandClock();
     const [n1, n2] = [
-      await network.open('n1', { silentMs: 60_000, beatMs: 20_000 }, clock),
-      await network.open('n2', { silentMs: 400 }, clock),
+      await network.open('n1', { idleTimeoutMs: 60_000, heartbeatMs: 20_000 }, clock),
+      await network.open('n2', { idleTimeoutMs: 400 }, clock),
     ];
     network.introduce(n1, n2);
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
@@ -233,8 +239,8 @@ describe('a link that dies', () => {
 
   test('a peer that wants frequent beats leaves no fast timer behind', async () => {
     const clock = new HandClock();
-    const n1 = await network.open('n1', { silentMs: 60_000, beatMs: 20_000 }, clock);
-    const n2 = await network.open('n2', { silentMs: 20 }, new HandClock());
+    const n1 = await network.open('n1', { idleTimeoutMs: 60_000, heartbeatMs: 20_000 }, clock);
+    const n2 = await network.open('n2', { idleTimeoutMs: 20 }, new HandClock());
     network.introduce(n1, n2);
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
     expect(clock.due[0]).toBe(1);
@@ -245,8 +251,8 @@ describe('a link that dies', () => {
 
   test('is not seen in a stall of our own: what the peers said in it is read first', async () => {
     const [slow, clock] = [new HandClock(), new HandClock()];
-    const n1 = await network.open('n1', { silentMs: 1000, beatMs: 200 }, slow);
-    const n2 = await network.open('n2', { silentMs: 60_000, beatMs: 200 }, clock);
+    const n1 = await network.open('n1', { idleTimeoutMs: 1000, heartbeatMs: 200 }, slow);
+    const n2 = await network.open('n2', { idleTimeoutMs: 60_000, heartbeatMs: 200 }, clock);
     network.introduce(n1, n2);
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
     const events = eventsOf(n1);

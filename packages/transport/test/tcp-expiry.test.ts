@@ -1,6 +1,6 @@
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import type { Trouble } from '../src/index.js';
+import type { TransportWarning } from '../src/index.js';
 import { chainOf, isRunningOut } from '../src/tcp/expiry.js';
 import { HandClock, isUp, Network, until } from './tcp-network.js';
 
@@ -41,9 +41,9 @@ describeWith([OPENSSL], 'a certificate that runs out soon', () => {
   test('is told by its node, while it runs, and no more once it is replaced', async () => {
     const clock = new HandClock();
     const tls = authority.issue({ names: ['DNS:n1'], days: 1 });
-    const n1 = await network.open('n1', { tls, silentMs: 1e9, beatMs: 1e8 }, clock);
-    const told: Trouble[] = [];
-    n1.on('trouble', (trouble) => told.push(trouble));
+    const n1 = await network.open('n1', { tls, idleTimeoutMs: 1e9, heartbeatMs: 1e8 }, clock);
+    const told: TransportWarning[] = [];
+    n1.on('warning', (warning) => told.push(warning));
     await clock.advance(3_600_000);
     expect(told).toEqual([]);
     ahead = 0.9 * DAY;
@@ -54,7 +54,7 @@ describeWith([OPENSSL], 'a certificate that runs out soon', () => {
     expect(told).toHaveLength(1);
     n1.setCredentials(authority.issue({ names: ['DNS:n1'], days: 90 }));
     // The authority of these tests lives for two days.
-    expect(n1.troubles!()).toEqual([]);
+    expect(n1.warnings!()).toEqual([]);
   });
 
   test('is told by the peers that it is shown to', async () => {
@@ -63,7 +63,7 @@ describeWith([OPENSSL], 'a certificate that runs out soon', () => {
     ahead = 0.9 * DAY;
     network.introduce(n1, n2);
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
-    expect(n1.troubles!()).toMatchObject([{ kind: 'certificate', peer: 'n2' }]);
+    expect(n1.warnings!()).toMatchObject([{ kind: 'certificate', peer: 'n2' }]);
   });
 
   test('may be that of the authority', () => {

@@ -41,7 +41,7 @@ export function tcpHarness(credentials: ((id: string) => Credentials) | null = n
 
   async function open(id: string, life: Pick<TcpOptions, 'incarnation' | 'boot'>): Promise<TcpTransport> {
     const tls = credentials === null ? {} : { tls: credentials(id) };
-    return network.open(id, { ...life, ...limits, ...tls, silentMs: 60_000 });
+    return network.open(id, { ...life, ...limits, ...tls, idleTimeoutMs: 60_000 });
   }
 
   async function join(node: TcpTransport, with_: Iterable<TcpTransport>): Promise<void> {

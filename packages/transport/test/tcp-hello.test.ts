@@ -16,7 +16,7 @@ const hello: Hello = {
   session: 2 ** 52,
   serial: 12,
   maxFrameBytes: 8 << 20,
-  silentMs: 2000,
+  idleTimeoutMs: 2000,
 };
 
 function read(bytes: Uint8Array, chunkBytes = bytes.length): ReturnType<GreetingReader['push']> {
@@ -112,7 +112,7 @@ describe('greetings', () => {
         '0000000000001000' + // session
         '0c' + // serial
         '80808004' + // maxFrameBytes
-        'd00f', // silentMs
+        'd00f', // idleTimeoutMs
     );
   });
 });

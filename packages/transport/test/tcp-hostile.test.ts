@@ -56,7 +56,7 @@ describe('who comes is refused, told why, and reported:', () => {
   });
 
   test('a hello that never ends, and one that comes a byte a second', async () => {
-    const { n1, events, clock } = await node({ helloMs: 2000 });
+    const { n1, events, clock } = await node({ handshakeTimeoutMs: 2000 });
     const [silent, trickling] = [await network.stranger(n1), await network.stranger(n1)];
     const bytes = said();
     for (let second = 0; second < 2; second++) {
@@ -108,7 +108,7 @@ describe('a peer that was let in is put out', () => {
   });
 
   test('for a frame that comes a byte a second and has had its time', async () => {
-    const { peer, events, clock, n1 } = await letIn({ frameMs: 5000, silentMs: 2000 });
+    const { peer, events, clock, n1 } = await letIn({ frameTimeoutMs: 5000, idleTimeoutMs: 2000 });
     const bytes = framed(new Uint8Array(100));
     for (let second = 0; second < 6 && !events.includes('rejected n2 slow-frame'); second++) {
       peer.socket.write(bytes.subarray(second, second + 1));
@@ -120,8 +120,8 @@ describe('a peer that was let in is put out', () => {
     expect(n1.counters().framesReceived).toBe(0);
   });
 
-  test('for silence, within silentMs and a quarter of beatMs, and not before', async () => {
-    const { events, clock } = await letIn({ silentMs: 2000, beatMs: 400 });
+  test('for silence, within idleTimeoutMs and a quarter of heartbeatMs, and not before', async () => {
+    const { events, clock } = await letIn({ idleTimeoutMs: 2000, heartbeatMs: 400 });
     await clock.advance(1900);
     expect(events).toEqual(['up n2']);
     await clock.advance(200);

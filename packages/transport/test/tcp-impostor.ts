@@ -21,7 +21,7 @@ export async function openImpostor({
   socket.on('error', () => undefined);
   await new Promise<void>((resolve) => socket.once('secureConnect', () => resolve()));
   const life = { incarnation: 9, boot: 9, session: 1, serial: 1 };
-  const limits = { maxFrameBytes: 1000, silentMs: 1000 };
+  const limits = { maxFrameBytes: 1000, idleTimeoutMs: 1000 };
   const ids = { clusterId: 'tests', from: claimed, to, lane: 'control' } as const;
   socket.write(encodeGreeting({ kind: 'hello', hello: { protocol: { min: 1, max: 1 }, ...ids, ...life, ...limits } }));
   await new Promise<void>((resolve) => {

@@ -22,9 +22,9 @@ async function parent(options: Parameters<Network['open']>[1]): Promise<TcpTrans
   return node;
 }
 
-test('a process that is stopped, and says nothing, is noticed within silentMs and a quarter of beatMs', async () => {
-  const silentMs = 400;
-  const node = await parent({ silentMs, beatMs: 100 });
+test('a process that is stopped, and says nothing, is noticed within idleTimeoutMs and a quarter of heartbeatMs', async () => {
+  const idleTimeoutMs = 400;
+  const node = await parent({ idleTimeoutMs, heartbeatMs: 100 });
   const events = eventsOf(node);
   const before = performance.now();
   child!.kill('SIGSTOP');
@@ -32,13 +32,13 @@ test('a process that is stopped, and says nothing, is noticed within silentMs an
   const after = performance.now() - before;
   expect(events[0]).toBe('down child silent');
   // Its last beat was at most 100 ms old; a loaded machine may be late, never early.
-  expect(after).toBeGreaterThan(silentMs - 100 - 25);
+  expect(after).toBeGreaterThan(idleTimeoutMs - 100 - 25);
   child!.kill('SIGCONT');
   await until(() => isUp(node, 'child'), 'it goes on');
 });
 
 test('a process that is killed is noticed at once', async () => {
-  const node = await parent({ silentMs: 60_000 });
+  const node = await parent({ idleTimeoutMs: 60_000 });
   const events = eventsOf(node);
   child!.kill('SIGKILL');
   await until(() => events.length > 0);

@@ -19,7 +19,7 @@ const hello: Hello = {
   session: 5,
   serial: 1,
   maxFrameBytes: 1000,
-  silentMs: 1000,
+  idleTimeoutMs: 1000,
 };
 
 test.each(Array.from({ length: 4 * scale }, (_, i) => [i + 1]))(

@@ -16,7 +16,7 @@ export const honest: Hello = {
   session: 77,
   serial: 1,
   maxFrameBytes: 1 << 20,
-  silentMs: 2000,
+  idleTimeoutMs: 2000,
 };
 
 export const said = (hello: Partial<Hello> = {}): Uint8Array =>

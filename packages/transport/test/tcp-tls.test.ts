@@ -162,7 +162,7 @@ describeWith([OPENSSL], 'TLS', () => {
   });
 
   test('a handshake that never ends has the time of a hello', async () => {
-    const n1 = await network.open('n1', { tls: of('n1'), helloMs: 30 });
+    const n1 = await network.open('n1', { tls: of('n1'), handshakeTimeoutMs: 30 });
     const events = eventsOf(n1);
     const stranger = await network.stranger(n1);
     await until(() => stranger.isClosed);
@@ -190,7 +190,7 @@ describeWith([OPENSSL], 'TLS', () => {
     await until(() => door.waiting === 0);
   });
 
-  test('a dial whose handshake never ends has connectMs, and is tried again', async () => {
+  test('a dial whose handshake never ends has connectTimeoutMs, and is tried again', async () => {
     const clock = new HandClock();
     const sockets: Socket[] = [];
     let closed = 0;
@@ -200,7 +200,7 @@ describeWith([OPENSSL], 'TLS', () => {
       socket.resume();
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const n1 = await network.open('n1', { tls: of('n1'), listen: null, connectMs: 700 }, clock);
+    const n1 = await network.open('n1', { tls: of('n1'), listen: null, connectTimeoutMs: 700 }, clock);
     n1.setPeers(new Map([['n2', `127.0.0.1:${(server.address() as AddressInfo).port}`]]));
     await until(() => sockets.length === 2);
     await clock.advance(699);

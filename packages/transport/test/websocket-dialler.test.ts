@@ -49,7 +49,7 @@ class HandSocket implements WebSocketLike {
   /** The server lets it in. */
   welcome(): void {
     const hello = { clusterId: 'default', from: 'hub', to: 'leaf', session: 1 };
-    const message = encodeHello({ ...hello, maxFrameBytes: 1e6, windowBytes: 1e6, silentMs: 0, token: null });
+    const message = encodeHello({ ...hello, maxFrameBytes: 1e6, windowBytes: 1e6, idleTimeoutMs: 0, token: null });
     this.tell('message', { data: message.buffer });
   }
 }
@@ -61,8 +61,8 @@ function dialling(token: () => string | Promise<string> = () => 't') {
     self: 'leaf',
     WebSocket: HandSocket,
     peers: new Map([['hub', 'ws://hub']]),
-    helloMs: 1000,
-    silentMs: 60_000,
+    handshakeTimeoutMs: 1000,
+    idleTimeoutMs: 60_000,
     token,
   });
   return { machine, node };
@@ -100,7 +100,7 @@ test('a socket that closes is dialled again, ever later; only a connection that 
   expect(machine.next).toBe(25);
 });
 
-test('one that never opens is given up after helloMs, and one that opens and says nothing too', async () => {
+test('one that never opens is given up after handshakeTimeoutMs, and one that opens and says nothing too', async () => {
   const { machine } = dialling();
   await ticks();
   machine.pass(1000);
@@ -132,7 +132,7 @@ test('without a token, or with a URL that is none, it is told and tried again', 
   expect(HandSocket.count).toBe(1);
 });
 
-test('a token that never comes is asked for anew after helloMs', async () => {
+test('a token that never comes is asked for anew after handshakeTimeoutMs', async () => {
   let asked = 0;
   const { machine } = dialling(() => (++asked === 1 ? new Promise(() => undefined) : 't'));
   await ticks();

@@ -63,7 +63,7 @@ const HELLO: PipeHello = {
   session: 1,
   maxFrameBytes: 10_000,
   windowBytes: 10_000,
-  silentMs: 0,
+  idleTimeoutMs: 0,
   token: null,
 };
 
@@ -112,7 +112,7 @@ describe('who is let in', () => {
 
 describe('strangers', () => {
   test('a hello that never comes is waited for only so long', async () => {
-    const { url, rejections, hub } = await serve({ helloMs: 50 });
+    const { url, rejections, hub } = await serve({ handshakeTimeoutMs: 50 });
     const socket = await stranger(url);
     await once(socket, 'close');
     expect(rejections).toMatchObject([{ reason: 'hello-timeout', peer: null }]);
@@ -214,8 +214,8 @@ test('bad options are refused by name', () => {
   for (const [option, options] of [
     ['self', { self: '' }],
     ['clusterId', { clusterId: '' }],
-    ['helloMs', { helloMs: 0 }],
-    ['silentMs', { silentMs: 1 }],
+    ['handshakeTimeoutMs', { handshakeTimeoutMs: 0 }],
+    ['idleTimeoutMs', { idleTimeoutMs: 1 }],
     ['maxWaiting', { maxWaiting: 0 }],
     ['windowBytes', { windowBytes: 0 }],
     ['maxFrameBytes', { maxFrameBytes: -1 }],

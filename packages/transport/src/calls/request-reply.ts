@@ -1,6 +1,7 @@
-import { type ByteWriter, isDecodeError, optionsOf, wrongType } from '@dsys/codec';
+import { type ByteWriter, isDecodeError, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { WatchedTransport } from '../events.js';
 import { integerWithin } from '../limits.js';
+import { warnIfUnknown } from '../options.js';
 import { checkCallback, checkTransport, checkWatch } from '../receiver.js';
 import type { Lane, NodeId, Transport } from '../transport.js';
 import { CallError, reasonOf } from './failure.js';
@@ -39,6 +40,15 @@ export interface RequestReplyOptions {
   readonly watch?: Pick<WatchedTransport, 'on'>;
 }
 
+const OPTION_NAMES: OptionNames<RequestReplyOptions> = {
+  boot: true,
+  onRequest: true,
+  lane: true,
+  maxOutstanding: true,
+  maxServing: true,
+  watch: true,
+};
+
 /** Options of one request. */
 export interface RequestOptions {
   /**
@@ -73,7 +83,8 @@ export class RequestReply {
   /** Use `requestReply`. */
   constructor(transport: Transport, options: RequestReplyOptions) {
     checkTransport(transport);
-    const { boot, onRequest, lane = 'control', maxOutstanding = 1024, maxServing = 1024, watch } = optionsOf(options);
+    resolveOptions('requestReply', options, OPTION_NAMES, { suggestions: { handler: 'onRequest' } });
+    const { boot, onRequest, lane = 'control', maxOutstanding = 1024, maxServing = 1024, watch } = options;
     checkCallback('onRequest', onRequest);
     checkWatch(watch);
     this.transport = transport;
@@ -104,6 +115,7 @@ export class RequestReply {
    * rejection this is unknown.
    */
   async request(to: NodeId, body: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
+    warnIfUnknown('RequestReply.request', options, { signal: true }, { timeoutMs: 'signal', timeout: 'signal' });
     const signal = options?.signal;
     if (typeof signal?.aborted !== 'boolean') throw wrongType('signal', 'an AbortSignal', signal);
     if (typeof body !== 'object' || typeof body?.length !== 'number') throw wrongType('body', 'a Uint8Array', body);

@@ -1,7 +1,8 @@
-import { assert, optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { assert, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { DropReason, WatchedTransport } from '../events.js';
 import { checkedLimits, type Limits, optionsOrIndex, type TransportLimits } from '../limits.js';
 import { checkNodeId } from '../node-id.js';
+import { LIMIT_NAMES, warnIfUnknown } from '../options.js';
 import type { Lane, NodeId } from '../transport.js';
 import { Row } from './row.js';
 import { type Host, type Link, MemoryTransport } from './transport.js';
@@ -16,6 +17,8 @@ export interface MemoryNetworkOptions extends TransportLimits {
    */
   readonly delivery?: 'microtask' | 'manual' | ((turn: () => void) => void);
 }
+
+const OPTION_NAMES: OptionNames<MemoryNetworkOptions> = { ...LIMIT_NAMES, delivery: true };
 
 /** A frame that was sent and has not arrived. */
 export interface WaitingFrame {
@@ -66,7 +69,7 @@ export class MemoryNetwork {
   private isLost: ((frame: WaitingFrame) => boolean) | null = null;
 
   constructor(options: MemoryNetworkOptions = {}) {
-    const { delivery = 'microtask', ...limits } = optionsOf(options);
+    const { delivery = 'microtask', ...limits } = resolveOptions('memoryNetwork', options, OPTION_NAMES);
     if (typeof delivery !== 'function' && delivery !== 'microtask' && delivery !== 'manual')
       throw outOfRange('delivery', "'microtask', 'manual' or a function", delivery);
     this.limits = checkedLimits(limits);
@@ -90,6 +93,7 @@ export class MemoryNetwork {
   join(id: NodeId, limits: TransportLimits = {}): WatchedTransport {
     checkNodeId('id', id);
     if (this.nodes.has(id)) throw outOfRange('id', 'one that nobody in the network has', id);
+    warnIfUnknown('MemoryNetwork.join', limits, LIMIT_NAMES);
     const node = new MemoryTransport(this.host, id, checkedLimits(optionsOrIndex(limits), this.limits));
     this.nodes.set(id, node);
     for (const other of this.nodes.values()) this.refresh(node, other.self, 'removed');
@@ -127,7 +131,7 @@ export class MemoryNetwork {
     checkWhich(which);
     return this.forEach(which, (link, lane) => {
       this.take(link, lane);
-      link.from.ledger.dropped(link.to, lane, 1, 'lost');
+      link.from.stats.dropped(link.to, lane, 1, 'lost');
     });
   }
 
@@ -220,7 +224,7 @@ export class MemoryNetwork {
     queueMicrotask(() => {
       if (link.target !== target || link.isAnnounced) return;
       link.isAnnounced = true;
-      link.from.ledger.up(link.to);
+      link.from.stats.up(link.to);
     });
   }
 
@@ -231,11 +235,11 @@ export class MemoryNetwork {
     for (const lane of LANES) {
       const queue = link.queue(lane);
       this.waitingCount -= queue.waiting;
-      link.from.ledger.dropped(link.to, lane, queue.clear(), reason);
+      link.from.stats.dropped(link.to, lane, queue.clear(), reason);
     }
     const wasAnnounced = link.isAnnounced;
     link.isAnnounced = false;
-    if (wasAnnounced) link.from.ledger.down(link.to, reason === 'down' ? 'broken' : reason);
+    if (wasAnnounced) link.from.stats.down(link.to, reason === 'down' ? 'broken' : reason);
   }
 
   private maybeBeginTurn(): void {
@@ -300,8 +304,12 @@ function isMeant({ from, to }: Link, lane: Lane, which: WhichFrames): boolean {
   return (which.from ?? from.self) === from.self && (which.to ?? to) === to && (which.lane ?? lane) === lane;
 }
 
+/** `frame` is allowed because a `WaitingFrame` is a valid filter. */
+const FILTER_NAMES = { from: true, to: true, lane: true, limit: true, frame: true } as const;
+
 /** Refuses a bare node id, which would otherwise select every frame. */
 function checkWhich(which: WhichFrames): void {
+  warnIfUnknown('MemoryNetwork', which, FILTER_NAMES);
   if (typeof which !== 'object' || which === null || Array.isArray(which))
     throw wrongType('which', 'an object such as { from, to }', which);
 }

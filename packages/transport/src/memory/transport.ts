@@ -1,12 +1,12 @@
 import { assert } from '@dsys/codec';
 import type { TransportCounters, TransportEvents, WatchedTransport } from '../events.js';
 import { FrameQueue } from '../frame-queue.js';
-import { Ledger } from '../ledger.js';
+import { TransportStats } from '../ledger.js';
 import type { Limits } from '../limits.js';
 import { checkNodeId, checkPeers } from '../node-id.js';
 import { type OnFrame, Receiver } from '../receiver.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
-import type { Trouble } from '../trouble.js';
+import type { TransportWarning } from '../trouble.js';
 
 /** The calls that a node makes to its network. */
 export interface Host {
@@ -52,7 +52,7 @@ export class Link {
 export class MemoryTransport implements WatchedTransport {
   readonly self: NodeId;
   readonly maxFrameBytes: number;
-  readonly ledger: Ledger = new Ledger();
+  readonly stats: TransportStats = new TransportStats();
   /** One link for each peer, connected or not. */
   readonly links: Map<NodeId, Link> = new Map();
   /** The peers that `setPeers` named. `null` until it is called, which stands for all nodes. */
@@ -77,18 +77,18 @@ export class MemoryTransport implements WatchedTransport {
     if (frame.length > this.maxFrameBytes || (target !== null && frame.length > target.maxFrameBytes))
       return 'too-large';
     if (target === null) {
-      this.ledger.dropped(to, lane, 1, 'down');
+      this.stats.dropped(to, lane, 1, 'down');
       return 'queued';
     }
     if (this.host.loses(link, lane, frame)) {
-      this.ledger.dropped(to, lane, 1, 'lost');
+      this.stats.dropped(to, lane, 1, 'lost');
       return 'queued';
     }
     if (!link.queue(lane).push(frame)) {
-      this.ledger.dropped(to, lane, 1, 'full');
+      this.stats.dropped(to, lane, 1, 'full');
       return 'full';
     }
-    this.ledger.sent(frame.length);
+    this.stats.sent(frame.length);
     this.host.sent(link);
     return 'queued';
   }
@@ -111,16 +111,21 @@ export class MemoryTransport implements WatchedTransport {
   }
 
   on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void {
-    return this.ledger.on(name, listener);
+    return this.stats.on(name, listener);
   }
 
   counters(): TransportCounters {
-    return this.ledger.counters();
+    return this.stats.counters();
   }
 
   /** Always empty: a network in memory has no wrong addresses and no certificates. */
-  troubles(): readonly Trouble[] {
-    return this.ledger.troubles();
+  warnings(): readonly TransportWarning[] {
+    return this.stats.warnings();
+  }
+
+  /** @deprecated Use `warnings`. */
+  troubles(): readonly TransportWarning[] {
+    return this.warnings();
   }
 
   async close(): Promise<void> {
@@ -149,10 +154,10 @@ export class MemoryTransport implements WatchedTransport {
     assert(!this.isClosed, 'nothing arrives at a closed transport');
     const { current } = this.receiver;
     if (current === null) {
-      this.ledger.dropped(from, lane, 1, 'no-receiver');
+      this.stats.dropped(from, lane, 1, 'no-receiver');
       return;
     }
-    this.ledger.received(frame.length);
+    this.stats.received(frame.length);
     current(from, frame);
   }
 }

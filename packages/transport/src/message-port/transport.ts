@@ -1,8 +1,9 @@
-import { optionsOf, wrongType } from '@dsys/codec';
+import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { thisMachine } from '../driver/this-machine.js';
 import type { WatchedTransport } from '../events.js';
 import { checkNodeId } from '../node-id.js';
-import { Hub, milliseconds, type PipedOptions } from '../piped/hub.js';
+import { readDuration, warnIfUnknown } from '../options.js';
+import { Hub, PIPED_OPTION_NAMES, type PipedOptions } from '../piped/hub.js';
 import type { Machine } from '../piped/machine.js';
 import { OverHub } from '../piped/over-hub.js';
 import type { NodeId } from '../transport.js';
@@ -15,8 +16,16 @@ export interface MessagePortOptions extends PipedOptions {
    * gives a peer up; other values are 30 or more. Default 180,000, since browsers run the timers of a hidden tab once a
    * minute. A closed port is noticed at once where the runtime tells of it, or where the other side called `close`.
    */
+  readonly idleTimeoutMs?: number;
+  /** @deprecated Use `idleTimeoutMs`. */
   readonly silentMs?: number;
 }
+
+const OPTION_NAMES: OptionNames<MessagePortOptions> = {
+  ...PIPED_OPTION_NAMES,
+  idleTimeoutMs: true,
+  silentMs: 'idleTimeoutMs',
+};
 
 /** Options of `connect`. */
 export interface ConnectOptions {
@@ -38,9 +47,11 @@ export function openMessagePorts(options: MessagePortOptions): MessagePortTransp
  * @internal
  */
 export function openMessagePortsOn(machine: Machine, options: MessagePortOptions): MessagePortTransport {
-  const { silentMs: given } = optionsOf(options);
-  const silentMs = given === 0 ? 0 : milliseconds('silentMs', given ?? 180_000, 30);
-  return new Ports(new Hub({ ...options, machine, silentMs }));
+  const { idleTimeoutMs: given } = resolveOptions('openMessagePorts', options, OPTION_NAMES, {
+    suggestions: { id: 'self', nodeId: 'self' },
+  });
+  const idleTimeoutMs = given === 0 ? 0 : readDuration(options, 'idleTimeoutMs', { defaultMs: 180_000, min: 30 });
+  return new Ports(new Hub({ ...options, machine, idleTimeoutMs }));
 }
 
 /** A transport over message ports. `openMessagePorts` makes it. */
@@ -62,11 +73,20 @@ class Ports extends OverHub implements MessagePortTransport {
     this.hub = hub;
   }
 
-  connect(port: PortLike, { expected = '' }: ConnectOptions = {}): void {
+  connect(port: PortLike, options: ConnectOptions = {}): void {
+    warnIfUnknown('MessagePortTransport.connect', options, { expected: true }, { peer: 'expected', id: 'expected' });
+    const { expected = '' } = options;
     if (typeof port?.postMessage !== 'function') throw wrongType('port', 'a message port', port);
     if (expected !== '') checkNodeId('expected', expected);
     const serial = ++this.serial;
-    const link = { isDialled: true, expected, address: 'a message port', token: String(serial), serial, helloMs: 0 };
+    const link = {
+      isDialled: true,
+      expected,
+      address: 'a message port',
+      token: String(serial),
+      serial,
+      handshakeTimeoutMs: 0,
+    };
     this.hub.connect(link, (itself) => openPort(port, itself));
   }
 

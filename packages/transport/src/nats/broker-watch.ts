@@ -8,7 +8,7 @@ import type { Machine } from '../piped/machine.js';
 import type { NatsConnectionLike } from './connection.js';
 
 /**
- * How often the watch looks within `silentMs`. It counts looks and not milliseconds, so that after a stall of this
+ * How often the watch looks within `idleTimeoutMs`. It counts looks and not milliseconds, so that after a stall of this
  * process the broker's answer is read first.
  */
 const TURNS = 4;
@@ -16,7 +16,7 @@ const TURNS = 4;
 export interface BrokerWatchParts {
   readonly machine: Machine;
   /** The node gives up a broker that was silent for this long. */
-  readonly silentMs: number;
+  readonly idleTimeoutMs: number;
   onSilent(connection: NatsConnectionLike): void;
 }
 
@@ -47,8 +47,8 @@ export class BrokerWatch {
   }
 
   private wait(connection: NatsConnectionLike): void {
-    const { machine, silentMs } = this.parts;
-    this.cancel = machine.after(silentMs / TURNS, () => this.look(connection));
+    const { machine, idleTimeoutMs } = this.parts;
+    this.cancel = machine.after(idleTimeoutMs / TURNS, () => this.look(connection));
   }
 
   private look(connection: NatsConnectionLike): void {

@@ -25,7 +25,7 @@ interface Line {
 export interface ExchangeParts {
   readonly hub: Hub;
   readonly subjects: Subjects;
-  readonly helloMs: number;
+  readonly handshakeTimeoutMs: number;
   random(): number;
   /** Throws when the connection is closed, or the message is larger than the server accepts. */
   publish(subject: string, bytes: Uint8Array): void;
@@ -49,7 +49,7 @@ export class Exchange {
     this.parts = parts;
   }
 
-  /** Says hello on a new line. The line ends after `helloMs` if the peer doesn't answer. */
+  /** Says hello on a new line. The line ends after `handshakeTimeoutMs` if the peer doesn't answer. */
   dial(peer: NodeId): Link {
     const number = Math.floor(this.parts.random() * 2 ** 48);
     return this.open(peer, number, {
@@ -57,19 +57,19 @@ export class Exchange {
       expected: peer,
       address: '',
       token: null,
-      helloMs: this.patienceMs.get(peer) ?? this.parts.helloMs,
+      handshakeTimeoutMs: this.patienceMs.get(peer) ?? this.parts.handshakeTimeoutMs,
       isQuiet: true,
     });
   }
 
   /** A message came. */
   onMessage(subject: string, bytes: Uint8Array): void {
-    const { hub, subjects, helloMs } = this.parts;
+    const { hub, subjects, handshakeTimeoutMs } = this.parts;
     const peer = subjects.sender(subject);
     const head = readHead(bytes);
     if (hub.isClosed) return;
     if (peer === null || head === null)
-      return hub.ledger.rejected({
+      return hub.stats.rejected({
         peer,
         address: subject,
         reason: 'not-dsys',
@@ -80,7 +80,13 @@ export class Exchange {
     if (line === undefined) {
       if (!head.isByDialler && head.sequence === 0) this.onAnswer(peer, head.line);
       if (!head.isByDialler || head.sequence !== 0) return this.disown(peer, head.line, head.isByDialler, message);
-      this.open(peer, head.line, { isDialled: false, expected: peer, address: subject, token: null, helloMs });
+      this.open(peer, head.line, {
+        isDialled: false,
+        expected: peer,
+        address: subject,
+        token: null,
+        handshakeTimeoutMs,
+      });
       line = this.lines.get(keyOf(peer, head.line, false))!;
     }
     const missing = (head.sequence - line.heard) >>> 0;
@@ -140,7 +146,7 @@ export class Exchange {
       else if (this.strayAnswers.size < MAX_GIVEN_UP) this.strayAnswers.add(peer);
       return;
     }
-    const before = this.patienceMs.get(peer) ?? this.parts.helloMs;
+    const before = this.patienceMs.get(peer) ?? this.parts.handshakeTimeoutMs;
     this.patienceMs.set(peer, Math.min(before * 2, Math.max(MOST_PATIENCE_MS, before)));
   }
 

@@ -1,9 +1,10 @@
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { backoffMs } from '../backoff.js';
 import { thisMachine } from '../driver/this-machine.js';
 import type { WatchedTransport } from '../events.js';
 import { checkNodeId, checkPeers } from '../node-id.js';
-import { Hub, milliseconds, type PipedOptions } from '../piped/hub.js';
+import { readDuration } from '../options.js';
+import { Hub, PIPED_OPTION_NAMES, type PipedOptions } from '../piped/hub.js';
 import type { Link, Refusal } from '../piped/link.js';
 import type { Machine } from '../piped/machine.js';
 import { OverHub } from '../piped/over-hub.js';
@@ -46,13 +47,30 @@ export interface NatsOptions extends PipedOptions {
    */
   readonly maxFrameBytes?: number;
   /** How long a hello may take, in milliseconds, whichever side dialled. Default 2000. */
+  readonly handshakeTimeoutMs?: number;
+  /** @deprecated Use `handshakeTimeoutMs`. */
   readonly helloMs?: number;
   /**
    * A peer that was silent for this long counts as gone, in milliseconds. Both sides send a sign of life every third of
    * it. Default 5000.
    */
+  readonly idleTimeoutMs?: number;
+  /** @deprecated Use `idleTimeoutMs`. */
   readonly silentMs?: number;
 }
+
+const OPTION_NAMES: OptionNames<NatsOptions> = {
+  ...PIPED_OPTION_NAMES,
+  connection: true,
+  prefix: true,
+  peers: true,
+  handshakeTimeoutMs: true,
+  helloMs: 'handshakeTimeoutMs',
+  idleTimeoutMs: true,
+  silentMs: 'idleTimeoutMs',
+};
+
+const SUGGESTIONS = { id: 'self', nodeId: 'self', servers: 'connection', url: 'connection', subject: 'prefix' };
 
 /** A transport over a NATS broker. `openNats` makes it. */
 export interface NatsTransport extends WatchedTransport {
@@ -76,7 +94,8 @@ export function openNats(options: NatsOptions): Promise<NatsTransport> {
  * @internal
  */
 export async function openNatsOn(machine: Machine, options: NatsOptions): Promise<NatsTransport> {
-  const { self, clusterId = 'default', prefix = 'dsys', connection: given } = optionsOf(options);
+  resolveOptions('openNats', options, OPTION_NAMES, { suggestions: SUGGESTIONS });
+  const { self, clusterId = 'default', prefix = 'dsys', connection: given } = options;
   checkNodeId('self', self);
   checkNodeId('clusterId', clusterId);
   const subjects = new Subjects({ prefix, clusterId, self });
@@ -117,7 +136,7 @@ class Nats extends OverHub implements NatsTransport {
   protected readonly hub: Hub;
   private readonly exchange: Exchange;
   private readonly subjects: Subjects;
-  private readonly helloMs: number;
+  private readonly handshakeTimeoutMs: number;
   private readonly callers = new Map<NodeId, Caller>();
   private readonly watchOfBroker: BrokerWatch;
   /** The largest frame that the latest server accepts. */
@@ -139,13 +158,17 @@ class Nats extends OverHub implements NatsTransport {
     this.machine = machine;
     this.subjects = subjects;
     this.connect = typeof connection === 'function' ? connection : null;
-    this.helloMs = milliseconds('helloMs', options.helloMs ?? 2000, 1);
-    const silentMs = milliseconds('silentMs', options.silentMs ?? 5000, 30);
-    this.watchOfBroker = new BrokerWatch({ machine, silentMs, onSilent: (connection) => this.onSilent(connection) });
+    this.handshakeTimeoutMs = readDuration(options, 'handshakeTimeoutMs', { defaultMs: 2000 });
+    const idleTimeoutMs = readDuration(options, 'idleTimeoutMs', { defaultMs: 5000, min: 30 });
+    this.watchOfBroker = new BrokerWatch({
+      machine,
+      idleTimeoutMs,
+      onSilent: (connection) => this.onSilent(connection),
+    });
     this.hub = new Hub({
       ...options,
       machine,
-      silentMs,
+      idleTimeoutMs,
       mostFrameBytes: () => this.roomOfServer(),
       onUp: (link) => this.callers.get(link.peer!.from)?.onUp(),
       onEnded: (link, end) => this.onEnded(link, end),
@@ -153,7 +176,7 @@ class Nats extends OverHub implements NatsTransport {
     this.exchange = new Exchange({
       hub: this.hub,
       subjects,
-      helloMs: this.helloMs,
+      handshakeTimeoutMs: this.handshakeTimeoutMs,
       random: () => machine.random(),
       publish: (subject, bytes) => {
         // Without a server, the client would keep the message and send it later, which is too late.
@@ -207,7 +230,7 @@ class Nats extends OverHub implements NatsTransport {
       if (id === this.self || this.callers.has(id)) continue;
       const caller = new Caller({
         machine: this.machine,
-        reach: new Reach({ machine: this.machine, ledger: this.hub.ledger, peer: id, graceMs: this.helloMs }),
+        reach: new Reach({ machine: this.machine, stats: this.hub.stats, peer: id, graceMs: this.handshakeTimeoutMs }),
         isHigher: this.self > id,
         isIdle: () => !this.isConnected || this.hub.isUp(id),
         dial: () => this.exchange.dial(id),
@@ -336,6 +359,6 @@ class Nats extends OverHub implements NatsTransport {
 
   /** The broker forbids something, or can't be reached. */
   private refused(error: unknown): void {
-    this.hub.ledger.rejected({ peer: null, address: '', reason: 'broken', detail: String(error) });
+    this.hub.stats.rejected({ peer: null, address: '', reason: 'broken', detail: String(error) });
   }
 }

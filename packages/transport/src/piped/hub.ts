@@ -2,11 +2,13 @@
  * The node's end of all its pipes: its links, the peers that they lead to, its events and counters. Each carrier dials
  * in its own way, and makes its own pipes of ports or sockets.
  */
-import { outOfRange } from '@dsys/codec';
+
+import type { OptionNames } from '@dsys/codec';
 import { Claimants, Sessions } from '../claimants.js';
-import { Ledger } from '../ledger.js';
+import { TransportStats } from '../ledger.js';
 import { checkedLimits, integerWithin, type Limits, type TransportLimits } from '../limits.js';
 import { checkNodeId } from '../node-id.js';
+import { LIMIT_NAMES } from '../options.js';
 import { Receiver } from '../receiver.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
 import { settleLinks } from './dispute.js';
@@ -24,10 +26,17 @@ export interface PipedOptions extends TransportLimits {
   readonly windowBytes?: number;
 }
 
+export const PIPED_OPTION_NAMES: OptionNames<PipedOptions> = {
+  ...LIMIT_NAMES,
+  self: true,
+  clusterId: true,
+  windowBytes: true,
+};
+
 /** Options that a carrier adds. */
 export interface HubOptions extends PipedOptions {
   readonly machine: Machine;
-  readonly silentMs: number;
+  readonly idleTimeoutMs: number;
   /** The largest frame that the carrier accepts now, for carriers where that may change. */
   mostFrameBytes?(): number;
   /** Most accepted connections that may be without a hello. One more ends the connection that has waited longest. */
@@ -52,7 +61,7 @@ const newPeer = (): Peer => ({ link: null, sessions: new Sessions(), ownSession:
 
 export class Hub {
   readonly self: NodeId;
-  readonly ledger: Ledger = new Ledger();
+  readonly stats: TransportStats = new TransportStats();
   readonly receiver: Receiver = new Receiver();
   isClosed = false;
   private readonly options: HubOptions;
@@ -69,20 +78,20 @@ export class Hub {
   private readonly waiting = new Set<Link>();
 
   constructor(options: HubOptions) {
-    const { self, clusterId = 'default', machine, silentMs } = options;
+    const { self, clusterId = 'default', machine, idleTimeoutMs } = options;
     checkNodeId('self', self);
     checkNodeId('clusterId', clusterId);
     const limits: Limits = checkedLimits(options);
     this.options = options;
     this.self = self;
     this.clusterId = clusterId;
-    this.claimants = new Claimants(machine, this.ledger);
+    this.claimants = new Claimants(machine, this.stats);
     this.renewSession();
     this.host = {
       machine,
       limits,
       windowBytes: integerWithin('windowBytes', options.windowBytes ?? 1 << 20, 1, 2 ** 30),
-      silentMs,
+      idleTimeoutMs,
       hello: (link) => this.hello(link),
       judge: (link, hello) => this.judge(link, hello),
       up: (link) => this.onUp(link),
@@ -102,12 +111,12 @@ export class Hub {
     if (peer === undefined) return 'unknown-peer';
     if (frame.length > this.maxFrameBytes) return 'too-large';
     if (peer.link === null) {
-      this.ledger.dropped(to, lane, 1, 'down');
+      this.stats.dropped(to, lane, 1, 'down');
       return 'queued';
     }
     const result = peer.link.send(frame, lane);
-    if (result === 'queued') this.ledger.sent(frame.length);
-    else if (result === 'full') this.ledger.dropped(to, lane, 1, 'full');
+    if (result === 'queued') this.stats.sent(frame.length);
+    else if (result === 'full') this.stats.dropped(to, lane, 1, 'full');
     return result;
   }
 
@@ -184,7 +193,7 @@ export class Hub {
   }
 
   private hello({ options, peer }: Link): PipeHello {
-    const { windowBytes, silentMs } = this.host;
+    const { windowBytes, idleTimeoutMs } = this.host;
     return {
       clusterId: this.clusterId,
       from: this.self,
@@ -192,7 +201,7 @@ export class Hub {
       session: this.peers.get(peer?.from ?? options.expected)?.ownSession ?? this.session,
       maxFrameBytes: Math.min(this.maxFrameBytes, options.maxFrameBytes ?? Infinity),
       windowBytes,
-      silentMs,
+      idleTimeoutMs,
       token: options.token,
     };
   }
@@ -229,7 +238,7 @@ export class Hub {
 
   /** Whether another process says that it is this node. */
   get isClaimedTwice(): boolean {
-    return this.ledger.troubles().some(({ kind, peer }) => kind === 'claimed-twice' && peer === this.self);
+    return this.stats.warnings().some(({ kind, peer }) => kind === 'claimed-twice' && peer === this.self);
   }
 
   /** Two processes say that they are this node. The carrier doesn't know their addresses. */
@@ -267,14 +276,14 @@ export class Hub {
     peer.sessions.letIn(session);
     this.peers.set(from, peer);
     this.options.onUp?.(link);
-    this.ledger.up(from);
+    this.stats.up(from);
   }
 
   private onFrame(link: Link, frame: Uint8Array, lane: Lane): void {
     const { from } = link.peer!;
     const { current } = this.receiver;
-    if (current === null) return this.ledger.dropped(from, lane, 1, 'no-receiver');
-    this.ledger.received(frame.length);
+    if (current === null) return this.stats.dropped(from, lane, 1, 'no-receiver');
+    this.stats.received(frame.length);
     try {
       current(from, frame);
     } catch (error) {
@@ -291,24 +300,24 @@ export class Hub {
     const { reason, detail, isOurs, control, bulk } = end;
     const id = link.peer?.from ?? null;
     if (isOurs && !QUIET.has(reason))
-      this.ledger.rejected({ peer: link.claimed, address: link.options.address, reason, detail });
+      this.stats.rejected({ peer: link.claimed, address: link.options.address, reason, detail });
     if (!isOurs && id === null && !QUIET.has(reason)) {
       const { expected, address } = link.options;
       const words = `the other side said: ${detail}`;
-      this.ledger.rejected({ peer: expected || null, address, reason, detail: words });
+      this.stats.rejected({ peer: expected || null, address, reason, detail: words });
       if (reason === 'claimed-twice') this.claimants.refused(this.self, ['', ''], words);
     }
     if (id !== null) {
       const dropped = reason === 'removed' || (reason === 'closed' && isOurs) ? reason : 'down';
-      this.ledger.dropped(id, 'control', control, dropped);
-      this.ledger.dropped(id, 'bulk', bulk, dropped);
+      this.stats.dropped(id, 'control', control, dropped);
+      this.stats.dropped(id, 'bulk', bulk, dropped);
       const peer = this.peers.get(id);
       if (peer?.link === link) {
         peer.link = null;
         // The other side may not have noticed. A new session in the next hello tells it that the old link is dead.
         if (reason !== 'duplicate' && reason !== 'superseded') peer.ownSession = this.drawSession();
         if (this.named?.has(id) !== true) this.peers.delete(id);
-        this.ledger.down(id, reason);
+        this.stats.down(id, reason);
       }
     }
     this.options.onEnded?.(link, { reason, detail });
@@ -323,9 +332,3 @@ const QUIET: ReadonlySet<PipeReason> = /* @__PURE__ */ new Set<PipeReason>([
   'duplicate',
   'broken',
 ]);
-
-/** Refuses a value that is not a whole number of milliseconds in range. */
-export function milliseconds(option: string, value: number, min: number): number {
-  if (Number.isSafeInteger(value) && value >= min && value < 2 ** 31) return value;
-  throw outOfRange(option, `an integer ${min}..${2 ** 31 - 1}`, value);
-}

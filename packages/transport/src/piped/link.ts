@@ -45,7 +45,7 @@ export interface LinkHost {
   readonly machine: Machine;
   readonly limits: Limits;
   readonly windowBytes: number;
-  readonly silentMs: number;
+  readonly idleTimeoutMs: number;
   /** Makes this node's hello. */
   hello(link: Link): PipeHello;
   /** `null` lets the other side in. */
@@ -76,7 +76,7 @@ export interface LinkOptions {
    */
   readonly serial?: number;
   /** How long the other side may take to say its hello and be let in, in milliseconds. 0 waits for ever. */
-  readonly helloMs: number;
+  readonly handshakeTimeoutMs: number;
   /** A missing answer is normal on this link: it ends without a goodbye and without a rejection. */
   readonly isQuiet?: boolean;
 }
@@ -87,7 +87,7 @@ export interface LinkOptions {
  */
 const BATCH_BYTES = 64 * 1024;
 
-const MIN_BEAT_MS = 10;
+const MIN_HEARTBEAT_MS = 10;
 
 interface InFlight {
   readonly controlFrames: number;
@@ -116,7 +116,7 @@ export class Link {
   private lastSent: number;
   private lastHeard: number;
   /** After this long without a message to the other side, this side sends a sign of life. */
-  private beatMs = Infinity;
+  private heartbeatMs = Infinity;
   private cancelTimer: (() => void) | null = null;
 
   constructor(host: LinkHost, pipe: Pipe, options: LinkOptions) {
@@ -126,9 +126,9 @@ export class Link {
     this.queues = { control: new FrameQueue(host.limits), bulk: new FrameQueue(host.limits) };
     this.lastSent = this.lastHeard = host.machine.now();
     if (options.isDialled) this.transmit(encodeHello(host.hello(this)));
-    if (options.helloMs > 0)
-      this.cancelTimer = host.machine.after(options.helloMs, () => {
-        const detail = `no hello within ${options.helloMs} ms`;
+    if (options.handshakeTimeoutMs > 0)
+      this.cancelTimer = host.machine.after(options.handshakeTimeoutMs, () => {
+        const detail = `no hello within ${options.handshakeTimeoutMs} ms`;
         if (options.isQuiet === true) this.onEnd(detail);
         else this.end('hello-timeout', detail);
       });
@@ -315,33 +315,34 @@ export class Link {
     this.pipe.send(message);
   }
 
-  /** Sends signs of life, and ends the link when the other side is silent for `silentMs`. */
+  /** Sends signs of life, and ends the link when the other side is silent for `idleTimeoutMs`. */
   private watch(): void {
-    const { machine, silentMs } = this.host;
-    const theirs = this.peer!.silentMs;
-    if (silentMs === 0 && theirs === 0) return;
-    // The other side's `silentMs` must not make this timer run without a pause.
-    const beatMs = Math.max(Math.min(silentMs || Infinity, theirs || Infinity) / 3, MIN_BEAT_MS);
-    if (theirs > 0) this.beatMs = beatMs;
-    let due = machine.now() + beatMs;
+    const { machine, idleTimeoutMs } = this.host;
+    const theirs = this.peer!.idleTimeoutMs;
+    if (idleTimeoutMs === 0 && theirs === 0) return;
+    // The other side's `idleTimeoutMs` must not make this timer run without a pause.
+    const heartbeatMs = Math.max(Math.min(idleTimeoutMs || Infinity, theirs || Infinity) / 3, MIN_HEARTBEAT_MS);
+    if (theirs > 0) this.heartbeatMs = heartbeatMs;
+    let due = machine.now() + heartbeatMs;
     let lateAt: number | null = null;
     const look = (): void => {
       const now = machine.now();
       // A late timer shows that this program stood still, and has not yet read what was sent to it. So the link gets
       // another turn; a second one only if something came meanwhile, since in a hidden tab every timer is late.
-      const isLate = now - due > beatMs / 2 && (lateAt === null || this.lastHeard >= lateAt);
+      const isLate = now - due > heartbeatMs / 2 && (lateAt === null || this.lastHeard >= lateAt);
       lateAt = isLate ? now : null;
-      if (silentMs > 0 && now - this.lastHeard >= silentMs && !isLate)
+      if (idleTimeoutMs > 0 && now - this.lastHeard >= idleTimeoutMs && !isLate)
         return this.end('silent', `nothing was heard for ${Math.round(now - this.lastHeard)} ms`);
       this.maybeBeat();
-      due = now + beatMs;
-      this.cancelTimer = machine.after(beatMs, look);
+      due = now + heartbeatMs;
+      this.cancelTimer = machine.after(heartbeatMs, look);
     };
-    this.cancelTimer = machine.after(beatMs, look);
+    this.cancelTimer = machine.after(heartbeatMs, look);
   }
 
   private maybeBeat(): void {
-    if (this.state === 'up' && this.host.machine.now() - this.lastSent >= this.beatMs * 0.9) this.transmitBatch([]);
+    if (this.state === 'up' && this.host.machine.now() - this.lastSent >= this.heartbeatMs * 0.9)
+      this.transmitBatch([]);
   }
 
   private finish(end: Refusal & { readonly isOurs: boolean }): void {

@@ -1,6 +1,6 @@
 import type { TransportCounters, TransportEvents } from '../events.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
-import type { Trouble } from '../trouble.js';
+import type { TransportWarning } from '../trouble.js';
 import type { Hub } from './hub.js';
 
 /** The methods of a piped transport that only forward to its hub. Each carrier adds its own way to make links. */
@@ -28,15 +28,20 @@ export abstract class OverHub {
   }
 
   on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void {
-    return this.hub.ledger.on(name, listener);
+    return this.hub.stats.on(name, listener);
   }
 
   counters(): TransportCounters {
-    return this.hub.ledger.counters();
+    return this.hub.stats.counters();
   }
 
-  troubles(): readonly Trouble[] {
-    return this.hub.ledger.troubles();
+  warnings(): readonly TransportWarning[] {
+    return this.hub.stats.warnings();
+  }
+
+  /** @deprecated Use `warnings`. */
+  troubles(): readonly TransportWarning[] {
+    return this.warnings();
   }
 
   abstract close(): Promise<void>;

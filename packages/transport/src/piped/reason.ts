@@ -10,7 +10,7 @@ export const PIPE_REASONS = [
   /** The hello is in another version. */
   'other-carrier-version',
   'malformed-hello',
-  /** No hello within `helloMs`. */
+  /** No hello within `handshakeTimeoutMs`. */
   'hello-timeout',
   'other-cluster',
   /** Another node answered than was dialled. */
@@ -33,7 +33,7 @@ export const PIPE_REASONS = [
   'oversized-frame',
   /** A message could not be read. */
   'malformed-frame',
-  /** The other side was silent for `silentMs`. */
+  /** The other side was silent for `idleTimeoutMs`. */
   'silent',
   /** The pipe broke, or the other side closed it without a goodbye. */
   'broken',

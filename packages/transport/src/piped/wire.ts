@@ -1,7 +1,7 @@
 /**
  * The messages of a pipe, such as a port or a WebSocket. A pipe carries them whole and in order.
  *
- *     hello    1 │ "dsys" │ version u8 │ cluster │ from │ to │ session │ maxFrameBytes │ windowBytes │ silentMs │ token
+ *     hello    1 │ "dsys" │ version u8 │ cluster │ from │ to │ session │ maxFrameBytes │ windowBytes │ idleTimeoutMs │ token
  *     goodbye  2 │ reason u8 │ detail
  *     batch    3 │ batches received so far │ ( length · 2 + lane │ the frame's bytes )*
  *
@@ -49,7 +49,7 @@ export interface PipeHello {
   /** Most bytes of frames that may be under way to the sender. A single batch may exceed it. */
   readonly windowBytes: number;
   /** The sender gives the connection up after this much silence, in milliseconds. 0: never. */
-  readonly silentMs: number;
+  readonly idleTimeoutMs: number;
   readonly token: string | null;
 }
 
@@ -72,7 +72,7 @@ export function encodeHello(hello: PipeHello): Uint8Array<ArrayBuffer> {
   writeVarint(writer, hello.session);
   writeVarint(writer, hello.maxFrameBytes);
   writeVarint(writer, hello.windowBytes);
-  writeVarint(writer, hello.silentMs);
+  writeVarint(writer, hello.idleTimeoutMs);
   writeNullable(writer, hello.token, (to, token) => writeString(to, token, MAX_TOKEN_BYTES));
   return writer.view().slice();
 }
@@ -130,7 +130,7 @@ function readHello(reader: ByteReader): PipeHello {
     session: readVarint(reader, 'session'),
     maxFrameBytes: readVarint(reader, 'maxFrameBytes', LARGEST_FRAME_BYTES),
     windowBytes: readVarint(reader, 'windowBytes'),
-    silentMs: readVarint(reader, 'silentMs', 2 ** 31 - 1),
+    idleTimeoutMs: readVarint(reader, 'idleTimeoutMs', 2 ** 31 - 1),
     token: readNullable(reader, 'token', (from, field) => readString(from, field, MAX_TOKEN_BYTES)),
   };
 }

@@ -1,4 +1,4 @@
-import { isDecodeError, optionsOf, wrongType } from '@dsys/codec';
+import { isDecodeError, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { CallError, reasonOf } from '../calls/failure.js';
 import type { CallId } from '../calls/message.js';
 import type { WatchedTransport } from '../events.js';
@@ -47,6 +47,15 @@ export interface StreamsOptions {
   readonly watch?: Pick<WatchedTransport, 'on'>;
 }
 
+const OPTION_NAMES: OptionNames<StreamsOptions> = {
+  boot: true,
+  onStream: true,
+  windowBytes: true,
+  maxIncoming: true,
+  maxChunkBytes: true,
+  watch: true,
+};
+
 /** Options of one stream. */
 export interface OpenStreamOptions {
   /** Tells the handler what the stream is, in at most 4096 bytes. Default empty. */
@@ -56,6 +65,8 @@ export interface OpenStreamOptions {
   /** Called with the bytes that have been sent so far, after each chunk. */
   readonly onProgress?: (sentBytes: number) => void;
 }
+
+const OPEN_OPTION_NAMES: OptionNames<OpenStreamOptions> = { head: true, signal: true, onProgress: true };
 
 /**
  * Sends bytes of any length, such as a snapshot or a file, over a transport or a channel, and takes its receiver. The
@@ -84,7 +95,8 @@ export class Streams {
   /** Use `streams`. */
   constructor(transport: Transport, options: StreamsOptions) {
     checkTransport(transport);
-    const { boot, onStream, windowBytes = 1 << 20, maxIncoming = 16, watch } = optionsOf(options);
+    resolveOptions('streams', options, OPTION_NAMES, { suggestions: { handler: 'onStream' } });
+    const { boot, onStream, windowBytes = 1 << 20, maxIncoming = 16, watch } = options;
     checkCallback('onStream', onStream);
     checkWatch(watch);
     const most = transport.maxFrameBytes - CHUNK_OVERHEAD_BYTES;
@@ -118,7 +130,8 @@ export class Streams {
     source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
     options: OpenStreamOptions,
   ): Promise<{ readonly bytes: number }> {
-    const { head = new Uint8Array(), signal, onProgress } = optionsOf(options);
+    resolveOptions('Streams.openStream', options, OPEN_OPTION_NAMES, { suggestions: { timeoutMs: 'signal' } });
+    const { head = new Uint8Array(), signal, onProgress } = options;
     if (typeof signal?.aborted !== 'boolean') throw wrongType('signal', 'an AbortSignal', signal);
     signal.throwIfAborted();
     if (this.isClosed) throw new CallError('closed', 'this side was closed');

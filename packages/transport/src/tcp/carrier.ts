@@ -5,13 +5,14 @@
 import { wrongType } from '@dsys/codec';
 import { Claimants } from '../claimants.js';
 import type { TransportCounters, TransportEvents } from '../events.js';
-import { Ledger } from '../ledger.js';
+import { TransportStats } from '../ledger.js';
 import { checkNodeId } from '../node-id.js';
+import { warnIfUnknown } from '../options.js';
 import type { Machine } from '../piped/machine.js';
 import { Reach } from '../reach.js';
 import { type OnFrame, Receiver } from '../receiver.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
-import type { Trouble } from '../trouble.js';
+import type { TransportWarning } from '../trouble.js';
 import { type Address, formatAddress, parseAddress } from './address.js';
 import type { Ending } from './connection.js';
 import { ExpiryWatch } from './expiry.js';
@@ -23,7 +24,7 @@ import { Pulse } from './pulse.js';
 import type { Reason } from './reason.js';
 import type { Settings } from './settings.js';
 import type { PeerStatus, TcpTransport } from './tcp-transport.js';
-import { type Credentials, type TlsOptions, TlsSide } from './tls.js';
+import { type Credentials, TLS_OPTION_NAMES, type TlsOptions, TlsSide } from './tls.js';
 
 /** See `TcpTransport`. */
 export class Carrier implements TcpTransport {
@@ -33,7 +34,7 @@ export class Carrier implements TcpTransport {
   private readonly machine: Machine;
   private readonly tls: TlsSide | null;
   private readonly listener: Listener | null;
-  private readonly ledger = new Ledger();
+  private readonly stats = new TransportStats();
   private readonly claimants: Claimants;
   private readonly expiry: ExpiryWatch;
   private readonly known = new Map<NodeId, Peer>();
@@ -54,16 +55,17 @@ export class Carrier implements TcpTransport {
     this.maxFrameBytes = settings.limits.maxFrameBytes;
     this.tls = tls === undefined ? null : new TlsSide(settings.self, tls);
     this.pulse = new Pulse(machine, {
-      silentMs: settings.silentMs,
-      leastBeatMs: () => Math.min(settings.beatMs, ...this.links().map((link) => link.standing?.beatMs ?? Infinity)),
+      idleTimeoutMs: settings.idleTimeoutMs,
+      minHeartbeatMs: () =>
+        Math.min(settings.heartbeatMs, ...this.links().map((link) => link.standing?.heartbeatMs ?? Infinity)),
       onPulse: (now) => {
         for (const link of this.links()) link.pulse(now);
       },
     });
     const reject = (peer: NodeId | null, address: string, reason: Reason, detail: string): void =>
       this.reject(peer, address, reason, detail);
-    this.claimants = new Claimants(machine, this.ledger);
-    this.expiry = new ExpiryWatch(machine, this.ledger);
+    this.claimants = new Claimants(machine, this.stats);
+    this.expiry = new ExpiryWatch(machine, this.stats);
     this.introductions = new Introductions({
       settings,
       machine,
@@ -73,16 +75,16 @@ export class Carrier implements TcpTransport {
       onFrame: (from, lane, frame) => this.onFrame(from, lane, frame),
       onRejected: reject,
       onCertificate: (from, validity) => this.expiry.look(from, validity),
-      onBeats: (beatMs) => this.pulse.quicken(beatMs),
+      onBeats: (heartbeatMs) => this.pulse.quicken(heartbeatMs),
     });
-    const { door, helloMs } = settings;
+    const { door, handshakeTimeoutMs } = settings;
     this.listener = !listens
       ? null
       : new Listener({
           machine,
           tls: this.tls,
           door,
-          helloMs,
+          handshakeTimeoutMs,
           onCaller: (caller) => this.introductions.onCaller(caller),
           onRejected: (address, reason, detail) => reject(null, address, reason, detail),
         });
@@ -108,7 +110,7 @@ export class Carrier implements TcpTransport {
     if (peer === undefined) return 'unknown-peer';
     const result = peer.link(lane).send(frame);
     if (result === 'down') return 'queued';
-    if (result === 'queued') this.ledger.sent(frame.length);
+    if (result === 'queued') this.stats.sent(frame.length);
     return result;
   }
 
@@ -127,6 +129,7 @@ export class Carrier implements TcpTransport {
 
   setCredentials(credentials: Credentials): void {
     if (this.tls === null) throw new TypeError('the transport was opened without tls');
+    warnIfUnknown<TlsOptions>('TcpTransport.setCredentials', credentials, TLS_OPTION_NAMES);
     this.tls.replace(credentials);
     this.listener?.useCredentials();
     this.watchOwnCertificate();
@@ -137,15 +140,20 @@ export class Carrier implements TcpTransport {
   }
 
   on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void {
-    return this.ledger.on(name, listener);
+    return this.stats.on(name, listener);
   }
 
   counters(): TransportCounters {
-    return this.ledger.counters();
+    return this.stats.counters();
   }
 
-  troubles(): readonly Trouble[] {
-    return this.ledger.troubles();
+  warnings(): readonly TransportWarning[] {
+    return this.stats.warnings();
+  }
+
+  /** @deprecated Use `warnings`. */
+  troubles(): readonly TransportWarning[] {
+    return this.warnings();
   }
 
   peers(): PeerStatus[] {
@@ -207,7 +215,7 @@ export class Carrier implements TcpTransport {
       if (peers.has(id)) continue;
       this.known.delete(id);
       this.claimants.forget(id);
-      this.ledger.mended('certificate', id);
+      this.stats.clearWarning('certificate', id);
       this.part(peer, 'removed');
     }
     for (const [id, address] of peers) {
@@ -221,12 +229,12 @@ export class Carrier implements TcpTransport {
   }
 
   private meet(id: NodeId, address: Address): void {
-    const { self, settings, machine, ledger } = this;
-    const { limits, connectMs } = settings;
+    const { self, settings, machine, stats } = this;
+    const { limits, connectTimeoutMs } = settings;
     const peer: Peer = new Peer(
       id,
       address,
-      new Reach({ machine, ledger, peer: id, graceMs: connectMs }),
+      new Reach({ machine, stats, peer: id, graceMs: connectTimeoutMs }),
       (lane) =>
         new Link({
           self,
@@ -235,7 +243,7 @@ export class Carrier implements TcpTransport {
           limits,
           onUp: () => this.onLinkUp(peer),
           onDown: (_, ending) => this.onLinkDown(peer, ending),
-          onDropped: (_, frames, reason) => ledger.dropped(id, lane, frames, reason),
+          onDropped: (_, frames, reason) => stats.dropped(id, lane, frames, reason),
         }),
     );
     this.known.set(id, peer);
@@ -251,10 +259,10 @@ export class Carrier implements TcpTransport {
   private onFrame(from: NodeId, lane: Lane, frame: Uint8Array): void {
     const receive = this.receiver.current;
     if (receive === null) {
-      this.ledger.dropped(from, lane, 1, 'no-receiver');
+      this.stats.dropped(from, lane, 1, 'no-receiver');
       return;
     }
-    this.ledger.received(frame.length);
+    this.stats.received(frame.length);
     try {
       receive(from, frame);
     } catch (error) {
@@ -269,18 +277,18 @@ export class Carrier implements TcpTransport {
     if (!peer.isUp || this.up.has(peer.id)) return;
     this.up.add(peer.id);
     peer.reach.rest();
-    this.ledger.up(peer.id);
+    this.stats.up(peer.id);
   }
 
   private onLinkDown(peer: Peer, { reason, detail, isByPeer }: Ending): void {
     if (isPutOut(reason))
       this.reject(peer.id, formatAddress(peer.address), reason, isByPeer ? `${peer.id} said so` : detail);
     peer.reach.seek();
-    if (this.up.delete(peer.id)) this.ledger.down(peer.id, reason);
+    if (this.up.delete(peer.id)) this.stats.down(peer.id, reason);
   }
 
   private reject(peer: NodeId | null, address: string, reason: Reason, detail: string): void {
-    this.ledger.rejected({ peer, address, reason, detail });
+    this.stats.rejected({ peer, address, reason, detail });
   }
 }
 

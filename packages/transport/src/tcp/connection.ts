@@ -6,7 +6,7 @@
  * lengths, large ones go by reference. The socket gets a limited number of bytes at a time. The rest waits in the
  * queue, where it is counted, and where a goodbye can overtake it.
  *
- * **Alive.** A side that has written nothing for `beatMs` sends a beat. A side that has heard nothing for `silentMs`
+ * **Alive.** A side that has written nothing for `heartbeatMs` sends a beat. A side that has heard nothing for `idleTimeoutMs`
  * gives the connection up. Beats need no answer, so a lane that is full in one direction counts as alive, like an idle
  * one.
  */
@@ -42,9 +42,9 @@ export interface ConnectionParts extends ClaimOnConnection {
   readonly peerMaxFrameBytes: number;
   /** The protocol version that both sides speak. */
   readonly protocol: number;
-  readonly beatMs: number;
-  readonly silentMs: number;
-  readonly frameMs: number;
+  readonly heartbeatMs: number;
+  readonly idleTimeoutMs: number;
+  readonly frameTimeoutMs: number;
   onFrame(frame: Uint8Array): void;
 }
 
@@ -119,16 +119,16 @@ export class Connection implements FrameSink {
     setImmediate(this.flush);
   }
 
-  /** Sends a beat, or gives the connection up, when it is time. It is called a few times within each `beatMs`. */
+  /** Sends a beat, or gives the connection up, when it is time. It is called a few times within each `heartbeatMs`. */
   pulse(now: number): void {
-    const { beatMs, silentMs, frameMs } = this.parts;
-    if (now - this.heardAt >= silentMs)
+    const { heartbeatMs, idleTimeoutMs, frameTimeoutMs } = this.parts;
+    if (now - this.heardAt >= idleTimeoutMs)
       return this.close('silent', `nothing came for ${Math.round(now - this.heardAt)} ms`);
     if (!this.reader.isUnfinished) this.unfinishedSince = null;
     else this.unfinishedSince ??= now;
-    if (this.unfinishedSince !== null && now - this.unfinishedSince >= frameMs)
-      return this.close('slow-frame', `a frame was not whole after ${frameMs} ms`);
-    if (now - this.spokeAt < beatMs || this.inFlight > 0) return;
+    if (this.unfinishedSince !== null && now - this.unfinishedSince >= frameTimeoutMs)
+      return this.close('slow-frame', `a frame was not whole after ${frameTimeoutMs} ms`);
+    if (now - this.spokeAt < heartbeatMs || this.inFlight > 0) return;
     this.spokeAt = now;
     this.spare = null; // an idle connection keeps no buffer
     this.socket.write(beat());

@@ -41,8 +41,8 @@ export interface DialFailure {
 export interface DiallerParts {
   readonly machine: Machine;
   readonly tls: TlsSide | null;
-  readonly connectMs: number;
-  readonly helloMs: number;
+  readonly connectTimeoutMs: number;
+  readonly handshakeTimeoutMs: number;
   address(): Address;
   /** A new hello for each dial. */
   hello(): Hello;
@@ -65,12 +65,12 @@ export class Dialler {
   }
 
   /**
-   * Whether a hello from this node is under way. After a quarter of `helloMs` without an answer it counts as lost, so
+   * Whether a hello from this node is under way. After a quarter of `handshakeTimeoutMs` without an answer it counts as lost, so
    * that it doesn't keep the peer out.
    */
   get isIntroducing(): boolean {
-    const { machine, helloMs } = this.parts;
-    return this.stage === 'introducing' && machine.now() - this.saidAt < helloMs / 4;
+    const { machine, handshakeTimeoutMs } = this.parts;
+    return this.stage === 'introducing' && machine.now() - this.saidAt < handshakeTimeoutMs / 4;
   }
 
   /** Dials, at once or after the next wait. */
@@ -97,12 +97,14 @@ export class Dialler {
 
   private dial(): void {
     this.stage = 'connecting';
-    const { machine, tls, connectMs } = this.parts;
+    const { machine, tls, connectTimeoutMs } = this.parts;
     const fail = (reason: Reason, detail: string): void => {
       this.undo?.();
       this.failed({ reason, detail, isByPeer: false });
     };
-    const cancel = machine.after(connectMs, () => fail('connect-timeout', `no connection within ${connectMs} ms`));
+    const cancel = machine.after(connectTimeoutMs, () =>
+      fail('connect-timeout', `no connection within ${connectTimeoutMs} ms`),
+    );
     const introduce = (socket: Socket): void => {
       cancel();
       this.introduce(socket);
@@ -127,9 +129,9 @@ export class Dialler {
 
   private introduce(socket: Socket): void {
     this.stage = 'introducing';
-    const { machine, tls, helloMs } = this.parts;
+    const { machine, tls, handshakeTimeoutMs } = this.parts;
     this.saidAt = machine.now();
-    const cancel = awaitGreeting(socket, helloMs, machine, (heard) => {
+    const cancel = awaitGreeting(socket, handshakeTimeoutMs, machine, (heard) => {
       if ('greeting' in heard && heard.greeting.kind === 'welcome') {
         const shown = tls === null ? null : shownOn(socket as Parameters<typeof shownOn>[0]);
         this.stage = 'idle';

@@ -4,7 +4,7 @@
  * it.
  */
 import { X509Certificate } from 'node:crypto';
-import type { Ledger } from '../ledger.js';
+import type { TransportStats } from '../ledger.js';
 import type { Machine } from '../piped/machine.js';
 import type { NodeId } from '../transport.js';
 
@@ -72,12 +72,12 @@ function certificatesIn(pem: string): X509Certificate[] {
  */
 export class ExpiryWatch {
   private readonly machine: Machine;
-  private readonly ledger: Ledger;
+  private readonly stats: TransportStats;
   private cancel: () => void = () => undefined;
 
-  constructor(machine: Machine, ledger: Ledger) {
+  constructor(machine: Machine, stats: TransportStats) {
     this.machine = machine;
-    this.ledger = ledger;
+    this.stats = stats;
   }
 
   /** Watches `chain`, which the node shows from now on. */
@@ -90,10 +90,10 @@ export class ExpiryWatch {
   /** `node` has shown a certificate. */
   look(node: NodeId, validity: Validity): void {
     const now = Date.now();
-    if (!isRunningOut(validity, now)) return this.ledger.mended('certificate', node);
+    if (!isRunningOut(validity, now)) return this.stats.clearWarning('certificate', node);
     const verb = validity.to < now ? 'has run out:' : 'runs out on';
     const detail = `The certificate of ${node} ${verb} ${new Date(validity.to).toISOString()}. Have it signed again`;
-    this.ledger.trouble({ kind: 'certificate', peer: node, expiresAt: validity.to, detail });
+    this.stats.warning({ kind: 'certificate', peer: node, expiresAt: validity.to, detail });
   }
 
   stop(): void {

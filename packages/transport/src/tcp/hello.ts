@@ -31,8 +31,8 @@ const MAX_BODY_BYTES = 2048;
 const MAX_NAME_BYTES = 255;
 const MAX_DETAIL_BYTES = 1024;
 
-/** Smallest `silentMs`. A smaller one would demand beats without a pause. */
-export const LEAST_SILENT_MS = 20;
+/** Smallest `idleTimeoutMs`. A smaller one would demand beats without a pause. */
+export const MIN_IDLE_TIMEOUT_MS = 20;
 
 /** The versions that a node speaks of the protocol above the transport, `min..max`, both included. */
 export interface ProtocolRange {
@@ -57,7 +57,7 @@ export interface Hello {
   /** The largest frame that the sender accepts. */
   readonly maxFrameBytes: number;
   /** The sender gives a connection up after this much silence, in milliseconds. */
-  readonly silentMs: number;
+  readonly idleTimeoutMs: number;
 }
 
 /** One greeting, decoded. */
@@ -98,7 +98,7 @@ export function writeHello(writer: ByteWriter, hello: Hello): void {
   writeU64Number(writer, hello.session);
   writeVarint(writer, hello.serial);
   writeVarint(writer, hello.maxFrameBytes);
-  writeVarint(writer, hello.silentMs);
+  writeVarint(writer, hello.idleTimeoutMs);
 }
 
 /** Reads a hello, which must fill the reader. Throws `DecodeError`. */
@@ -123,9 +123,10 @@ export function readHello(reader: ByteReader): Hello {
     session: readU64Number(reader, 'session'),
     serial: readVarint(reader, 'serial'),
     maxFrameBytes: readVarint(reader, 'maxFrameBytes'),
-    silentMs: readVarint(reader, 'silentMs', 2 ** 31 - 1),
+    idleTimeoutMs: readVarint(reader, 'idleTimeoutMs', 2 ** 31 - 1),
   };
-  if (hello.silentMs < LEAST_SILENT_MS) throw reader.invalid('silentMs', `${LEAST_SILENT_MS} or more`, hello.silentMs);
+  if (hello.idleTimeoutMs < MIN_IDLE_TIMEOUT_MS)
+    throw reader.invalid('idleTimeoutMs', `${MIN_IDLE_TIMEOUT_MS} or more`, hello.idleTimeoutMs);
   reader.end();
   return hello;
 }

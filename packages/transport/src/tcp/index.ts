@@ -1,6 +1,6 @@
 /**
  * Connects nodes over TCP, with or without TLS: `openTcp`. Each lane has a connection of its own and a bounded queue.
- * Nodes introduce themselves before any frame, and notice a dead connection within `silentMs`.
+ * Nodes introduce themselves before any frame, and notice a dead connection within `idleTimeoutMs`.
  *
  * @module
  */

@@ -37,7 +37,7 @@ export interface IntroductionsParts {
   /** A peer was let in with this certificate. */
   onCertificate(peer: NodeId, validity: Validity): void;
   /** A connection has come up on which this node sends beats this often. */
-  onBeats(beatMs: number): void;
+  onBeats(heartbeatMs: number): void;
 }
 
 export class Introductions {
@@ -65,12 +65,12 @@ export class Introductions {
 
   diallerFor(peer: Peer, link: Link): Dialler {
     const { machine, tls, settings } = this.parts;
-    const { connectMs, helloMs } = settings;
+    const { connectTimeoutMs, handshakeTimeoutMs } = settings;
     return new Dialler({
       machine,
       tls,
-      connectMs,
-      helloMs,
+      connectTimeoutMs,
+      handshakeTimeoutMs,
       address: () => peer.address,
       hello: () => this.helloTo(peer.id, link.lane),
       onWelcome: (welcome) => this.onWelcome(peer, link, welcome),
@@ -148,11 +148,11 @@ export class Introductions {
   }
 
   private helloTo(to: NodeId, lane: Lane): Hello {
-    const { self: from, protocol, clusterId, incarnation, boot, silentMs, limits } = this.parts.settings;
+    const { self: from, protocol, clusterId, incarnation, boot, idleTimeoutMs, limits } = this.parts.settings;
     const { session } = this;
     const serial = ++this.serial;
     const { maxFrameBytes } = limits;
-    return { protocol, clusterId, from, to, lane, incarnation, boot, session, serial, maxFrameBytes, silentMs };
+    return { protocol, clusterId, from, to, lane, incarnation, boot, session, serial, maxFrameBytes, idleTimeoutMs };
   }
 
   private judge(hello: Hello, dialled: NodeId | null, shown: Shown | null): ReturnType<typeof judgeHello> {
@@ -169,9 +169,9 @@ export class Introductions {
     protocol: number,
   ): void {
     const { settings, machine } = this.parts;
-    const { limits, silentMs, frameMs } = settings;
-    // Beats come often enough for the other side's `silentMs`, which may be shorter than ours.
-    const beatMs = Math.min(settings.beatMs, hello.silentMs >> 2);
+    const { limits, idleTimeoutMs, frameTimeoutMs } = settings;
+    // Beats come often enough for the other side's `idleTimeoutMs`, which may be shorter than ours.
+    const heartbeatMs = Math.min(settings.heartbeatMs, hello.idleTimeoutMs >> 2);
     peer.meet(hello);
     this.sockets.add(socket);
     socket.once('close', () => this.sockets.delete(socket));
@@ -185,14 +185,14 @@ export class Introductions {
       protocol,
       maxFrameBytes: limits.maxFrameBytes,
       peerMaxFrameBytes: hello.maxFrameBytes,
-      beatMs,
-      silentMs,
-      frameMs,
+      heartbeatMs,
+      idleTimeoutMs,
+      frameTimeoutMs,
       onFrame: (frame) => this.parts.onFrame(peer.id, link.lane, frame),
     });
     if (shown !== null && shown.validity !== null) this.parts.onCertificate(peer.id, shown.validity);
     link.adopt(connection);
-    this.parts.onBeats(beatMs);
+    this.parts.onBeats(heartbeatMs);
   }
 }
 

@@ -50,7 +50,7 @@ export class Link {
   }
 
   /** The other side's claim and address; `null` while there is no connection. */
-  get standing(): Pick<ConnectionParts, 'claim' | 'address' | 'beatMs'> | null {
+  get standing(): Pick<ConnectionParts, 'claim' | 'address' | 'heartbeatMs'> | null {
     return this.connection?.parts ?? null;
   }
 

@@ -28,7 +28,7 @@ export interface Caller {
 export interface ListenerParts {
   readonly machine: Machine;
   readonly tls: TlsSide | null;
-  readonly helloMs: number;
+  readonly handshakeTimeoutMs: number;
   readonly door: DoorLimits;
   onCaller(caller: Caller): void;
   onRejected(address: string, reason: Reason, detail: string): void;
@@ -59,14 +59,14 @@ export class Listener {
   private readonly shaking = new Map<string, Stranger>();
 
   constructor(parts: ListenerParts) {
-    const { tls, door, helloMs } = parts;
+    const { tls, door, handshakeTimeoutMs } = parts;
     this.parts = parts;
     this.door = new Door(door);
     this.server = createServer({ noDelay: true, pauseOnConnect: tls === null }, (socket) => this.accept(socket));
     this.secure =
       tls === null
         ? null
-        : createTlsServer({ ...tls.serverOptions(), handshakeTimeout: Math.max(helloMs, 1000) }, (socket) =>
+        : createTlsServer({ ...tls.serverOptions(), handshakeTimeout: Math.max(handshakeTimeoutMs, 1000) }, (socket) =>
             this.onSecure(socket),
           );
     this.secure?.on('tlsClientError', (error, socket) => this.onHandshakeFailed(error, socket));
@@ -117,7 +117,7 @@ export class Listener {
   }
 
   private accept(raw: Socket): void {
-    const { machine, tls, helloMs } = this.parts;
+    const { machine, tls, handshakeTimeoutMs } = this.parts;
     const address = addressOf(raw);
     const key = keyOf(raw);
     raw.on('error', () => raw.destroy());
@@ -142,9 +142,9 @@ export class Listener {
       this.door.leave(guest);
     });
     if (this.secure === null) return this.hear(raw, stranger, null);
-    const cancel = machine.after(helloMs, () => {
+    const cancel = machine.after(handshakeTimeoutMs, () => {
       this.shaking.delete(key);
-      this.parts.onRejected(address, 'hello-timeout', `the TLS handshake took longer than ${helloMs} ms`);
+      this.parts.onRejected(address, 'hello-timeout', `the TLS handshake took longer than ${handshakeTimeoutMs} ms`);
       raw.destroy();
     });
     stranger.forget = () => {
@@ -179,9 +179,9 @@ export class Listener {
   }
 
   private hear(socket: Socket, stranger: Stranger, shown: Shown | null): void {
-    const { machine, helloMs } = this.parts;
+    const { machine, handshakeTimeoutMs } = this.parts;
     const { address, guest } = stranger;
-    stranger.forget = awaitGreeting(socket, helloMs, machine, (heard) => {
+    stranger.forget = awaitGreeting(socket, handshakeTimeoutMs, machine, (heard) => {
       if ('greeting' in heard && heard.greeting.kind === 'hello') {
         this.strangers.delete(stranger);
         const { hello } = heard.greeting;

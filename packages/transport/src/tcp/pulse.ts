@@ -1,20 +1,20 @@
 import type { Machine } from '../piped/machine.js';
 
 export interface PulseParts {
-  readonly silentMs: number;
+  readonly idleTimeoutMs: number;
   /** The shortest time between beats that any open connection needs. */
-  leastBeatMs(): number;
+  minHeartbeatMs(): number;
   onPulse(now: number): void;
 }
 
 /**
- * Calls back a few times within each beat, often enough for the peer with the shortest `silentMs`. After a stall of
+ * Calls back a few times within each beat, often enough for the peer with the shortest `idleTimeoutMs`. After a stall of
  * this process it skips a turn, so that the peers' unread messages are read before a peer is given up.
  */
 export class Pulse {
   private readonly machine: Machine;
   private readonly parts: PulseParts;
-  private beatMs = Infinity;
+  private heartbeatMs = Infinity;
   private cancel: (() => void) | null = null;
 
   constructor(machine: Machine, parts: PulseParts) {
@@ -24,21 +24,21 @@ export class Pulse {
 
   start(): void {
     const { machine } = this;
-    const { silentMs, leastBeatMs, onPulse } = this.parts;
-    this.beatMs = leastBeatMs();
+    const { idleTimeoutMs, minHeartbeatMs, onPulse } = this.parts;
+    this.heartbeatMs = minHeartbeatMs();
     const before = machine.now();
-    const everyMs = Math.max(1, this.beatMs >> 2);
+    const everyMs = Math.max(1, this.heartbeatMs >> 2);
     this.stop();
     this.cancel = machine.after(everyMs, () => {
       const now = machine.now();
-      if (now - before < 4 * everyMs + silentMs / 4) onPulse(now);
+      if (now - before < 4 * everyMs + idleTimeoutMs / 4) onPulse(now);
       if (this.cancel !== null) this.start();
     });
   }
 
   /** A connection has come up that needs beats this often. */
-  quicken(beatMs: number): void {
-    if (beatMs < this.beatMs && this.cancel !== null) this.start();
+  quicken(heartbeatMs: number): void {
+    if (heartbeatMs < this.heartbeatMs && this.cancel !== null) this.start();
   }
 
   stop(): void {

@@ -10,7 +10,7 @@ export const REASONS = [
   /** The other side writes its hello in another version. */
   'other-carrier-version',
   'malformed-hello',
-  /** No whole hello within `helloMs`. */
+  /** No whole hello within `handshakeTimeoutMs`. */
   'hello-timeout',
   'other-cluster',
   /** The ranges of `protocol` have nothing in common. */
@@ -40,13 +40,13 @@ export const REASONS = [
   'oversized-frame',
   /** The other side sent an unknown signal. */
   'malformed-frame',
-  /** A frame that had begun was not whole within `frameMs`. */
+  /** A frame that had begun was not whole within `frameTimeoutMs`. */
   'slow-frame',
-  /** The other side was silent for `silentMs`: its process, its machine or the network is down. */
+  /** The other side was silent for `idleTimeoutMs`: its process, its machine or the network is down. */
   'silent',
   /** The connection broke, or could not be made. The detail has the system's message. */
   'broken',
-  /** No connection within `connectMs`. */
+  /** No connection within `connectTimeoutMs`. */
   'connect-timeout',
   /** Another process says that it is the same node. That process came later, and stays. */
   'claimed-twice',

@@ -1,34 +1,45 @@
-import { optionsOf, wrongType } from '@dsys/codec';
+import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { checkedLimits, integerWithin, type Limits, type TransportLimits } from '../limits.js';
 import { checkNodeId } from '../node-id.js';
+import { LIMIT_NAMES, readDuration } from '../options.js';
 import type { NodeId } from '../transport.js';
 import type { DoorLimits } from './door.js';
-import { LEAST_SILENT_MS, type ProtocolRange } from './hello.js';
+import { MIN_IDLE_TIMEOUT_MS, type ProtocolRange } from './hello.js';
 import type { TlsOptions } from './tls.js';
 
 /** Limits and times of a TCP transport. A peer with a smaller `maxFrameBytes` is sent no larger frames than that. */
 export interface TcpLimits extends TransportLimits {
   /** How long connecting may take, TLS included, in milliseconds. Default 2000. */
+  readonly connectTimeoutMs?: number;
+  /** @deprecated Use `connectTimeoutMs`. */
   readonly connectMs?: number;
   /**
    * How long the other side's greeting may take, in milliseconds; for an accepted connection also the TLS handshake
    * before it. Default 2000.
    */
+  readonly handshakeTimeoutMs?: number;
+  /** @deprecated Use `handshakeTimeoutMs`. */
   readonly helloMs?: number;
   /**
-   * A connection that was idle for this long sends a beat, in milliseconds. Default 500, or a quarter of `silentMs` if
-   * that is less. A peer with a shorter `silentMs` gets beats more often.
+   * A connection that was idle for this long sends a beat, in milliseconds. Default 500, or a quarter of `idleTimeoutMs` if
+   * that is less. A peer with a shorter `idleTimeoutMs` gets beats more often.
    */
+  readonly heartbeatMs?: number;
+  /** @deprecated Use `heartbeatMs`. */
   readonly beatMs?: number;
   /**
    * A connection on which nothing came for this long counts as dead, in milliseconds. The node notices at most a
-   * quarter of `beatMs` later. Default 2000, at least 20.
+   * quarter of `heartbeatMs` later. Default 2000, at least 20.
    */
+  readonly idleTimeoutMs?: number;
+  /** @deprecated Use `idleTimeoutMs`. */
   readonly silentMs?: number;
   /**
    * How long a frame may take from its first byte to its last, in milliseconds. After that the connection ends. Default
    * 30,000.
    */
+  readonly frameTimeoutMs?: number;
+  /** @deprecated Use `frameTimeoutMs`. */
   readonly frameMs?: number;
   /** Most accepted sockets at a time. Default 1024. */
   readonly maxConnections?: number;
@@ -81,23 +92,61 @@ export interface Settings {
   readonly protocol: ProtocolRange;
   readonly limits: Limits;
   readonly door: DoorLimits;
-  readonly connectMs: number;
-  readonly helloMs: number;
-  readonly beatMs: number;
-  readonly silentMs: number;
-  readonly frameMs: number;
+  readonly connectTimeoutMs: number;
+  readonly handshakeTimeoutMs: number;
+  readonly heartbeatMs: number;
+  readonly idleTimeoutMs: number;
+  readonly frameTimeoutMs: number;
 }
 
-const MAX_MS = 2 ** 31 - 1;
+const OPTION_NAMES: OptionNames<TcpOptions> = {
+  ...LIMIT_NAMES,
+  self: true,
+  listen: true,
+  peers: true,
+  clusterId: true,
+  incarnation: true,
+  boot: true,
+  protocol: true,
+  tls: true,
+  handshakeTimeoutMs: true,
+  helloMs: 'handshakeTimeoutMs',
+  idleTimeoutMs: true,
+  silentMs: 'idleTimeoutMs',
+  heartbeatMs: true,
+  beatMs: 'heartbeatMs',
+  connectTimeoutMs: true,
+  connectMs: 'connectTimeoutMs',
+  frameTimeoutMs: true,
+  frameMs: 'frameTimeoutMs',
+  maxConnections: true,
+  maxConnectionsPerAddress: true,
+  maxWaiting: true,
+};
+
+const SUGGESTIONS = {
+  id: 'self',
+  nodeId: 'self',
+  host: 'listen',
+  port: 'listen',
+  address: 'listen',
+  members: 'peers',
+  ssl: 'tls',
+  cert: 'tls',
+  key: 'tls',
+  ca: 'tls',
+};
 
 /** Throws a `RangeError` or `TypeError` that names the option. */
 export function settingsOf(options: TcpOptions): Settings {
-  const { self, clusterId, incarnation, boot, protocol } = optionsOf(options);
+  const { self, clusterId, incarnation, boot, protocol } = resolveOptions('openTcp', options, OPTION_NAMES, {
+    suggestions: SUGGESTIONS,
+  });
   checkNodeId('self', self);
   checkNodeId('clusterId', clusterId);
   if (Object(protocol) !== protocol) throw wrongType('protocol', 'a range { min, max }', protocol);
   const { min, max } = protocol;
-  const silentMs = integerWithin('silentMs', options.silentMs ?? 2000, LEAST_SILENT_MS, MAX_MS);
+  const idleTimeoutMs = readDuration(options, 'idleTimeoutMs', { defaultMs: 2000, min: MIN_IDLE_TIMEOUT_MS });
   return {
     self,
     clusterId,
@@ -118,10 +167,13 @@ export function settingsOf(options: TcpOptions): Settings {
       ),
       maxWaiting: integerWithin('maxWaiting', options.maxWaiting ?? 64, 1, 2 ** 20),
     },
-    connectMs: integerWithin('connectMs', options.connectMs ?? 2000, 1, MAX_MS),
-    helloMs: integerWithin('helloMs', options.helloMs ?? 2000, 1, MAX_MS),
-    beatMs: integerWithin('beatMs', options.beatMs ?? Math.min(500, silentMs >> 2), 1, silentMs - 1),
-    silentMs,
-    frameMs: integerWithin('frameMs', options.frameMs ?? 30_000, 1, MAX_MS),
+    connectTimeoutMs: readDuration(options, 'connectTimeoutMs', { defaultMs: 2000 }),
+    handshakeTimeoutMs: readDuration(options, 'handshakeTimeoutMs', { defaultMs: 2000 }),
+    heartbeatMs: readDuration(options, 'heartbeatMs', {
+      defaultMs: Math.min(500, idleTimeoutMs >> 2),
+      max: idleTimeoutMs - 1,
+    }),
+    idleTimeoutMs,
+    frameTimeoutMs: readDuration(options, 'frameTimeoutMs', { defaultMs: 30_000 }),
   };
 }

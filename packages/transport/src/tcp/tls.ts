@@ -17,6 +17,7 @@ import {
   type SecureContext,
   type TLSSocket,
 } from 'node:tls';
+import type { OptionNames } from '@dsys/codec';
 import { outOfRange, wrongType } from '@dsys/codec';
 import type { NodeId } from '../transport.js';
 import { chainOf, type Validity, validityOf } from './expiry.js';
@@ -40,6 +41,15 @@ export interface TlsOptions extends Credentials {
    */
   readonly mutual?: boolean;
 }
+
+export const TLS_OPTION_NAMES: OptionNames<TlsOptions> = {
+  cert: true,
+  key: true,
+  ca: true,
+  crl: true,
+  passphrase: true,
+  mutual: true,
+};
 
 /** One node's side of TLS: its credentials can be replaced while connections run. */
 export class TlsSide {

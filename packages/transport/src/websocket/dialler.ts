@@ -12,7 +12,7 @@ export type WebSocketConstructor = new (url: string) => WebSocketLike;
 export interface DialSettings {
   readonly machine: Machine;
   readonly WebSocket: WebSocketConstructor;
-  readonly helloMs: number;
+  readonly handshakeTimeoutMs: number;
   token(peer: NodeId): string | null | Promise<string | null>;
 }
 
@@ -34,8 +34,8 @@ export class Dialler {
     this.settings = settings;
     this.peer = peer;
     this.url = url;
-    const { machine, helloMs } = settings;
-    this.reach = new Reach({ machine, ledger: hub.ledger, peer, graceMs: helloMs });
+    const { machine, handshakeTimeoutMs } = settings;
+    this.reach = new Reach({ machine, stats: hub.stats, peer, graceMs: handshakeTimeoutMs });
   }
 
   /** Dials unless the peer is connected or being dialled. */
@@ -79,14 +79,16 @@ export class Dialler {
   }
 
   private async dial(): Promise<void> {
-    const { machine, WebSocket, helloMs } = this.settings;
+    const { machine, WebSocket, handshakeTimeoutMs } = this.settings;
     let socket: WebSocketLike | null = null;
     let isUnderWay = true;
     const giveUp = (detail: string): void => {
       if (isUnderWay) this.onDown({ reason: 'broken', detail });
     };
     // The time limit covers the token too, which may take as long as the socket.
-    const cancelTimer = machine.after(helloMs, () => giveUp(`no connection within ${helloMs} ms`));
+    const cancelTimer = machine.after(handshakeTimeoutMs, () =>
+      giveUp(`no connection within ${handshakeTimeoutMs} ms`),
+    );
     this.cancel = () => {
       if (!isUnderWay) return;
       isUnderWay = false;
@@ -112,7 +114,7 @@ export class Dialler {
           expected: this.peer,
           address: this.url,
           token,
-          helloMs,
+          handshakeTimeoutMs,
           maxFrameBytes: largestFrameOf(dialled),
         };
         this.hub.connect(options, (link) => openSocket(dialled, link, machine.after));
@@ -121,7 +123,7 @@ export class Dialler {
       if (!isUnderWay) return;
       // There is no token, or the URL is invalid. The dialler reports it and tries again, since either may change.
       const failure = { reason: 'broken', detail: String(error) };
-      this.hub.ledger.rejected({ peer: this.peer, address: this.url, ...failure });
+      this.hub.stats.rejected({ peer: this.peer, address: this.url, ...failure });
       this.onDown(failure);
     }
   }

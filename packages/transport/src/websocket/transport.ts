@@ -1,9 +1,10 @@
-import { optionsOf, wrongType } from '@dsys/codec';
+import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { thisMachine } from '../driver/this-machine.js';
 import type { WatchedTransport } from '../events.js';
 import { integerWithin } from '../limits.js';
 import { checkPeers } from '../node-id.js';
-import { Hub, milliseconds, type PipedOptions } from '../piped/hub.js';
+import { readDuration, warnIfUnknown } from '../options.js';
+import { Hub, PIPED_OPTION_NAMES, type PipedOptions } from '../piped/hub.js';
 import type { Machine } from '../piped/machine.js';
 import { OverHub } from '../piped/over-hub.js';
 import { checkCallback } from '../receiver.js';
@@ -42,15 +43,40 @@ export interface WebSocketOptions extends PipedOptions {
    */
   readonly WebSocket?: WebSocketConstructor;
   /** How long connecting may take, and then again the hello, in milliseconds. Default 5000. */
+  readonly handshakeTimeoutMs?: number;
+  /** @deprecated Use `handshakeTimeoutMs`. */
   readonly helloMs?: number;
   /**
    * A connection on which nothing came for this long counts as dead, in milliseconds. Both sides send a sign of life
    * every third of it. Default 10,000.
    */
+  readonly idleTimeoutMs?: number;
+  /** @deprecated Use `idleTimeoutMs`. */
   readonly silentMs?: number;
   /** Most accepted sockets without a hello. One more ends the socket that has waited longest. Default 256. */
   readonly maxWaiting?: number;
 }
+
+const OPTION_NAMES: OptionNames<WebSocketOptions> = {
+  ...PIPED_OPTION_NAMES,
+  peers: true,
+  token: true,
+  authorize: true,
+  WebSocket: true,
+  handshakeTimeoutMs: true,
+  helloMs: 'handshakeTimeoutMs',
+  idleTimeoutMs: true,
+  silentMs: 'idleTimeoutMs',
+  maxWaiting: true,
+};
+
+const SUGGESTIONS = {
+  id: 'self',
+  nodeId: 'self',
+  url: 'peers',
+  connectTimeoutMs: 'handshakeTimeoutMs',
+  maxPayload: 'maxFrameBytes',
+};
 
 /** Options of `accept`. */
 export interface AcceptOptions {
@@ -100,7 +126,11 @@ class Sockets extends OverHub implements WebSocketTransport {
 
   constructor(machine: Machine, options: WebSocketOptions) {
     super();
-    const { peers, token = null, authorize } = optionsOf(options);
+    const {
+      peers,
+      token = null,
+      authorize,
+    } = resolveOptions('openWebSocket', options, OPTION_NAMES, { suggestions: SUGGESTIONS });
     checkCallback('authorize', authorize);
     checkCallback('WebSocket', options.WebSocket);
     if (token !== null && typeof token !== 'string') checkCallback('token', token);
@@ -108,13 +138,13 @@ class Sockets extends OverHub implements WebSocketTransport {
     this.settings = {
       machine,
       WebSocket: options.WebSocket ?? globalWebSocket(),
-      helloMs: milliseconds('helloMs', options.helloMs ?? 5000, 1),
+      handshakeTimeoutMs: readDuration(options, 'handshakeTimeoutMs', { defaultMs: 5000 }),
       token: typeof token === 'function' ? token : () => token,
     };
     this.hub = new Hub({
       ...options,
       machine,
-      silentMs: milliseconds('silentMs', options.silentMs ?? 10_000, 30),
+      idleTimeoutMs: readDuration(options, 'idleTimeoutMs', { defaultMs: 10_000, min: 30 }),
       maxWaiting: integerWithin('maxWaiting', options.maxWaiting ?? 256, 1, 2 ** 20),
       authorize: async ({ from, token: given }, address) =>
         (await authorize?.({ id: from, token: given, address })) === true,
@@ -128,13 +158,15 @@ class Sockets extends OverHub implements WebSocketTransport {
     return this.maxFrameBytes + 128 * 1024;
   }
 
-  accept(socket: WebSocketLike, { address = '' }: AcceptOptions = {}): void {
+  accept(socket: WebSocketLike, given: AcceptOptions = {}): void {
+    warnIfUnknown('WebSocketTransport.accept', given, { address: true });
+    const { address = '' } = given;
     if (typeof socket?.addEventListener !== 'function') throw wrongType('socket', 'a WebSocket', socket);
     // Browsers throw for codes other than 1000 and 3000..4999
     // (https://developer.mozilla.org/docs/Web/API/WebSocket/close).
     if (this.hub.isClosed) return socket.close(1000);
-    const { helloMs } = this.settings;
-    const options = { isDialled: false, expected: '', address, token: null, helloMs };
+    const { handshakeTimeoutMs } = this.settings;
+    const options = { isDialled: false, expected: '', address, token: null, handshakeTimeoutMs };
     this.hub.connect(options, (link) => openSocket(socket, link, this.machine.after));
   }
 

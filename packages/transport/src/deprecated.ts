@@ -1,0 +1,14 @@
+/** Deprecated names of `@dsys/transport`. */
+import { TransportStats } from './ledger.js';
+import type { DuplicateNodeId, TransportWarning } from './trouble.js';
+
+/** @deprecated Use {@link TransportStats}. */
+export const Ledger: typeof TransportStats = TransportStats;
+/** @deprecated Use {@link TransportStats}. */
+export type Ledger = TransportStats;
+
+/** @deprecated Use {@link TransportWarning}. */
+export type Trouble = TransportWarning;
+
+/** @deprecated Use {@link DuplicateNodeId}. */
+export type IdClaimedTwice = DuplicateNodeId;
