@@ -2,7 +2,7 @@
 import { MemoryDisk } from '@dsys/wal';
 import { expect, test } from 'vitest';
 import { quorum } from '../../src/index.js';
-import { Hand } from '../hand.js';
+import { decode, Hand } from '../hand.js';
 import { MESSAGES } from '../samples.js';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };
@@ -134,4 +134,28 @@ test('Q6: a node does not go on with another ring than that of its disk', () => 
   const disk = hand.stop('n1');
   hand.protocol = quorum({ ...hand.of, n: 2 });
   expect(() => hand.start('n1', disk)).toThrow('another ring');
+});
+
+test('Q8: with n = 4, neither half of a partition accepts a linearizable write', () => {
+  const hand = new Hand({ nodes: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })), n: 4, ...LINEARIZABLE });
+  hand.part('n1', 'n2');
+  const writes = [hand.put('n1', 'x', 'left'), hand.put('n3', 'x', 'right')];
+  hand.pass(3_000);
+  expect(writes.map((write) => write().outcome)).toEqual(['unavailable', 'unavailable']);
+});
+
+test('Q9: a response to a request from before a restart does not complete a new request', () => {
+  const hand = new Hand();
+  for (const key of ['a', 'c']) hand.write('n2', key, `value of ${key}`, { w: 3 });
+  hand.get('n1', 'a', { r: 2 });
+  hand.deliver({ type: 'read' });
+  const stale = hand.take({ type: 'found' });
+  hand.restart('n1');
+  const read = hand.get('n1', 'c', { r: 2 });
+  expect(hand.waiting({ type: 'read' })[0].message.ticket.number).toBe(stale[0].message.ticket.number);
+  hand.mail.push(...stale);
+  hand.deliver({ type: 'found' });
+  expect(read()).toBeNull();
+  hand.settle();
+  expect(read().values.map(decode)).toEqual(['value of c']);
 });
