@@ -302,7 +302,9 @@ function catchUp(s: QuorumState, theirs: Told, at: Place): void {
   else leave(s);
 }
 
-const hasLostDisk = ({ settings, memory }: QuorumState): boolean => settings.incarnation > 1 || memory.hasForgotten;
+/** Whether the node's disk is a replacement, or has lost writes. */
+export const hasLostDisk = ({ settings, memory }: QuorumState): boolean =>
+  settings.incarnation > 1 || memory.hasForgotten;
 
 /** A node that has left waits for no ring. Where others have gone on since it gave away its keys, it drops these. */
 function leave(s: QuorumState): void {

@@ -21,7 +21,7 @@ import { branchSums, differing, digestOf, FAN_OUT, keysIn, leafSums } from './tr
 type Of<Type extends Said['type']> = Extract<Said, { type: Type }>;
 
 /** Branches that are looked into at a time: two replicas that have nothing in common must not flood each other. */
-const BRANCHES = 16;
+export const BRANCHES = 16;
 /** Records that are offered to one node at a time. */
 const OFFERS = 64;
 

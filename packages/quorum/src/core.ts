@@ -5,6 +5,7 @@
  *     replica.ts       keeps records
  *     collecting.ts    forgets deleted keys
  *     comparing.ts     finds what two replicas have not in common
+ *     refill.ts        restores the keys of a lost disk from peers
  *     disk.ts          knows what is on disk, and on its way there
  *     changing.ts      goes from ring to ring, when nodes come and go
  *     moving.ts        gives new homes their records
@@ -32,6 +33,7 @@ import { onPersisted, onWriteRefused, persistChanges } from './disk.js';
 import { fingerprintState } from './fingerprint.js';
 import type { QuorumMessage, Said } from './message.js';
 import { goOnMoving, onLacks, onMove, onOffer } from './moving.js';
+import { advanceRefill, isRefilling, onPeerHashes, onRefillPersisted } from './refill.js';
 import { hintCountOf, isOfRule, isUpdated, onRead, onStore, onUpdate } from './replica.js';
 import { isHeard, isHomeAt, isServing, placeOf } from './rings.js';
 import { cloneState, type Outputs, type QuorumState } from './state.js';
@@ -50,6 +52,7 @@ export class QuorumCore implements CoreOf<QuorumWords> {
     const { s } = this;
     const out: Outputs = [];
     take(s, input, now, out);
+    advanceRefill(s, now, out);
     const outside = hearOneself(s, out, now);
     maybeGoOn(s);
     const persists: Outputs = [];
@@ -69,6 +72,7 @@ export class QuorumCore implements CoreOf<QuorumWords> {
       (s.moving && firstOf(s.moving.sent)?.at) ?? NEVER,
       isChanging(s) ? s.askAt : NEVER,
       s.forgetPeersAt ?? NEVER,
+      isRefilling(s) ? s.refill!.retryAt : NEVER,
     );
     return at === NEVER ? null : at;
   }
@@ -115,6 +119,7 @@ function take(s: QuorumState, input: Input<QuorumWords>, now: number, out: Outpu
       return maybeCompare(s, now, out);
     case 'persisted':
       onPersisted(s, input.id, input.position, out);
+      onRefillPersisted(s, now);
       onRingsKept(s, input.id, now, out);
       return goOnMoving(s, now, out);
     case 'refused':
@@ -157,6 +162,7 @@ function receive(s: QuorumState, from: NodeId, message: Said, stage: number, now
     case 'refused':
       return onRefused(s, from, message, now, out);
     case 'sums':
+      onPeerHashes(s, from, message, stage, now);
       return onSums(s, from, message, out);
     case 'keys':
       return onKeys(s, from, message, out);

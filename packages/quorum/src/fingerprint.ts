@@ -39,7 +39,7 @@ export function fingerprintState(s: QuorumState, now: number, rename: Rename = (
     shownRings(s.rings, rename),
     s.ringsWanted === s.rings ? '' : shownRings(s.ringsWanted, rename),
     `${Array.from(s.stages, ([id, stage]) => `${rename(id)}:${stage}`)} ${[...s.changing.keys()]} ${s.nextChanges.map(({ ref }) => ref)} @${since(s.askAt)} @${since(s.forgetPeersAt)}`,
-    shownMoving(s.moving, now, rename),
+    shownMoving(s.moving, now, rename) + shownRefill(s.refill, now, rename),
     s.versions.size === 0 ? '' : Array.from(s.versions, ([id, reads]) => `${rename(id)}:${reads}`).join(),
     `${random.a},${random.b},${random.c},${random.counter}`,
   ].join('\n|');
@@ -62,6 +62,12 @@ const shownMoving = (moving: QuorumState['moving'], now: number, rename: Rename)
         moving.tasks.map((task) => shownTask(task, rename)),
         Array.from(moving.sent, ([number, { at, ...task }]) => [number, shownTask(task, rename), at - now]),
       ]);
+
+function shownRefill(refill: QuorumState['refill'], now: number, rename: Rename): string {
+  if (refill === null) return '';
+  const unverified = Array.from(refill.unverified, ([peer, branches]) => [rename(peer), [...branches]]);
+  return JSON.stringify([unverified, refill.responsesDue, refill.requested, refill.retryAt - now]);
+}
 
 const shownTask = ({ to, records, isLacking }: Task, rename: Rename) => [
   rename(to),

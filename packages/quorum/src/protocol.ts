@@ -13,12 +13,17 @@ export function quorum(of: QuorumCluster): Protocol<QuorumWords> {
   return quorumOf(of, SPELLING);
 }
 
+/** The protocol as `QuorumNode` runs it: a node that has lost its disk refills it at once, in addition to periodic anti-entropy. */
+export const quorumWithRefill = (of: QuorumCluster): Protocol<QuorumWords> => quorumOf(of, SPELLING, true);
+
 /** The store as a release runs it that reads and writes these bytes. */
-export function quorumOf(of: QuorumCluster, spelling: Spelling): Protocol<QuorumWords> {
+export function quorumOf(of: QuorumCluster, spelling: Spelling, refills = false): Protocol<QuorumWords> {
   const placement = checkCluster(of);
   return {
     name: 'quorum',
-    recover: inPieces((options, recovery, records) => recovering(placement, options, recovery, records, spelling)),
+    recover: inPieces((options, recovery, records) =>
+      recovering(placement, options, recovery, records, spelling, refills),
+    ),
     encodeMessage: (message) => spelling.encodeMessage(placement, message),
     decodeMessage: (bytes) => spelling.decodeMessage(placement, bytes),
     encodeRecords: (records) => spelling.encodeRecords(records),

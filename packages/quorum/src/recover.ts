@@ -10,7 +10,7 @@ import {
 } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import { leaveBehind, reach } from './changing.js';
+import { hasLostDisk, leaveBehind, reach } from './changing.js';
 import { identityOf, type Placement, placementOf, type RingPlan } from './cluster.js';
 import { SPELLING, type Spelling } from './codec/spelling.js';
 import { from, QuorumCore } from './core.js';
@@ -18,6 +18,7 @@ import { persistChanges, shelve } from './disk.js';
 import type { Memory } from './disk-record.js';
 import { beginMoving } from './moving.js';
 import { type QuorumOptions, withDefaults } from './options.js';
+import { startRefill } from './refill.js';
 import { type Past, replaying } from './replay.js';
 import { firstRings, MOVING, NEW, type PlacedRings, REST } from './rings.js';
 import type { Outputs, QuorumState } from './state.js';
@@ -42,6 +43,7 @@ export function* recovering(
   { id, boot, nextPosition, damage }: Recovery,
   records: readonly StoredRecord[],
   spelling: Spelling = SPELLING,
+  refills = false,
 ): Recovering<QuorumWords> {
   const settings = withDefaults(options);
   const past = yield* replaying(records, spelling);
@@ -74,6 +76,7 @@ export function* recovering(
     choiceHeard: 0,
     askAt: 0,
     moving: null,
+    refill: null,
     settings,
     highestVersion: spelling.highest,
     versions: new Map(),
@@ -120,6 +123,7 @@ export function* recovering(
     s.compareAt = now + settings.compareMs;
     s.handOffAt = now + settings.handOffMs;
     s.collectAt = now + settings.collectMs;
+    if (refills && hasLostDisk(s)) startRefill(s, now);
     const out: Outputs = [];
     if (memory.hasForgotten || settings.incarnation > 1)
       out.push({ type: 'event', event: { type: 'forgot', reason: memory.hasForgotten ? 'damaged' : 'replaced' } });

@@ -7,6 +7,7 @@ import type { CollectStep, KeyDigest, Said } from './message.js';
 import type { Moving } from './moving.js';
 import type { Settings } from './options.js';
 import type { KeyRecord, Ticket } from './record.js';
+import type { Refill } from './refill.js';
 import type { Place, PlacedRings } from './rings.js';
 import { cloneTree, type Tree } from './tree.js';
 import { type Dot, versionName } from './versions.js';
@@ -111,6 +112,8 @@ export interface QuorumState {
   choiceHeard: number;
   askAt: number;
   moving: Moving | null;
+  /** Null unless the node is refilling a lost disk. */
+  refill: Refill | null;
   readonly settings: Settings;
   /** The highest version that this release reads, and that other nodes have last said they read; see `version.ts`. */
   readonly highestVersion: number;
@@ -184,6 +187,7 @@ export const cloneState = (s: QuorumState): QuorumState => ({
   changing: new Map(s.changing),
   nextChanges: [...s.nextChanges],
   conflicts: new Map(s.conflicts),
+  refill: s.refill && { ...s.refill, unverified: cloneEach(s.refill.unverified) },
   moving: s.moving && { ...s.moving, tasks: [...s.moving.tasks], sent: new Map(s.moving.sent) },
 });
 

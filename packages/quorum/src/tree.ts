@@ -90,6 +90,9 @@ export function branchSums(tree: Tree, peer: NodeId): PlacedSum[] {
 export const leafSums = (tree: Tree, peer: NodeId, branch: number): PlacedSum[] =>
   placed((place) => sumOf(tree.get(branch * FAN_OUT + place), peer));
 
+/** The sum of one leaf, over the keys that the peer shares. */
+export const leafSum = (tree: Tree, peer: NodeId, leaf: number): number => sumOf(tree.get(leaf), peer);
+
 const sumOf = (leaf: Leaf | undefined, peer: NodeId): number => leaf?.sums.find((each) => each.peer === peer)?.sum ?? 0;
 
 /** The places at which two replicas have different sums. Both lists are in the order of their places. */

@@ -20,9 +20,10 @@ import { decodeContext, encodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
 import type { QuorumCore } from '../core.js';
 import { type QuorumOptions, withDefaults } from '../options.js';
-import { quorum } from '../protocol.js';
+import { quorumWithRefill } from '../protocol.js';
 import { checkNodesSuffice, copiesOf, isMerging, type MergingRule, ruleOf } from '../ranges.js';
 import { isDeleted, mostRecordBytes } from '../record.js';
+import { describeRefill, isRefilling } from '../refill.js';
 import { hintCountOf } from '../replica.js';
 import { isServing, REST, type RingStep, STEPS } from '../rings.js';
 import { nameOf, type QuorumState } from '../state.js';
@@ -136,7 +137,7 @@ export class QuorumNode {
   }
 
   private static async start(given: QuorumNodeOptions, how: 'bootstrap' | 'join' | 'restart'): Promise<QuorumNode> {
-    const protocol = quorum(optionsOf(given));
+    const protocol = quorumWithRefill(optionsOf(given));
     const isFounder = given.nodes.some(({ id }) => id === given.id);
     if (how === 'bootstrap' && !isFounder)
       throw outOfRange('id', `a node of ${JSON.stringify(given.cluster)}`, given.id);
@@ -273,12 +274,15 @@ export class QuorumNode {
     };
   }
 
-  /** Whether the node is of use, and if not, why. */
+  /**
+   * Reports whether the node is live and ready, and the reasons if it is not. A node whose disk was replaced or corrupted is not ready
+   * until it has verified its keys against every peer. The reason has the code `lagging` and shows the progress.
+   */
   health(): Health {
     const health = this.driver.health();
     const { state } = this.core;
-    if (!health.live || isServing(state)) return health;
-    const detail = state.rings.standing === 'left' ? 'the node has left the store' : 'the node waits to join the store';
+    const detail = health.live ? notReadyReason(state) : null;
+    if (detail === null) return health;
     return { ...health, ready: false, reasons: [...health.reasons, { code: 'lagging', detail }] };
   }
 
@@ -364,6 +368,12 @@ export class QuorumNode {
   private wallNow(): number {
     return Math.floor(this.clock?.wallNow?.() ?? Date.now());
   }
+}
+
+function notReadyReason(state: QuorumState): string | null {
+  if (state.rings.standing === 'left') return 'the node has left the store';
+  if (!isServing(state)) return 'the node waits to join the store';
+  return isRefilling(state) ? describeRefill(state) : null;
 }
 
 const ringStatusOf = ({ rings, moving, conflicts }: QuorumState): RingStatus => ({
