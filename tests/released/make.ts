@@ -1,69 +1,169 @@
 /**
- * Writes `test/vectors` anew, from the code of a release:
+ * Regenerates the vectors of one release from that release's code. Other releases' vectors are not touched.
  *
- *     npx tsx tests/released/make.ts 35d365c
+ *     npx tsx tests/released/make.ts RELEASE [--only PART]... [--checkout DIRECTORY]
  *
- * The release is checked out and installed in a temporary folder, which is gone afterwards.
+ * By default, the release is checked out and installed in a temporary directory. `--checkout` uses an existing,
+ * installed checkout instead.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { gzipSync } from 'node:zlib';
 import { type BuildOptions, build } from 'esbuild';
+import ts from 'typescript';
 import { extract } from '../../scripts/check/snippets/extract.js';
+import { listExports } from './test/list-exports.js';
 import { pack } from './test/packed.js';
+import { EXPORTS_FILE, type Release, VECTORS } from './test/releases.js';
 
-const here = dirname(fileURLToPath(import.meta.url));
-const vectors = join(here, 'test', 'vectors');
-const commit = process.argv[2];
-if (commit === undefined) throw new Error('say which commit: npx tsx tests/released/make.ts COMMIT');
+type Part = 'node' | 'data' | 'programs' | 'exports';
 
-const tree = mkdtempSync(join(tmpdir(), 'release-'));
-run('git', ['worktree', 'add', '--force', '--detach', tree, commit], here);
-try {
-  run('npm', ['run', 'check', '--', '--list'], tree); // It installs.
-  rmSync(vectors, { recursive: true, force: true });
-  mkdirSync(vectors, { recursive: true });
-  await writeNode();
-  await writeData();
-  for (const folder of ['node', 'data']) await pack(join(vectors, folder));
-  writePrograms();
-} finally {
-  run('git', ['worktree', 'remove', '--force', tree], here);
+interface Recipe {
+  readonly parts: readonly Part[];
+  /** The program in `test/` that writes the data directories, followed by the local modules that it imports. */
+  readonly dataWriter: readonly [string, ...string[]];
+  /** Releases whose programs are not stored a second time. */
+  readonly earlier: readonly Release[];
+  /** Whether to also store the snippets that are only type-checked. */
+  readonly compiledSnippets: boolean;
 }
 
-/** `examples/lin-kv` with the packages in it. */
-function writeNode(): Promise<unknown> {
-  return bundle('examples/lin-kv/main.ts', { outfile: join(vectors, 'node', 'node.mjs'), minify: true });
+const RECIPES: Readonly<Record<Release, Recipe>> = {
+  '35d365c': {
+    parts: ['node', 'data', 'programs', 'exports'],
+    dataWriter: ['write-data.ts'],
+    earlier: [],
+    compiledSnippets: false,
+  },
+  '89dfd511': {
+    parts: ['data', 'programs', 'exports'],
+    dataWriter: ['write-data-89dfd511.ts', 'clusters-89dfd511.ts'],
+    earlier: ['35d365c'],
+    compiledSnippets: true,
+  },
+};
+
+const here = dirname(fileURLToPath(import.meta.url));
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { only: { type: 'string', multiple: true }, checkout: { type: 'string' } },
+});
+const release = positionals[0] as Release;
+if (!Object.hasOwn(RECIPES, release))
+  throw new Error(`The release must be one of ${Object.keys(RECIPES).join(', ')}; got ${release}.`);
+const recipe = RECIPES[release];
+const vectors = VECTORS[release];
+const parts = (values.only ?? recipe.parts) as readonly Part[];
+for (const part of parts)
+  if (!recipe.parts.includes(part)) throw new Error(`--only must be one of ${recipe.parts.join(', ')}; got ${part}.`);
+
+const tree = values.checkout === undefined ? mkdtempSync(join(tmpdir(), 'release-')) : resolve(values.checkout);
+if (values.checkout !== undefined) {
+  if (!git('rev-parse', 'HEAD').startsWith(release) || git('status', '--porcelain', '--untracked-files=no') !== '')
+    throw new Error(`${tree} is not an unmodified checkout of ${release}.`);
+  await writeParts();
+} else {
+  run('git', ['worktree', 'add', '--force', '--detach', tree, release], here);
+  try {
+    // Listing the checks installs the dependencies, which only the parts that run the release's code need.
+    if (parts.includes('node') || parts.includes('data')) run('npm', ['run', 'check', '--', '--list'], tree);
+    await writeParts();
+  } finally {
+    run('git', ['worktree', 'remove', '--force', tree], here);
+  }
+}
+
+async function writeParts(): Promise<void> {
+  mkdirSync(vectors, { recursive: true });
+  const writers = { node: writeNode, data: writeData, programs: writePrograms, exports: writeExports };
+  for (const part of parts) await writers[part]();
+}
+
+/** Bundles `examples/lin-kv` with the release's packages. */
+async function writeNode(): Promise<void> {
+  const folder = cleared('node');
+  await bundle(join(tree, 'examples/lin-kv/main.ts'), { outfile: join(folder, 'node.mjs'), minify: true });
+  await pack(folder);
 }
 
 async function writeData(): Promise<void> {
-  const source = 'tests/released/test/write-data.ts';
-  cpSync(join(here, 'test', 'write-data.ts'), join(tree, source));
-  const program = join(tree, 'write-data.mjs');
-  await bundle(source, { outfile: program, nodePaths: [join(tree, 'examples', 'node_modules')] });
-  const { signal } = spawnSync(process.execPath, [program, join(vectors, 'data')], { stdio: 'inherit' });
-  if (signal !== 'SIGKILL') throw new Error('write-data.ts has not come to its end');
+  const folder = cleared('data');
+  // The writer imports an example by its relative path, so its copy must be at the same depth as `test/`.
+  mkdirSync(join(tree, 'tests/released'), { recursive: true });
+  const scratch = mkdtempSync(join(tree, 'tests/released/scratch-'));
+  try {
+    for (const file of recipe.dataWriter) cpSync(join(here, 'test', file), join(scratch, file));
+    const outfile = join(scratch, 'writer.mjs');
+    await bundle(join(scratch, recipe.dataWriter[0]), { outfile, nodePaths: [join(tree, 'examples/node_modules')] });
+    const { signal } = spawnSync(process.execPath, [outfile, folder], { stdio: 'inherit' });
+    if (signal !== 'SIGKILL') throw new Error(`${recipe.dataWriter[0]} exited before it had written all data.`);
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+  await pack(folder);
 }
 
-/** Every example, and every program in a README or a guide that runs by itself, as text. */
 function writePrograms(): void {
-  const files = execFileSync('git', ['ls-files'], { cwd: tree, encoding: 'utf8' }).trim().split('\n');
-  for (const file of files.filter((name) => /^examples\/(?!test\/).+\.ts$/.test(name) && !name.includes('config')))
+  const files = git('ls-files').split('\n');
+  writeExamples(files.filter((name) => /^examples\/(?!test\/).+\.ts$/.test(name) && !name.includes('config')));
+  writeSnippets(files.filter((name) => /(?:^|\/)README\.md$|^apps\/docs\/guide\/.+\.md$/.test(name)));
+}
+
+/** Copies the example files that are new or changed, and every file that they import. */
+function writeExamples(files: readonly string[]): void {
+  cleared('examples');
+  const isFrozen = (file: string): boolean =>
+    recipe.earlier.some((earlier) => {
+      const path = join(VECTORS[earlier], file);
+      return existsSync(path) && readFileSync(path).equals(readFileSync(join(tree, file)));
+    });
+  const needed = new Set(files.filter((file) => !isFrozen(file)));
+  // Iterating over a Set also visits the elements that the loop adds.
+  for (const file of needed) {
     cpSync(join(tree, file), join(vectors, file));
-  mkdirSync(join(vectors, 'pages'));
-  for (const page of files.filter((name) => /(?:^|\/)README\.md$|^apps\/docs\/guide\/.+\.md$/.test(name))) {
+    for (const { fileName } of ts.preProcessFile(readFileSync(join(tree, file), 'utf8')).importedFiles)
+      if (fileName.startsWith('.')) needed.add(posix.join(posix.dirname(file), fileName.replace(/\.js$/, '.ts')));
+  }
+}
+
+/** Extracts the programs of Markdown pages. Duplicates are found by content, because names include a line number. */
+function writeSnippets(pages: readonly string[]): void {
+  const [runnable, compiled] = [cleared('pages'), cleared('compiled')];
+  const frozen = new Set(
+    recipe.earlier.flatMap((earlier) => {
+      const folder = join(VECTORS[earlier], 'pages');
+      return readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8'));
+    }),
+  );
+  for (const page of pages) {
     for (const { run, line, language, lines } of extract(page, readFileSync(join(tree, page), 'utf8')).snippets) {
-      const name = `${page.replace(/\.md$/, '').replaceAll('/', '-')}-${line}.${language}`;
-      if (run) writeFileSync(join(vectors, 'pages', name), `${lines.map(({ text }) => text).join('\n')}\n`);
+      const text = `${lines.map((each) => each.text).join('\n')}\n`;
+      if (frozen.has(text) || !(run || (recipe.compiledSnippets && language === 'ts'))) continue;
+      const folder = run ? runnable : compiled;
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, `${page.replace(/\.md$/, '').replaceAll('/', '-')}-${line}.${language}`), text);
     }
   }
 }
 
+function writeExports(): void {
+  writeFileSync(join(vectors, EXPORTS_FILE), gzipSync(`${listExports(tree).join('\n')}\n`, { level: 9 }));
+}
+
+/** Deletes one of the release's vector directories and returns its path. */
+function cleared(name: string): string {
+  const folder = join(vectors, name);
+  rmSync(folder, { recursive: true, force: true });
+  return folder;
+}
+
 function bundle(file: string, options: BuildOptions): Promise<unknown> {
   return build({
-    entryPoints: [join(tree, file)],
+    entryPoints: [file],
     bundle: true,
     platform: 'node',
     format: 'esm',
@@ -71,6 +171,10 @@ function bundle(file: string, options: BuildOptions): Promise<unknown> {
     logLevel: 'warning',
     ...options,
   });
+}
+
+function git(...args: readonly string[]): string {
+  return execFileSync('git', args, { cwd: tree, encoding: 'utf8' }).trim();
 }
 
 function run(program: string, args: readonly string[], cwd: string): void {

@@ -1,4 +1,4 @@
-/** Folders that the code of a release has written, and left behind when it was killed, open with all that was in them. */
+/** The current code recovers all data from directories that a killed process of release 35d365c left behind. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,17 +8,17 @@ import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { unpack } from './packed.js';
-import { VECTORS } from './released-programs.js';
+import { VECTORS } from './releases.js';
 import { decode, encode, Store } from './vectors/examples/http-kv/store.js';
 
 let folder: string;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'released-data-'));
-  await unpack(join(VECTORS, 'data'), folder);
+  await unpack(join(VECTORS['35d365c'], 'data'), folder);
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-test('a log has every record from the last compaction on, and its snapshot', async () => {
+test('a compacted log recovers its snapshot and every record since the compaction', async () => {
   const log = await openLog(join(folder, 'log'));
   const records: string[] = [];
   for await (const { position, bytes } of log.load()) records.push(`${position} ${Buffer.from(bytes)}`);
@@ -33,7 +33,7 @@ test('a log has every record from the last compaction on, and its snapshot', asy
   await log.close();
 });
 
-test('a cluster goes on with its state, its members and its sessions', async () => {
+test('a Raft cluster restarts with its state, members and sessions', async () => {
   const network = memoryNetwork();
   const stores = ['n1', 'n2', 'n3'].map((id) => ({ id, store: new Store() }));
   const nodes = await Promise.all(

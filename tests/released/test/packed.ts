@@ -1,9 +1,9 @@
-/** What a release wrote as bytes lies in `vectors` packed, file by file. */
+/** Binary vectors are stored with each file gzipped separately. */
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 
-/** Writes the files of a packed folder to another, as they were. */
+/** Decompresses every file in `folder` into the directory `to`. */
 export async function unpack(folder: string, to: string): Promise<void> {
   for (const file of await filesIn(folder)) {
     const target = join(to, relative(folder, file).replace(/\.gz$/, ''));
@@ -12,8 +12,10 @@ export async function unpack(folder: string, to: string): Promise<void> {
   }
 }
 
-/** Puts a packed file in the place of each file in a folder. */
+/** Replaces each file in `folder` with its gzipped copy, and deletes lock sockets, which Git cannot store. */
 export async function pack(folder: string): Promise<void> {
+  for (const entry of await readdir(folder, { recursive: true, withFileTypes: true }))
+    if (entry.isSocket()) await rm(join(entry.parentPath, entry.name));
   for (const file of await filesIn(folder)) {
     await writeFile(`${file}.gz`, gzipSync(await readFile(file), { level: 9 }));
     await rm(file);

@@ -1,10 +1,10 @@
 /**
- * Writes data folders by the packages that it finds, and ends without closing them, as a process that is killed:
+ * Writes the data directories of release 35d365c, then kills itself without closing them:
  *
- *     FOLDER/log           records, compacted, with a snapshot beside them
- *     FOLDER/n1, n2, n3    a cluster of `examples/http-kv/store.ts` with sessions, a snapshot and entries after it
+ *     FOLDER/log           a compacted write-ahead log with a snapshot
+ *     FOLDER/n1, n2, n3    a Raft cluster with a session, a snapshot and entries after the snapshot
  *
- * `make.ts` runs it in a checkout of the release.
+ * `make.ts` runs this program in a checkout of that release.
  */
 import { join } from 'node:path';
 import { encodeCommand, withSessions } from '@dsys/raft';
@@ -20,7 +20,7 @@ await writeLog();
 await writeCluster();
 process.kill(process.pid, 'SIGKILL');
 
-/** Opened twice, so that it has two boots. Records 1 to 39 are let go; 40 is what `compact` carried. */
+/** Opens the log twice, so it has two boots. Compaction drops records 1 to 39 and writes record 40. */
 async function writeLog(): Promise<void> {
   const options = { segmentBytes: 16 << 10 };
   const first = await openLog(join(folder, 'log'), options);
@@ -36,7 +36,7 @@ async function writeLog(): Promise<void> {
   for (let i = 41; i <= 60; i++) await second.append([text(`record ${i}`)]);
 }
 
-/** `total` is 1 + 2 + … + 100, by a session that asks for each command twice; `last` is put after the snapshot. */
+/** A session submits 1 + 2 + … + 100, each command twice. `last` is written after the snapshot. */
 async function writeCluster(): Promise<void> {
   const ids = ['n1', 'n2', 'n3'];
   const network = memoryNetwork();
@@ -54,8 +54,8 @@ async function writeCluster(): Promise<void> {
   const { session } = opened.session;
   for (let value = 1; value <= 100; value++) {
     const payload = encode({ op: 'add', key: 'total', value });
-    const asked = encodeCommand({ type: 'command', session, sequence: value, firstUnanswered: value, payload });
-    for (let times = 0; times < 2; times++) await propose(asked);
+    const command = encodeCommand({ type: 'command', session, sequence: value, firstUnanswered: value, payload });
+    for (let times = 0; times < 2; times++) await propose(command);
   }
   for (const node of nodes) {
     const taken = new Promise((resolve) => node.on('snapshot', resolve));
@@ -72,10 +72,10 @@ async function writeCluster(): Promise<void> {
   }
 }
 
-async function until<T>(ask: () => T | undefined | false): Promise<T> {
+async function until<T>(check: () => T | undefined | false): Promise<T> {
   for (;;) {
-    const answer = ask();
-    if (answer) return answer;
+    const result = check();
+    if (result) return result;
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
 }

@@ -1,0 +1,25 @@
+/** Every public name of a release must still exist, if only as a deprecated alias. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { beforeAll, expect, test } from 'vitest';
+import { ROOT } from '../../../scripts/check/program.js';
+import { listExports } from './list-exports.js';
+import { EXPORTS_FILE, VECTORS } from './releases.js';
+
+let current: ReadonlySet<string>;
+beforeAll(() => {
+  current = new Set(listExports(ROOT));
+});
+
+test.each(Object.entries(VECTORS))('every export of %s still exists, with all its members', (_, vectors) => {
+  const released = `${gunzipSync(readFileSync(join(vectors, EXPORTS_FILE)))}`.trimEnd().split('\n');
+  expect(released).toEqual(
+    expect.arrayContaining([
+      '@dsys/raft/driver value RaftNode.bootstrap',
+      '@dsys/raft/driver type RaftNode.propose',
+      '@dsys/raft/driver type BootstrapOptions.transport',
+    ]),
+  );
+  expect(released.filter((name) => !current.has(name))).toEqual([]);
+});

@@ -1,0 +1,38 @@
+import { beforeAll, describe, expect, test } from 'vitest';
+import { pagesIn, ReleasedPrograms } from './released-programs.js';
+import { type Release, VECTORS } from './releases.js';
+
+export interface ProgramSuite {
+  /** Maps each example's command line to the expected end of its output. */
+  readonly examples: Readonly<Record<string, string>>;
+  /** The programs that the examples spawn. */
+  readonly spawned?: readonly string[];
+  /** Number of README and guide programs in the release's vectors. If omitted, they are not run. */
+  readonly pages?: number;
+}
+
+/** Declares tests that run a release's programs against the current packages. */
+export function testPrograms(release: Release, { examples, spawned = [], pages }: ProgramSuite): void {
+  describe(`programs of ${release}`, () => {
+    const pageFiles = pages === undefined ? [] : pagesIn(VECTORS[release]);
+    let programs: ReleasedPrograms;
+    beforeAll(() => {
+      const exampleFiles = [...Object.keys(examples), ...spawned].map((each) => `examples/${each.split(' ')[0]}`);
+      programs = new ReleasedPrograms(VECTORS[release], [...exampleFiles, ...pageFiles]);
+    });
+
+    test.each(Object.entries(examples))('%s ends with "%s" and has no unknown option', async (command, ending) => {
+      const [file, ...args] = command.split(' ');
+      const { status, stdout, output, unknownOptions } = await programs.run(`examples/${file}`, ...args);
+      expect(status, output).toBe(0);
+      expect(stdout.trimEnd().endsWith(ending), output).toBe(true);
+      expect(unknownOptions).toEqual([]);
+    });
+
+    if (pages !== undefined)
+      test('the README and guide programs print their documented output and have no unknown option', async () => {
+        expect(pageFiles).toHaveLength(pages);
+        expect(await programs.runPages(pageFiles)).toEqual({ mismatches: [], unknownOptions: [] });
+      });
+  });
+}
