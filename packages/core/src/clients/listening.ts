@@ -27,7 +27,12 @@ export interface ListenOptions extends DoorOptions {
    * refused.
    */
   readonly tls?: ClientCredentials;
-  /** Whether to answer this request. In plain HTTP, tokens can be read on the way. */
+  /**
+   * Whether to answer this request. In plain HTTP, tokens can be read on the way.
+   *
+   * This function replaces the listener's check of the `Host` header. Do not accept a request by its `address` alone,
+   * because a web page can send requests from a loopback address through DNS rebinding.
+   */
   readonly authorize?: (request: ClientRequest) => boolean | Promise<boolean>;
   /** Most questions that are answered at a time. Further clients are told to ask later. Default 1,024. */
   readonly maxOpen?: number;

@@ -7,6 +7,7 @@
  *
  * @module
  */
+export { type AdminOptions, withAllowedHosts } from './host-check.js';
 export { type IncomingRequest, listenerFor, type OutgoingReply } from './listener.js';
 export {
   BadRequest,

@@ -1,10 +1,13 @@
+import { type AdminOptions, configurable, createHostCheck, isLoopbackAddress } from './host-check.js';
 import { checkRoutes, type Reply, type Routes, replyTo } from './routes.js';
 
 /** The part of `node:http`'s `IncomingMessage` that is used here. */
 export interface IncomingRequest extends AsyncIterable<Uint8Array> {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
-  readonly headers: { readonly 'content-type'?: string | undefined };
+  readonly headers: { readonly 'content-type'?: string | undefined; readonly host?: string | undefined };
+  /** The connection. Its `localAddress` and `encrypted` properties determine whether the `Host` header is checked. */
+  readonly socket?: unknown;
 }
 
 /** The part of `node:http`'s `ServerResponse` that is used here. */
@@ -24,20 +27,45 @@ export interface OutgoingReply {
   off(event: 'close' | 'drain', listener: () => void): unknown;
 }
 
-/** These routes for `createServer` of `node:http` and `node:https`: `(request, response) => …`. Imports nothing of Node's. */
-export function listenerFor(routes: Routes): (request: IncomingRequest, response: OutgoingReply) => void {
+/**
+ * Returns a request listener that serves these routes, for `createServer` from `node:http` or `node:https`.
+ *
+ * On a plaintext loopback connection, the `Host` header must be `localhost`, an IP address or one of `allowedHosts`.
+ * Other requests get status 421, except for the `live` and `ready` probes. This prevents DNS rebinding attacks.
+ */
+export function listenerFor(
+  routes: Routes,
+  options: AdminOptions = {},
+): (request: IncomingRequest, response: OutgoingReply) => void {
   checkRoutes(routes);
-  return (request, response) => {
+  const isAllowed = createHostCheck('listenerFor', options);
+  const listener = (request: IncomingRequest, response: OutgoingReply): void => {
     const left = new AbortController();
     response.on('close', () => left.abort());
     const { method = 'GET', url = '/', headers } = request;
     const path = url.replace(/[?#].*$/s, '');
     const contentType = headers['content-type'] ?? null;
-    void replyTo(routes, { method, path, contentType, body: request, signal: left.signal })
+    // Browsers always send Host, so a request without it does not come from a web page.
+    const { host } = headers;
+    const rejectedHost = host !== undefined && isPlaintextLoopback(request) && !isAllowed(host) ? host : null;
+    void replyTo(routes, { method, path, contentType, body: request, signal: left.signal }, rejectedHost)
       .then((reply) => send(reply, response, left.signal))
       // A reply that fails half way must not look like an end.
       .catch((error: Error) => response.destroy(error));
   };
+  return configurable(listener, (changed) => listenerFor(routes, changed));
+}
+
+function isPlaintextLoopback({ socket }: IncomingRequest): boolean {
+  if (typeof socket !== 'object' || socket === null) return false;
+  const { localAddress, encrypted, destroyed } = socket as {
+    readonly localAddress?: string;
+    readonly encrypted?: boolean;
+    readonly destroyed?: boolean;
+  };
+  if (encrypted === true) return false;
+  // A closed socket no longer reports its address. Its request can still reach a route through asynchronous middleware.
+  return localAddress === undefined ? destroyed === true : isLoopbackAddress(localAddress);
 }
 
 async function send({ status, headers, body }: Reply, response: OutgoingReply, left: AbortSignal): Promise<void> {

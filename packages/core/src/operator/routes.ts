@@ -5,7 +5,7 @@
  *     GET /raft/n1/status ──► { method, path, contentType, body, signal } ──► routes.status.GET ──► 200 and JSON
  *
  *     404 no such route      405 not by this method      413 body too large      415 body not called JSON
- *     400 body wrong         503 the node has ended
+ *     400 body wrong         421 host not allowed        503 the node has ended
  *
  * A protocol writes the routes, and says by a status whether the cluster did what was asked: see `outcomeReply`.
  */
@@ -53,9 +53,20 @@ export function checkRoutes(routes: Routes): void {
     throw wrongType('routes', 'an object of routes', routes);
 }
 
-/** Answers any request; never rejects. */
-export async function replyTo(routes: Routes, question: Question): Promise<Reply> {
+/**
+ * Answers any request; never rejects.
+ *
+ * @param rejectedHost - The request's host if it failed the host check, and otherwise null.
+ */
+export async function replyTo(routes: Routes, question: Question, rejectedHost: string | null): Promise<Reply> {
   const name = question.path.split('/').findLast((part) => part !== '') ?? '';
+  // Probes are exempt because they change nothing, and health checkers send host names of their own.
+  const isProbe = question.method === 'GET' && (name === 'live' || name === 'ready');
+  if (rejectedHost !== null && !isProbe)
+    return problem(
+      421,
+      `Host ${JSON.stringify(rejectedHost.slice(0, 260))} is not allowed. Use localhost or an IP address, or add the name to allowedHosts (see withAllowedHosts in @dsys/core/operator).`,
+    );
   const route = Object.hasOwn(routes, name) ? routes[name]! : null;
   if (route === null)
     return problem(404, `there is ${Object.keys(routes).join(', ')}; not ${JSON.stringify(name.slice(0, 40))}`);

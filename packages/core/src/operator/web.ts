@@ -1,3 +1,4 @@
+import { type AdminOptions, configurable, createHostCheck } from './host-check.js';
 import { checkRoutes, type Routes, replyTo } from './routes.js';
 
 /** Globals of every runtime in which such a server runs, as far as they are used. */
@@ -15,17 +16,27 @@ interface Surroundings {
 /**
  * These routes for servers that speak `Request` and `Response`: Deno, Bun, workers, and frameworks of Node. The handler
  * answers every request, and never rejects.
+ *
+ * A `Request` does not reveal whether it arrived on a loopback address, so the handler checks the host only if
+ * `allowedHosts` is set, and then for every `http:` request. Set it, to `[]` if there is no proxy, whenever the server
+ * listens on loopback without TLS. This prevents DNS rebinding attacks.
  */
-export function handlerFor(routes: Routes): (request: Request) => Promise<Response> {
+export function handlerFor(routes: Routes, options: AdminOptions = {}): (request: Request) => Promise<Response> {
   checkRoutes(routes);
+  const isAllowed = createHostCheck('handlerFor', options);
+  const checksHost = options.allowedHosts !== undefined;
   const { Response } = globalThis as unknown as Surroundings;
-  return async ({ method, url, headers, body, signal }) => {
+  const handler = async ({ method, url, headers, body, signal }: Request): Promise<Response> => {
     const path = url.replace(/^[a-z]+:\/\/[^/]*/i, '').replace(/[?#].*$/s, '');
     const contentType = headers.get('content-type');
-    const reply = await replyTo(routes, { method, path, contentType, body: body && chunksOf(body), signal });
+    const host = headers.get('host') ?? /^[a-z]+:\/\/([^/?#]*)/i.exec(url)?.[1] ?? '';
+    const rejectedHost = checksHost && !/^https:/i.test(url) && !isAllowed(host) ? host : null;
+    const request = { method, path, contentType, body: body && chunksOf(body), signal };
+    const reply = await replyTo(routes, request, rejectedHost);
     const sent = typeof reply.body === 'string' ? reply.body : streamOf(reply.body);
     return new Response(sent, { status: reply.status, headers: reply.headers });
   };
+  return configurable(handler, (changed) => handlerFor(routes, changed));
 }
 
 async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
