@@ -220,3 +220,32 @@ test('B20: the largest NEW-VIEW fits into the largest message', () => {
   expect(length).toBeLessThanOrEqual(largestMessageBytes(cluster));
   expect(length).toBeGreaterThan(0.9 * largestMessageBytes(cluster));
 });
+
+test('B21: a PRE-PREPARE whose batch does not match its digest is ignored', () => {
+  const [hand, other] = [new Hand(), new Hand()];
+  const [signed, swapped] = [prePrepareForN2(hand, 'a'), prePrepareForN2(other, 'b')];
+  hand.hear({ from: 'n1', to: 'n2', message: { ...signed, batch: swapped.batch } });
+  expect(hand.state('n2').slots.size).toBe(0);
+  hand.settle();
+  expect(hand.executed('n2')).toEqual(['a']);
+});
+
+function prePrepareForN2(hand: Hand, operation: string): Extract<PbftMessage, { type: 'prePrepare' }> {
+  hand.ask('n1', operation);
+  hand.flush('n1');
+  return hand.waiting({ type: 'prePrepare', to: 'n2' })[0]!.message as Extract<PbftMessage, { type: 'prePrepare' }>;
+}
+
+test('B22: a forwarded decision is executed only if a quorum signed it', () => {
+  const hand = new Hand();
+  const { batch } = prePrepareForN2(hand, 'a');
+  hand.settle(['n1', 'n3', 'n4']);
+  const decided = hand.state('n4').slots.get(1)!.decided!;
+  const forward = (count: number) => {
+    const certificate = { ...decided, signatures: decided.signatures.slice(-count) };
+    hand.hear({ from: 'n4', to: 'n2', message: { type: 'decided', certificate, batch } });
+    hand.flush('n2');
+    return [...hand.executed('n2')];
+  };
+  expect([1, 2, 3].map(forward)).toEqual([[], [], ['a']]);
+});
