@@ -1,6 +1,6 @@
 import { InvariantViolation } from '@dsys/codec';
 import type { Key } from './dialect.js';
-import { optionsOf, outOfRange, RingError } from './errors.js';
+import { outOfRange, RingError, resolveOptions } from './errors.js';
 import type { RingNode } from './node.js';
 import type { Ring } from './ring.js';
 
@@ -62,7 +62,7 @@ interface Place {
  * hold more than the bound of the smaller m, until it has given some back; it gets nothing new meanwhile.
  */
 export function bounded<N extends RingNode>(ring: Ring<N>, options: BoundedOptions): BoundedLoads<N> {
-  const { epsilon } = optionsOf(options);
+  const { epsilon } = resolveOptions('bounded', options, { epsilon: true });
   if (!(epsilon > 0 && epsilon <= 1000)) throw outOfRange('epsilon', 'above 0 and at most 1000', epsilon);
   return new Loads(ring, epsilon);
 }

@@ -2,7 +2,7 @@ import { xxh32 } from '@dsys/hash';
 import type { RingChange } from './change.js';
 import { defaultDialect } from './default-dialect.js';
 import { type Key, RING_SEED, type RingDialect } from './dialect.js';
-import { optionsOf, outOfRange, wrongType } from './errors.js';
+import { outOfRange, requireOptions, wrongType } from './errors.js';
 import type { Member, RingNode, RingNodeObject } from './node.js';
 import type { OwnersOptions, Ranked, Removable, Weighted } from './placement.js';
 import { checkLists } from './placement.js';
@@ -178,7 +178,7 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
 
 /** Checks everything, then makes the points. */
 export function partsOf<N extends RingNode>(nodes: Iterable<N>, options: RingOptions = {}): RingParts<N> {
-  const { dialect = defaultDialect } = optionsOf(options);
+  const { dialect = defaultDialect } = requireOptions(options);
   // A caller may have passed `twemproxy` instead of `twemproxy()`, or the name of a dialect.
   if (typeof dialect?.pointsPerNode !== 'object')
     throw wrongType('dialect', 'a dialect, such as twemproxy() gives', dialect);

@@ -1,5 +1,5 @@
 import type { RingDialect } from './dialect.js';
-import { optionsOf, outOfRange, RingError, wrongType } from './errors.js';
+import { outOfRange, RingError, resolveOptions, wrongType } from './errors.js';
 import type { RingNode } from './node.js';
 import { copiesOf, MigrationPlan, type PlanRange } from './plan.js';
 import type { PointTable } from './points.js';
@@ -36,7 +36,12 @@ export interface PlanSide {
  * over the points of both rings.
  */
 export function diff(before: PlanSide, after: PlanSide, options: DiffOptions = {}): MigrationPlan {
-  const { replicas = 1, spread } = optionsOf(options);
+  const { replicas = 1, spread } = resolveOptions(
+    'diff',
+    options,
+    { replicas: true, spread: true },
+    { suggestions: { n: 'replicas', replicationFactor: 'replicas' } },
+  );
   for (const [name, side] of Object.entries({ before, after }))
     if (typeof side?.dialect !== 'object') throw wrongType(name, 'a ring', side);
   if (before.dialect.name !== after.dialect.name)

@@ -1,6 +1,6 @@
 import { mustBe } from '@dsys/codec';
 
-export { type BadOption, optionsOf, outOfRange, wrongType } from '@dsys/codec';
+export { type BadOption, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
 /**
  * The reason of a `RingError`. Codes are stable. Compare `error.code`, since two installed copies break `instanceof`.

@@ -1,6 +1,6 @@
 import { xxh32 } from '@dsys/hash';
 import { type Key, RING_SEED } from './dialect.js';
-import { optionsOf, outOfRange } from './errors.js';
+import { outOfRange, requireOptions, resolveOptions } from './errors.js';
 import { filledTable } from './maglev-table.js';
 import type { Member, RingNode, RingNodeObject } from './node.js';
 import { type Ownership, ownershipOf } from './ownership.js';
@@ -47,7 +47,7 @@ export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removab
   static of<N extends RingNodeObject>(nodes: Iterable<N>, options?: MaglevOptions): Maglev<N>;
   static of<N extends RingNode>(nodes: Iterable<N>, options?: MaglevOptions): Maglev<N>;
   static of<N extends RingNode>(nodes: Iterable<N>, options: MaglevOptions = {}): Maglev<N> {
-    const { tableSize = 65_537 } = optionsOf(options);
+    const { tableSize = 65_537 } = resolveOptions('Maglev.of', options, { tableSize: true });
     if (!(Number.isInteger(tableSize) && tableSize >= 3 && tableSize <= MAX_TABLE_SIZE && isPrime(tableSize)))
       throw outOfRange('tableSize', `a prime 3..${MAX_TABLE_SIZE}`, tableSize);
     return new Maglev(Roster.of(nodes), tableSize);
@@ -101,7 +101,7 @@ export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removab
    * also move others.
    */
   owners(key: Key, options: OwnersOptions<N>): N[] {
-    optionsOf(options);
+    requireOptions(options);
     let entry = xxh32(key, RING_SEED) % this.tableSize;
     const nextNode = (): number => {
       const node = this.#table[entry]!;

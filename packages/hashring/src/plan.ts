@@ -1,6 +1,6 @@
 import { defaultDialect } from './default-dialect.js';
 import type { Key, RingDialect } from './dialect.js';
-import { expectJson, optionsOf } from './errors.js';
+import { expectJson, resolveOptions } from './errors.js';
 import { compareUtf8 } from './node.js';
 import { CIRCLE } from './points.js';
 import { checkDialect } from './ring-bytes.js';
@@ -64,7 +64,7 @@ export class MigrationPlan {
    * default nor passed.
    */
   static from(json: PlanJson, options: { readonly dialect?: RingDialect | undefined } = {}): MigrationPlan {
-    const { dialect = defaultDialect } = optionsOf(options);
+    const { dialect = defaultDialect } = resolveOptions('MigrationPlan.from', options, { dialect: true });
     return new MigrationPlan(readPlan(json, dialect));
   }
 

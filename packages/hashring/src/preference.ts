@@ -1,4 +1,4 @@
-import { optionsOf, outOfRange, wrongType } from './errors.js';
+import { outOfRange, requireOptions, wrongType } from './errors.js';
 import type { RingNode } from './node.js';
 import type { OwnersOptions } from './placement.js';
 import { listed, type Roster } from './roster.js';
@@ -18,7 +18,7 @@ export function preferenceList<N extends RingNode>(
   order: NodeOrder,
   options: OwnersOptions<N>,
 ): number[] {
-  const { n, spread, skip } = optionsOf(options);
+  const { n, spread, skip } = requireOptions(options);
   if (!Number.isInteger(n) || n < 1) throw outOfRange('n', 'an integer of 1 or more', n);
   if (spread !== undefined && spread !== 'zone') throw wrongType('spread', "'zone' or absent", spread);
   const isDown = typeof skip === 'function' ? skip : undefined;

@@ -2,7 +2,7 @@ import { previewOf, type RingChange, type RingPreview } from './change.js';
 import { CoreRing, partsOf, type RingOptions } from './core-ring.js';
 import { defaultDialect } from './default-dialect.js';
 import type { Key, RingDialect } from './dialect.js';
-import { expectJson, optionsOf, RingError } from './errors.js';
+import { expectJson, RingError, resolveOptions } from './errors.js';
 import { type Explanation, explanationOf, pointsInOrder, type RingPoint } from './explain.js';
 import { type Member, memberOf, type RingNode, type RingNodeObject } from './node.js';
 import { type Ownership, ownershipOf, type RingRange, rangesOf, sharesOf } from './ownership.js';
@@ -37,7 +37,13 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   static override of(nodes: Iterable<string>, options?: RingOptions): Ring<string>;
   static override of<N extends RingNodeObject>(nodes: Iterable<N>, options?: RingOptions): Ring<N>;
   static override of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): Ring<N>;
-  static override of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): Ring<N> {
+  static override of<N extends RingNode>(nodes: Iterable<N>, options: RingOptions = {}): Ring<N> {
+    resolveOptions(
+      'Ring.of',
+      options,
+      { pointsPerNode: true, dialect: true },
+      { suggestions: { vnodes: 'pointsPerNode', virtualNodes: 'pointsPerNode', replicas: 'pointsPerNode' } },
+    );
     return new Ring(partsOf(nodes, options));
   }
 
@@ -49,7 +55,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   static from(source: Uint8Array | RingJson, options?: { readonly dialect?: RingDialect | undefined }): Ring<Member>;
   static from<N extends RingNode>(source: Uint8Array | RingJson, options: RestoreOptions<N>): Ring<N>;
   static from(source: Uint8Array | RingJson, options: Partial<RestoreOptions<RingNode>> = {}): Ring<RingNode> {
-    const { dialect = defaultDialect, revive } = optionsOf(options);
+    const { dialect = defaultDialect, revive } = resolveOptions('Ring.from', options, { dialect: true, revive: true });
     // `isView` is also true for arrays of another realm (`node:vm`, an iframe).
     const ring = ArrayBuffer.isView(source)
       ? readRingBytes(source, dialect, ({ members, pointsPerNode }) => Ring.of(members, { dialect, pointsPerNode }))
@@ -82,7 +88,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
 
   /** Explains the place of this key. `next` is the number of failover nodes to list, default 2. */
   explain(key: Key, options: { readonly next?: number | undefined } = {}): Explanation<N> {
-    const { next = 2 } = optionsOf(options);
+    const { next = 2 } = resolveOptions('Ring.explain', options, { next: true });
     return explanationOf(this, key, this.walk(key), next);
   }
 

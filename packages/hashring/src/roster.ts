@@ -1,5 +1,5 @@
 import type { RingChange } from './change.js';
-import { optionsOf, RingError, wrongType } from './errors.js';
+import { RingError, requireOptions, wrongType } from './errors.js';
 import { checkedWeight, compareUtf8, type Member, memberOf, type RingNode } from './node.js';
 
 /** A node on a roster. */
@@ -70,7 +70,7 @@ export class Roster<N extends RingNode> {
   }
 
   changed<M extends RingNode>(change: RingChange<M>): RosterChange<N | M> {
-    const { remove = [], reweight = {}, add = [] } = optionsOf(change);
+    const { remove = [], reweight = {}, add = [] } = requireOptions(change);
     const removed = new Set(listed('remove', remove, (id) => this.at(id)));
     const weights = new Map(
       (Reflect.ownKeys(reweight) as string[]).map((id) => [this.at(id), checkedWeight(reweight[id]!)]),

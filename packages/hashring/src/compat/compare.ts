@@ -1,6 +1,6 @@
 import { xxh64Lanes } from '@dsys/hash';
 import type { Key, RingDialect } from '../dialect.js';
-import { optionsOf, outOfRange, wrongType } from '../errors.js';
+import { outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { idOf, type RingNode } from '../node.js';
 import type { Placement } from '../placement.js';
 import type { Flow } from '../plan.js';
@@ -57,7 +57,7 @@ export function compare<N extends RingNode>(
   nodes: Iterable<N>,
   options: CompareOptions = {},
 ): Comparison {
-  const { keys, sampleSize = 100_000 } = optionsOf(options);
+  const { keys, sampleSize = 100_000 } = resolveOptions('compare', options, { keys: true, sampleSize: true });
   if (!(Number.isInteger(sampleSize) && sampleSize >= 1))
     throw outOfRange('sampleSize', 'an integer of 1 or more', sampleSize);
   if (typeof nodes?.[Symbol.iterator] !== 'function' || typeof nodes === 'string')

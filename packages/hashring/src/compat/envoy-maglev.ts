@@ -1,7 +1,7 @@
 import { xxh64Lanes } from '@dsys/hash';
 import type { RingChange } from '../change.js';
 import type { Key } from '../dialect.js';
-import { optionsOf, outOfRange } from '../errors.js';
+import { outOfRange, resolveOptions } from '../errors.js';
 import type { Member, RingNode } from '../node.js';
 import type { Removable, Weighted } from '../placement.js';
 import { checkLists } from '../placement.js';
@@ -58,7 +58,7 @@ export class EnvoyMaglev<N extends RingNode = RingNode> implements Removable<N>,
    * weight is no whole number.
    */
   static of<N extends RingNode>(nodes: Iterable<N>, options: EnvoyMaglevOptions = {}): EnvoyMaglev<N> {
-    const { tableSize = 65_537 } = optionsOf(options);
+    const { tableSize = 65_537 } = resolveOptions('EnvoyMaglev.of', options, { tableSize: true });
     if (!isPrime(tableSize) || tableSize > 5_000_011) throw outOfRange('tableSize', 'a prime, 2..5000011', tableSize);
     return new EnvoyMaglev(Roster.of(nodes), tableSize);
   }

@@ -1,6 +1,6 @@
 import { murmur64aLanes, xxh64Lanes } from '@dsys/hash';
 import type { Key } from '../dialect.js';
-import { optionsOf, outOfRange } from '../errors.js';
+import { outOfRange, resolveOptions } from '../errors.js';
 import type { Member } from '../node.js';
 import { checkPointCount } from '../points.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
@@ -41,7 +41,11 @@ export interface EnvoyRingOptions {
  * minimumRingSize: … }), nodes)`.
  */
 export function envoyRing(options: EnvoyRingOptions = {}): CompatDialect {
-  const { minimumRingSize = 1024, maximumRingSize = 8_388_608, hashFunction = 'XX_HASH' } = optionsOf(options);
+  const {
+    minimumRingSize = 1024,
+    maximumRingSize = 8_388_608,
+    hashFunction = 'XX_HASH',
+  } = resolveOptions('envoyRing', options, { minimumRingSize: true, maximumRingSize: true, hashFunction: true });
   checkSize('minimumRingSize', minimumRingSize);
   checkSize('maximumRingSize', maximumRingSize);
   if (minimumRingSize > maximumRingSize)

@@ -1,6 +1,6 @@
 import { crc32, djb2, haproxyAvalanche, sdbm, wt6, xxh64 } from '@dsys/hash';
 import type { Key } from '../dialect.js';
-import { optionsOf, outOfRange, wrongType } from '../errors.js';
+import { outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
 /** The functions of `hash-type consistent FUNCTION`. */
@@ -46,7 +46,11 @@ export interface HaproxyOptions {
  * must, and the plan of `diff` tells what that is.
  */
 export function haproxy(options: HaproxyOptions = {}): CompatDialect {
-  const { hash = 'sdbm', avalanche = options.hash === undefined, ids = 'numeric' } = optionsOf(options);
+  const {
+    hash = 'sdbm',
+    avalanche = options.hash === undefined,
+    ids = 'numeric',
+  } = resolveOptions('haproxy', options, { hash: true, avalanche: true, ids: true });
   if (!Object.hasOwn(KEY_HASHES, hash)) throw outOfRange('hash', 'one of sdbm, djb2, wt6, crc32', hash);
   const keyHash = KEY_HASHES[hash];
   const function_ = `${hash}${avalanche ? ',avalanche' : ''}`;

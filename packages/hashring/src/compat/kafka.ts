@@ -1,5 +1,5 @@
 import { crc32, murmur2 } from '@dsys/hash';
-import { optionsOf, outOfRange, wrongType } from '../errors.js';
+import { outOfRange, resolveOptions, wrongType } from '../errors.js';
 import type { RingNode } from '../node.js';
 import type { Placement } from '../placement.js';
 import { checkLists } from '../placement.js';
@@ -70,7 +70,7 @@ export class KafkaPartitions<N extends RingNode = RingNode> implements Placement
     nodes: Iterable<N>,
     options: { readonly client?: KafkaClient } = {},
   ): KafkaPartitions<N> {
-    const { client = 'java' } = optionsOf(options);
+    const { client = 'java' } = resolveOptions('KafkaPartitions.of', options, { client: true });
     checkClient(client);
     return new KafkaPartitions(Roster.of(nodes, false).nodes, client);
   }

@@ -1,5 +1,5 @@
 import type { ByteSign } from '@dsys/hash';
-import { optionsOf } from '../errors.js';
+import { resolveOptions } from '../errors.js';
 import type { Member } from '../node.js';
 import { shortAddress } from './address.js';
 import { ketamaPoints, MD5_POINTS } from './ketama.js';
@@ -38,7 +38,7 @@ export interface LibmemcachedOptions {
  * Migrate: no other dialect hashes keys like this, so nearly all move: fill a new cache beside the old one.
  */
 export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
-  const { hash = 'default', char = 'signed' } = optionsOf(options);
+  const { hash = 'default', char = 'signed' } = resolveOptions('libmemcached', options, { hash: true, char: true });
   const { name: keyHashName, hash: keyHash } = hashNamed(LIBMEMCACHED_HASHES, hash, char);
   const weighted = (members: readonly Member[]): boolean => members.some(({ weight }) => weight > 1);
   return {
@@ -78,7 +78,7 @@ export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
  * another dialect key by key, `compare` tells how many.
  */
 export function libmemcachedWeighted(options: LibmemcachedOptions = {}): CompatDialect {
-  const { hash = 'md5', char = 'signed' } = optionsOf(options);
+  const { hash = 'md5', char = 'signed' } = resolveOptions('libmemcachedWeighted', options, { hash: true, char: true });
   const keyHash = hashNamed(LIBMEMCACHED_HASHES, hash, char);
   return {
     name: dialectName('libmemcached-ketama-weighted', 'md5', hash, char),

@@ -1,4 +1,4 @@
-import { optionsOf, outOfRange } from '../errors.js';
+import { outOfRange, resolveOptions } from '../errors.js';
 import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
 import { npmHashringDigests, sharesOf } from './point-count.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
@@ -18,7 +18,11 @@ export interface NpmDialectOptions {
  * the rules and their faults; servers with their own `vnodes` are not covered, since a node has only a weight.
  */
 export function npmHashringDialect(options: NpmDialectOptions = {}): CompatDialect {
-  const { vnodeCount = 40, replicas = 4, defaultPort } = optionsOf(options);
+  const {
+    vnodeCount = 40,
+    replicas = 4,
+    defaultPort,
+  } = resolveOptions('npmHashringDialect', options, { vnodeCount: true, replicas: true, defaultPort: true });
   if (!(Number.isInteger(vnodeCount) && vnodeCount >= 1 && vnodeCount <= 65_536)) {
     throw outOfRange('vnodeCount', 'an integer, 1..65536', vnodeCount);
   }

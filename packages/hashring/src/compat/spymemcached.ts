@@ -1,4 +1,4 @@
-import { optionsOf } from '../errors.js';
+import { resolveOptions } from '../errors.js';
 import { fullAddress } from './address.js';
 import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
 import { weightedPoints } from './libmemcached.js';
@@ -38,7 +38,7 @@ export interface SpymemcachedOptions {
  * `LIBMEMCACHED` has the labels of `libmemcachedWeighted()`.
  */
 export function spymemcached(options: SpymemcachedOptions = {}): CompatDialect {
-  const { client = 'libmemcached' } = optionsOf(options);
+  const { client = 'libmemcached' } = resolveOptions('spymemcached', options, { client: true });
   const common = {
     bits: 32,
     search: 'at-or-above',

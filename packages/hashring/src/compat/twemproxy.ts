@@ -1,6 +1,6 @@
 import { type ByteSign, keyBytes } from '@dsys/hash';
 import type { Key } from '../dialect.js';
-import { optionsOf, outOfRange } from '../errors.js';
+import { outOfRange, resolveOptions } from '../errors.js';
 import { compareUtf8, type Member } from '../node.js';
 import { taggedPart } from './hash-tag.js';
 import { MD5_POINTS } from './ketama.js';
@@ -42,7 +42,11 @@ export interface TwemproxyOptions {
  * moving keys.
  */
 export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {
-  const { hash = 'fnv1a_64', hashTag, char = 'signed' } = optionsOf(options);
+  const {
+    hash = 'fnv1a_64',
+    hashTag,
+    char = 'signed',
+  } = resolveOptions('twemproxy', options, { hash: true, hashTag: true, char: true });
   const keyHash = hashNamed(TWEMPROXY_HASHES, hash, char);
   if (hashTag !== undefined && !/^[\x01-\x7f]{2}$/.test(hashTag))
     throw outOfRange('hashTag', 'two ASCII characters', hashTag);
