@@ -7,12 +7,12 @@
  * `fuse-hash.ts` finds the three places, and `fuse-build.ts` the numbers.
  */
 import {
-  optionsOf,
   outOfRange,
   readFixedBytes,
   readU8,
   readU32,
   readU64Lanes,
+  resolveOptions,
   writeFixedBytes,
   writeU8,
   writeU32,
@@ -68,7 +68,7 @@ export class BinaryFuseFilter {
    * `RangeError` for more than 2^28. Takes 0.5 to 0.9 µs and some 40 bytes of passing memory a key.
    */
   static build(keys: KeyBatch, options: FuseOptions = {}): BinaryFuseFilter {
-    const { fingerprintBits = 8 } = optionsOf(options);
+    const { fingerprintBits = 8 } = resolveOptions('BinaryFuseFilter.build', options, { fingerprintBits: true });
     if (fingerprintBits !== 8 && fingerprintBits !== 16)
       throw outOfRange('fingerprintBits', '8 or 16', fingerprintBits);
     const hashes = new DistinctHashes();
@@ -82,7 +82,7 @@ export class BinaryFuseFilter {
    * order.
    */
   static ofHashes(hashes: BigUint64Array, options: FuseOptions = {}): BinaryFuseFilter {
-    const { fingerprintBits = 8 } = optionsOf(options);
+    const { fingerprintBits = 8 } = resolveOptions('BinaryFuseFilter.ofHashes', options, { fingerprintBits: true });
     if (fingerprintBits !== 8 && fingerprintBits !== 16)
       throw outOfRange('fingerprintBits', '8 or 16', fingerprintBits);
     if (Object.prototype.toString.call(hashes) !== '[object BigUint64Array]')

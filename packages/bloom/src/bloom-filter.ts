@@ -1,11 +1,11 @@
 import {
   type ByteReader,
   type ByteWriter,
-  optionsOf,
   outOfRange,
   readFixedBytes,
   readU8,
   readU32,
+  resolveOptions,
   writeU8,
   writeU32,
 } from '@dsys/codec';
@@ -13,10 +13,17 @@ import type { HashedKey, Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch, settleKeys, waits } from '@dsys/hash/batch';
 import { answersInBatches } from './answers.js';
 import { insertAll, searchAll } from './bits.js';
-import { type BloomFilterParts, CoreBloomFilter } from './core-bloom-filter.js';
+import { type BloomFilterParts, CoreBloomFilter, type MadeOfParts } from './core-bloom-filter.js';
 import { openSketch, readWords, sealSketch, writeWords } from './format.js';
 import { insertBySimd } from './kernel.js';
-import { type BloomLayout, checkParameters, MAX_BITS } from './sizing.js';
+import {
+  type BloomLayout,
+  checkParameters,
+  ITEM_OPTIONS,
+  type ItemOptions,
+  MAX_BITS,
+  SIZING_POLICY,
+} from './sizing.js';
 
 const KIND = 'bloom';
 const LAYOUTS: readonly BloomLayout[] = ['split-block', 'classic'];
@@ -44,6 +51,12 @@ export interface FromBytesOptions {
  * `BloomFilter.fromBytes` and `new BloomFilter(parts)` restore a filter.
  */
 export class BloomFilter extends CoreBloomFilter {
+  /** Creates the smallest filter that keeps `falsePositiveRate` with `expected` items. Warns about unknown options. */
+  static override forItems<F extends CoreBloomFilter>(this: MadeOfParts<F>, options: ItemOptions): F {
+    // biome-ignore lint/complexity/noThisInStatic: `super` passes the subclass on as `this`.
+    return super.forItems<F>(resolveOptions('BloomFilter.forItems', options, ITEM_OPTIONS, SIZING_POLICY));
+  }
+
   /**
    * Adds a key. A short string may wait, to be hashed together with later ones, until the filter is read in any way. It
    * never waits once other code has the words (`words`, `toParts`, `new BloomFilter(parts)`, a view), since that code
@@ -93,7 +106,7 @@ export class BloomFilter extends CoreBloomFilter {
    * as a view.
    */
   static fromBytes(bytes: Uint8Array, options: FromBytesOptions = {}): BloomFilter {
-    const { view = false } = optionsOf(options);
+    const { view = false } = resolveOptions('BloomFilter.fromBytes', options, { view: true });
     const reader = openSketch(bytes, KIND, PARAMETER_BYTES + MAX_BITS / 8);
     const parts = readFilter(reader, view);
     reader.end();

@@ -7,9 +7,9 @@ import {
   type BloomLayout,
   type BloomParameters,
   checkParameters,
+  computePlan,
   type ItemOptions,
   type LooseParameters,
-  planBloomFilter,
 } from './sizing.js';
 import { insertIntoBlock, isInBlock, rateOfBlocks } from './split-block.js';
 
@@ -49,7 +49,7 @@ export class CoreBloomFilter implements BloomParameters {
    * beyond 2^32 bits.
    */
   static forItems<F extends CoreBloomFilter>(this: MadeOfParts<F>, options: ItemOptions): F {
-    return CoreBloomFilter.#alone(new this(emptyParts(planBloomFilter(options))));
+    return CoreBloomFilter.#alone(new this(emptyParts(computePlan(options))));
   }
 
   /** Makes an empty filter of given parameters. Throws `RangeError` for a bad one. */

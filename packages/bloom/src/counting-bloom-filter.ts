@@ -8,11 +8,11 @@
  * removed. With 4 bits that is rare: at the planned fill one counter in 10^15 is (ibid.).
  */
 import {
-  optionsOf,
   outOfRange,
   readFixedBytes,
   readU8,
   readU32,
+  resolveOptions,
   writeFixedBytes,
   writeU8,
   writeU32,
@@ -25,7 +25,7 @@ import { BloomFilter } from './bloom-filter.js';
 import { checkAlike, moved } from './errors.js';
 import { openSketch, sealSketch } from './format.js';
 import { multiplyHigh } from './multiply-high.js';
-import { MAX_BITS, MAX_HASHES, planBloomFilter } from './sizing.js';
+import { MAX_BITS, MAX_HASHES, planBloomFilter, SIZING_POLICY } from './sizing.js';
 
 const KIND = 'bloom-c';
 /** Width, hashes, words of counters. */
@@ -82,14 +82,31 @@ export class CountingBloomFilter {
    * beyond 2^32 bits.
    */
   static forItems(options: CountingOptions): CountingBloomFilter {
-    const { expected, falsePositiveRate, counterBits = 4 } = optionsOf(options);
+    const {
+      expected,
+      falsePositiveRate,
+      counterBits = 4,
+    } = resolveOptions(
+      'CountingBloomFilter.forItems',
+      options,
+      { expected: true, falsePositiveRate: true, counterBits: true },
+      SIZING_POLICY,
+    );
     const { bitCount, hashCount } = planBloomFilter({ expected, falsePositiveRate, layout: 'classic' });
     return CountingBloomFilter.create({ counterCount: bitCount, hashCount, counterBits });
   }
 
   /** Makes an empty filter of given parameters. Throws `RangeError` for a bad one. */
   static create(options: CountingParameters): CountingBloomFilter {
-    const { counterCount, hashCount, counterBits = 4 } = optionsOf(options);
+    const {
+      counterCount,
+      hashCount,
+      counterBits = 4,
+    } = resolveOptions('CountingBloomFilter.create', options, {
+      counterCount: true,
+      hashCount: true,
+      counterBits: true,
+    });
     check({ counterCount, hashCount, counterBits });
     return new CountingBloomFilter({
       counterBits,

@@ -8,7 +8,7 @@
  *
  * The filter has no clock. Call `rotate` by your own clock, or after a number of keys.
  */
-import { optionsOf, outOfRange, readU8, writeU8 } from '@dsys/codec';
+import { outOfRange, readU8, resolveOptions, writeU8 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { answersOf } from './answers.js';
@@ -17,7 +17,7 @@ import { BloomFilter, filterBytes, readFilter, writeFilter } from './bloom-filte
 import type { BloomFilterParts } from './core-bloom-filter.js';
 import { checkAlike } from './errors.js';
 import { MAX_PAYLOAD_BYTES, openSketch, sealSketch } from './format.js';
-import { type ItemOptions, planBloomFilter } from './sizing.js';
+import { computePlan, type ItemOptions, SIZING_POLICY } from './sizing.js';
 
 const KIND = 'bloom-r';
 const MAX_GENERATIONS = 255;
@@ -49,11 +49,20 @@ export class RotatingBloomFilter {
 
   /** Makes an empty filter for a number of items a generation. Throws `RangeError` for a bad option. */
   static forItems(options: RotatingOptions): RotatingBloomFilter {
-    const { generations = 2, falsePositiveRate: wanted, ...items } = optionsOf(options);
+    const {
+      generations = 2,
+      falsePositiveRate: wanted,
+      ...items
+    } = resolveOptions(
+      'RotatingBloomFilter.forItems',
+      options,
+      { expected: true, falsePositiveRate: true, layout: true, generations: true },
+      SIZING_POLICY,
+    );
     checkGenerations(generations);
     // A key is found in none of g generations with the chance (1 − p)^g, which is 1 − the rate.
     const falsePositiveRate = wanted > 0 && wanted < 1 ? -Math.expm1(Math.log1p(-wanted) / generations) : wanted;
-    const plan = planBloomFilter({ ...items, falsePositiveRate });
+    const plan = computePlan({ ...items, falsePositiveRate });
     const empty = (): BloomFilterParts => ({ ...plan, words: new Uint32Array(plan.bitCount / 32) });
     return new RotatingBloomFilter({ generations: Array.from({ length: generations }, empty) });
   }

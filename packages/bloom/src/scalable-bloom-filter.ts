@@ -9,7 +9,17 @@
  *
  * The rates of all possible layers add up to P, so the whole filter keeps its rate.
  */
-import { optionsOf, outOfRange, readF64, readU8, readU64Number, writeF64, writeU8, writeU64Number } from '@dsys/codec';
+import {
+  outOfRange,
+  readF64,
+  readU8,
+  readU64Number,
+  requireOptions,
+  resolveOptions,
+  writeF64,
+  writeU8,
+  writeU64Number,
+} from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { answersOf } from './answers.js';
@@ -63,6 +73,12 @@ export class ScalableBloomFilter {
 
   /** Makes an empty filter. Throws `RangeError` for a bad option. */
   static create(options: ScalableOptions): ScalableBloomFilter {
+    resolveOptions(
+      'ScalableBloomFilter.create',
+      options,
+      { falsePositiveRate: true, initialCapacity: true, growth: true, tightening: true },
+      { suggestions: { expected: 'initialCapacity', errorRate: 'falsePositiveRate' } },
+    );
     return new ScalableBloomFilter({ ...withDefaults(options), layers: [] });
   }
 
@@ -218,7 +234,7 @@ export class ScalableBloomFilter {
 }
 
 function withDefaults(options: ScalableOptions): Required<ScalableOptions> {
-  const { falsePositiveRate, initialCapacity = 1024, growth = 2, tightening = 0.5 } = optionsOf(options);
+  const { falsePositiveRate, initialCapacity = 1024, growth = 2, tightening = 0.5 } = requireOptions(options);
   if (!(falsePositiveRate > 0 && falsePositiveRate < 1))
     throw outOfRange('falsePositiveRate', 'above 0 and below 1', falsePositiveRate);
   if (!(Number.isSafeInteger(initialCapacity) && initialCapacity >= 1))

@@ -12,7 +12,7 @@
  *     classic        4.8      9.6      14.4     19.2
  *     split-block    6.0      10.5     16.9     26.3
  */
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { type OptionNames, outOfRange, requireOptions, resolveOptions, type UnknownOptionPolicy } from '@dsys/codec';
 import { BLOCK_WORDS } from './split-block.js';
 
 /** The layout of a key's bits: all in one block of 256 bits, as in Parquet, or anywhere in the filter. */
@@ -57,7 +57,12 @@ const CLASSIC_BELOW = 0.001;
  * bits.
  */
 export function planBloomFilter(options: ItemOptions): BloomPlan {
-  const { expected, falsePositiveRate, layout = 'auto' } = optionsOf(options);
+  return computePlan(resolveOptions('planBloomFilter', options, ITEM_OPTIONS, SIZING_POLICY));
+}
+
+/** {@link planBloomFilter} without the check of option names, which `/lean` omits. */
+export function computePlan(options: ItemOptions): BloomPlan {
+  const { expected, falsePositiveRate, layout = 'auto' } = requireOptions(options);
   if (!(Number.isSafeInteger(expected) && expected >= 1)) throw outOfRange('expected', 'an integer from 1', expected);
   if (!(falsePositiveRate > 0 && falsePositiveRate < 1))
     throw outOfRange('falsePositiveRate', 'above 0 and below 1', falsePositiveRate);
@@ -132,7 +137,7 @@ export function classicRate(bitsPerItem: number, hashCount: number): number {
 
 /** Throws if a filter can't have these parameters. Returns them, with the 8 hashes of a split-block. */
 export function checkParameters(options: BloomParameters | LooseParameters): BloomParameters {
-  const { layout, bitCount, hashCount } = optionsOf(options);
+  const { layout, bitCount, hashCount } = requireOptions(options);
   const isSplit = layout === 'split-block';
   if (!isSplit && layout !== 'classic') throw outOfRange('layout', "'split-block' or 'classic'", layout);
   const unit = isSplit ? BLOCK_BITS : 32;
@@ -149,3 +154,10 @@ export function checkParameters(options: BloomParameters | LooseParameters): Blo
 export type LooseParameters =
   | { readonly layout: 'split-block'; readonly bitCount: number; readonly hashCount?: 8 }
   | { readonly layout: 'classic'; readonly bitCount: number; readonly hashCount: number };
+
+export const ITEM_OPTIONS: OptionNames<ItemOptions> = { expected: true, falsePositiveRate: true, layout: true };
+
+/** Suggestions for the option names that other Bloom filter libraries use. */
+export const SIZING_POLICY: UnknownOptionPolicy = {
+  suggestions: { errorRate: 'falsePositiveRate', fpp: 'falsePositiveRate', capacity: 'expected' },
+};

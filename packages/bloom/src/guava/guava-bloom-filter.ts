@@ -8,7 +8,16 @@
  * The funnel's bytes of a key are hashed by MurmurHash3_x64_128 with seed 0. With the halves h1 and h2, the i-th bit is
  * at `((h1 + i * h2) & 2^63 − 1) % bits`. (Guava, `BloomFilterStrategies`; checked against Guava 31.1.)
  */
-import { ByteReader, ByteWriter, optionsOf, outOfRange, readFixedBytes, readU8, writeU8, wrongType } from '@dsys/codec';
+import {
+  ByteReader,
+  ByteWriter,
+  outOfRange,
+  readFixedBytes,
+  readU8,
+  resolveOptions,
+  writeU8,
+  wrongType,
+} from '@dsys/codec';
 import { type Key, murmur3_x64_128Lanes } from '@dsys/hash';
 import { checkAlike } from '../errors.js';
 import { modulo64 } from '../modulo.js';
@@ -58,7 +67,17 @@ export class GuavaBloomFilter {
    * bits.
    */
   static create(options: GuavaOptions): GuavaBloomFilter {
-    const { expectedInsertions, fpp = 0.03, strategy = 'MURMUR128_MITZ_64', hashesFrom = 'bits' } = optionsOf(options);
+    const {
+      expectedInsertions,
+      fpp = 0.03,
+      strategy = 'MURMUR128_MITZ_64',
+      hashesFrom = 'bits',
+    } = resolveOptions(
+      'GuavaBloomFilter.create',
+      options,
+      { expectedInsertions: true, fpp: true, strategy: true, hashesFrom: true },
+      { suggestions: { falsePositiveRate: 'fpp', errorRate: 'fpp' } },
+    );
     if (!(Number.isSafeInteger(expectedInsertions) && expectedInsertions >= 0))
       throw outOfRange('expectedInsertions', 'an integer from 0', expectedInsertions);
     if (!(fpp > 0 && fpp < 1)) throw outOfRange('fpp', 'above 0 and below 1', fpp);

@@ -11,9 +11,9 @@
 import {
   ByteReader,
   ByteWriter,
-  optionsOf,
   outOfRange,
   readZigzag,
+  resolveOptions,
   writeFixedBytes,
   writeU8,
   writeZigzag,
@@ -91,7 +91,10 @@ export function writeParquetBloomFilter(filter: CoreBloomFilter): Uint8Array<Arr
  * Parquet's writers do, and at most 2^30.
  */
 export function parquetBitCount(options: Pick<ItemOptions, 'expected' | 'falsePositiveRate'>): number {
-  const { expected, falsePositiveRate } = optionsOf(options);
+  const { expected, falsePositiveRate } = resolveOptions('parquetBitCount', options, {
+    expected: true,
+    falsePositiveRate: true,
+  });
   const { bitCount } = planBloomFilter({ expected, falsePositiveRate, layout: 'split-block' });
   return Math.min(2 ** Math.ceil(Math.log2(bitCount)), 8 * MAX_BYTES);
 }

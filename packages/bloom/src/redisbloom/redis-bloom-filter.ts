@@ -9,7 +9,7 @@
  * `(a + i * b) % bits`. It goes into the last layer if it is in none, and a full layer is followed by one `growth` times
  * larger, of half the error. (RedisBloom 2.4, `sb.c` and `bloom.c`; checked against 2.4.23.)
  */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { murmur64aLanes } from '@dsys/hash';
 import { BloomError } from '../errors.js';
 import { modulo64 } from '../modulo.js';
@@ -62,7 +62,18 @@ export class RedisBloomFilter {
 
   /** Makes the filter that `BF.RESERVE` makes. Throws `RangeError` for a bad option, and beyond 2^32 bits a layer. */
   static reserve(options: ReserveOptions): RedisBloomFilter {
-    const { errorRate, capacity, expansion = 2, nonScaling = false, capErrorRate = false } = optionsOf(options);
+    const {
+      errorRate,
+      capacity,
+      expansion = 2,
+      nonScaling = false,
+      capErrorRate = false,
+    } = resolveOptions(
+      'RedisBloomFilter.reserve',
+      options,
+      { errorRate: true, capacity: true, expansion: true, nonScaling: true, capErrorRate: true },
+      { suggestions: { falsePositiveRate: 'errorRate', expected: 'capacity' } },
+    );
     if (!(errorRate > 0 && errorRate < 1)) throw outOfRange('errorRate', 'above 0 and below 1', errorRate);
     if (!(Number.isSafeInteger(capacity) && capacity >= 1)) throw outOfRange('capacity', 'an integer from 1', capacity);
     if (!(Number.isInteger(expansion) && expansion >= 1 && expansion <= 32_768))
@@ -136,7 +147,7 @@ export class RedisBloomFilter {
    * data`.
    */
   *chunks(options: { readonly chunkBytes?: number } = {}): Generator<RedisBloomChunk> {
-    const { chunkBytes = CHUNK_BYTES } = optionsOf(options);
+    const { chunkBytes = CHUNK_BYTES } = resolveOptions('RedisBloomFilter.chunks', options, { chunkBytes: true });
     if (!(Number.isInteger(chunkBytes) && chunkBytes >= 1))
       throw outOfRange('chunkBytes', 'an integer from 1', chunkBytes);
     yield { iterator: 1, data: writeHeader({ layers: this.#layers, options: this.#options, growth: this.#growth }) };
