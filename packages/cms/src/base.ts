@@ -1,5 +1,5 @@
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
-import { optionsOf, outOfRange, wrongType } from './errors.js';
+import { outOfRange, requireOptions, wrongType } from './errors.js';
 import { type Count, type CounterBits, checkCount, countOf, errorShare, type ShapeRule, shapeFor } from './shape.js';
 import { type addPlain, clearTable, decayTable, emptyTable, leastOf, type Table } from './table.js';
 
@@ -39,7 +39,7 @@ export type UpdateRule = 'plain' | 'conservative';
 
 /** Makes a table of zeros for these options. */
 export function tableFor(options: ErrorOptions | ShapeOptions): Table {
-  optionsOf(options);
+  requireOptions(options);
   const shape = 'epsilon' in options ? shapeFor(options.epsilon, options.delta, options.rule) : options;
   return emptyTable(shape, options.counterBits ?? 32);
 }

@@ -20,7 +20,7 @@ import {
   writeU64Number,
 } from '@dsys/codec';
 import type { ReadOptions, UpdateRule } from './base.js';
-import { optionsOf, outOfRange } from './errors.js';
+import { outOfRange, resolveOptions } from './errors.js';
 import { type CounterBits, MAX_CELLS, MAX_DEPTH } from './shape.js';
 import type { Cells, Table } from './table.js';
 
@@ -164,7 +164,7 @@ export function encodeSketch(update: UpdateRule, table: Table): Uint8Array<Array
 
 /** Throws `DecodeError`, also for a sketch of the other update rule. */
 export function decodeSketch(bytes: Uint8Array, update: UpdateRule, options: ReadOptions = {}): Table {
-  const { view = false } = optionsOf(options);
+  const { view = false } = resolveOptions('fromBytes', options, { view: true });
   const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: MAX_BYTES });
   const reader = new ByteReader(payload);
   const { own, counterBits } = readParameters(reader, 'update', 1);

@@ -2,6 +2,8 @@ import type { KeyBatch } from '@dsys/hash/batch';
 import { BaseCountMin, type ErrorOptions, type ReadOptions, type ShapeOptions, tableFor } from './base.js';
 import { addKeys, leastOfKeys } from './batches.js';
 import { decodeSketch, encodeSketch } from './cms-bytes.js';
+import { resolveOptions } from './errors.js';
+import { ERROR_OPTIONS, SHAPE_OPTIONS } from './option-names.js';
 import { addConservative, copyTable, mergeTable, type Table } from './table.js';
 
 /**
@@ -19,12 +21,12 @@ export class ConservativeCountMin extends BaseCountMin {
 
   /** An empty sketch for a wanted error. Throws `RangeError` or `TypeError` that name the option. */
   static forError(options: ErrorOptions): ConservativeCountMin {
-    return new ConservativeCountMin(tableFor(options));
+    return new ConservativeCountMin(tableFor(resolveOptions('ConservativeCountMin.forError', options, ERROR_OPTIONS)));
   }
 
   /** An empty sketch of this shape. Throws `RangeError` that names the option. */
   static create(options: ShapeOptions): ConservativeCountMin {
-    return new ConservativeCountMin(tableFor(options));
+    return new ConservativeCountMin(tableFor(resolveOptions('ConservativeCountMin.create', options, SHAPE_OPTIONS)));
   }
 
   /** Reads the output of `toBytes`. Throws `DecodeError` for other bytes, also for a plain sketch. */

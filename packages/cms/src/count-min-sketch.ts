@@ -10,7 +10,8 @@ import {
 import { addKeys, leastOfKeys } from './batches.js';
 import { decodeSketch, encodeSketch } from './cms-bytes.js';
 import { ConservativeCountMin } from './conservative.js';
-import { checkSame, optionsOf } from './errors.js';
+import { checkSame, resolveOptions } from './errors.js';
+import { ERROR_OPTIONS, SHAPE_OPTIONS } from './option-names.js';
 import { PlainCountMin, plainTable } from './plain.js';
 import type { Count, Shape } from './shape.js';
 import { copyTable, type Table } from './table.js';
@@ -31,14 +32,14 @@ export class CountMinSketch extends PlainCountMin {
   static forError(options: ErrorOptions & { readonly update?: 'plain' }): CountMinSketch;
   static forError(options: ErrorOptions & { readonly update: 'conservative' }): ConservativeCountMin;
   static forError(options: ErrorOptions & { readonly update?: UpdateRule }): CountMinSketch | ConservativeCountMin {
-    return sketchOf(options);
+    return sketchOf(resolveOptions('CountMinSketch.forError', options, { ...ERROR_OPTIONS, update: true }));
   }
 
   /** An empty sketch of this shape. Throws `RangeError` or `TypeError` that name the option. */
   static create(options: ShapeOptions & { readonly update?: 'plain' }): CountMinSketch;
   static create(options: ShapeOptions & { readonly update: 'conservative' }): ConservativeCountMin;
   static create(options: ShapeOptions & { readonly update?: UpdateRule }): CountMinSketch | ConservativeCountMin {
-    return sketchOf(options);
+    return sketchOf(resolveOptions('CountMinSketch.create', options, { ...SHAPE_OPTIONS, update: true }));
   }
 
   /** Reads the output of `toBytes`. Throws `DecodeError` for other bytes, also for a conservative sketch. */
@@ -91,7 +92,7 @@ export class CountMinSketch extends PlainCountMin {
 function sketchOf(
   options: (ErrorOptions | ShapeOptions) & { readonly update?: UpdateRule },
 ): CountMinSketch | ConservativeCountMin {
-  const { update = 'plain' } = optionsOf(options);
+  const { update = 'plain' } = options;
   checkUpdate(update);
   return update === 'plain' ? new CountMinSketch(tableFor(options)) : new ConservativeCountMin(tableFor(options));
 }

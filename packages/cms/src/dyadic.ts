@@ -18,7 +18,8 @@ import {
   writeParameters,
 } from './cms-bytes.js';
 import { addAt, emptyLevels, isExact, type Level, levelShape, removeAt, upperAt, widthFor } from './dyadic-levels.js';
-import { CountMinError, checkSame, optionsOf, outOfRange, wrongType } from './errors.js';
+import { CountMinError, checkSame, outOfRange, resolveOptions, wrongType } from './errors.js';
+import { ERROR_OPTIONS, SHAPE_OPTIONS } from './option-names.js';
 import {
   type Count,
   type CounterBits,
@@ -85,7 +86,10 @@ export class DyadicCountMin {
    * 1 − delta each. Throws `RangeError` that names the option.
    */
   static forError(options: ErrorOptions & BitsOption): DyadicCountMin {
-    const { bits, epsilon, delta, rule, ...rest } = optionsOf(options);
+    const { bits, epsilon, delta, rule, ...rest } = resolveOptions('DyadicCountMin.forError', options, {
+      ...ERROR_OPTIONS,
+      bits: true,
+    });
     const { depth } = shapeFor(epsilon, delta, rule);
     if (!(Number.isInteger(bits) && bits >= 1 && bits <= 53)) throw outOfRange('bits', 'an integer 1..53', bits);
     return new DyadicCountMin(bits, { ...rest, depth, width: widthFor(bits, epsilon) });
@@ -93,7 +97,7 @@ export class DyadicCountMin {
 
   /** An empty sketch with levels of this shape. Throws `RangeError` that names the option. */
   static create(options: ShapeOptions & BitsOption): DyadicCountMin {
-    const { bits, ...shape } = optionsOf(options);
+    const { bits, ...shape } = resolveOptions('DyadicCountMin.create', options, { ...SHAPE_OPTIONS, bits: true });
     return new DyadicCountMin(bits, shape);
   }
 
@@ -246,7 +250,7 @@ export class DyadicCountMin {
    * `RangeError` unless `above` is at most 1 and above e/width, since noise alone reaches that share.
    */
   heavyHitters(options: { readonly above: number }): HeavyHitter[] {
-    const { above } = optionsOf(options);
+    const { above } = resolveOptions('DyadicCountMin.heavyHitters', options, { above: true });
     const noise = Math.E / this.width;
     if (!(above > noise && above <= 1)) throw outOfRange('above', `above e/width, ${noise}, and at most 1`, above);
     const threshold = above * this.total;

@@ -1,4 +1,4 @@
-export { type BadOption, optionsOf, outOfRange, wrongType } from '@dsys/codec';
+export { type BadOption, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
 /**
  * The reason of a `CountMinError`. Codes are stable. Compare `error.code`, since two installed copies break

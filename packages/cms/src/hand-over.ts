@@ -1,9 +1,9 @@
 /**
  * Moves a sketch to another thread without a copy. Its counters are transferred, so only the new thread can use them.
  *
- *     const { message, transfer } = handOver(sketch);      the sketch is empty now
+ *     const { message, transfer } = toTransferable(sketch);      the sketch is empty now
  *     worker.postMessage(message, transfer);
- *     const sketch = takeOver(message);                    in the worker
+ *     const sketch = fromTransferable(message);                    in the worker
  *
  * Both threads must run the same version of this package. Use `toBytes` to store or send a sketch. Lists of keys
  * (`TopK`) must be copied in any case, so move them as bytes.
@@ -19,7 +19,7 @@ import { WindowedCountMin } from './windowed.js';
 /** The sketches that can be moved. */
 export type Transferable = CountMinSketch | ConservativeCountMin | WindowedCountMin | DyadicCountMin;
 
-/** A sketch as plain data. Its contents are private to `handOver` and `takeOver`. */
+/** A sketch as plain data. Its contents are private to `toTransferable` and `fromTransferable`. */
 export interface CountMinMessage<S extends Transferable = Transferable> {
   readonly kind: S extends CountMinSketch
     ? 'plain'
@@ -35,7 +35,7 @@ export interface CountMinMessage<S extends Transferable = Transferable> {
 }
 
 /** The arguments of `postMessage`: the message, and the buffers to transfer. */
-export interface HandedOver<S extends Transferable = Transferable> {
+export interface TransferableMessage<S extends Transferable = Transferable> {
   readonly message: CountMinMessage<S>;
   readonly transfer: ArrayBufferLike[];
 }
@@ -43,7 +43,7 @@ export interface HandedOver<S extends Transferable = Transferable> {
 /**
  * Takes the state out of a sketch, which is empty afterwards. It copies only counters that are a view of your bytes.
  */
-export function handOver<S extends Transferable>(sketch: S): HandedOver<S> {
+export function toTransferable<S extends Transferable>(sketch: S): TransferableMessage<S> {
   const message = messageOf(sketch) as CountMinMessage<S>;
   const transfer: ArrayBufferLike[] = [];
   for (const table of message.tables) {
@@ -77,14 +77,14 @@ function messageOf(sketch: Transferable): CountMinMessage {
   return message;
 }
 
-/** Restores the sketch. Throws `TypeError` or `RangeError` for a message that `handOver` can't have made. */
-export function takeOver<S extends Transferable>(message: CountMinMessage<S>): S {
+/** Restores the sketch. Throws `TypeError` or `RangeError` for a message that `toTransferable` can't have made. */
+export function fromTransferable<S extends Transferable>(message: CountMinMessage<S>): S {
   return sketchOf(message) as S;
 }
 
 function sketchOf(message: CountMinMessage): Transferable {
   if (typeof message !== 'object' || message === null || !Array.isArray(message.tables))
-    throw wrongType('message', 'one of handOver', message);
+    throw wrongType('message', 'one of toTransferable', message);
   const { kind, tables, own, shape } = message;
   for (const table of tables) if (table !== null) checkTable(table);
   if (kind === 'windowed') return WindowedCountMin.adopt(shape, own, [...tables]);
@@ -93,7 +93,7 @@ function sketchOf(message: CountMinMessage): Transferable {
   if (kind === 'dyadic') return DyadicCountMin.adopt(own, shape, whole);
   if (kind === 'plain') return new CountMinSketch(whole[0]!);
   if (kind === 'conservative') return new ConservativeCountMin(whole[0]!);
-  throw wrongType('message.kind', 'one of handOver', kind);
+  throw wrongType('message.kind', 'one of toTransferable', kind);
 }
 
 function checkTable(table: Table): void {

@@ -15,9 +15,16 @@
 export type { BaseCountMin, ErrorOptions, ReadOptions, ShapeOptions, UpdateRule } from './base.js';
 export { ConservativeCountMin } from './conservative.js';
 export { CountMinSketch } from './count-min-sketch.js';
+export { type HandedOver, handOver, takeOver } from './deprecated.js';
 export { type BitsOption, DyadicCountMin, type HeavyHitter } from './dyadic.js';
 export { type BadOption, CountMinError, type CountMinErrorCode } from './errors.js';
-export { type CountMinMessage, type HandedOver, handOver, type Transferable, takeOver } from './hand-over.js';
+export {
+  type CountMinMessage,
+  fromTransferable,
+  type Transferable,
+  type TransferableMessage,
+  toTransferable,
+} from './hand-over.js';
 export type { PlainCountMin } from './plain.js';
 export type { Count, CounterBits, ShapeRule } from './shape.js';
 export type { Cells, Table } from './table.js';

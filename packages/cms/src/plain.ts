@@ -1,6 +1,6 @@
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { BaseCountMin } from './base.js';
-import { checkSame, optionsOf } from './errors.js';
+import { checkSame, requireOptions } from './errors.js';
 import { checkCount } from './shape.js';
 import { addPlain, mergeTable, removePlain, type Table } from './table.js';
 
@@ -28,7 +28,7 @@ export class PlainCountMin extends BaseCountMin {
    * `CountMinError` and changes nothing when shapes differ or a counter would pass its range. O(width · depth).
    */
   merge(other: PlainCountMin, options: { readonly weight?: number } = {}): this {
-    const { weight = 1 } = optionsOf(options);
+    const { weight = 1 } = requireOptions(options);
     mergeTable(this.table, plainTable(other), weight);
     return this;
   }

@@ -21,7 +21,8 @@ import {
   writeCells,
   writeParameters,
 } from './cms-bytes.js';
-import { CountMinError, checkSame, optionsOf, outOfRange } from './errors.js';
+import { CountMinError, checkSame, outOfRange, requireOptions, resolveOptions } from './errors.js';
+import { ERROR_OPTIONS, SHAPE_OPTIONS } from './option-names.js';
 import { type Count, type CounterBits, checkCount, countOf, MAX_CELLS, type Shape } from './shape.js';
 import { addPlain, copyTable, emptyCells, leastOf, mergeTable, type Table } from './table.js';
 
@@ -69,12 +70,14 @@ export class WindowedCountMin {
 
   /** An empty window for a wanted error, as a share of all counts in the window. Throws `RangeError` that names the option. */
   static forError(options: ErrorOptions & PanesOption): WindowedCountMin {
-    return new WindowedCountMin(tableFor(options), options.panes);
+    const { panes } = resolveOptions('WindowedCountMin.forError', options, { ...ERROR_OPTIONS, panes: true });
+    return new WindowedCountMin(tableFor(options), panes);
   }
 
   /** An empty window of sketches of this shape. Throws `RangeError` that names the option. */
   static create(options: ShapeOptions & PanesOption): WindowedCountMin {
-    return new WindowedCountMin(tableFor(options), options.panes);
+    const { panes } = resolveOptions('WindowedCountMin.create', options, { ...SHAPE_OPTIONS, panes: true });
+    return new WindowedCountMin(tableFor(options), panes);
   }
 
   /** Reads the output of `toBytes`. Throws `DecodeError` for other bytes. */
@@ -171,7 +174,7 @@ export class WindowedCountMin {
    * `CountMinError` counter-overflow, outside-window.
    */
   add(key: Key | HashedKey, n = 1, options: { readonly pane?: number } = {}): void {
-    const { pane = this.#newest } = optionsOf(options);
+    const { pane = this.#newest } = requireOptions(options);
     checkCount('n', n);
     this.#checkTotal(n);
     hashedLanes(key, pair);
@@ -183,7 +186,7 @@ export class WindowedCountMin {
    * then counted in the pane that is the newest when its batch is counted, which is its own pane or a later one.
    */
   addMany(keys: KeyBatch, options: { readonly pane?: number } = {}): number {
-    const { pane } = optionsOf(options);
+    const { pane } = resolveOptions('WindowedCountMin.addMany', options, { pane: true });
     const table = (): Table => this.#tableOf(pane ?? this.#newest);
     table();
     return hashBatches(keys, (lanes, count) => {
@@ -198,7 +201,7 @@ export class WindowedCountMin {
    * window. O(depth) a pane.
    */
   count(key: Key | HashedKey, options: { readonly last?: number } = {}): Count {
-    const { last = this.panes } = optionsOf(options);
+    const { last = this.panes } = requireOptions(options);
     if (!(Number.isInteger(last) && last >= 1 && last <= this.panes))
       throw outOfRange('last', `an integer 1..${this.panes}`, last);
     hashedLanes(key, pair);

@@ -5,9 +5,9 @@ import {
   ConservativeCountMin,
   CountMinSketch,
   DyadicCountMin,
-  handOver,
+  fromTransferable,
   TopK,
-  takeOver,
+  toTransferable,
   WindowedCountMin,
 } from '../src/index.js';
 import { RedisBloomCountMin } from '../src/redisbloom/index.js';
@@ -247,14 +247,16 @@ test('top-k names keys, so it takes no hashes and no endless keys', () => {
   }
 });
 
-test('messages that are none of handOver', () => {
+test('messages that are none of toTransferable', () => {
   for (const message of [null, {}, { tables: [] }, { tables: [null], kind: 'plain' }])
-    expect(refusal(() => takeOver(message as never))).toMatch(/^TypeError bad-option/);
-  const { message } = handOver(CountMinSketch.create(small));
+    expect(refusal(() => fromTransferable(message as never))).toMatch(/^TypeError bad-option/);
+  const { message } = toTransferable(CountMinSketch.create(small));
   const cut = { ...message, tables: [{ ...message.tables[0]!, cells: new Uint32Array(3) }] };
-  expect(refusal(() => takeOver(cut))).toMatch(/^TypeError bad-option message.tables/);
-  expect(refusal(() => takeOver({ ...message, kind: 'other' } as never))).toMatch(/^TypeError bad-option message.kind/);
-  expect(refusal(() => handOver({} as never))).toBe('TypeError bad-option sketch');
+  expect(refusal(() => fromTransferable(cut))).toMatch(/^TypeError bad-option message.tables/);
+  expect(refusal(() => fromTransferable({ ...message, kind: 'other' } as never))).toMatch(
+    /^TypeError bad-option message.kind/,
+  );
+  expect(refusal(() => toTransferable({} as never))).toBe('TypeError bad-option sketch');
 });
 
 test('errors of bytes are DecodeErrors', () => {

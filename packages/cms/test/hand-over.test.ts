@@ -6,9 +6,9 @@ import {
   ConservativeCountMin,
   CountMinSketch,
   DyadicCountMin,
-  handOver,
+  fromTransferable,
   type Transferable,
-  takeOver,
+  toTransferable,
   WindowedCountMin,
 } from '../src/index.js';
 import { hexOf } from './laws.js';
@@ -31,11 +31,11 @@ describe.each(Object.keys(filled()))('%s', (kind) => {
   test('goes by structured clone without a copy, and leaves an empty sketch behind', () => {
     const sketch = filled()[kind]!;
     const before = hexOf(sketch.toBytes());
-    const { message, transfer } = handOver(sketch);
+    const { message, transfer } = toTransferable(sketch);
     expect(transfer.length).toBeGreaterThan(0);
     const cloned = structuredClone(message, { transfer: transfer as ArrayBuffer[] });
     for (const buffer of transfer) expect(buffer.byteLength).toBe(0);
-    expect(hexOf(takeOver(cloned).toBytes())).toBe(before);
+    expect(hexOf(fromTransferable(cloned).toBytes())).toBe(before);
     expect(sketch.total).toBe(0);
     // It goes on counting.
     if (sketch instanceof DyadicCountMin) sketch.add(1);
@@ -48,7 +48,7 @@ test('a view is copied first: the bytes are the caller’s', () => {
   const sketch = CountMinSketch.create({ width: 50, depth: 2 });
   sketch.add('a');
   const bytes = sketch.toBytes();
-  const { message, transfer } = handOver(CountMinSketch.fromBytes(bytes, { view: true }));
+  const { message, transfer } = toTransferable(CountMinSketch.fromBytes(bytes, { view: true }));
   structuredClone(message, { transfer: transfer as ArrayBuffer[] });
   expect(CountMinSketch.fromBytes(bytes).count('a').estimate).toBe(1);
 });
@@ -64,14 +64,14 @@ test('a worker counts on, and hands the sketch back', async () => {
   try {
     const sketch = CountMinSketch.create({ width: 1000, depth: 5 });
     sketch.add('a', 3);
-    const { message, transfer } = handOver(sketch);
+    const { message, transfer } = toTransferable(sketch);
     worker.postMessage(message, transfer as ArrayBuffer[]);
     expect(transfer[0]!.byteLength).toBe(0);
     const back = await new Promise<unknown>((resolve, reject) => {
       worker.once('message', resolve);
       worker.once('error', reject);
     });
-    const returned = takeOver(back as typeof message);
+    const returned = fromTransferable(back as typeof message);
     expect(returned.count('a').estimate).toBe(4);
     expect(returned.total).toBe(4);
   } finally {

@@ -1,10 +1,10 @@
 /** Takes a sketch over, counts one key, and hands it back. */
 import { parentPort } from 'node:worker_threads';
-import { type CountMinMessage, type CountMinSketch, handOver, takeOver } from '../src/index.js';
+import { type CountMinMessage, type CountMinSketch, fromTransferable, toTransferable } from '../src/index.js';
 
 parentPort!.once('message', (received: CountMinMessage<CountMinSketch>) => {
-  const sketch = takeOver(received);
+  const sketch = fromTransferable(received);
   sketch.add('a');
-  const { message, transfer } = handOver(sketch);
+  const { message, transfer } = toTransferable(sketch);
   parentPort!.postMessage(message, transfer as ArrayBuffer[]);
 });

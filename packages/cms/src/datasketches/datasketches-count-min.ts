@@ -12,7 +12,7 @@ import {
   writeU64,
 } from '@dsys/codec';
 import { type Key, keyBytes, murmur3_x64_128Lanes } from '@dsys/hash';
-import { CountMinError, checkSame, optionsOf, outOfRange, wrongType } from '../errors.js';
+import { CountMinError, checkSame, outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { type Count, checkCount, countOf, MAX_CELLS } from '../shape.js';
 import { rowSeeds, type SeedRule } from './row-seeds.js';
 
@@ -78,7 +78,9 @@ export class DataSketchesCountMin {
 
   /** An empty sketch. Throws `RangeError` or `TypeError` that name the option. */
   static create(options: DataSketchesShape): DataSketchesCountMin {
-    return new DataSketchesCountMin(optionsOf(options));
+    return new DataSketchesCountMin(
+      resolveOptions('DataSketchesCountMin.create', options, { width: true, depth: true, seed: true, rows: true }),
+    );
   }
 
   /**
@@ -86,7 +88,12 @@ export class DataSketchesCountMin {
    * delta).
    */
   static forError(options: HashOptions & { readonly epsilon: number; readonly delta: number }): DataSketchesCountMin {
-    const { epsilon, delta, ...hash } = optionsOf(options);
+    const { epsilon, delta, ...hash } = resolveOptions('DataSketchesCountMin.forError', options, {
+      epsilon: true,
+      delta: true,
+      seed: true,
+      rows: true,
+    });
     if (!(epsilon > 0 && epsilon < 1)) throw outOfRange('epsilon', 'above 0 and below 1', epsilon);
     if (!(delta > 0 && delta < 1)) throw outOfRange('delta', 'above 0 and below 1', delta);
     return new DataSketchesCountMin({
@@ -101,7 +108,10 @@ export class DataSketchesCountMin {
    * family or version, another seed, and counts that are no 64-bit integers within ±(2^53 − 1).
    */
   static fromBytes(bytes: Uint8Array, options: HashOptions = {}): DataSketchesCountMin {
-    const { seed = DEFAULT_SEED, rows = 'cpp' } = optionsOf(options);
+    const { seed = DEFAULT_SEED, rows = 'cpp' } = resolveOptions('DataSketchesCountMin.fromBytes', options, {
+      seed: true,
+      rows: true,
+    });
     const reader = new ByteReader(bytes);
     const longs = readU8(reader, 'preambleLongs');
     const version = readU8(reader, 'serialVersion');

@@ -1,5 +1,5 @@
 import { murmur2 } from '@dsys/hash';
-import { CountMinError, checkSame, optionsOf, outOfRange, wrongType } from '../errors.js';
+import { CountMinError, checkSame, outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { type Count, checkCount, countOf, MAX_CELLS, shapeFor } from '../shape.js';
 import {
   beginDump,
@@ -55,7 +55,7 @@ export class RedisBloomCountMin {
 
   /** CMS.INITBYDIM. Throws `RangeError` that names the option. */
   static byDim(options: RedisBloomShape): RedisBloomCountMin {
-    const { width, depth } = optionsOf(options);
+    const { width, depth } = resolveOptions('RedisBloomCountMin.byDim', options, { width: true, depth: true });
     if (!(Number.isInteger(depth) && depth >= 1 && depth <= MAX_DEPTH))
       throw outOfRange('depth', `an integer 1..${MAX_DEPTH}`, depth);
     if (!(Number.isInteger(width) && width >= 1 && width * depth <= MAX_CELLS))
@@ -65,7 +65,12 @@ export class RedisBloomCountMin {
 
   /** CMS.INITBYPROB: width ⌈2/error⌉, depth ⌈log₂ 1/probability⌉. Throws `RangeError`. */
   static byProb(options: { readonly error: number; readonly probability: number }): RedisBloomCountMin {
-    const { error, probability } = optionsOf(options);
+    const { error, probability } = resolveOptions(
+      'RedisBloomCountMin.byProb',
+      options,
+      { error: true, probability: true },
+      { suggestions: { epsilon: 'error', delta: 'probability' } },
+    );
     return RedisBloomCountMin.byDim(shapeFor(error, probability, 'redisbloom'));
   }
 
@@ -132,7 +137,7 @@ export class RedisBloomCountMin {
    * and changes nothing when shapes differ or a counter would pass 0..2^32−1, as Redis refuses it.
    */
   merge(other: RedisBloomCountMin, options: { readonly weight?: number } = {}): this {
-    const { weight = 1 } = optionsOf(options);
+    const { weight = 1 } = resolveOptions('RedisBloomCountMin.merge', options, { weight: true });
     if (!Number.isSafeInteger(weight) || weight === 0) throw outOfRange('weight', 'an integer other than 0', weight);
     checkSame<RedisBloomShape>(this, other, ['width', 'depth']);
     const cells = new Uint32Array(this.#cells.length);
@@ -144,7 +149,7 @@ export class RedisBloomCountMin {
 
   /** Returns bytes for RESTORE. */
   toDump(options: DumpOptions = {}): Uint8Array<ArrayBuffer> {
-    const { rdbVersion = 10 } = optionsOf(options);
+    const { rdbVersion = 10 } = resolveOptions('RedisBloomCountMin.toDump', options, { rdbVersion: true });
     if (!(Number.isInteger(rdbVersion) && rdbVersion >= LEAST_RDB_VERSION && rdbVersion <= 65_535))
       throw outOfRange('rdbVersion', `an integer ${LEAST_RDB_VERSION}..65535`, rdbVersion);
     const blob = new Uint8Array(4 * this.#cells.length);

@@ -1,6 +1,7 @@
 import type { Key } from '@dsys/hash';
 import { type ErrorOptions, type ShapeOptions, tableFor } from '../base.js';
-import { checkSame, optionsOf } from '../errors.js';
+import { checkSame, resolveOptions } from '../errors.js';
+import { ERROR_OPTIONS, SHAPE_OPTIONS } from '../option-names.js';
 import { type Count, countOf } from '../shape.js';
 import { addPlain, clearTable, copyTable, leastOf, mergeTable, type Table } from '../table.js';
 import { BaseTopK } from './base.js';
@@ -34,13 +35,13 @@ export class CountMinTopK extends BaseTopK {
 
   /** Keeps k keys beside a sketch for a wanted error. Throws `RangeError` that names the option. */
   static forError(options: ErrorOptions & KOption): CountMinTopK {
-    checkCapacity('k', optionsOf(options).k);
+    checkCapacity('k', resolveOptions('CountMinTopK.forError', options, { ...ERROR_OPTIONS, k: true }).k);
     return new CountMinTopK(new Candidates(options.k), tableFor(options));
   }
 
   /** Keeps k keys beside a sketch of this shape. Throws `RangeError` that names the option. */
   static create(options: ShapeOptions & KOption): CountMinTopK {
-    checkCapacity('k', optionsOf(options).k);
+    checkCapacity('k', resolveOptions('CountMinTopK.create', options, { ...SHAPE_OPTIONS, k: true }).k);
     return new CountMinTopK(new Candidates(options.k), tableFor(options));
   }
 

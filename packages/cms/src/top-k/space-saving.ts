@@ -1,5 +1,5 @@
 import type { Key } from '@dsys/hash';
-import { checkSame, optionsOf } from '../errors.js';
+import { checkSame, resolveOptions } from '../errors.js';
 import type { Count } from '../shape.js';
 import { BaseTopK, checkTotal } from './base.js';
 import { type Candidate, Candidates, checkCapacity } from './candidates.js';
@@ -39,7 +39,12 @@ export class SpaceSaving extends BaseTopK {
 
   /** Makes an empty list. Throws `RangeError` that names the option. */
   static create(options: SpaceSavingOptions): SpaceSaving {
-    const { capacity } = optionsOf(options);
+    const { capacity } = resolveOptions(
+      'SpaceSaving.create',
+      options,
+      { capacity: true },
+      { suggestions: { k: 'capacity' } },
+    );
     checkCapacity('capacity', capacity);
     return new SpaceSaving(new Candidates(capacity), 0);
   }
