@@ -1,5 +1,5 @@
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
-import { checkDialect, type Dialect, HllError, optionsOf, outOfRange, wrongType } from './errors.js';
+import { checkDialect, type Dialect, HllError, outOfRange, requireOptions, wrongType } from './errors.js';
 import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate, MARTINGALE_ERROR } from './improved.js';
 import { copyParts, emptyParts, type HashSource, insert, join, type Parts } from './parts.js';
 import { itemsBehind, LEAST_PRECISION, MOST_PRECISION } from './small.js';
@@ -47,7 +47,7 @@ export class CoreHyperLogLog {
 
   /** An empty sketch. Throws `RangeError` or `TypeError` for bad options. */
   static create<S extends CoreHyperLogLog>(this: MadeOfParts<S>, options: HyperLogLogOptions = {}): S {
-    const { precision = 14, hash = 'xxh64' } = optionsOf(options);
+    const { precision = 14, hash = 'xxh64' } = requireOptions(options);
     checkPrecision(precision);
     if (hash !== 'xxh64' && hash !== 'other') throw wrongType('hash', '"xxh64" or "other"', hash);
     return new this(emptyParts(precision, hash) as never);

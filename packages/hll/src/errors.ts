@@ -1,4 +1,4 @@
-export { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+export { outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
 /**
  * The reason of an `HllError`. Codes are stable. Compare `error.code`, since two installed copies break `instanceof`.

@@ -1,9 +1,9 @@
 /**
  * Moves a sketch to another thread without a copy. Its bytes are transferred, so only the new thread can use them.
  *
- *     const { message, transfer } = handOver(sketch);      the sketch is empty now
+ *     const { message, transfer } = toTransferable(sketch);      the sketch is empty now
  *     worker.postMessage(message, transfer);
- *     const sketch = takeOver(message);                    in the worker
+ *     const sketch = fromTransferable(message);                    in the worker
  *
  * Both threads must run the same version of this package. Use `toBytes` to store or send a sketch.
  */
@@ -37,15 +37,17 @@ export interface UltraLogLogMessage {
 }
 
 /** The arguments of `postMessage`: the message, and the buffers to transfer. */
-export interface HandedOver<M = HyperLogLogMessage> {
+export interface TransferableMessage<M = HyperLogLogMessage> {
   readonly message: M;
   readonly transfer: ArrayBufferLike[];
 }
 
 /** Takes the state out of a sketch, which is empty afterwards. It copies only a state that is a view of your bytes. */
-export function handOver(sketch: HyperLogLog): HandedOver;
-export function handOver(sketch: UltraLogLog): HandedOver<UltraLogLogMessage>;
-export function handOver(sketch: HyperLogLog | UltraLogLog): HandedOver<HyperLogLogMessage | UltraLogLogMessage> {
+export function toTransferable(sketch: HyperLogLog): TransferableMessage;
+export function toTransferable(sketch: UltraLogLog): TransferableMessage<UltraLogLogMessage>;
+export function toTransferable(
+  sketch: HyperLogLog | UltraLogLog,
+): TransferableMessage<HyperLogLogMessage | UltraLogLogMessage> {
   if (typeof sketch?.dialect !== 'object') throw wrongType('sketch', 'a HyperLogLog or an UltraLogLog', sketch);
   const message = isUltra(sketch) ? ultraMessage(sketch) : messageOf(sketch);
   sketch.clear();
@@ -74,12 +76,12 @@ function ultraMessage({ precision, hash, parts }: UltraLogLog): UltraLogLogMessa
   return { kind: 'ull', precision, hash, martingale: parts.martingale, state: parts.bytes };
 }
 
-/** Restores the sketch. Throws `TypeError` or `RangeError` for a message that `handOver` can't have made. */
-export function takeOver(message: HyperLogLogMessage): HyperLogLog;
-export function takeOver(message: UltraLogLogMessage): UltraLogLog;
-export function takeOver(message: HyperLogLogMessage | UltraLogLogMessage): HyperLogLog | UltraLogLog {
+/** Restores the sketch. Throws `TypeError` or `RangeError` for a message that `toTransferable` can't have made. */
+export function fromTransferable(message: HyperLogLogMessage): HyperLogLog;
+export function fromTransferable(message: UltraLogLogMessage): UltraLogLog;
+export function fromTransferable(message: HyperLogLogMessage | UltraLogLogMessage): HyperLogLog | UltraLogLog {
   if (message?.kind === 'hll') return takePlain(message);
-  if (message?.kind !== 'ull') throw wrongType('message', 'one of handOver', message);
+  if (message?.kind !== 'ull') throw wrongType('message', 'one of toTransferable', message);
   const { precision, hash, martingale, state } = message;
   const sketch = UltraLogLog.create({ precision, hash });
   expectState(state, 1, 2 ** precision);

@@ -1,7 +1,13 @@
 import type { HashedKey, Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch, settleKeys, waits } from '@dsys/hash/batch';
-import { CoreHyperLogLog, checkPrecision, foreign } from './core-hyperloglog.js';
-import { optionsOf, outOfRange } from './errors.js';
+import {
+  CoreHyperLogLog,
+  checkPrecision,
+  foreign,
+  type HyperLogLogOptions,
+  type MadeOfParts,
+} from './core-hyperloglog.js';
+import { outOfRange, resolveOptions } from './errors.js';
 import { decodeParts, encodeParts } from './hll-bytes.js';
 import { IMPROVED_ERROR } from './improved.js';
 import { insertBatch } from './kernel.js';
@@ -16,12 +22,24 @@ import { LEAST_PRECISION, MOST_PRECISION } from './small.js';
  * merged. Memory grows up to 0.75 · 2^precision bytes. The same items give the same state in any order.
  */
 export class HyperLogLog extends CoreHyperLogLog {
+  /** Creates an empty sketch. Throws `RangeError` for an invalid option value, and warns about unknown options. */
+  static override create<S extends CoreHyperLogLog>(this: MadeOfParts<S>, options: HyperLogLogOptions = {}): S {
+    resolveOptions(
+      'HyperLogLog.create',
+      options,
+      { precision: true, hash: true },
+      { suggestions: { p: 'precision', lgK: 'precision', log2m: 'precision' } },
+    );
+    // biome-ignore lint/complexity/noThisInStatic: `super` passes the subclass on as `this`.
+    return super.create<S>(options);
+  }
+
   /**
    * Makes the smallest sketch whose standard error is at most `error`, also after a merge. `error` is 0.0021..1; 0.01
    * is one per cent.
    */
   static forError(options: { error: number }): HyperLogLog {
-    const { error } = optionsOf(options);
+    const { error } = resolveOptions('HyperLogLog.forError', options, { error: true });
     const precision = Math.max(LEAST_PRECISION, Math.ceil(2 * Math.log2(IMPROVED_ERROR / error)));
     if (!(error < 1) || precision > MOST_PRECISION) throw outOfRange('error', '0.00203..1', error);
     return HyperLogLog.create({ precision });
@@ -32,7 +50,7 @@ export class HyperLogLog extends CoreHyperLogLog {
    * place. The first change copies them, so your bytes are never changed.
    */
   static fromBytes(bytes: Uint8Array, options: { view?: boolean } = {}): HyperLogLog {
-    const { view = false } = optionsOf(options);
+    const { view = false } = resolveOptions('HyperLogLog.fromBytes', options, { view: true });
     return new HyperLogLog(decodeParts(bytes, view));
   }
 

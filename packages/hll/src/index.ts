@@ -14,12 +14,13 @@
  */
 
 export { CoreHyperLogLog, type HyperLogLogOptions, type MadeOfParts } from './core-hyperloglog.js';
+export { type HandedOver, handOver, takeOver } from './deprecated.js';
 export { type Dialect, type HasDialect, HllError, type HllErrorCode } from './errors.js';
 export {
-  type HandedOver,
+  fromTransferable,
   type HyperLogLogMessage,
-  handOver,
-  takeOver,
+  type TransferableMessage,
+  toTransferable,
   type UltraLogLogMessage,
 } from './hand-over.js';
 export { HyperLogLog } from './hyperloglog.js';

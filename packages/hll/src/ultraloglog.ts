@@ -20,7 +20,7 @@ import {
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
 import { hashBatches, type KeyBatch, settleKeys, waits } from '@dsys/hash/batch';
 import { foreign } from './core-hyperloglog.js';
-import { checkDialect, type Dialect, HllError, optionsOf, outOfRange, wrongType } from './errors.js';
+import { checkDialect, type Dialect, HllError, outOfRange, resolveOptions, wrongType } from './errors.js';
 import { FGRA_ERROR, fgraEstimate } from './fgra.js';
 import { readHead, readMartingale, writeHead } from './hll-bytes.js';
 import { HyperLogLog } from './hyperloglog.js';
@@ -73,7 +73,12 @@ export class UltraLogLog {
 
   /** An empty sketch. Throws `RangeError` or `TypeError` for bad options. */
   static create(options: UltraLogLogOptions = {}): UltraLogLog {
-    const { precision = 13, hash = 'xxh64' } = optionsOf(options);
+    const { precision = 13, hash = 'xxh64' } = resolveOptions(
+      'UltraLogLog.create',
+      options,
+      { precision: true, hash: true },
+      { suggestions: { p: 'precision' } },
+    );
     checkPrecision(precision, MOST_PRECISION);
     if (hash !== 'xxh64' && hash !== 'other') throw wrongType('hash', '"xxh64" or "other"', hash);
     return new UltraLogLog(new UltraRegisters(precision), hash);
@@ -84,7 +89,7 @@ export class UltraLogLog {
    * `DecodeError`.
    */
   static fromBytes(bytes: Uint8Array, options: { view?: boolean } = {}): UltraLogLog {
-    const { view = false } = optionsOf(options);
+    const { view = false } = resolveOptions('UltraLogLog.fromBytes', options, { view: true });
     const maxBytes = HEAD_BYTES + 2 ** MOST_PRECISION;
     const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes });
     const reader = new ByteReader(payload);

@@ -2,19 +2,19 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { describe, expect, test } from 'vitest';
-import { HyperLogLog, type HyperLogLogMessage, handOver, takeOver } from '../src/index.js';
+import { fromTransferable, HyperLogLog, type HyperLogLogMessage, toTransferable } from '../src/index.js';
 import { hllOf, ullOf } from './good-codecs.js';
 
 /** To another thread and back by the road that a worker uses: structured clone, with buffers moved. */
 function sent(sketch: HyperLogLog): HyperLogLog {
-  const { message, transfer } = handOver(sketch);
+  const { message, transfer } = toTransferable(sketch);
   const { port1, port2 } = new MessageChannel();
   port1.postMessage(message, transfer as ArrayBuffer[]);
   // Nothing was copied: the bytes are gone here.
   expect(message.state.byteLength).toBe(0);
   const received = receiveMessageOnPort(port2) as { message: HyperLogLogMessage };
   port1.close();
-  return takeOver(received.message);
+  return fromTransferable(received.message);
 }
 
 test('a worker counts on without a copy, and hands the sketch back', async () => {
@@ -38,13 +38,13 @@ test('a worker counts on without a copy, and hands the sketch back', async () =>
     for (const n of [5, 500, 50_000]) {
       const expected = hllOf(n, 13);
       expected.addMany(['from', 'the worker']);
-      const { message, transfer } = handOver(hllOf(n, 13));
-      expect(takeOver(await thereAndBack(message, transfer)).toBytes()).toEqual(expected.toBytes());
+      const { message, transfer } = toTransferable(hllOf(n, 13));
+      expect(fromTransferable(await thereAndBack(message, transfer)).toBytes()).toEqual(expected.toBytes());
     }
     const expected = ullOf(5000, 10);
     expected.addMany(['from', 'the worker']);
-    const { message, transfer } = handOver(ullOf(5000, 10));
-    expect(takeOver(await thereAndBack(message, transfer)).toBytes()).toEqual(expected.toBytes());
+    const { message, transfer } = toTransferable(ullOf(5000, 10));
+    expect(fromTransferable(await thereAndBack(message, transfer)).toBytes()).toEqual(expected.toBytes());
   } finally {
     await worker.terminate();
   }
@@ -78,14 +78,14 @@ describe('handing over', () => {
   test.each([
     ['nothing', undefined],
     ['another kind', { kind: 'cms' }],
-    ['an UltraLogLog of another length', { ...handOver(ullOf(9, 5)).message, precision: 6 }],
+    ['an UltraLogLog of another length', { ...toTransferable(ullOf(9, 5)).message, precision: 6 }],
     ['an UltraLogLog of nothing', { kind: 'ull' }],
-    ['a state of another length', { ...handOver(hllOf(50_000, 12)).message, precision: 11 }],
-    ['a precision out of range', { ...handOver(hllOf(50_000, 12)).message, precision: 40 }],
-    ['registers as words', { ...handOver(hllOf(50_000, 12)).message, state: new Uint32Array(3073) }],
-    ['more tokens than the table has slots', { ...handOver(hllOf(300, 12)).message, count: 5000 }],
-    ['more hashes than there is room for', { ...handOver(hllOf(3, 12)).message, count: 50 }],
+    ['a state of another length', { ...toTransferable(hllOf(50_000, 12)).message, precision: 11 }],
+    ['a precision out of range', { ...toTransferable(hllOf(50_000, 12)).message, precision: 40 }],
+    ['registers as words', { ...toTransferable(hllOf(50_000, 12)).message, state: new Uint32Array(3073) }],
+    ['more tokens than the table has slots', { ...toTransferable(hllOf(300, 12)).message, count: 5000 }],
+    ['more hashes than there is room for', { ...toTransferable(hllOf(3, 12)).message, count: 50 }],
   ])('%s is refused', (_, message) => {
-    expect(() => takeOver(message as never)).toThrow(expect.objectContaining({ code: 'bad-option' }));
+    expect(() => fromTransferable(message as never)).toThrow(expect.objectContaining({ code: 'bad-option' }));
   });
 });

@@ -46,6 +46,6 @@ test('two copies have intersections, and hand sketches over', () => {
   const ultra = UltraLogLog.create({ precision: 6 });
   ultra.addMany(keys(0, 100));
   const bytes = ultra.toBytes();
-  const { message } = other.handOver(ultra as never);
-  expect(other.takeOver(message as never).toBytes()).toEqual(bytes);
+  const { message } = other.toTransferable(ultra as never);
+  expect(other.fromTransferable(message as never).toBytes()).toEqual(bytes);
 });

@@ -2,7 +2,7 @@
 import { hash } from '@dsys/hash';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { HyperLogLog, handOver, joint, takeOver, UltraLogLog } from '../src/index.js';
+import { fromTransferable, HyperLogLog, joint, toTransferable, UltraLogLog } from '../src/index.js';
 import { HyperLogLog as Lean } from '../src/lean.js';
 
 const filled = (from: number, to: number): HyperLogLog => {
@@ -31,7 +31,7 @@ const questions: [name: string, ask: (sketch: HyperLogLog) => unknown, expected:
   ['error', (sketch) => sketch.error, (n) => lean(0, n).error],
   ['copy', (sketch) => stateOf(sketch.copy()), (n) => stateOf(lean(0, n))],
   ['toBytes', (sketch) => stateOf(HyperLogLog.fromBytes(sketch.toBytes())), (n) => stateOf(lean(0, n))],
-  ['handOver', (sketch) => stateOf(takeOver(handOver(sketch).message)), (n) => stateOf(lean(0, n))],
+  ['toTransferable', (sketch) => stateOf(fromTransferable(toTransferable(sketch).message)), (n) => stateOf(lean(0, n))],
   ['fold', (sketch) => sketch.fold(6).registers(), (n) => filled(0, n).copy().fold(6).registers()],
   ['addIfNew', (sketch) => sketch.addIfNew('key:0'), (n) => n === 0],
   ['clear', (sketch) => cleared(sketch).estimate(), () => 1],

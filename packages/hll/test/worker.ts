@@ -1,10 +1,10 @@
 /** A worker that takes a sketch over, counts two more, and hands it back. */
 import { parentPort } from 'node:worker_threads';
-import { type HyperLogLogMessage, handOver, takeOver, type UltraLogLogMessage } from '../src/index.js';
+import { fromTransferable, type HyperLogLogMessage, toTransferable, type UltraLogLogMessage } from '../src/index.js';
 
 parentPort!.on('message', (message: HyperLogLogMessage | UltraLogLogMessage) => {
-  const sketch = takeOver(message as HyperLogLogMessage);
+  const sketch = fromTransferable(message as HyperLogLogMessage);
   sketch.addMany(['from', 'the worker']);
-  const back = handOver(sketch);
+  const back = toTransferable(sketch);
   parentPort!.postMessage(back.message, back.transfer as ArrayBuffer[]);
 });

@@ -1,7 +1,7 @@
 import { type Key, murmur3_x64_128Lanes } from '@dsys/hash';
 import type { KeyBatch } from '@dsys/hash/batch';
 import { eachKey } from '../each-key.js';
-import { checkDialect, type Dialect, optionsOf, outOfRange, wrongType } from '../errors.js';
+import { checkDialect, type Dialect, outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate, MARTINGALE_ERROR } from '../improved.js';
 import { leadingZeros } from '../place.js';
 import { Registers, registerValues } from '../registers.js';
@@ -58,7 +58,16 @@ export class DataSketchesHyperLogLog {
 
   /** An empty sketch. Throws `RangeError` or `TypeError` for bad options. */
   static create(options: DataSketchesOptions = {}): DataSketchesHyperLogLog {
-    const { precision = 12, type = 'HLL_4', strings = 'utf8' } = optionsOf(options);
+    const {
+      precision = 12,
+      type = 'HLL_4',
+      strings = 'utf8',
+    } = resolveOptions(
+      'DataSketchesHyperLogLog.create',
+      options,
+      { precision: true, type: true, strings: true },
+      { suggestions: { lgK: 'precision', lgConfigK: 'precision' } },
+    );
     checkPrecision(precision, 21);
     checkType(type);
     return new DataSketchesHyperLogLog(precision, type, strings);
@@ -69,7 +78,7 @@ export class DataSketchesHyperLogLog {
    * that it has already will count twice. Throws `DecodeError` for other bytes.
    */
   static fromBytes(bytes: Uint8Array, options: Pick<DataSketchesOptions, 'strings'> = {}): DataSketchesHyperLogLog {
-    const { strings = 'utf8' } = optionsOf(options);
+    const { strings = 'utf8' } = resolveOptions('DataSketchesHyperLogLog.fromBytes', options, { strings: true });
     const { precision, type, coupons, registers } = readSketch(bytes);
     const sketch = new DataSketchesHyperLogLog(precision, type, strings);
     for (const coupon of coupons ?? []) sketch.#take(coupon);
@@ -245,7 +254,7 @@ export class DataSketchesHyperLogLog {
 
   /** Returns bytes for `HllSketch.heapify`: compact, with registers in the form of `type`. */
   toBytes(options: { type?: DataSketchesType } = {}): Uint8Array<ArrayBuffer> {
-    const { type = this.type } = optionsOf(options);
+    const { type = this.type } = resolveOptions('DataSketchesHyperLogLog.toBytes', options, { type: true });
     checkType(type);
     return writeSketch(this.#precision, type, { coupons: this.#coupons, registers: this.#registers });
   }

@@ -1,5 +1,5 @@
 /** A state is only registers, which hash4j's sketches and ours have alike in memory. */
-import { ByteReader, optionsOf, readFixedBytes, wrongType } from '@dsys/codec';
+import { ByteReader, readFixedBytes, resolveOptions, wrongType } from '@dsys/codec';
 import { checkRanks } from '../hll-bytes.js';
 import { HyperLogLog } from '../hyperloglog.js';
 import { type HashSource, registersOf } from '../parts.js';
@@ -30,7 +30,7 @@ export function hash4jState(sketch: HyperLogLog | UltraLogLog): Uint8Array<Array
 
 /** Reads a state of 2^3 to 2^26 bytes. It has no martingale. Throws `DecodeError`. */
 export function ultraLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = {}): UltraLogLog {
-  const { hash = 'xxh64' } = optionsOf(options);
+  const { hash = 'xxh64' } = resolveOptions('ultraLogLogOfHash4j', options, { hash: true });
   const reader = new ByteReader(state);
   const precision = Math.log2(state.length);
   if (!Number.isInteger(precision) || precision < 3 || precision > 26)
@@ -45,7 +45,7 @@ export function ultraLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = 
 
 /** Reads a state of 0.75 · 2^4 to 0.75 · 2^18 bytes. It has no martingale. Throws `DecodeError`. */
 export function hyperLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = {}): HyperLogLog {
-  const { hash = 'xxh64' } = optionsOf(options);
+  const { hash = 'xxh64' } = resolveOptions('hyperLogLogOfHash4j', options, { hash: true });
   const reader = new ByteReader(state);
   const precision = Math.log2(state.length / 3) + 2;
   if (!Number.isInteger(precision) || precision < 4 || precision > 18)

@@ -1,7 +1,7 @@
 import { type Key, murmur3_x64_128Lanes } from '@dsys/hash';
 import type { KeyBatch } from '@dsys/hash/batch';
 import { eachKey } from '../each-key.js';
-import { checkDialect, type Dialect, HllError, optionsOf, outOfRange, wrongType } from '../errors.js';
+import { checkDialect, type Dialect, HllError, outOfRange, resolveOptions, wrongType } from '../errors.js';
 import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate } from '../improved.js';
 import { zerosAbove } from '../place.js';
 import { Registers, registerValues } from '../registers.js';
@@ -39,7 +39,17 @@ export class PostgresHyperLogLog {
 
   /** An empty sketch; the defaults are those of `hll_empty()`. Throws `RangeError` or `TypeError` for bad parameters. */
   static create(options: Partial<PostgresParameters> = {}): PostgresHyperLogLog {
-    const { precision = 11, registerBits = 5, explicitThreshold = 'auto', sparse = true } = optionsOf(options);
+    const {
+      precision = 11,
+      registerBits = 5,
+      explicitThreshold = 'auto',
+      sparse = true,
+    } = resolveOptions(
+      'PostgresHyperLogLog.create',
+      options,
+      { precision: true, registerBits: true, explicitThreshold: true, sparse: true },
+      { suggestions: { log2m: 'precision', regwidth: 'registerBits', expthresh: 'explicitThreshold' } },
+    );
     checkInteger('precision', precision, 4, 17);
     checkInteger('registerBits', registerBits, 1, 7);
     if (explicitThreshold !== 'auto') {
@@ -228,7 +238,9 @@ export class PostgresHyperLogLog {
    * when they are gone.
    */
   toBytes(options: { representation?: PostgresRepresentation } = {}): Uint8Array<ArrayBuffer> {
-    const { representation = this.representation } = optionsOf(options);
+    const { representation = this.representation } = resolveOptions('PostgresHyperLogLog.toBytes', options, {
+      representation: true,
+    });
     const state = { explicit: this.#explicit, registers: null as Registers | null };
     if (representation === 'sparse' || representation === 'full') state.registers = this.#registersNow();
     else if (this.#explicit === null || (representation === 'empty' && this.#explicit.size > 0))

@@ -1,6 +1,6 @@
 import type { PackedKeys } from '@dsys/hash/batch';
 import { eachKey } from '../each-key.js';
-import { checkDialect, type Dialect, HllError, optionsOf, wrongType } from '../errors.js';
+import { checkDialect, type Dialect, HllError, resolveOptions, wrongType } from '../errors.js';
 import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate } from '../improved.js';
 import { Registers, registerValues } from '../registers.js';
 import { type Hyll, type RedisEncoding, readHyll, SPARSE_MAX_BYTES, writeHyll } from './hyll.js';
@@ -135,7 +135,10 @@ export class RedisHyperLogLog {
 
   /** Returns the string for SET. Throws `HllError` when you ask for the sparse form and it can't hold the values. */
   toBytes(options: RedisBytesOptions = {}): Uint8Array<ArrayBuffer> {
-    const { encoding, cacheCount = true } = optionsOf(options);
+    const { encoding, cacheCount = true } = resolveOptions('RedisHyperLogLog.toBytes', options, {
+      encoding: true,
+      cacheCount: true,
+    });
     const count = cacheCount ? this.pfcount() : null;
     if (encoding !== 'dense') {
       const sparse = writeHyll(this.#registers, 'sparse', count);

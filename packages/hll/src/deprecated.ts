@@ -1,0 +1,11 @@
+/** Deprecated names of the main entry point. */
+import { fromTransferable, type HyperLogLogMessage, type TransferableMessage, toTransferable } from './hand-over.js';
+
+/** @deprecated Use {@link toTransferable}. */
+export const handOver: typeof toTransferable = toTransferable;
+
+/** @deprecated Use {@link fromTransferable}. */
+export const takeOver: typeof fromTransferable = fromTransferable;
+
+/** @deprecated Use {@link TransferableMessage}. */
+export type HandedOver<M = HyperLogLogMessage> = TransferableMessage<M>;
