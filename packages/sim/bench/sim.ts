@@ -1,7 +1,7 @@
 /** Deliveries on a bare network, events of whole nodes, shrinking, and states of exploration. */
 import { Bench } from '@dsys/bench-kit';
 import { explore, worldSystem } from '@dsys/check';
-import { GENTLE, type SimulationResult, type System, shrink, simulate, World } from '@dsys/sim';
+import { NO_FAULTS, type SimulationResult, type System, shrink, simulate, World } from '@dsys/sim';
 import { randomPings as pings, pings as steady } from '../test/pings.js';
 import { BROKEN, OPTIONS } from '../test/systems/all.js';
 import { bare } from './bare.js';
@@ -16,12 +16,12 @@ await bench.compare({
   contenders: [
     {
       name: 'deliveries on a bare network, 5 nodes, 100 frames on their way (wanted: 1.5 M/s)',
-      run: () => void simulate(bare, { seed: 1, profile: GENTLE, maxEvents: DELIVERIES, maxUs: 1e12 }),
+      run: () => void simulate(bare, { seed: 1, profile: NO_FAULTS, maxEvents: DELIVERIES, maxUs: 1e12 }),
     },
     {
       name: 'ping counter: 3 nodes, disks, invariants, history, no faults',
       run: () =>
-        void simulate(pings, { seed: 1, profile: GENTLE, operations: 1e9, maxEvents: DELIVERIES, maxUs: 1e12 }),
+        void simulate(pings, { seed: 1, profile: NO_FAULTS, operations: 1e9, maxEvents: DELIVERIES, maxUs: 1e12 }),
     },
     {
       name: 'the same with a harsh mix of faults',

@@ -20,7 +20,7 @@ interface ClientPoolOptions {
   /** Most that a client thinks between an answer and its next operation, µs. */
   readonly thinkUs: number;
   /** The same in peace. */
-  readonly peaceThinkUs: number;
+  readonly recoveryThinkUs: number;
   /** Let the client in this place ask after so many microseconds. */
   readonly askIn: (inUs: number, place: number) => void;
 }
@@ -47,7 +47,7 @@ export class ClientPool {
   }
 
   makePeace(): void {
-    this.thinkUs = this.options.peaceThinkUs;
+    this.thinkUs = this.options.recoveryThinkUs;
   }
 
   waits(place: number): boolean {

@@ -1,7 +1,11 @@
 import { wrongType } from '@dsys/codec';
 import { below, nextUint32, pick, seededRandom } from '@dsys/core';
 
-/** Bytes that a line has spoiled: the same for the same variant, and never the same as before. */
+/**
+ * Bytes that a line has spoiled: the same for the same variant, and never the same as before.
+ *
+ * @internal
+ */
 export function garbled(bytes: Uint8Array, variant: number): Uint8Array {
   if (typeof bytes?.subarray !== 'function') throw wrongType('bytes', 'a Uint8Array', bytes);
   if (typeof variant !== 'number') throw wrongType('variant', 'a number', variant);

@@ -5,15 +5,15 @@
  * Start reading at `system.ts`, then `world.ts`.
  */
 export { named, parseAction, type SimAction } from './action.js';
-export { type CatchOptions, type CaughtSeed, catchSeed, catchServiceSeed } from './batch/catch-seed.js';
+export { type ReproducedSeed, type ReproduceOptions, reproduceSeed, reproduceServiceSeed } from './batch/catch-seed.js';
 export { type Draw, faultKinds, hasKind, profileAlone, profileNamed } from './batch/fault-kinds.js';
-export { type ReadyTestOptions, readyTest } from './batch/ready-test.js';
+export { type TestSourceOptions, toTestSource } from './batch/ready-test.js';
 export {
-  COUNTS_FROM,
-  type CountsFrom,
   JUDGED,
   type Judge,
   type Judgement,
+  MINIMUM_ACTIVITY,
+  type MinimumActivity,
   reportOf,
   type SeedReport,
   violationOf,
@@ -35,6 +35,17 @@ export {
   variantOfRun,
 } from './batch/system-module.js';
 export type { Budget } from './budget.js';
+export {
+  type CatchOptions,
+  type CaughtSeed,
+  COUNTS_FROM,
+  type CountsFrom,
+  catchSeed,
+  catchServiceSeed,
+  GENTLE,
+  type ReadyTestOptions,
+  readyTest,
+} from './deprecated.js';
 export { Digest, digestOf } from './digest.js';
 export type { DiskHarm } from './disk-harm.js';
 export { garbled } from './garble.js';
@@ -45,7 +56,7 @@ export { type Bandwidth, Links } from './links.js';
 export { type Machine, noMachine } from './machine.js';
 export type { Monitor, Observer, Report, WorldEvent } from './monitor.js';
 export { type Frame, Network, type NetworkKind } from './network.js';
-export { drawProfile, GENTLE, type Profile, type Range, type Recurring, type Tolerated } from './profile.js';
+export { drawProfile, NO_FAULTS, type Profile, type Range, type Recurring, type Tolerated } from './profile.js';
 export {
   parseRun,
   type Replayable,

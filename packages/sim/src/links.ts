@@ -18,7 +18,11 @@ interface Slowness {
   readonly untilUs: number;
 }
 
-/** See the top of `links.ts`. `T` is what is held. */
+/**
+ * See the top of `links.ts`. `T` is what is held.
+ *
+ * @internal
+ */
 export class Links<T> {
   private bandwidth: Bandwidth | null;
   /** By link: when all that was sent is through. */

@@ -3,7 +3,7 @@
  * come together hide one another, and a gentle mix finds nothing: what kills is that timeouts, the disk's latency and the
  * spacing of faults are of one magnitude.
  */
-import { wrongType } from '@dsys/codec';
+import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { below, between, chance, pick, type Random, split } from '@dsys/core';
 import { checkHas, checkObject } from './checked.js';
 import type { Bandwidth } from './links.js';
@@ -88,7 +88,7 @@ export interface Tolerated {
 }
 
 /** Nothing goes wrong. */
-export const GENTLE: Profile = {
+export const NO_FAULTS: Profile = {
   name: 'gentle',
   latencyUs: [500, 2_000],
   slowOneIn: 0,
@@ -114,6 +114,19 @@ export const GENTLE: Profile = {
   away: 0,
 };
 
+const TOLERATED_NAMES: OptionNames<Tolerated> = {
+  crash: true,
+  fullDisk: true,
+  ioError: true,
+  clocks: true,
+  driftPpm: true,
+  garbled: true,
+  wipe: true,
+  rot: true,
+  spacing: true,
+  mixes: true,
+};
+
 /**
  * A mix for one seed. `scaleUs` is the protocol's own magnitude: its election timeout, or what it waits for an answer.
  * Two thirds of the mixes are harsh: faults every few of those.
@@ -122,6 +135,7 @@ export function drawProfile(random: Random, scaleUs: number, tolerated: Tolerate
   checkHas('random', random, 'counter');
   if (typeof scaleUs !== 'number') throw wrongType('scaleUs', 'a number', scaleUs);
   checkObject('tolerated', tolerated);
+  resolveOptions('tolerated', tolerated, TOLERATED_NAMES);
   const { crash = true, fullDisk = true, ioError = true, clocks = true, garbled = true, wipe = 0, rot = 0 } = tolerated;
   const { driftPpm: mostDrift = 0, spacing: spacings = [20, 50, 100, 300], mixes = [] } = tolerated;
   const isHarsh = below(random, 3) > 0;

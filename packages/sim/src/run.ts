@@ -2,7 +2,7 @@
  * A run as a value: JSON that gives the same run again, in Node and in a browser, without the seed that found it.
  */
 
-import { DecodeError, optionsOf, outOfRange } from '@dsys/codec';
+import { DecodeError, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Violation, Vocabulary } from '@dsys/core';
 import { parseAction } from './action.js';
 import { checkHas } from './checked.js';
@@ -55,13 +55,15 @@ export function runOf(system: { readonly name: string }, result: SimulationResul
 /** The parts of a run that make it happen again; the seed matters only where something draws from it. */
 export type Replayable = Pick<Run, 'options' | 'actions'> & Partial<Pick<Run, 'seed'>>;
 
+export const REPLAY_OPTION_NAMES: OptionNames<ReplayOptions> = { strict: true };
+
 /** Runs it again. Throws `RangeError`, which names the place, for what is no action. */
 export function replay<V extends Vocabulary>(
   system: System<V>,
   run: Replayable,
   options: ReplayOptions = {},
 ): Replayed<V> {
-  const { strict = false } = optionsOf(options);
+  const { strict = false } = resolveOptions('replay', options, REPLAY_OPTION_NAMES);
   checkHas('run', run, 'actions');
   const { actions, seed = null } = run;
   const parsed = parsedActions(actions);

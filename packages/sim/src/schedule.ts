@@ -6,6 +6,7 @@
  *
  *     begin() ──► step() ──► step() ──► … false ──► end()          what a step set off must be done before the next one
  */
+
 import { below, between, nextUint32, type Random, seededRandom, split } from '@dsys/core';
 import { named, type SimAction } from './action.js';
 import { Agenda } from './agenda.js';
@@ -17,6 +18,7 @@ import { Links } from './links.js';
 import { Lives } from './lives.js';
 import type { Frame } from './network.js';
 import { drawProfile, type Profile } from './profile.js';
+import { acceptsClients } from './renamed.js';
 import type { RunOptions } from './run.js';
 import type { Owed, ScheduledNode, ScheduledWorld } from './scheduled.js';
 import { type Settings, type SimulateOptions, withDefaults } from './simulate-options.js';
@@ -77,7 +79,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
       clients: this.options.clients,
       random: split(root, 'thinking'),
       thinkUs: this.options.thinkUs,
-      peaceThinkUs: this.options.peaceThinkUs,
+      recoveryThinkUs: this.options.recoveryThinkUs,
       askIn: (inUs, place) => this.agenda.add(this.world.now + inUs, { type: 'ask', place }),
     });
     this.faults = new FaultPlan<N>({
@@ -110,7 +112,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     const isTime = this.clients.acknowledged >= options.operations || agenda.nextAt > options.maxUs;
     if (!this.isPeaceful && isTime) {
       this.makePeace();
-      this.peaceUntil = world.now + options.tailUs;
+      this.peaceUntil = world.now + options.recoveryUs;
     }
     if (agenda.nextAt > this.peaceUntil || agenda.size === 0) return false;
     world.advance(Math.max(world.now, agenda.nextAt));
@@ -307,7 +309,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     if (clients.waits(place)) return;
     const workload = world.system.workload!;
     const ready: N[] = [];
-    for (const node of world.nodes.values()) if (node.isReady && workload.takes?.(node.id) !== false) ready.push(node);
+    for (const node of world.nodes.values()) if (node.isReady && acceptsClients(workload, node.id)) ready.push(node);
     if (ready.length === 0) {
       clients.askSoon(place);
       return;
@@ -317,7 +319,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     const { name, count } = clients.ask(place);
     const op = workload.next(random, name, count, this.isPeaceful);
     if (this.options.record) this.note(named({ type: 'ask', node: node.id, client: name, op }));
-    this.agenda.add(world.now + this.options.giveUpUs, { type: 'giveUp', place, name, count });
+    this.agenda.add(world.now + this.options.clientTimeoutUs, { type: 'giveUp', place, name, count });
     world.ask(node, name, op);
     this.lookAtClock(node);
   }
@@ -394,6 +396,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
 
   private result(end: SimulationResult['end']): SimulationResult {
     const { world, clients } = this;
+    const acknowledgedAfterRecovery = this.isPeaceful ? clients.acknowledged - this.acknowledgedBefore : 0;
     return {
       seed: this.options.seed,
       profile: this.profile,
@@ -405,7 +408,8 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
       deliveries: this.deliveries,
       virtualUs: world.now,
       acknowledged: clients.acknowledged,
-      acknowledgedInPeace: this.isPeaceful ? clients.acknowledged - this.acknowledgedBefore : 0,
+      acknowledgedAfterRecovery,
+      acknowledgedInPeace: acknowledgedAfterRecovery,
       asked: clients.asked,
       faults: { ...this.faults.counts(), ...(world.tampered > 0 && { 'frames tampered with': world.tampered }) },
       sometimes: world.sometimes(),

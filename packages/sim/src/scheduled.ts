@@ -41,6 +41,8 @@ export interface ScheduledWorld<N extends ScheduledNode> {
       /** The next operation of a client. */
       next(random: Random, client: number, count: number, isPeaceful: boolean): unknown;
       /** Whether clients may ask this node. Default: they may ask all. */
+      acceptsClients?(id: NodeId): boolean;
+      /** @deprecated Use `acceptsClients`. */
       takes?(id: NodeId): boolean;
     };
   };

@@ -6,7 +6,7 @@
  * Delta debugging (Zeller and Hildebrandt, 2002) over the actions, after simplifications that often succeed at once: disks
  * and state machines that take no time, and clocks that don't run but for timeouts.
  */
-import { optionsOf } from '@dsys/codec';
+import { type OptionNames, resolveOptions } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
 import { named } from './action.js';
 import { checkHas } from './checked.js';
@@ -61,10 +61,12 @@ export interface Trial extends Candidate {
 
 type Tried = Pick<ReplayedIn<unknown>, 'violation' | 'happened'>;
 
+const OPTION_NAMES: OptionNames<ShrinkOptions> = { replays: true, signal: true, onProgress: true };
+
 /** Shrinking that has its trials replayed by whoever runs it: at once, or while promises settle. */
 export function shrinking(system: string, run: Shrinkable, options: ShrinkOptions): Generator<Trial, Run, Tried> {
   checkHas('run', run, 'actions');
-  optionsOf(options);
+  resolveOptions('shrink', options, OPTION_NAMES);
   if (run.violation?.invariant === COMES_RIGHT)
     throw new RangeError(
       `a run that did not come right again can't be shrunk, since what is left out may be what was missing: simulate seed ${run.seed} again`,

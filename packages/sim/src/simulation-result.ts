@@ -20,6 +20,8 @@ export interface SimulationResult {
   readonly virtualUs: number;
   /** Operations that were answered `ok`, those of them after all faults had ended, and all that were asked. */
   readonly acknowledged: number;
+  readonly acknowledgedAfterRecovery: number;
+  /** @deprecated Use `acknowledgedAfterRecovery`. */
   readonly acknowledgedInPeace: number;
   readonly asked: number;
   /** How often each kind of fault happened. */

@@ -22,12 +22,16 @@ export interface System<V extends Vocabulary, Op = unknown> {
   readonly isMachineDurable?: boolean;
   readonly workload?: Workload<V, Op>;
   /** When faults have ended for a while: what is wrong with the system, or null. */
+  checkAfterRecovery?(world: World<V, Op>): string | null;
+  /** @deprecated Use `checkAfterRecovery`. */
   atPeace?(world: World<V, Op>): string | null;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly monitors?: readonly Monitor<V, any>[];
   /** Lets nodes lie: see `tamper.ts`. Default: all say what they mean. */
   readonly tamper?: Tamper;
   /** The nodes that `tamper` is asked about. To name them saves time: what others say goes out as it is. Default: all. */
+  readonly byzantineNodes?: readonly NodeId[];
+  /** @deprecated Use `byzantineNodes`. */
   readonly liars?: readonly NodeId[];
   /** For a protocol that signs: the guard of this node, with its keys. A liar's frames are sealed with the liar's own. Default: none. */
   guard?(id: NodeId): WorldGuard;
@@ -49,6 +53,8 @@ export interface Workload<V extends Vocabulary, Op> {
   /** The next operation of a client, its `count`-th; `isPeaceful` when faults have ended, and all must come right. */
   next(random: Random, client: number, count: number, isPeaceful: boolean): Op;
   /** Whether clients may ask this node. Default: they may ask all. */
+  acceptsClients?(id: NodeId): boolean;
+  /** @deprecated Use `acceptsClients`. */
   takes?(id: NodeId): boolean;
   /** How the history shows it. */
   describe(op: Op): { readonly f: string; readonly key?: string; readonly value?: unknown };

@@ -1,6 +1,8 @@
 /** A trace as text: one line an event for people and golden files, or what a drawing tool reads. */
-import { optionsOf, wrongType } from '@dsys/codec';
+
+import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
+import { knownOptions } from './simulate-options.js';
 import type { System } from './system.js';
 import { type Show, type Traceable, type TraceEvent, traceOf } from './trace.js';
 
@@ -11,6 +13,8 @@ export interface TranscriptOptions {
   /** Columns for what an event says; what is longer is cut, with an ellipsis. Default 40. */
   readonly textWidth?: number;
 }
+
+const OPTION_NAMES: OptionNames<TranscriptOptions> = { clocks: true, textWidth: true };
 
 /**
  * One line an event, in columns of one width:
@@ -23,7 +27,7 @@ export interface TranscriptOptions {
  * Milliseconds of virtual time, node, what happened, with whom, what it said, and the node's state where it has changed.
  */
 export function transcript(events: readonly TraceEvent[], options: TranscriptOptions = {}): string {
-  const { clocks = false, textWidth = 40 } = optionsOf(options);
+  const { clocks = false, textWidth = 40 } = resolveOptions('transcript', options, OPTION_NAMES);
   checkEvents(events);
   const nodeWidth = widest(events.map(({ node }) => node));
   const peersWidth = widest(events.map(({ peers }) => peers.join(' ')));
@@ -52,7 +56,7 @@ export function transcriptOf<V extends Vocabulary, Op>(
   run: Traceable,
   options: TranscriptOptions & { readonly show?: Show<V> } = {},
 ): string {
-  const { show, ...columns } = optionsOf(options);
+  const { show, ...columns } = knownOptions('transcriptOf', options, { ...OPTION_NAMES, show: true });
   return transcript(traceOf(system, run, show), columns);
 }
 

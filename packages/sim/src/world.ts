@@ -8,7 +8,7 @@
  * clock jumps to its deadline when that is performed, as if it ran alone.
  */
 
-import { outOfRange } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Answer, Ref, Rename, Violation, Vocabulary, World as WorldFace } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
 import type { SimAction } from './action.js';
@@ -21,6 +21,7 @@ import { type Asked, Ledger, lineOf } from './ledger.js';
 import type { WorldEvent } from './monitor.js';
 import { type Frame, Network, type NetworkKind } from './network.js';
 import { happenTo } from './node-actions.js';
+import { acceptsClients, checkAfterRecovery, checkRenamedMembers } from './renamed.js';
 import type { Owed, ScheduledWorld } from './scheduled.js';
 import { SimNode, type Surroundings } from './sim-node.js';
 import type { System } from './system.js';
@@ -49,6 +50,14 @@ export interface WorldOptions<Op = unknown> {
 const DESCRIBED = /* @__PURE__ */ new WeakMap<object, Map<Rename, string>>();
 
 const asItIs: Rename = (id) => id;
+
+const OPTION_NAMES: OptionNames<WorldOptions> = {
+  network: true,
+  fused: true,
+  budget: true,
+  recordHistory: true,
+  seed: true,
+};
 
 /** See the top of `world.ts`. */
 export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimAction>, ScheduledWorld<SimNode<V>> {
@@ -86,6 +95,8 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     }
     checkHas('system', system, 'protocol');
     checkNodes(system.nodes);
+    checkRenamedMembers(system);
+    resolveOptions('World', options, OPTION_NAMES);
     this.network = new Network(options.network ?? 'bag');
     this.ledger = new Ledger(options.recordHistory ?? true);
     this.verdict = new Verdict(system.monitors ?? []);
@@ -170,7 +181,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
   /** Whether the node is up and takes questions of clients. */
   canAsk(id: NodeId): boolean {
     const { workload } = this.system;
-    return workload !== undefined && this.nodes.get(id)?.isUp === true && workload.takes?.(id) !== false;
+    return workload !== undefined && this.nodes.get(id)?.isUp === true && acceptsClients(workload, id);
   }
 
   /** Steps the receiver with what the frame says. Leaves the frame where it is. */
@@ -268,7 +279,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
 
   /** Nothing has gone wrong for a while: what must be true of the system then, is. */
   judgePeace(): void {
-    const wrong = this.system.atPeace?.(this) ?? null;
+    const wrong = checkAfterRecovery(this.system, this);
     if (wrong !== null) this.verdict.broke(COMES_RIGHT, wrong);
   }
 
@@ -390,7 +401,8 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
   }
 
   private send(from: NodeId, to: NodeId, bytes: Uint8Array, lane: Lane): void {
-    if (this.tampering === null || this.system.liars?.includes(from) === false) this.put(from, to, bytes, lane);
+    if (this.tampering === null || (this.system.byzantineNodes ?? this.system.liars)?.includes(from) === false)
+      this.put(from, to, bytes, lane);
     else if (!this.nodes.has(to)) return;
     else
       for (const said of this.tampering.frames(from, { to, bytes, lane }))
@@ -421,7 +433,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
   }
 }
 
-/** The invariant that `atPeace` speaks for. */
+/** The invariant that `checkAfterRecovery` speaks for. */
 export const COMES_RIGHT = 'it comes right again when faults end';
 
 /** Throws `RangeError` for nodes that can't be told apart in the names of actions. */

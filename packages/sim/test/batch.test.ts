@@ -7,18 +7,17 @@ import {
   variants,
 } from '../../../examples/ping-counter/system.js';
 import {
-  COUNTS_FROM,
   faultKinds,
-  GENTLE,
   hasKind,
   JUDGED,
   type Judge,
+  MINIMUM_ACTIVITY,
   type Monitor,
+  NO_FAULTS,
   profileAlone,
   profileNamed,
   type Run,
   readSystemModule,
-  readyTest,
   replay,
   replayService,
   reportOf,
@@ -31,6 +30,7 @@ import {
   simulateServiceSeeds,
   summaryLines,
   systemNamed,
+  toTestSource,
   traceOf,
   variantOfRun,
 } from '../src/index.js';
@@ -41,7 +41,7 @@ import { lock, lockByClock } from './systems/lock.js';
 import { type Plain, type PlainWords, systemOf } from './systems/plain.js';
 
 const FINE: SimulationResult = {
-  ...simulate(randomPings, { seed: 1, operations: 5, profile: GENTLE, maxUs: 2_000_000, tailUs: 100_000 }),
+  ...simulate(randomPings, { seed: 1, operations: 5, profile: NO_FAULTS, maxUs: 2_000_000, recoveryUs: 100_000 }),
   acknowledged: 1_000,
   faults: { crash: 1, partition: 2, pause: 3 },
   sometimes: { 'a node is elected': 2 },
@@ -49,7 +49,7 @@ const FINE: SimulationResult = {
 
 describe('a seed', () => {
   test('counts with a thousand operations and three kinds of fault, and not with less', () => {
-    expect(COUNTS_FROM).toEqual({ acknowledged: 1_000, faultKinds: 3 });
+    expect(MINIMUM_ACTIVITY).toEqual({ acknowledged: 1_000, faultKinds: 3 });
     expect(reportOf(FINE).discounted).toBeNull();
     expect(reportOf({ ...FINE, acknowledged: 999 }).discounted).toBe('fewer than 1,000 operations were acknowledged');
     expect(reportOf({ ...FINE, faults: { crash: 9, pause: 9, partition: 0 } }).discounted).toBe(
@@ -189,14 +189,14 @@ describe('simulateSeeds', () => {
 
   test('of a system that breaks something once and not again says so', () => {
     let starts = 0;
-    const system: typeof lock = { ...lock, atPeace: () => (starts++ === 0 ? 'only once' : null) };
+    const system: typeof lock = { ...lock, checkAfterRecovery: () => (starts++ === 0 ? 'only once' : null) };
     expect(() => simulateSeeds(system, { ...OPTIONS, operations: 1 })).toThrow(
       /^seed 1 broke .* not drawn from the seed/,
     );
   });
 
   test('of services is awaited, and says the same', async () => {
-    const brief = { operations: 40, maxUs: 8_000_000, seeds: 12, countsFrom: { acknowledged: 5, faultKinds: 0 } };
+    const brief = { operations: 40, maxUs: 8_000_000, seeds: 12, minimumActivity: { acknowledged: 5, faultKinds: 0 } };
     expect((await simulateServiceSeeds(counterSystem(), { ...brief, seeds: 2 })).totals.seeds).toBe(2);
     const { failure } = await simulateServiceSeeds(counterSystem(true), brief);
     expect(failure!.whole).toBeNull();
@@ -262,7 +262,7 @@ describe('a system module', () => {
     [{ ...module, variants: { same: pingCounter } }, /^variants.same.name must be different/],
     [{ ...module, options: 7 }, /^options must be/],
     [{ ...module, judge: 'yes' }, /^judge must be a function/],
-    [{ ...module, countsFrom: 200 }, /^countsFrom must be/],
+    [{ ...module, minimumActivity: 200 }, /^minimumActivity must be/],
     [{ ...module, show: null }, /^show must be/],
   ])('that lacks something is refused with the name of the export: %#', (exported, message) => {
     expect(() => readSystemModule(exported)).toThrow(message);
@@ -305,13 +305,13 @@ test('a run with a node that lies is the same as a trace, and as a test', () => 
     ...(systemOf(gossip, { next: () => 'talk', describe: (f) => ({ f }) }, [modest]) as System<PlainWords>),
     tamper: (_from, said, random) => [{ ...said, bytes: new TextEncoder().encode(`${below(random, 1_000)}`) }],
   };
-  const { seed, run } = simulateSeeds(liar, { profile: GENTLE, from: 2 }).failure!;
+  const { seed, run } = simulateSeeds(liar, { profile: NO_FAULTS, from: 2 }).failure!;
   expect(traceOf(liar, run).at(-1)!.text).toBe(`${modest.name}: ${run.violation!.detail}`);
-  expect(readyTest(run, { from: './system.js' })).toContain(`    seed: ${seed},\n`);
+  expect(toTestSource(run, { from: './system.js' })).toContain(`    seed: ${seed},\n`);
 });
 
 test('a run as a test is a program that fails with the run’s own violation', async () => {
-  const text = readyTest(RUN, { from: './system.js', system: "variants['by-clock']" });
+  const text = toTestSource(RUN, { from: './system.js', system: "variants['by-clock']" });
   await expect(text).toMatchFileSnapshot('golden/ready-test.txt');
   const body = text.replaceAll(/^import .*$/gm, '').replaceAll(/ as \[at: number, action: string\]\[\]/g, '');
   const run = new Function('replay', 'expect', 'test', 'variants', body) as (...args: unknown[]) => void;

@@ -3,9 +3,9 @@ import { seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
 import {
   drawProfile,
-  GENTLE,
   garbled,
   Links,
+  NO_FAULTS,
   named,
   type Profile,
   parseAction,
@@ -23,7 +23,7 @@ import { ELECT_N1, pings, play, randomPings, world } from './pings.js';
 import { scriptedSystem } from './scripted.js';
 
 const often: Recurring = { everyUs: [50_000, 150_000], forUs: [20_000, 200_000] };
-const BRIEF = { operations: 1_000, maxUs: 3_000_000, tailUs: 2_000_000, clients: 4, seed: 5, record: true };
+const BRIEF = { operations: 1_000, maxUs: 3_000_000, recoveryUs: 2_000_000, clients: 4, seed: 5, record: true };
 
 describe('a fault alone', () => {
   test.each([
@@ -47,7 +47,7 @@ describe('a fault alone', () => {
   ] as [string, Partial<Profile>, string[]][])(
     '%s: it comes, is counted, undone, and replays',
     (kind, rates, kinds) => {
-      const simulation = new Simulation(randomPings, { ...BRIEF, profile: { ...GENTLE, ...rates } });
+      const simulation = new Simulation(randomPings, { ...BRIEF, profile: { ...NO_FAULTS, ...rates } });
       const result = simulation.run();
       expect(result.faults[kind]).toBeGreaterThan(0);
       expect(kinds).toEqual(expect.arrayContaining(Object.keys(result.faults)));
@@ -62,13 +62,13 @@ describe('a fault alone', () => {
   );
 
   test('is the same run whether or not it is recorded, frames that are garbled included', () => {
-    const profile = { ...GENTLE, garbleOneIn: 10, stalledLink: often };
+    const profile = { ...NO_FAULTS, garbleOneIn: 10, stalledLink: often };
     const { traceHash, events } = simulate(randomPings, { ...BRIEF, profile });
     expect(simulate(randomPings, { ...BRIEF, profile, record: false })).toMatchObject({ traceHash, events });
   });
 
   test('what a failed flush could not write is there after the restart in some cases', () => {
-    const profile = { ...GENTLE, ioError: { everyUs: [5_000, 20_000], forUs: [1, 1] } as const };
+    const profile = { ...NO_FAULTS, ioError: { everyUs: [5_000, 20_000], forUs: [1, 1] } as const };
     const { actions } = simulate(scriptedSystem([{ type: 'persist', id: 1, writes: ['x'] }]), { ...BRIEF, profile });
     const left = actions.flatMap(({ action }) => (action.type === 'crash' ? action.survivors : []));
     expect(left.length).toBeGreaterThan(10);
@@ -76,10 +76,10 @@ describe('a fault alone', () => {
   });
 
   test('who is away in peace stays away, also when its disk failed a moment before', () => {
-    const profile = { ...GENTLE, away: 1, ioError: { everyUs: [1_000, 20_000], forUs: [1, 1] } as const };
+    const profile = { ...NO_FAULTS, away: 1, ioError: { everyUs: [1_000, 20_000], forUs: [1, 1] } as const };
     const system = scriptedSystem([{ type: 'persist', id: 1, writes: ['x'] }]);
     for (let seed = 1; seed <= 40; seed++) {
-      const simulation = new Simulation(system, { ...BRIEF, seed, operations: 100, tailUs: 50_000, profile });
+      const simulation = new Simulation(system, { ...BRIEF, seed, operations: 100, recoveryUs: 50_000, profile });
       simulation.run();
       const states = [...simulation.world.nodes.values()].map(({ state }) => state);
       expect({ seed, states: states.sort() }).toEqual({ seed, states: ['down', 'up'] });
@@ -87,7 +87,7 @@ describe('a fault alone', () => {
   });
 
   test('disks are lost at so many nodes and no others', () => {
-    const profile = { ...GENTLE, wipe: { ...often, nodes: 1 }, rot: { ...often, nodes: 1 } };
+    const profile = { ...NO_FAULTS, wipe: { ...often, nodes: 1 }, rot: { ...often, nodes: 1 } };
     const quiet = { ...randomPings, monitors: [] };
     const { actions } = simulate(quiet, { ...BRIEF, profile });
     const victims = actions.flatMap(({ action }) =>
@@ -137,7 +137,7 @@ describe('mixes', () => {
 });
 
 test('a node that stays away is down for good, while the others are left in peace', () => {
-  const simulation = new Simulation(randomPings, { ...BRIEF, profile: { ...GENTLE, away: 1 } });
+  const simulation = new Simulation(randomPings, { ...BRIEF, profile: { ...NO_FAULTS, away: 1 } });
   const { end, faults, options, actions, finalDigest, virtualUs } = simulation.run();
   expect({ end, faults }).toEqual({ end: 'peace', faults: { 'away for good': 1 } });
   expect([...simulation.world.nodes.values()].map(({ state }) => state).sort()).toEqual(['down', 'up', 'up']);
@@ -159,9 +159,9 @@ test('clients know when faults have ended', () => {
       },
     },
   };
-  const { acknowledgedInPeace } = simulate(system, { ...BRIEF, profile: GENTLE, operations: 50 });
+  const { acknowledgedAfterRecovery } = simulate(system, { ...BRIEF, profile: NO_FAULTS, operations: 50 });
   expect(asked.before).toBeGreaterThanOrEqual(50);
-  expect(asked.after).toBeGreaterThanOrEqual(acknowledgedInPeace - BRIEF.clients);
+  expect(asked.after).toBeGreaterThanOrEqual(acknowledgedAfterRecovery - BRIEF.clients);
   expect(asked.after).toBeGreaterThan(0);
 });
 
@@ -282,7 +282,7 @@ describe('a node that lies', () => {
     const votesForAll: Tamper = (from, said, random, earlier) =>
       from === 'n2' && random.a % 4 === 0 ? [...earlier.slice(-3), said] : [said];
     const system = lying(votesForAll);
-    const result = simulate(system, { ...BRIEF, profile: GENTLE });
+    const result = simulate(system, { ...BRIEF, profile: NO_FAULTS });
     expect(result.faults['frames tampered with']).toBeGreaterThan(5);
     const { world: again, skipped } = replay(system, runOf(system, result));
     expect([skipped, again.sometimes()]).toEqual([[], result.sometimes]);
@@ -301,7 +301,7 @@ describe('a node that lies', () => {
         },
       ],
     };
-    const found = simulate(noHearsay, { ...BRIEF, profile: GENTLE });
+    const found = simulate(noHearsay, { ...BRIEF, profile: NO_FAULTS });
     const run = shrink(noHearsay, found);
     expect(run.actions.length).toBeLessThan(found.actions.length);
     expect(replay(noHearsay, run, { strict: true }).violation).toEqual(run.violation);

@@ -1,6 +1,6 @@
 /** What a protocol that signs has between its messages and the network; and frames that nobody can read. */
 import { describe, expect, test } from 'vitest';
-import { GENTLE, named, replay, runOf, simulate, Tracer, type WorldGuard } from '../src/index.js';
+import { NO_FAULTS, named, replay, runOf, simulate, Tracer, type WorldGuard } from '../src/index.js';
 import { ELECT_N1, pings, play, randomPings, world } from './pings.js';
 
 /** A signature is the last byte of the signer's name. Who is not among `known` signs in vain. */
@@ -43,7 +43,7 @@ describe('a guard', () => {
       seed: 3,
       operations: 300,
       record: true,
-      profile: { ...GENTLE, garbleOneIn: 20 },
+      profile: { ...NO_FAULTS, garbleOneIn: 20 },
     });
     expect(result).toMatchObject({ violation: null, end: 'peace' });
     expect(result.faults['frames garbled']).toBeGreaterThan(0);
@@ -64,15 +64,18 @@ test('bytes that can’t be decoded end nobody where nodes lie, and end their re
 
 test('clients ask those nodes alone that take them', () => {
   const { workload } = randomPings;
-  const system = { ...randomPings, workload: { ...workload!, takes: (id: string) => id !== 'n2' } };
-  const result = simulate(system, { seed: 1, operations: 200, record: true, profile: GENTLE });
+  const system = { ...randomPings, workload: { ...workload!, acceptsClients: (id: string) => id !== 'n2' } };
+  const result = simulate(system, { seed: 1, operations: 200, record: true, profile: NO_FAULTS });
   const asked = new Set(result.actions.flatMap(({ action }) => (action.type === 'ask' ? [action.node] : [])));
   expect([...asked].sort()).toEqual(['n1', 'n3']);
   expect(world({}, system).tryPerform(named({ type: 'ask', node: 'n2', client: 1, op: null }))).toBe(false);
 });
 
 test('an exploration is offered no question to a node that takes none', () => {
-  const system = { ...randomPings, workload: { ...randomPings.workload!, takes: (id: string) => id !== 'n2' } };
+  const system = {
+    ...randomPings,
+    workload: { ...randomPings.workload!, acceptsClients: (id: string) => id !== 'n2' },
+  };
   const asks = ['n1', 'n2'].map((node) => ({ node, client: 1, op: null }));
   const offered = world({ budget: { asks } }, system).enabled();
   expect(offered.flatMap((action) => (action.type === 'ask' ? [action.node] : []))).toEqual(['n1']);

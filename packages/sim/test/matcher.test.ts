@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { GENTLE, simulate, simulateSeeds } from '../src/index.js';
+import { NO_FAULTS, simulate, simulateSeeds } from '../src/index.js';
 import { simMatchers } from '../src/vitest/index.js';
 import { OPTIONS } from './systems/all.js';
 import { lock, lockByClock } from './systems/lock.js';
 
 expect.extend(simMatchers);
 
-const BRIEF = { ...OPTIONS, seeds: 3, countsFrom: { acknowledged: 10, faultKinds: 1 } };
+const BRIEF = { ...OPTIONS, seeds: 3, minimumActivity: { acknowledged: 10, faultKinds: 1 } };
 
 function messageOf(does: () => void): string {
   try {
@@ -42,8 +42,8 @@ describe('toHoldUp', () => {
   });
 
   test('fails for a simulation that breaks something, or never comes to peace', () => {
-    const dark = { ...lock, atPeace: () => 'dark' };
-    const message = messageOf(() => expect(simulate(dark, { ...OPTIONS, profile: GENTLE, seed: 6 })).toHoldUp());
+    const dark = { ...lock, checkAfterRecovery: () => 'dark' };
+    const message = messageOf(() => expect(simulate(dark, { ...OPTIONS, profile: NO_FAULTS, seed: 6 })).toHoldUp());
     expect(message).toMatch(/^Seed 6: it comes right again when faults end\n {2}dark\nTo see it short: shrink\(/);
     const cut = simulate(lock, { ...OPTIONS, seed: 6, maxEvents: 50 });
     expect(messageOf(() => expect(cut).toHoldUp())).toMatch(/never came to peace/);

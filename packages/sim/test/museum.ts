@@ -180,7 +180,7 @@ export const mutants: readonly Mutant[] = [
     id: 'S22',
     sentence: 'A seed counts though hardly anything went wrong in it.',
     file: 'src/batch/seed-report.ts',
-    find: 'return kinds < countsFrom.faultKinds ?',
+    find: 'return kinds < minimumActivity.faultKinds ?',
     replace: 'return kinds < 0 ?',
     killedBy: BATCH,
   },

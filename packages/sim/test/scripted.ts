@@ -1,6 +1,6 @@
 /** A protocol that does what it is asked to, word for word: for what the world makes of each output. */
 import type { CoreOf, Input, Output, Protocol } from '@dsys/core';
-import { GENTLE, named, parseAction, type SimAction, type System, World } from '../src/index.js';
+import { NO_FAULTS, named, parseAction, type SimAction, type System, World } from '../src/index.js';
 
 export interface ScriptWords {
   options: object;
@@ -78,4 +78,4 @@ export function worldOf(
   return world;
 }
 
-export const QUIET = { seed: 1, operations: 10, tailUs: 1_000, clients: 2, profile: GENTLE };
+export const QUIET = { seed: 1, operations: 10, recoveryUs: 1_000, clients: 2, profile: NO_FAULTS };

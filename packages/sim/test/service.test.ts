@@ -5,7 +5,7 @@ import { explore, worldSystem } from '@dsys/check';
 import type { Clock } from '@dsys/core/driver';
 import { afterEach, describe, expect, test } from 'vitest';
 import {
-  GENTLE,
+  NO_FAULTS,
   RealWorldError,
   replayService,
   runOf,
@@ -20,7 +20,7 @@ import { byHand } from './by-hand.js';
 import { counterSystem } from './services.js';
 import { serviceHashes } from './traces.js';
 
-const BRIEF = { scaleUs: 100_000, operations: 60, maxUs: 5_000_000, tailUs: 500_000 };
+const BRIEF = { scaleUs: 100_000, operations: 60, maxUs: 5_000_000, recoveryUs: 500_000 };
 
 /** A system whose only node runs this. */
 const alone = (start: (env: ServiceEnv) => unknown): ServiceSystem<unknown> => ({
@@ -34,7 +34,7 @@ describe('a seed of a service', () => {
     for (const seed of [1, 2, 6]) {
       const result = await simulateService(counterSystem(), { ...BRIEF, seed, record: true });
       expect(result).toMatchObject({ violation: null, end: 'peace' });
-      expect(result.acknowledgedInPeace).toBeGreaterThan(0);
+      expect(result.acknowledgedAfterRecovery).toBeGreaterThan(0);
       const { traceHash, finalDigest, history } = await simulateService(counterSystem(), { ...BRIEF, seed });
       expect({ traceHash, finalDigest }).toEqual({ traceHash: result.traceHash, finalDigest: result.finalDigest });
       const replayed = await replayService(counterSystem(), runOf(counterSystem(), result), { strict: true });
@@ -252,7 +252,7 @@ describe('a node ends', () => {
       },
     ],
   ])('%s, and that is a violation with the place', async (_when, start) => {
-    const { violation } = await simulateService(alone(start), { ...BRIEF, seed: 1, profile: GENTLE });
+    const { violation } = await simulateService(alone(start), { ...BRIEF, seed: 1, profile: NO_FAULTS });
     expect(violation?.invariant).toBe('no node fails of itself');
     expect(violation?.detail).toMatch(/n1: RangeError: no such thing\n\s+at .*service\.test\.ts/);
   });
@@ -281,7 +281,7 @@ describe('a node ends', () => {
       }
     });
     const often = { everyUs: [50_000, 100_000], forUs: [1, 1] } as const;
-    const profile = { ...GENTLE, ioError: often };
+    const profile = { ...NO_FAULTS, ioError: often };
     const { violation, faults } = await simulateService(system, { ...BRIEF, maxUs: 2_000_000, seed: 1, profile });
     expect(violation).toBeNull();
     expect(faults['I/O error']).toBeGreaterThan(3);
@@ -319,7 +319,7 @@ describe('the real world is out of bounds', () => {
           // Whoever hides it hides nothing.
         }
       });
-      const run = simulateService(system, { ...BRIEF, seed: 1, profile: GENTLE });
+      const run = simulateService(system, { ...BRIEF, seed: 1, profile: NO_FAULTS });
       const error = await run.then(
         () => null,
         (thrown) => thrown as RealWorldError,
@@ -343,7 +343,7 @@ describe('the real world is out of bounds', () => {
 
   test('and a date that is given its time is a value as any other', async () => {
     const system = alone(() => void [new Date(0).toISOString(), Date.UTC(2020, 1)]);
-    expect((await simulateService(system, { ...BRIEF, seed: 1, profile: GENTLE })).violation).toBeNull();
+    expect((await simulateService(system, { ...BRIEF, seed: 1, profile: NO_FAULTS })).violation).toBeNull();
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
-  GENTLE,
   type Monitor,
+  NO_FAULTS,
   parseAction,
   replay,
   type SimulationResult,
@@ -131,13 +131,13 @@ const crashNoSooner = (least: number): Monitor<PlainWords, number> => ({
 
 describe('what can’t be shrunk says so', () => {
   test('a run without a violation', () => {
-    const fine = simulate(randomPings, { seed: 1, operations: 5, profile: GENTLE, record: true });
+    const fine = simulate(randomPings, { seed: 1, operations: 5, profile: NO_FAULTS, record: true });
     expect(() => shrink(randomPings, fine)).toThrow(/must break an invariant .* `record`/);
   });
 
   test('a run that did not come right again', () => {
-    const never = { ...randomPings, atPeace: () => 'dark' };
-    const result = simulate(never, { seed: 6, operations: 5, profile: GENTLE, record: true });
+    const never = { ...randomPings, checkAfterRecovery: () => 'dark' };
+    const result = simulate(never, { seed: 6, operations: 5, profile: NO_FAULTS, record: true });
     expect(() => shrink(never, result)).toThrow(/did not come right .* seed 6/);
   });
 });

@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import type { PingWords } from '../../../examples/ping-counter/protocol.js';
 import {
   drawProfile,
-  GENTLE,
   type Monitor,
+  NO_FAULTS,
   type Profile,
   type Recurring,
   runOf,
@@ -18,7 +18,7 @@ import { hastyPings, randomPings } from './pings.js';
 import { allHold, seeds } from './seeds.js';
 import { hashes, TRACE_SEEDS } from './traces.js';
 
-const BRIEF: Omit<SimulateOptions, 'seed'> = { operations: 40, maxUs: 6_000_000, tailUs: 2_000_000, clients: 4 };
+const BRIEF: Omit<SimulateOptions, 'seed'> = { operations: 40, maxUs: 6_000_000, recoveryUs: 2_000_000, clients: 4 };
 
 describe('a seed', () => {
   test('is a run: the same again, in every engine', () => {
@@ -59,7 +59,7 @@ describe('a seed', () => {
       return actions.filter(({ at, action }) => at < 155_000 && action.type !== 'pause' && action.type !== 'resume');
     };
     const pause: Recurring = { everyUs: [1_000, 2_000], forUs: [1, 1] };
-    expect(latencies({ ...GENTLE, pause })).toEqual(latencies(GENTLE));
+    expect(latencies({ ...NO_FAULTS, pause })).toEqual(latencies(NO_FAULTS));
   });
 });
 
@@ -67,9 +67,9 @@ describe('the ping counter', () => {
   test('holds in every seed, is up again in peace, and each thing that should happen did', () => {
     const results = allHold(randomPings, BRIEF, seeds(1, 12));
     const sums: Record<string, number> = {};
-    for (const { sometimes, faults, end, acknowledgedInPeace } of results) {
+    for (const { sometimes, faults, end, acknowledgedAfterRecovery } of results) {
       for (const [what, count] of Object.entries({ ...sometimes, ...faults })) sums[what] = (sums[what] ?? 0) + count;
-      expect({ end, isUp: acknowledgedInPeace > 0 }).toEqual({ end: 'peace', isUp: true });
+      expect({ end, isUp: acknowledgedAfterRecovery > 0 }).toEqual({ end: 'peace', isUp: true });
     }
     if (process.env['DSYS_SEED'] !== undefined) return;
     for (const what of [
@@ -84,7 +84,7 @@ describe('the ping counter', () => {
   });
 
   test('that speaks before it is durable is found out by one of a few seeds', () => {
-    const options = { operations: 100_000, maxUs: 30_000_000, tailUs: 0 };
+    const options = { operations: 100_000, maxUs: 30_000_000, recoveryUs: 0 };
     const results = [18, 19, 20, 21].map((seed) => simulate(hastyPings, { ...options, seed }));
     expect(results.filter(({ violation }) => violation !== null).length).toBeGreaterThan(0);
   });
@@ -106,20 +106,20 @@ describe('faults', () => {
     ['frames lost', { lossOneIn: 5 }],
     ['frames repeated', { repeatOneIn: 5 }],
   ] as [string, Partial<Profile>][])('%s: it comes, alone, is counted, survived and undone', (kind, rates) => {
-    const profile: Profile = { ...GENTLE, ...rates };
+    const profile: Profile = { ...NO_FAULTS, ...rates };
     const options = { ...BRIEF, operations: 1_000, maxUs: 3_000_000, profile, record: true };
     const simulation = new Simulation(randomPings, { ...options, seed: 5 });
     const result = simulation.run();
     expect(Object.keys(result.faults)).toEqual([kind]);
     expect(result).toMatchObject({ violation: null, end: 'peace' });
-    expect(result.acknowledgedInPeace).toBeGreaterThan(0);
+    expect(result.acknowledgedAfterRecovery).toBeGreaterThan(0);
     expect([...simulation.world.nodes.values()].map(({ state }) => state)).toEqual(['up', 'up', 'up']);
     expect(simulation.world.network.cutLinks()).toEqual([]);
     expect(replayActions(randomPings, result.options, result.actions).skipped).toEqual([]);
   });
 
   test('that hit the same node together are undone together, and what could not happen is not recorded', () => {
-    const profile: Profile = { ...GENTLE, crash: often, pause: often, partition: often };
+    const profile: Profile = { ...NO_FAULTS, crash: often, pause: often, partition: often };
     for (const seed of [1, 2]) {
       const { options, actions } = simulate(randomPings, { ...BRIEF, operations: 1_000, seed, profile, record: true });
       expect(replayActions(randomPings, options, actions).skipped).toEqual([]);
@@ -128,7 +128,7 @@ describe('faults', () => {
 
   test('that were begun before peace and come out in it: a node whose disk fails then is started again', () => {
     const ioError: Recurring = { everyUs: [500, 1_000], forUs: [1, 1] };
-    const options = { ...BRIEF, operations: 1_000, maxUs: 1_000_000, profile: { ...GENTLE, ioError } };
+    const options = { ...BRIEF, operations: 1_000, maxUs: 1_000_000, profile: { ...NO_FAULTS, ioError } };
     for (const seed of [1, 2, 3]) {
       const simulation = new Simulation(randomPings, { ...options, seed });
       expect(simulation.run()).toMatchObject({ violation: null, end: 'peace' });
@@ -137,7 +137,7 @@ describe('faults', () => {
   });
 
   test('end when the operations are acknowledged, or the time is over', () => {
-    const profile = { ...GENTLE, crash: often };
+    const profile = { ...NO_FAULTS, crash: often };
     const enough = simulate(randomPings, {
       ...BRIEF,
       seed: 2,
@@ -154,7 +154,7 @@ describe('faults', () => {
       maxUs: 3_000_000,
       record: true,
     });
-    expect(enough.acknowledged - enough.acknowledgedInPeace).toBe(20);
+    expect(enough.acknowledged - enough.acknowledgedAfterRecovery).toBe(20);
     expect(over.virtualUs).toBeGreaterThan(4_500_000);
     expect(over.virtualUs).toBeLessThanOrEqual(5_100_000);
     for (const { actions, virtualUs } of [enough, over])
@@ -162,8 +162,8 @@ describe('faults', () => {
   });
 
   test('what peace must bring and does not is a violation', () => {
-    const never = { ...randomPings, atPeace: () => 'still no light' };
-    expect(simulate(never, { ...BRIEF, seed: 1, profile: GENTLE })).toMatchObject({
+    const never = { ...randomPings, checkAfterRecovery: () => 'still no light' };
+    expect(simulate(never, { ...BRIEF, seed: 1, profile: NO_FAULTS })).toMatchObject({
       end: 'violation',
       violation: { invariant: 'it comes right again when faults end', detail: 'still no light' },
     });
@@ -188,7 +188,11 @@ describe('monitors', () => {
         return count + 1;
       },
     };
-    const result = simulate({ ...randomPings, monitors: [listener] } as never, { ...BRIEF, seed: 1, profile: GENTLE });
+    const result = simulate({ ...randomPings, monitors: [listener] } as never, {
+      ...BRIEF,
+      seed: 1,
+      profile: NO_FAULTS,
+    });
     expect(result.violation).toEqual({ invariant: 'nothing is said twice', detail: 'thirty' });
     expect(result.sometimes).toEqual({ never: 0 });
     expect(told.slice(0, 3)).toEqual(['asked', 'answered', 'heard']);
@@ -223,7 +227,7 @@ describe('monitors', () => {
 
 test('a client that has no answer goes on under another name, and its operation stays open', () => {
   // No ping is counted as fast as that.
-  const { history } = simulate(randomPings, { ...BRIEF, seed: 8, profile: GENTLE, giveUpUs: 500 });
+  const { history } = simulate(randomPings, { ...BRIEF, seed: 8, profile: NO_FAULTS, clientTimeoutUs: 500 });
   const open = new Set<unknown>();
   const names = new Set<unknown>();
   for (const { process, type } of history) {
@@ -262,11 +266,11 @@ describe('profiles', () => {
 test.each([
   [{ scaleUs: 0 }, 'scaleUs'],
   [{ scaleUs: 0.5 }, 'scaleUs'],
-  [{ peaceThinkUs: 0 }, 'peaceThinkUs'],
+  [{ recoveryThinkUs: 0 }, 'recoveryThinkUs'],
   [{ clients: -1 }, 'clients'],
   [{ operations: Number.NaN }, 'operations'],
   [{ maxEvents: 0 }, 'maxEvents'],
-  [{ tailUs: Number.POSITIVE_INFINITY }, 'tailUs'],
+  [{ recoveryUs: Number.POSITIVE_INFINITY }, 'recoveryUs'],
   [{ seed: -1 }, 'seed'],
 ])('options %j are refused', (options, name) => {
   expect(() => simulate(randomPings, { seed: 1, ...options })).toThrow(new RegExp(`^${name} must be`));
@@ -274,11 +278,11 @@ test.each([
 
 test('clients that think longer in peace change nothing before it', () => {
   const quick = simulate(randomPings, { ...BRIEF, seed: 1 });
-  const slow = simulate(randomPings, { ...BRIEF, seed: 1, peaceThinkUs: 1_000_000 });
-  const before = ({ acknowledged, acknowledgedInPeace }) => acknowledged - acknowledgedInPeace;
+  const slow = simulate(randomPings, { ...BRIEF, seed: 1, recoveryThinkUs: 1_000_000 });
+  const before = ({ acknowledged, acknowledgedAfterRecovery }) => acknowledged - acknowledgedAfterRecovery;
   expect(before(slow)).toBe(before(quick));
-  expect(slow.acknowledgedInPeace).toBeGreaterThan(0);
-  expect(slow.acknowledgedInPeace).toBeLessThan(quick.acknowledgedInPeace / 2);
+  expect(slow.acknowledgedAfterRecovery).toBeGreaterThan(0);
+  expect(slow.acknowledgedAfterRecovery).toBeLessThan(quick.acknowledgedAfterRecovery / 2);
 });
 
 test('a recorded run is a value', () => {

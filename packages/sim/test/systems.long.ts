@@ -15,7 +15,7 @@ describe('small protocols that are right', () => {
 
 test('every fault is found out by blind seeds', () => {
   const rows: Record<string, string> = {};
-  const options = { operations: 100_000, maxUs: 30_000_000, tailUs: 0 };
+  const options = { operations: 100_000, maxUs: 30_000_000, recoveryUs: 0 };
   const all = [
     ...BROKEN.map((system) => ({ system, options: OPTIONS })),
     ...[hastyPings, forgetfulPings].map((system) => ({ system, options })),

@@ -9,8 +9,8 @@ describe('small protocols', () => {
     '%s is right: it holds, and is up again in peace',
     (_name, system) => {
       const sums: Record<string, number> = {};
-      for (const { sometimes, acknowledgedInPeace, end } of allHold(system, OPTIONS, seeds(1, 4))) {
-        expect({ end, isUp: acknowledgedInPeace > 0 }).toEqual({ end: 'peace', isUp: true });
+      for (const { sometimes, acknowledgedAfterRecovery, end } of allHold(system, OPTIONS, seeds(1, 4))) {
+        expect({ end, isUp: acknowledgedAfterRecovery > 0 }).toEqual({ end: 'peace', isUp: true });
         for (const [what, count] of Object.entries(sometimes)) sums[what] = (sums[what] ?? 0) + count;
       }
       if (process.env['DSYS_SEED'] === undefined)

@@ -84,7 +84,13 @@ function refuseAsks(state: number, event: { readonly type: string }, report: { b
 }
 
 describe('a trace', () => {
-  const result = simulate(randomPings, { seed: 4, operations: 30, maxUs: 4_000_000, tailUs: 500_000, record: true });
+  const result = simulate(randomPings, {
+    seed: 4,
+    operations: 30,
+    maxUs: 4_000_000,
+    recoveryUs: 500_000,
+    record: true,
+  });
   const events = traceOf(randomPings, result, show);
 
   test('tells of each delivery, and is the same of a result and of the run that is saved', () => {

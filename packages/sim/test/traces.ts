@@ -12,7 +12,7 @@ export function hashes(): Record<string, string> {
       seed,
       operations: 50,
       maxUs: 8_000_000,
-      tailUs: 1_000_000,
+      recoveryUs: 1_000_000,
     });
     return [`${seed}`, `${traceHash} ${finalDigest}`];
   });
@@ -23,7 +23,7 @@ export function hashes(): Record<string, string> {
 export async function serviceHashes(): Promise<Record<string, string>> {
   const hashes: Record<string, string> = {};
   for (const seed of [1, 2, 3, 6]) {
-    const options = { seed, scaleUs: 100_000, operations: 60, maxUs: 4_000_000, tailUs: 300_000 };
+    const options = { seed, scaleUs: 100_000, operations: 60, maxUs: 4_000_000, recoveryUs: 300_000 };
     const { traceHash, finalDigest } = await simulateService(counterSystem(), options);
     hashes[seed] = `${traceHash} ${finalDigest}`;
   }

@@ -50,7 +50,7 @@ describe('what can happen', () => {
   test('all that is listed can be performed, and nothing on a broken world', () => {
     const on = play(world({ budget: { crashes: 2, drops: 2, repeats: 2 } }), ...ELECT_N1);
     for (const action of on.enabled()) expect(on.fork().tryPerform(action), action.id).toBe(true);
-    const broken = world({}, { ...pings, atPeace: () => 'nothing was elected' });
+    const broken = world({}, { ...pings, checkAfterRecovery: () => 'nothing was elected' });
     broken.judgePeace();
     expect(broken.violation()).toEqual({
       invariant: 'it comes right again when faults end',

@@ -1,25 +1,30 @@
-import { optionsOf } from '@dsys/codec';
+import { type OptionNames, resolveOptions } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
 import { checkObject } from '../checked.js';
 import { type Run, replayActions, runOf } from '../run.js';
-import { shrinkService, simulateService } from '../service/simulate.js';
+import {
+  SERVICE_OPTION_NAMES,
+  type SimulateServiceOptions,
+  shrinkService,
+  simulateService,
+} from '../service/simulate.js';
 import type { ServiceSystem } from '../service/system.js';
 import { type ShrinkOptions, shrink, shrinking } from '../shrink.js';
-import type { SimulateOptions } from '../simulate-options.js';
+import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
 import { simulate } from '../simulation.js';
 import type { SimulationResult } from '../simulation-result.js';
 import type { System } from '../system.js';
 import { JUDGED, type Judge, reportOf, violationOf } from './seed-report.js';
 
 /** A seed that breaks something, as a run that shows it. */
-export interface CaughtSeed {
+export interface ReproducedSeed {
   readonly run: Run;
   /** Why the run is whole, or null when it is as short as could be. */
   readonly whole: string | null;
 }
 
-/** How long `catchSeed` may shrink. */
-export interface CatchOptions {
+/** How long `reproduceSeed` may shrink. */
+export interface ReproduceOptions {
   readonly judge?: Judge | undefined;
   /** Shrinking stops when it fires; what is there by then is taken. */
   readonly signal?: AbortSignal | undefined;
@@ -27,15 +32,18 @@ export interface CatchOptions {
   readonly onProgress?: ShrinkOptions['onProgress'] | undefined;
 }
 
+const LIMIT_NAMES: OptionNames<ReproduceOptions> = { judge: true, signal: true, onProgress: true };
+
 /** Runs a seed that is known to break something once more, records it, and makes it short. Null when it breaks nothing. */
-export function catchSeed<V extends Vocabulary, Op>(
+export function reproduceSeed<V extends Vocabulary, Op>(
   system: System<V, Op>,
   options: SimulateOptions,
-  limits: CatchOptions = {},
-): CaughtSeed | null {
+  limits: ReproduceOptions = {},
+): ReproducedSeed | null {
   checkObject('limits', limits);
-  const { judge, ...how } = limits;
-  const result = simulate(system, { ...optionsOf(options), record: true });
+  const { judge, ...how } = resolveOptions('reproduceSeed', limits, LIMIT_NAMES);
+  const known = knownOptions('reproduceSeed', options, SIMULATE_OPTION_NAMES);
+  const result = simulate(system, { ...known, record: true });
   const whole = wholeRun(system, result, judge);
   if (whole === null) return null;
   const forShrinking = limitsOf(how);
@@ -49,14 +57,15 @@ export function catchSeed<V extends Vocabulary, Op>(
 }
 
 /** The same for services. A run that only a judge condemns stays whole. */
-export async function catchServiceSeed<S, Op>(
+export async function reproduceServiceSeed<S, Op>(
   system: ServiceSystem<S, Op>,
   options: SimulateOptions,
-  limits: CatchOptions = {},
-): Promise<CaughtSeed | null> {
+  limits: ReproduceOptions = {},
+): Promise<ReproducedSeed | null> {
   checkObject('limits', limits);
-  const { judge, ...how } = limits;
-  const result = await simulateService(system, { ...optionsOf(options), record: true });
+  const { judge, ...how } = resolveOptions('reproduceServiceSeed', limits, LIMIT_NAMES);
+  const known = knownOptions<SimulateServiceOptions>('reproduceServiceSeed', options, SERVICE_OPTION_NAMES);
+  const result = await simulateService(system, { ...known, record: true });
   const whole = wholeRun(system, result, judge);
   if (whole === null) return null;
   if (whole.violation?.invariant === JUDGED)
@@ -68,7 +77,7 @@ export async function catchServiceSeed<S, Op>(
   }
 }
 
-function limitsOf({ signal, onProgress }: Omit<CatchOptions, 'judge'>): ShrinkOptions {
+function limitsOf({ signal, onProgress }: Omit<ReproduceOptions, 'judge'>): ShrinkOptions {
   return { ...(signal !== undefined && { signal }), ...(onProgress !== undefined && { onProgress }) };
 }
 

@@ -5,17 +5,17 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, split } from '@dsys/core';
 import { checkHas } from '../checked.js';
-import { drawProfile, GENTLE, type Profile, type Tolerated } from '../profile.js';
+import { drawProfile, NO_FAULTS, type Profile, type Tolerated } from '../profile.js';
 
 /** Every profile has these, or they come when faults have ended; all else in a profile is a kind of fault. */
 const RATES: readonly string[] = ['name', 'latencyUs', 'flushUs', 'applyUs', 'away'];
 
 /** The kinds of fault that a profile can have, as it calls them. */
-export const faultKinds = (): string[] => Object.keys(GENTLE).filter((kind) => !RATES.includes(kind));
+export const faultKinds = (): string[] => Object.keys(NO_FAULTS).filter((kind) => !RATES.includes(kind));
 
 /** Whether this kind happens in a profile. */
 export const hasKind = (profile: Profile, kind: string): boolean =>
-  profile[kind as keyof Profile] !== GENTLE[kind as keyof Profile];
+  profile[kind as keyof Profile] !== NO_FAULTS[kind as keyof Profile];
 
 /** The faults and mixes that profiles are drawn from. */
 export interface Draw {
@@ -36,7 +36,7 @@ export function profileAlone(draw: Draw, kind: string | null): Profile | null {
   const found = drawUntil(draw, (profile) => profile.name === 'harsh' && (kind === null || hasKind(profile, kind)));
   if (found === null) return null;
   const others = faultKinds().filter((each) => each !== kind);
-  const off = Object.fromEntries(others.map((each) => [each, GENTLE[each as keyof Profile]]));
+  const off = Object.fromEntries(others.map((each) => [each, NO_FAULTS[each as keyof Profile]]));
   return { ...found, ...off, name: kind ?? 'none' };
 }
 

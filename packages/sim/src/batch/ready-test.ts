@@ -1,9 +1,9 @@
-import { optionsOf } from '@dsys/codec';
+import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkHas } from '../checked.js';
 import type { Run } from '../run.js';
 
 /** The names that the text of a test needs. */
-export interface ReadyTestOptions {
+export interface TestSourceOptions {
   /** Where the system comes from: `./system.js`. */
   readonly from: string;
   /** The system's name in that module. Default `system`. */
@@ -12,11 +12,13 @@ export interface ReadyTestOptions {
   readonly isService?: boolean;
 }
 
+const OPTION_NAMES: OptionNames<TestSourceOptions> = { from: true, system: true, isService: true };
+
 /** A run as the text of a vitest test, which fails as long as the run breaks something. */
-export function readyTest(run: Run, options: ReadyTestOptions): string {
+export function toTestSource(run: Run, options: TestSourceOptions): string {
   checkHas('run', run, 'actions');
   const { seed, violation, actions } = run;
-  const { from, system = 'system', isService = false } = optionsOf(options);
+  const { from, system = 'system', isService = false } = resolveOptions('toTestSource', options, OPTION_NAMES);
   const name = `${seed === null ? '' : `seed ${seed}: `}${violation?.invariant ?? 'it holds'}`;
   const [imported = system] = /^\w+/.exec(system) ?? [];
   const lines = actions.map((action) => `      ${line(action)},\n`).join('');

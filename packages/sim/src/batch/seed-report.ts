@@ -5,7 +5,7 @@ import type { HistoryEvent } from '../history.js';
 import type { SimulationResult } from '../simulation-result.js';
 
 /** The least that a seed must have to count. */
-export interface CountsFrom {
+export interface MinimumActivity {
   /** Operations that were answered `ok`. */
   readonly acknowledged: number;
   /** Kinds of fault that happened. */
@@ -13,7 +13,7 @@ export interface CountsFrom {
 }
 
 /** The default. */
-export const COUNTS_FROM: CountsFrom = { acknowledged: 1_000, faultKinds: 3 };
+export const MINIMUM_ACTIVITY: MinimumActivity = { acknowledged: 1_000, faultKinds: 3 };
 
 /** The result of one seed: JSON, small enough to be sent about and added up. */
 export interface SeedReport {
@@ -31,7 +31,7 @@ export interface SeedReport {
   readonly asked: number;
   readonly faults: Readonly<Record<string, number>>;
   readonly sometimes: Readonly<Record<string, number>>;
-  /** Why it proves little, or null: see `COUNTS_FROM`. One that breaks something counts in any case. */
+  /** Why it proves little, or null: see `MINIMUM_ACTIVITY`. One that breaks something counts in any case. */
   readonly discounted: string | null;
 }
 
@@ -58,7 +58,11 @@ export function violationOf(judgement: Judgement): Violation | null {
 }
 
 /** The report of a seed. */
-export function reportOf(result: SimulationResult, judge?: Judge, countsFrom: CountsFrom = COUNTS_FROM): SeedReport {
+export function reportOf(
+  result: SimulationResult,
+  judge?: Judge,
+  countsFrom: MinimumActivity = MINIMUM_ACTIVITY,
+): SeedReport {
   checkHas('result', result, 'profile');
   if (judge && typeof judge !== 'function') throw wrongType('judge', 'a function of a history', judge);
   checkObject('countsFrom', countsFrom);
@@ -92,9 +96,9 @@ const notCome = ({ end }: SimulationResult): string | null =>
 const notJudged = (judgement: Judgement | undefined): string | null =>
   judgement?.verdict === 'unknown' ? 'what clients saw took too long to judge' : null;
 
-function tooLittle({ acknowledged, faults }: SimulationResult, countsFrom: CountsFrom): string | null {
-  if (acknowledged < countsFrom.acknowledged)
-    return `fewer than ${countsFrom.acknowledged.toLocaleString('en')} operations were acknowledged`;
+function tooLittle({ acknowledged, faults }: SimulationResult, minimumActivity: MinimumActivity): string | null {
+  if (acknowledged < minimumActivity.acknowledged)
+    return `fewer than ${minimumActivity.acknowledged.toLocaleString('en')} operations were acknowledged`;
   const kinds = Object.values(faults).filter((count) => count > 0).length;
-  return kinds < countsFrom.faultKinds ? `fewer than ${countsFrom.faultKinds} kinds of fault happened` : null;
+  return kinds < minimumActivity.faultKinds ? `fewer than ${minimumActivity.faultKinds} kinds of fault happened` : null;
 }

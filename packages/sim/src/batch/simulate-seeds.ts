@@ -1,14 +1,14 @@
 /** Many seeds in one call, for a test suite: `expect(simulateSeeds(system, { seeds: 50 })).toHoldUp()`. */
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { type OptionNames, outOfRange } from '@dsys/codec';
 import type { Violation, Vocabulary } from '@dsys/core';
 import { simulateService } from '../service/simulate.js';
 import type { ServiceSystem } from '../service/system.js';
-import type { SimulateOptions } from '../simulate-options.js';
+import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
 import { simulate } from '../simulation.js';
 import type { SimulationResult } from '../simulation-result.js';
 import type { System } from '../system.js';
-import { type CatchOptions, type CaughtSeed, catchSeed, catchServiceSeed } from './catch-seed.js';
-import { COUNTS_FROM, type CountsFrom, type Judge, reportOf } from './seed-report.js';
+import { type ReproducedSeed, type ReproduceOptions, reproduceSeed, reproduceServiceSeed } from './catch-seed.js';
+import { type Judge, MINIMUM_ACTIVITY, type MinimumActivity, reportOf } from './seed-report.js';
 import { Summary, type Totals } from './summary.js';
 
 /** Which seeds, and how; the rest is as for `simulate`. */
@@ -20,7 +20,9 @@ export interface SimulateSeedsOptions extends Omit<SimulateOptions, 'seed' | 're
   /** Looks at what clients saw, after each seed: `(history) => linearizable(history, keyValue)`. */
   readonly judge?: Judge;
   /** The least that a seed must have to count. Default: 1,000 acknowledged operations and three kinds of fault. */
-  readonly countsFrom?: CountsFrom;
+  readonly minimumActivity?: MinimumActivity;
+  /** @deprecated Use `minimumActivity`. */
+  readonly countsFrom?: MinimumActivity;
   /** Looked at between seeds, and while a failure is shrunk. */
   readonly signal?: AbortSignal;
   /** Called after each seed. */
@@ -34,7 +36,7 @@ export interface SeedsResult {
 }
 
 /** The seed that broke something. */
-export interface SeedFailure extends CaughtSeed {
+export interface SeedFailure extends ReproducedSeed {
   readonly seed: number;
   readonly violation: Violation;
   /** The call that runs it again. */
@@ -46,10 +48,10 @@ export function simulateSeeds<V extends Vocabulary, Op>(
   system: System<V, Op>,
   options: SimulateSeedsOptions = {},
 ): SeedsResult {
-  const batch = new Batch(options);
+  const batch = new Batch('simulateSeeds', options);
   for (const each of batch.seeds()) {
     const violation = batch.add(simulate(system, each));
-    if (violation !== null) return batch.failed('simulate', each, violation, catchSeed(system, each, batch.how));
+    if (violation !== null) return batch.failed('simulate', each, violation, reproduceSeed(system, each, batch.how));
   }
   return batch.held();
 }
@@ -59,15 +61,27 @@ export async function simulateServiceSeeds<S, Op>(
   system: ServiceSystem<S, Op>,
   options: SimulateSeedsOptions = {},
 ): Promise<SeedsResult> {
-  const batch = new Batch(options);
+  const batch = new Batch('simulateServiceSeeds', options);
   for (const each of batch.seeds()) {
     const violation = batch.add(await simulateService(system, each));
     if (violation === null) continue;
-    const caught = await catchServiceSeed(system, each, batch.how);
+    const caught = await reproduceServiceSeed(system, each, batch.how);
     return batch.failed('await simulateService', each, violation, caught);
   }
   return batch.held();
 }
+
+const { seed: _seed, ...PER_SEED_NAMES } = SIMULATE_OPTION_NAMES;
+const OPTION_NAMES = {
+  ...(PER_SEED_NAMES as OptionNames<Omit<SimulateOptions, 'seed' | 'record'>>),
+  seeds: true,
+  from: true,
+  judge: true,
+  minimumActivity: true,
+  countsFrom: 'minimumActivity',
+  signal: true,
+  onProgress: true,
+} as const;
 
 class Batch {
   private readonly options: SimulateSeedsOptions;
@@ -75,26 +89,26 @@ class Batch {
   private readonly count: number;
   private readonly from: number;
 
-  constructor(options: SimulateSeedsOptions) {
-    const { seeds = 20, from = 1 } = optionsOf(options);
+  constructor(caller: string, options: SimulateSeedsOptions) {
+    this.options = knownOptions(caller, options, OPTION_NAMES, { seed: 'from', runs: 'seeds' });
+    const { seeds = 20, from = 1 } = options;
     for (const [name, value, min] of [['seeds', seeds, 1] as const, ['from', from, 0] as const])
       if (!Number.isSafeInteger(value) || value < min) throw outOfRange(name, `a whole number from ${min}`, value);
     if (options.judge !== undefined && options.recordHistory === false)
       throw outOfRange('recordHistory', 'true where there is a judge, who would see nothing', false);
-    this.options = options;
     this.count = seeds;
     this.from = from;
   }
 
   /** How a failure is caught. */
-  get how(): CatchOptions {
+  get how(): ReproduceOptions {
     const { judge, signal } = this.options;
     return { judge, signal };
   }
 
   /** The options of one seed after the other. */
   *seeds(): Generator<SimulateOptions> {
-    const { seeds: _, from: _from, judge, countsFrom, signal, onProgress, ...rest } = this.options;
+    const { seeds: _, from: _from, judge, minimumActivity, countsFrom, signal, onProgress, ...rest } = this.options;
     for (let i = 0; i < this.count && signal?.aborted !== true; i++) {
       yield { ...rest, seed: this.from + i };
       onProgress?.({ seeds: i + 1, of: this.count });
@@ -103,7 +117,8 @@ class Batch {
 
   /** Adds what one came to, and gives what it broke. */
   add(result: SimulationResult): Violation | null {
-    const report = reportOf(result, this.options.judge, this.options.countsFrom ?? COUNTS_FROM);
+    const { judge, minimumActivity, countsFrom } = this.options;
+    const report = reportOf(result, judge, minimumActivity ?? countsFrom ?? MINIMUM_ACTIVITY);
     this.summary.add(report);
     return report.violation;
   }
@@ -113,7 +128,7 @@ class Batch {
   }
 
   /** Throws for a seed that breaks nothing the second time: nobody could look into it. */
-  failed(call: string, options: SimulateOptions, violation: Violation, caught: CaughtSeed | null): SeedsResult {
+  failed(call: string, options: SimulateOptions, violation: Violation, caught: ReproducedSeed | null): SeedsResult {
     if (caught === null)
       throw new Error(
         `seed ${options.seed} broke "${violation.invariant}", and run again it breaks nothing: something in the system is not drawn from the seed`,

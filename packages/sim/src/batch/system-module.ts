@@ -11,12 +11,13 @@
 
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkHas, checkObject } from '../checked.js';
+import { eitherName } from '../renamed.js';
 import type { ServiceSystem } from '../service/system.js';
 import type { ServiceShow } from '../service/trace.js';
 import type { SimulateOptions } from '../simulate-options.js';
 import type { System } from '../system.js';
 import type { Show } from '../trace.js';
-import type { CountsFrom, Judge } from './seed-report.js';
+import type { Judge, MinimumActivity } from './seed-report.js';
 
 /** A system of cores, or of services written with promises, whatever its words. */
 export type AnySystem = System<any, any> | ServiceSystem<any, any>;
@@ -32,8 +33,10 @@ export interface SystemModule {
   /** How it is run: its `scaleUs`, what it has `tolerated`, what differs from the defaults. */
   readonly options?: Omit<SimulateOptions, 'seed' | 'record'>;
   readonly judge?: Judge;
-  /** The least that a seed must have to count. Default `COUNTS_FROM`. */
-  readonly countsFrom?: CountsFrom;
+  /** The least that a seed must have to count. Default `MINIMUM_ACTIVITY`. */
+  readonly minimumActivity?: MinimumActivity;
+  /** @deprecated Use `minimumActivity`. */
+  readonly countsFrom?: MinimumActivity;
   /** `Show` for cores, `ServiceShow` for services. */
   readonly show?: Show<any> | ServiceShow<any>;
 }
@@ -41,7 +44,8 @@ export interface SystemModule {
 /** Takes a module for what it exports. Throws `TypeError` and `RangeError`, which name the export. */
 export function readSystemModule(exported: Readonly<Record<string, unknown>>): SystemModule {
   checkObject('exported', exported);
-  const { system, variants = {}, options = {}, judge, countsFrom, show } = exported;
+  const { system, variants = {}, options = {}, judge, show } = exported;
+  const minimumActivity = eitherName(exported, 'minimumActivity', 'countsFrom');
   checkSystem('system', system);
   if (typeof variants !== 'object' || variants === null) throw wrongType('variants', 'systems by name', variants);
   const names = new Set([system.name]);
@@ -53,13 +57,20 @@ export function readSystemModule(exported: Readonly<Record<string, unknown>>): S
   }
   if (typeof options !== 'object' || options === null) throw wrongType('options', 'options of `simulate`', options);
   if (judge !== undefined && typeof judge !== 'function') throw wrongType('judge', 'a function of a history', judge);
-  if (countsFrom !== undefined) checkHas('countsFrom', countsFrom as CountsFrom, 'acknowledged');
+  const activityName = 'countsFrom' in exported ? 'countsFrom' : 'minimumActivity';
+  if (minimumActivity !== undefined) checkHas(activityName, minimumActivity as MinimumActivity, 'acknowledged');
   if (show !== undefined && (typeof show !== 'object' || show === null))
     throw wrongType('show', '{ message, core }', show);
-  return exported as unknown as SystemModule;
+  const module =
+    minimumActivity === undefined ? exported : { ...exported, minimumActivity, countsFrom: minimumActivity };
+  return module as unknown as SystemModule;
 }
 
-/** The system of a module, or its variant of this name. Throws `RangeError` with the names that there are. */
+/**
+ * The system of a module, or its variant of this name. Throws `RangeError` with the names that there are.
+ *
+ * @internal
+ */
 export function systemNamed(module: SystemModule, variant: string | null): AnySystem {
   checkHas('module', module, 'system');
   const { system, variants = {} } = module;
@@ -71,7 +82,11 @@ export function systemNamed(module: SystemModule, variant: string | null): AnySy
   return found;
 }
 
-/** Which of them a saved run is of: null for the system, the name of a variant, undefined for none. */
+/**
+ * Which of them a saved run is of: null for the system, the name of a variant, undefined for none.
+ *
+ * @internal
+ */
 export function variantOfRun(module: SystemModule, name: string): string | null | undefined {
   checkHas('module', module, 'system');
   if (typeof name !== 'string') throw wrongType('name', 'a string', name);

@@ -1,10 +1,11 @@
 /** One seed of a system of services; its replay, and its shrinking. As for cores, and awaited. */
-import { optionsOf } from '@dsys/codec';
+import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkHas } from '../checked.js';
 import type { Tolerated } from '../profile.js';
 import { oneByOne, type ReplayedIn, replaying } from '../replaying.js';
 import {
   parsedActions,
+  REPLAY_OPTION_NAMES,
   type Replayable,
   type ReplayOptions,
   type Run,
@@ -13,7 +14,7 @@ import {
 } from '../run.js';
 import { Schedule } from '../schedule.js';
 import { type Shrinkable, type ShrinkOptions, shrinking } from '../shrink.js';
-import type { SimulateOptions } from '../simulate-options.js';
+import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
 import type { SimulationResult, TimedAction } from '../simulation-result.js';
 import { guarded } from './guard.js';
 import type { ServiceNode } from './node.js';
@@ -30,6 +31,12 @@ export interface SimulateServiceOptions extends SimulateOptions {
     readonly virtualUs: number;
   }) => void;
 }
+
+export const SERVICE_OPTION_NAMES: OptionNames<SimulateServiceOptions> = {
+  ...SIMULATE_OPTION_NAMES,
+  signal: true,
+  onProgress: true,
+};
 
 /** The end of a replay. The lives in its world are over. */
 export interface ReplayedService<S, Op = unknown> extends ReplayedIn<ServiceWorld<S, Op>> {}
@@ -51,7 +58,7 @@ export async function replayService<S, Op>(
   run: Replayable,
   options: ReplayOptions = {},
 ): Promise<ReplayedService<S, Op>> {
-  const { strict = false } = optionsOf(options);
+  const { strict = false } = resolveOptions('replayService', options, REPLAY_OPTION_NAMES);
   checkHas('run', run, 'actions');
   const { actions, seed = null } = run;
   const parsed = parsedActions(actions);
@@ -96,7 +103,11 @@ class ServiceSimulation<S, Op> extends Schedule<ServiceNode<S>, ServiceWorld<S, 
   private readonly given: SimulateServiceOptions;
 
   constructor(system: ServiceSystem<S, Op>, given: SimulateServiceOptions) {
-    const { signal: _, onProgress: _onProgress, ...options } = optionsOf(given);
+    const {
+      signal: _,
+      onProgress: _onProgress,
+      ...options
+    } = knownOptions('simulateService', given, SERVICE_OPTION_NAMES);
     const tolerated: Tolerated = { garbled: false, ...options.tolerated };
     super({ ...options, tolerated }, ({ seed, recordHistory }) => new ServiceWorld(system, { seed, recordHistory }));
     this.given = given;

@@ -21,6 +21,8 @@ export interface ServiceSystem<S, Op = unknown> {
   start(env: ServiceEnv): S | Promise<S>;
   readonly workload?: ServiceWorkload<S, Op>;
   /** When faults have ended for a while: what is wrong with the system, or null. */
+  checkAfterRecovery?(world: ServiceWorld<S, Op>): string | null;
+  /** @deprecated Use `checkAfterRecovery`. */
   atPeace?(world: ServiceWorld<S, Op>): string | null;
   // biome-ignore lint/suspicious/noExplicitAny: each invariant has a state of its own type.
   readonly invariants?: readonly ServiceInvariant<S, any>[];

@@ -8,7 +8,7 @@
  * exploration refuses it by type.
  */
 
-import { outOfRange } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Violation } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
 import type { SimAction } from '../action.js';
@@ -20,6 +20,7 @@ import type { HistoryEvent } from '../history.js';
 import { type Asked, Ledger, lineOf } from '../ledger.js';
 import { type Frame, Network } from '../network.js';
 import { happenTo } from '../node-actions.js';
+import { checkAfterRecovery, checkRenamedMembers } from '../renamed.js';
 import type { Owed, ScheduledWorld } from '../scheduled.js';
 import { Tampering } from '../tamper.js';
 import { Verdict } from '../verdict.js';
@@ -51,6 +52,8 @@ export interface ServiceWatcher<S> {
   answered(asked: Asked, type: 'ok' | 'fail' | 'info', value: unknown): void;
 }
 
+const OPTION_NAMES: OptionNames<ServiceWorldOptions> = { fused: true, seed: true, recordHistory: true };
+
 /** See the top of `world.ts`. */
 export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode<S>> {
   readonly system: ServiceSystem<S, Op>;
@@ -78,6 +81,8 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
   constructor(system: ServiceSystem<S, Op>, options: ServiceWorldOptions = {}) {
     checkHas('system', system, 'start');
     checkNodes(system.nodes);
+    checkRenamedMembers(system);
+    resolveOptions('ServiceWorld', options, OPTION_NAMES);
     this.system = system;
     this.options = options;
     this.ledger = new Ledger(options.recordHistory ?? true);
@@ -249,7 +254,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
 
   /** Nothing has gone wrong for a while: what must be true of the system then, is. */
   judgePeace(): void {
-    const wrong = this.system.atPeace?.(this) ?? null;
+    const wrong = checkAfterRecovery(this.system, this);
     if (wrong !== null) this.verdict.broke(COMES_RIGHT, wrong);
   }
 

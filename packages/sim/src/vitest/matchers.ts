@@ -1,5 +1,5 @@
 import type {} from 'vitest';
-import { readyTest } from '../batch/ready-test.js';
+import { toTestSource } from '../batch/ready-test.js';
 import type { SeedsResult } from '../batch/simulate-seeds.js';
 import { summaryLines } from '../batch/summary.js';
 import type { SimulationResult } from '../simulation-result.js';
@@ -49,7 +49,7 @@ function batchHolds({ totals, failure }: SeedsResult): HoldUpVerdict {
       '',
       whole === null ? `Shrunk to ${run.actions.length} actions, as a test:` : `Not shrunk: ${whole}.`,
       '',
-      ...(whole === null ? [readyTest(run, { from: './system.js', isService: again.startsWith('await ') })] : []),
+      ...(whole === null ? [toTestSource(run, { from: './system.js', isService: again.startsWith('await ') })] : []),
       ...summaryLines(totals),
     ].join('\n');
   return { pass: false, message };

@@ -42,7 +42,7 @@ interface Accepting {
 /** The same system, which must come right again. */
 export function comingRight(system: System<PlainWords>): System<PlainWords> {
   const law = LAWS[system.name.replace(/-\d.*/, '')]!;
-  return { ...system, atPeace: (world) => law(statesOf(world)) };
+  return { ...system, checkAfterRecovery: (world) => law(statesOf(world)) };
 }
 
 function statesOf(world: World<PlainWords>): States {
