@@ -9,6 +9,7 @@
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { below, seededRandom, type Vocabulary } from '@dsys/core';
+import { acceptsClients } from './accepts-clients.js';
 import { TheoremsError } from './errors.js';
 import {
   Clients,
@@ -56,7 +57,7 @@ export function classify<V extends Vocabulary, Op>(store: Store<V, Op>, options:
   const cut = nodes.filter((id) => side.includes(id));
   if (cut.length !== side.length || cut.length === 0 || cut.length === nodes.length)
     throw outOfRange('side', 'some of the nodes and not all', side.join());
-  const places = nodes.filter((id) => store.system.workload!.takes?.(id) !== false);
+  const places = nodes.filter((id) => acceptsClients(store.system.workload!, id));
   const far = places.filter((id) => cut.includes(id));
   const near = places.filter((id) => !cut.includes(id));
   if (far.length === 0 || near.length === 0)

@@ -11,6 +11,7 @@ import { same } from '@dsys/check';
 import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
 import type { Run, System } from '@dsys/sim';
+import { acceptsClients } from './accepts-clients.js';
 import { CalmWorld, type Heard } from './calm.js';
 import { checkFunction } from './configurations.js';
 import { TheoremsError } from './errors.js';
@@ -68,7 +69,7 @@ export function gilbertLynch<V extends Vocabulary, Op>(
     throw outOfRange('side', 'some of the nodes and not all', side.join());
   const { workload } = system;
   for (const part of [near, far])
-    if (!part.some((id) => workload.takes?.(id) !== false))
+    if (!part.some((id) => acceptsClients(workload, id)))
       throw outOfRange('side', 'such that clients may ask a node on either side', side.join());
   for (const [name, value] of Object.entries({ patienceMs, maxSteps }))
     if (!(Number.isSafeInteger(value) && value >= 1)) throw outOfRange(name, 'an integer from 1', value);

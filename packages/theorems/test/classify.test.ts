@@ -111,7 +111,10 @@ test('a write that is confirmed in a partition and lost after it counts against 
 test('clients stand beside nodes that take requests', () => {
   const store = quorumStore({ r: 1, w: 1 });
   const { workload } = store.system;
-  const witness = { ...store, system: { ...store.system, workload: { ...workload, takes: (id) => id !== 'n3' } } };
+  const witness = {
+    ...store,
+    system: { ...store.system, workload: { ...workload, acceptsClients: (id) => id !== 'n3' } },
+  };
   expect(() => classify(witness)).toThrow('clients may ask a node on either side');
   const { cap, parted } = classify(witness, { side: ['n2', 'n3'] });
   expect([cap, new Set(parted.requests.map(({ node }) => node))]).toEqual(['AP', new Set(['n1', 'n2'])]);
