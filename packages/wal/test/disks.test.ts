@@ -59,10 +59,10 @@ for (const kind of KINDS)
       const log = await openLog(join(disk.folder, 'data/log'), SMALL);
       await log.append([Buffer.from('acknowledged')]);
       const after = keep(disk.afterPowerCut());
+      await log.close(); // A power cut also ends the owner. The disk image still contains its lock.
       const again = await openLog(join(after.folder, 'data/log'));
       expect(await contents(again)).toEqual(['acknowledged']);
       await again.close();
-      await log.close();
     });
 
     test('a full disk is log-full, and the log goes on once there is room', async () => {
