@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { optionsOf } from '@dsys/codec';
+import { resolveOptions } from '@dsys/codec';
 import { WalError } from '../errors.js';
 import type { WalkEnd, WalkEvent } from '../format/walk.js';
 import { walkLog } from '../format/walk.js';
@@ -38,7 +38,7 @@ export interface InspectOptions {
  * folder that is no log.
  */
 export async function* inspectLog(folder: string, options: InspectOptions = {}): AsyncGenerator<InspectEvent> {
-  const { verifySnapshots = true } = optionsOf(options);
+  const { verifySnapshots = true } = resolveOptions('inspectLog', options, { verifySnapshots: true });
   const path = pathOf(folder);
   const contents = await readFolder(nodeFiles, path);
   if (contents?.manifest == null) throw new WalError('log-missing', `there is no log in ${path}`);

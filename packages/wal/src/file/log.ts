@@ -1,4 +1,4 @@
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { outOfRange, resolveOptions } from '@dsys/codec';
 import { DamagedLog, integerWithin } from '../errors.js';
 import { MARK_BYTES } from '../format/record.js';
 import type { SegmentFile } from '../format/walk.js';
@@ -101,7 +101,7 @@ export class FileLog implements Storage {
   }
 
   async append(records: readonly Uint8Array[], options: AppendOptions = {}): Promise<Appended> {
-    const { essential = false } = optionsOf(options);
+    const { essential = false } = resolveOptions('append', options, { essential: true });
     this.refuseWhenClosed();
     if (this.writer.failure !== null) throw this.writer.failure;
     if (this.damage !== null) throw this.damage;
@@ -167,7 +167,12 @@ export class FileLog implements Storage {
   }
 
   close(options: CloseOptions = {}): Promise<void> {
-    const { abandon = false } = optionsOf(options);
+    const { abandon = false } = resolveOptions(
+      'close',
+      options,
+      { abandon: true },
+      { suggestions: { force: 'abandon' } },
+    );
     if (abandon && !this.writer.isClosed) {
       this.writer.abandon();
       this.closing ??= Promise.resolve();

@@ -9,7 +9,7 @@
  *     3  a mark with a boot of our own ends the old log: what lies behind it in the segment never comes back
  */
 import { dirname, join } from 'node:path';
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import { integerWithin, WalError } from '../errors.js';
 import { MARK_BYTES, MAX_BOOT, RECORD_HEADER_BYTES } from '../format/record.js';
 import {
@@ -60,6 +60,15 @@ export interface OpenLogOptions {
   readonly takeOverLock?: boolean;
 }
 
+const OPTION_NAMES: OptionNames<OpenLogOptions> = {
+  create: true,
+  segmentBytes: true,
+  maxRecordBytes: true,
+  maxSpareSegments: true,
+  idleMs: true,
+  takeOverLock: true,
+};
+
 /** The most that one call may append, for a size of segments. */
 function appendLimit(segmentBytes: number): number {
   return segmentBytes - RECORDS_OFFSET - MARK_BYTES - RECORD_HEADER_BYTES;
@@ -82,7 +91,7 @@ export async function openLogOn(machine: Machine, folder: string, options: OpenL
     idleMs = 10,
     create = 'if-missing',
     takeOverLock = false,
-  } = optionsOf(options);
+  } = resolveOptions('openLog', options, OPTION_NAMES, { suggestions: { force: 'takeOverLock' } });
   integerWithin('segmentBytes', segmentBytes, MIN_SEGMENT_BYTES, MAX_SEGMENT_BYTES);
   if (segmentBytes % BLOCK_BYTES !== 0) throw outOfRange('segmentBytes', `a multiple of ${BLOCK_BYTES}`, segmentBytes);
   integerWithin('maxSpareSegments', maxSpareSegments, 1, 1000);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { optionsOf } from '@dsys/codec';
+import { resolveOptions } from '@dsys/codec';
 import { integerWithin, WalError } from '../errors.js';
 import {
   decodeSnapshotTrailer,
@@ -81,7 +81,12 @@ export class FileSnapshots implements SnapshotStore {
   }
 
   async *read(name: string, options: ReadSnapshotOptions = {}): AsyncGenerator<Uint8Array> {
-    const { from = 0 } = optionsOf(options);
+    const { from = 0 } = resolveOptions(
+      'snapshots.read',
+      options,
+      { from: true },
+      { suggestions: { offset: 'from', start: 'from' } },
+    );
     checkSnapshotName(name);
     const file = await this.openSnapshot(name);
     try {

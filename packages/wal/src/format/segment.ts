@@ -9,7 +9,7 @@
  * holds its old bytes. So the checksum of every record is seeded with log and number (`segmentSeed`), and old records
  * never verify.
  */
-import { optionsOf, wrongType } from '@dsys/codec';
+import { requireOptions, wrongType } from '@dsys/codec';
 import { xxh64Bytes } from '@dsys/hash';
 import { integerWithin } from '../errors.js';
 
@@ -62,7 +62,7 @@ function checkPlace(logId: Uint8Array, number: number): void {
 
 /** Writes the first block of a segment. */
 export function encodeSegmentHeader(header: Omit<SegmentHeader, 'version'>): Uint8Array {
-  const { logId, number, segmentBytes } = optionsOf(header);
+  const { logId, number, segmentBytes } = requireOptions(header);
   checkPlace(logId, number);
   const bytes = new Uint8Array(BLOCK_BYTES);
   const view = new DataView(bytes.buffer);

@@ -1,4 +1,4 @@
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { outOfRange, resolveOptions } from '@dsys/codec';
 /**
  * A log's disk in memory, as plain data that is driven by hand, for simulations and tests.
  *
@@ -80,7 +80,11 @@ export class MemoryDisk {
   private failed: WalError | null = null;
 
   constructor(options: MemoryDiskOptions = {}) {
-    const { maxRecordBytes = 4 << 20, maxAppendBytes = 16 * 1024 * 1024 - 8192 } = optionsOf(options);
+    const { maxRecordBytes = 4 << 20, maxAppendBytes = 16 * 1024 * 1024 - 8192 } = resolveOptions(
+      'MemoryDisk',
+      options,
+      { maxRecordBytes: true, maxAppendBytes: true },
+    );
     this.maxRecordBytes = integerWithin('maxRecordBytes', maxRecordBytes, 1, 1 << 30);
     this.maxAppendBytes = integerWithin('maxAppendBytes', maxAppendBytes, 32, 1 << 30);
   }
@@ -131,7 +135,7 @@ export class MemoryDisk {
 
   /** Stages records; they are copied. Throws a `WalError` `log-full`, `log-failed`, `log-damaged` or `log-closed`. */
   append(records: readonly Uint8Array[], options: AppendOptions = {}): Appended {
-    const { essential = false } = optionsOf(options);
+    const { essential = false } = resolveOptions('append', options, { essential: true });
     this.refuseUnless('open');
     this.checkSizes(records);
     if (this.isFull && !essential) throw new WalError('log-full', 'the memory disk is full: compact, or free it');
@@ -193,7 +197,10 @@ export class MemoryDisk {
 
   /** Ends the log as a power cut or a killed process does. */
   crash(options: CrashOptions = {}): void {
-    const { survivors = 0, snapshotsSurvive = false } = optionsOf(options);
+    const { survivors = 0, snapshotsSurvive = false } = resolveOptions('crash', options, {
+      survivors: true,
+      snapshotsSurvive: true,
+    });
     const inFlight = this.issued - this.durable;
     integerWithin('survivors', survivors, 0, inFlight);
     if (survivors > 0) this.recorded = this.durable;

@@ -1,4 +1,4 @@
-import { optionsOf, wrongType } from '@dsys/codec';
+import { requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 import { WalError } from '../errors.js';
 import { SNAPSHOT_BLOCK_BYTES } from '../format/snapshot-blocks.js';
 import type { ReadSnapshotOptions, SnapshotInfo, SnapshotStore, SnapshotWriter } from '../snapshot.js';
@@ -24,7 +24,7 @@ export interface MemoryStorageOptions {
 /** Opens a memory disk as a `Storage`. The disk outlives the storage, and can be opened again as after a restart. */
 export function openMemory(disk: MemoryDisk = new MemoryDisk(), options: MemoryStorageOptions = {}): MemoryStorage {
   if (typeof disk?.open !== 'function') throw wrongType('disk', 'a MemoryDisk', disk);
-  optionsOf(options);
+  resolveOptions('openMemory', options, { flushTakes: true });
   disk.open();
   return new MemoryStorage(disk, options);
 }
@@ -92,7 +92,12 @@ export class MemoryStorage implements Storage {
   }
 
   async close(options: CloseOptions = {}): Promise<void> {
-    const { abandon = false } = optionsOf(options);
+    const { abandon = false } = resolveOptions(
+      'close',
+      options,
+      { abandon: true },
+      { suggestions: { force: 'abandon' } },
+    );
     if (this.isClosed) return;
     if (!abandon && this.disk.status().state !== 'failed') await this.flushed();
     if (this.isClosed) return;
@@ -107,7 +112,7 @@ export class MemoryStorage implements Storage {
 
   /** Ends the storage as a killed process does. Unacknowledged calls reject with `log-closed`. */
   crash(options: CrashOptions = {}): void {
-    optionsOf(options);
+    requireOptions(options);
     if (!this.isClosed) this.end(() => this.disk.crash(options));
   }
 
@@ -209,7 +214,12 @@ class MemorySnapshotStore implements SnapshotStore {
   }
 
   async *read(name: string, options: ReadSnapshotOptions = {}): AsyncGenerator<Uint8Array> {
-    const { from = 0 } = optionsOf(options);
+    const { from = 0 } = resolveOptions(
+      'snapshots.read',
+      options,
+      { from: true },
+      { suggestions: { offset: 'from', start: 'from' } },
+    );
     // The stream reads a copy, so that later changes under this name don't affect it.
     const snapshots = this.disk.snapshots.clone();
     for (let at = from; ; at += SNAPSHOT_BLOCK_BYTES) {

@@ -6,7 +6,7 @@
  * Each case makes a harness of its own, so that none depends on another. A case that fails throws a `ConformanceError`
  * with the broken promise.
  */
-import { optionsOf, wrongType } from '@dsys/codec';
+import { requireOptions, wrongType } from '@dsys/codec';
 import { type HarnessAbility, holds, loaded, record, rejection, type StorageHarness, shown } from './harness.js';
 import { snapshotCases } from './snapshots.js';
 
@@ -33,7 +33,7 @@ export function storageCases(
   able: Pick<StorageHarness, HarnessAbility>,
 ): StorageCase[] {
   if (typeof makeHarness !== 'function') throw wrongType('makeHarness', 'a function', makeHarness);
-  optionsOf(able);
+  requireOptions(able);
   return [...logCases, ...snapshotCases].map(({ name, needs, run }) => {
     const missing = needs.filter((ability) => able[ability] === undefined);
     return {
