@@ -16,6 +16,7 @@ import type { Request } from '../message.js';
 import { requestText } from '../statement.js';
 import { decodeOutcome } from '../table/results.js';
 import { Ending } from './ending.js';
+import { lastTimestampIn, medianReply, PROBE_TIMESTAMP } from './probe.js';
 import { Tally } from './tally.js';
 import { Timestamps } from './timestamps.js';
 import { decodeReply, type Reply } from './words.js';
@@ -24,7 +25,7 @@ import { decodeReply, type Reply } from './words.js';
 export interface PbftClientOptions {
   /** The same as on the replicas. */
   readonly cluster: PbftCluster;
-  /** The client's secret key, as `SigningKey.from` takes it. One process at a time may use it. */
+  /** The client's secret key, as `SigningKey.from` takes it. Give each process its own key; a brief overlap is safe. */
   readonly key: SigningKey | Uint8Array | string;
   /** Leads to the replicas' doors, and is closed with the client: `openWebSocket({ ...introduction(cluster, key), peers })`. */
   readonly transport: WatchedTransport;
@@ -39,6 +40,16 @@ export interface PbftClientOptions {
 /** A replica that is connected and gives no answer for so long is asked again. */
 const SILENT_MS = 8_000;
 const NEVER: Promise<null> = new Promise(() => undefined);
+
+const NO_AGREEMENT: Proposed = { outcome: 'unknown', reason: 'too few replicas gave the same answer in time' };
+const NOT_SENT: Proposed = { outcome: 'failed', reason: 'given up before it was sent' };
+
+/** A probe in flight. All requests that wait for the last timestamp share it. */
+interface Probe {
+  readonly reply: Promise<Reply | null>;
+  readonly over: Ending;
+  waiting: number;
+}
 
 /** Sends operations to a cluster, and finds out their results. */
 export class PbftClient {
@@ -59,6 +70,8 @@ export class PbftClient {
   /** Asks again at once, since a replica can be reached now. */
   private readonly onUp = new Map<NodeId, Set<() => void>>();
   private isClosed = false;
+  private knowsLastTimestamp = false;
+  private probe: Probe | null = null;
 
   /** Begins to connect. Throws `BadKey`, and `RangeError` or `TypeError` naming a bad option. */
   static open(options: PbftClientOptions): PbftClient {
@@ -77,7 +90,7 @@ export class PbftClient {
     this.patienceMs = patienceMs;
     this.tryMs = tryMs;
     this.clock = clock;
-    this.timestamps = new Timestamps((clock.wallNow?.() ?? Date.now()) + Math.random());
+    this.timestamps = new Timestamps(clock.wallNow?.() ?? Date.now());
     this.transport = transport;
     const boot = Math.floor(Math.random() * Number.MAX_SAFE_INTEGER);
     this.calls = requestReply(this.transport, { boot, watch: this.transport, maxOutstanding: 2 ** 16 });
@@ -87,8 +100,9 @@ export class PbftClient {
   }
 
   /**
-   * Has the operation executed once, and resolves with the result that f + 1 replicas agree on. After `unknown` it was executed once,
-   * or will be, or never. Rejects only on misuse.
+   * Submits an operation, which is executed at most once, and resolves with the result that f + 1 replicas agree on.
+   * After `failed`, the operation was not executed and never will be. After `unknown`, it may have been executed, or may
+   * be executed later. Rejects only on misuse.
    */
   async propose(operation: Uint8Array, options: RequestOptions = {}): Promise<Proposed> {
     const { signal } = optionsOf(options);
@@ -130,23 +144,70 @@ export class PbftClient {
   }
 
   private async order(operation: Uint8Array, over: Ending): Promise<Proposed> {
+    if (over.isOver) return NOT_SENT;
+    if (!this.knowsLastTimestamp) {
+      const reply = await this.awaitProbe(over);
+      if (reply === null) return NO_AGREEMENT;
+      // The operation has not been signed, so no replica can execute it later.
+      if (reply.type !== 'result') return { outcome: 'failed', reason: reply.reason };
+    }
     for (;;) {
       const timestamp = await this.timestamps.next(over.signal);
-      if (timestamp === null) return { outcome: 'failed', reason: 'given up before it was sent' };
+      if (timestamp === null) return NOT_SENT;
       try {
         const reply = await this.agree(this.signed(operation, timestamp), over);
-        if (reply === null) return { outcome: 'unknown', reason: 'too few replicas gave the same answer in time' };
-        if (reply.type !== 'result') return { outcome: 'failed', reason: reply.reason };
-        const said = decodeOutcome(reply.bytes);
-        if (said.outcome === 'executed') return { outcome: 'applied', answer: said.result };
-        if (said.outcome === 'forgotten')
+        if (reply === null) return NO_AGREEMENT;
+        // Another replica may hold the signed request, and can have it ordered once the others accept the key.
+        if (reply.type !== 'result')
+          return { outcome: 'unknown', reason: `replicas rejected it (${reply.reason}), but it may still be executed` };
+        const decoded = decodeOutcome(reply.bytes);
+        if (decoded.outcome === 'executed') return { outcome: 'applied', answer: decoded.result };
+        if (decoded.outcome === 'forgotten')
           return { outcome: 'unknown', reason: 'it was executed, and its result is not kept any more' };
-        // An older session of this key has come further, by a clock that has gone back since. The request gets a later timestamp.
-        this.timestamps.passOver(said.last);
+        if (decoded.outcome === 'reused' || this.timestamps.isForeign(decoded.last))
+          this.timestamps.skipPast(decoded.last, Math.random());
+        // The request may have been executed and then evicted from the reply cache, so it must not be signed again.
+        if (decoded.outcome === 'passed-over')
+          return {
+            outcome: 'unknown',
+            reason: 'replicas no longer know whether it was executed; another process may be using this key',
+          };
+        // A different operation holds this timestamp, which proves that ours never ran. Retry with a new timestamp.
       } finally {
         this.timestamps.done(timestamp);
       }
     }
+  }
+
+  /** Resolves with the reply to the shared probe, or with null once `over`. The probe ends with its last waiter. */
+  private awaitProbe(over: Ending): Promise<Reply | null> {
+    this.probe ??= this.startProbe();
+    const { probe } = this;
+    probe.waiting++;
+    return new Promise<Reply | null>((resolve, reject) => {
+      over.add(() => resolve(null));
+      probe.reply.then(resolve, reject);
+    }).finally(() => {
+      if (--probe.waiting > 0) return;
+      probe.over.end();
+      this.probe = null;
+    });
+  }
+
+  private startProbe(): Probe {
+    const { f, requestBytes } = this.cluster;
+    const over = new Ending();
+    // The nonce keeps a lagging replica from replying with the result of an earlier probe.
+    const nonce = Uint8Array.from({ length: Math.min(8, requestBytes) }, () => Math.random() * 256);
+    const reply = this.agree(this.signed(nonce, PROBE_TIMESTAMP), over, (all) => medianReply(all, f)).then((agreed) => {
+      const last = agreed === null ? null : lastTimestampIn(agreed);
+      if (last !== null) {
+        this.timestamps.skipPast(last, Math.random());
+        this.knowsLastTimestamp = true;
+      }
+      return agreed;
+    });
+    return { reply, over, waiting: 0 };
   }
 
   private signed(operation: Uint8Array, timestamp: number): Uint8Array {
@@ -154,8 +215,15 @@ export class PbftClient {
     return encodeRequest({ ...request, signature: this.key.sign(requestText(this.cluster, request)) });
   }
 
-  /** Resolves with what f + 1 replicas say, or with null when time is up or no so many can agree any more. */
-  private agree(request: Uint8Array, over: Ending): Promise<Reply | null> {
+  /**
+   * Resolves with the reply that f + 1 replicas agree on, or else with the one that `choose` picks from the replies so
+   * far. Resolves with null on timeout, or if all replicas have replied without agreement.
+   */
+  private agree(
+    request: Uint8Array,
+    over: Ending,
+    choose?: (replies: readonly Reply[]) => Reply | null,
+  ): Promise<Reply | null> {
     const { ids, f } = this.cluster;
     return new Promise((resolve) => {
       const tally = new Tally(f + 1);
@@ -168,7 +236,7 @@ export class PbftClient {
       const ask = async (id: NodeId) => {
         const reply = await this.ask(id, request, over);
         if (reply === null) return;
-        const agreed = tally.add(id, reply);
+        const agreed = tally.add(id, reply) ?? choose?.(tally.all) ?? null;
         if (agreed !== null) return finish(agreed);
         if (tally.count === ids.length) return finish(null);
         if (tally.count > f) askOthers();

@@ -18,6 +18,11 @@ export class Tally {
     return this.replies.size;
   }
 
+  /** The latest reply of each replica. */
+  get all(): readonly Reply[] {
+    return [...this.replies.values()];
+  }
+
   /** Gives the reply that enough replicas agree on, or null. */
   add(replica: string, reply: Reply): Reply | null {
     this.replies.set(replica, reply);

@@ -1,18 +1,17 @@
 /**
- * A client has no disk, so it can't count on from its last request. Its timestamps begin with the moment when it was opened:
+ * Assigns timestamps to a client's requests. Replicas identify a request by its client and timestamp.
  *
- *     opened, ms since 1970 × 2048 │ + 1, + 2, …        below 2^53 until 2109
+ * A client has no disk, so it continues after whichever is higher: its clock (ms since 1970 × 2048, below 2^53 until
+ * 2109), or the last timestamp that the replicas report for its key. It then skips a random distance. Without that
+ * gap, two processes that share a key would pick the same timestamps, and their equal operations would count as one.
  *
- * The part of a millisecond is drawn by chance. A machine whose clock begins anew with each start would else repeat its timestamps, and be told the
- * result of an earlier request.
- *
- * So an older session's requests, replayed by a liar, are below those of the present one. A clock that went back is no harm: the
- * replicas pass a request over and say above what they have come.
- *
- * Replicas remember the results of a client's last requests only. Timestamps that are under way lie close together, so that none of
- * them is forgotten while its client still asks.
+ * Replicas cache the results of a client's most recent requests only. Timestamps in flight therefore stay close
+ * together, so that the client's own requests do not evict a result that it is still waiting for.
  */
 const PER_MS = 2_048;
+
+/** Upper bound of the random gap. It equals about 8 s of clock time, which leaves room for 600 million gaps. */
+const MAX_GAP = 2 ** 24;
 
 /** Requests under way, from the oldest to the newest. Replicas remember more. */
 export const SPAN = 64;
@@ -55,9 +54,14 @@ export class Timestamps {
     this.wake();
   }
 
-  /** The replicas have come this far, by requests of another session. */
-  passOver(timestamp: number): void {
-    this.last = Math.max(this.last, timestamp);
+  /** Whether `timestamp` is higher than all that were assigned here, so that another process must have used it. */
+  isForeign(timestamp: number): boolean {
+    return timestamp > this.last;
+  }
+
+  /** Continues after `timestamp` and after all assigned timestamps. `random`, in [0, 1), chooses the gap. */
+  skipPast(timestamp: number, random: number): void {
+    this.last = Math.max(this.last, timestamp) + Math.floor(random * MAX_GAP);
   }
 
   close(): void {

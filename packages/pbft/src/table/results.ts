@@ -16,7 +16,7 @@ export type RequestOutcome =
   | { readonly outcome: 'executed'; readonly result: Uint8Array }
   /** It was executed, and its result is not kept any more. */
   | { readonly outcome: 'forgotten' }
-  /** It was not executed, and never will be: the client has come further, up to the timestamp `last`. */
+  /** The timestamp is too old for the reply cache: an earlier attempt may have been executed. `last` is the highest timestamp. */
   | { readonly outcome: 'passed-over'; readonly last: number }
   /** It was not executed: another request of this client had its timestamp. `last` is the highest. */
   | { readonly outcome: 'reused'; readonly last: number };
