@@ -433,9 +433,9 @@ importers:
       '@dsys/kernel-kit':
         specifier: workspace:^
         version: link:../../tests/kernel-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       bloom-filters:
         specifier: 3.0.4
         version: 3.0.4
@@ -461,9 +461,9 @@ importers:
       '@dsys/bench-kit':
         specifier: workspace:^
         version: link:../../tests/bench-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
 
   packages/cms:
     dependencies:
@@ -480,9 +480,9 @@ importers:
       '@dsys/kernel-kit':
         specifier: workspace:^
         version: link:../../tests/kernel-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       count-min-sketch:
         specifier: 0.1.1
         version: 0.1.1
@@ -530,9 +530,9 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/machine-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.9.1
@@ -549,9 +549,9 @@ importers:
         specifier: workspace:^
         version: link:../core
     devDependencies:
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       '@dsys/paxos':
         specifier: workspace:^
         version: link:../paxos
@@ -630,9 +630,9 @@ importers:
       '@dsys/kernel-kit':
         specifier: workspace:^
         version: link:../../tests/kernel-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:*
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -667,9 +667,9 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/machine-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       '@dsys/raft':
         specifier: workspace:^
         version: link:../raft
@@ -710,9 +710,9 @@ importers:
       '@dsys/check':
         specifier: workspace:^
         version: link:../check
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       '@dsys/sim':
         specifier: workspace:^
         version: link:../sim
@@ -747,9 +747,9 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/machine-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       '@dsys/raft':
         specifier: workspace:^
         version: link:../raft
@@ -784,9 +784,9 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/machine-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       '@dsys/sim':
         specifier: workspace:^
         version: link:../sim
@@ -821,9 +821,9 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/machine-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
 
   packages/theorems:
     dependencies:
@@ -862,9 +862,9 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/machine-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       '@nats-io/transport-node':
         specifier: 'catalog:'
         version: 3.4.0
@@ -890,9 +890,9 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/machine-kit
-      '@dsys/museum-kit':
+      '@dsys/mutation-kit':
         specifier: workspace:^
-        version: link:../../tests/museum-kit
+        version: link:../../tests/mutation-kit
       lmdb:
         specifier: 'catalog:'
         version: 3.5.6
@@ -999,7 +999,7 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.25)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.25)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.20.6)(yaml@2.9.1))
 
-  tests/museum-kit:
+  tests/mutation-kit:
     dependencies:
       vitest:
         specifier: 'catalog:'
@@ -1085,6 +1085,9 @@ importers:
       '@dsys/core':
         specifier: workspace:^
         version: link:../../packages/core
+      '@dsys/generals':
+        specifier: workspace:^
+        version: link:../../packages/generals
       '@dsys/hash':
         specifier: workspace:^
         version: link:../../packages/hash
@@ -1097,12 +1100,24 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../machine-kit
+      '@dsys/paxos':
+        specifier: workspace:^
+        version: link:../../packages/paxos
+      '@dsys/pbft':
+        specifier: workspace:^
+        version: link:../../packages/pbft
+      '@dsys/quorum':
+        specifier: workspace:^
+        version: link:../../packages/quorum
       '@dsys/raft':
         specifier: workspace:^
         version: link:../../packages/raft
       '@dsys/sim':
         specifier: workspace:^
         version: link:../../packages/sim
+      '@dsys/theorems':
+        specifier: workspace:^
+        version: link:../../packages/theorems
       '@dsys/transport':
         specifier: workspace:^
         version: link:../../packages/transport
@@ -1112,6 +1127,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
 
   tests/sim-kit:
     dependencies:

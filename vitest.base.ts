@@ -22,7 +22,7 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
   const built = process.env['npm_lifecycle_event'] === 'test:built';
   const [kind, results] = long ? ['long', 'long'] : built ? ['built', 'test-built'] : ['test', 'test'];
   const part = long ? process.env['DSYS_PART'] : undefined;
-  const parts = { museums: 'test/museum*.long.ts', more: 'test/**/*.more.long.ts' };
+  const parts = { museums: 'test/mutants*.long.ts', more: 'test/**/*.more.long.ts' };
   return defineConfig({
     // One root for all, since it is part of the name under which a compiled module is kept: see `fsModuleCache`. A watcher
     // would look at all that is below it.

@@ -34,7 +34,7 @@ What is left to you:
   1. packages/${name}/src: write it, one file an idea; index.ts stays the welcome page
   2. packages/${name}/test: names are sentences
   3. packages/${name}/README.md: fill in each heading or remove it; its programs are compiled and run
-  4. scripts/check/arrows.ts: what it may import; its package.json: what it does
+  4. scripts/check/dependencies.ts: what it may import; its package.json: what it does
   5. .size-limit.js: its headline import, and what that may cost
   6. README.md, ARCHITECTURE.md, docs/glossary.md, apps/docs: its row, its place, its words, its guide
   7. npm test -- ${name} && npm run fix && npm run check

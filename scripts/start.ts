@@ -10,7 +10,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import { beingMade } from '../apps/docs/build/being-made.js';
+import { beingMade } from '../apps/docs/build/placeholder.js';
 import { type Served, serve, serveNear } from '../apps/docs/build/serve.js';
 
 const root = join(import.meta.dirname, '..');

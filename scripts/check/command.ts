@@ -12,13 +12,13 @@ import { parseArgs } from 'node:util';
 import { api } from './api/api.js';
 import { build } from './build.js';
 import type { Check, Finding } from './check.js';
+import { tidy } from './conventions/conventions.js';
 import { docs } from './docs.js';
 import { packages } from './packages.js';
 import { inParallel } from './program.js';
 import { sizes } from './sizes.js';
 import { snippets } from './snippets/snippets.js';
 import { style } from './style.js';
-import { tidy } from './tidy/tidy.js';
 
 /** Quick ones first: a newcomer's typo shows in the first seconds. */
 const CHECKS: readonly Check[] = [tidy, style, api, sizes, snippets, packages, docs];

@@ -26,7 +26,7 @@ export function newPackage(root: string, name: string, description: string): str
     const after = change(before);
     if (after !== before) write(file, after);
   };
-  edit('scripts/check/arrows.ts', (text) => withArrow(text, name));
+  edit('scripts/check/dependencies.ts', (text) => withArrow(text, name));
   edit('.size-limit.js', (text) => withBudget(text, name));
   edit('tests/packed/package.json', (text) => withOnlooker(text, name));
   return written;
@@ -36,7 +36,7 @@ export function newPackage(root: string, name: string, description: string): str
 function withArrow(text: string, name: string): string {
   const key = /^[a-z]\w*$/.test(name) ? name : `'${name}'`;
   if (new RegExp(`^  '?${name}'?: \\[`, 'm').test(text)) return text;
-  return insertBefore(text, /^};$/m, `  ${key}: [],\n`, 'scripts/check/arrows.ts');
+  return insertBefore(text, /^};$/m, `  ${key}: [],\n`, 'scripts/check/dependencies.ts');
 }
 
 function withBudget(text: string, name: string): string {

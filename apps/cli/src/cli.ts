@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { fstatSync } from 'node:fs';
-import { EXIT } from './frame/exit.js';
-import type { Io } from './frame/io.js';
 import { main } from './main.js';
+import { EXIT } from './shared/exit.js';
+import type { Io } from './shared/io.js';
 
 /** Runs `main` with this process's streams and signals, and sets the exit code. */
 async function run(): Promise<void> {

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import type { BadOption } from '@dsys/hashring';
 import { Command, CommanderError } from 'commander';
 import { families } from './commands/families.js';
-import type { Outcome } from './frame/command.js';
-import { Context } from './frame/context.js';
-import { CommandError, EXIT, Stopped } from './frame/exit.js';
-import type { Io } from './frame/io.js';
+import type { Outcome } from './shared/command.js';
+import { Context } from './shared/context.js';
+import { CommandError, EXIT, Stopped } from './shared/exit.js';
+import type { Io } from './shared/io.js';
 
 /**
  * Runs `dsys` with these arguments (without `node` and the script) and returns the exit code. It uses only `io` and the

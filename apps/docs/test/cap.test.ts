@@ -3,7 +3,7 @@ import { type StoreTrial, tryStore } from '@dsys/theorems';
 import { expect, test } from 'vitest';
 import { codeFor } from '../demos/cap/code.js';
 import { capDemo, rules } from '../demos/cap/demo.js';
-import { lostIn } from '../demos/cap/say.js';
+import { lostIn } from '../demos/cap/narration.js';
 import { type Action, type State, start } from '../demos/cap/state.js';
 import { Replay } from '../demos/kit/replay.js';
 import { decodeRun, encodeRun } from '../demos/kit/run.js';

@@ -12,8 +12,8 @@ import { actsOf, type Scenario } from '../demos/player/scenario.js';
 import { choices, demoOf, type SceneOptions, shownNodes } from '../demos/player/scene.js';
 import { decisionsOf, leaderOf } from '../demos/raft/deciding.js';
 import { offersOf } from '../demos/raft/members.js';
+import { statesOf } from '../demos/raft/narration.js';
 import { releasesOf } from '../demos/raft/releases.js';
-import { statesOf } from '../demos/raft/say.js';
 import {
   applied,
   ask,

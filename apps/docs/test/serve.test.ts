@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { beingMade } from '../build/being-made.js';
+import { beingMade } from '../build/placeholder.js';
 import { serve, serveNear } from '../build/serve.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'dsys-serve-'));

@@ -4,6 +4,8 @@
  *
  * Start reading at `shape.ts`, then `time-line.ts` and `sequence.ts`.
  */
+
+export { callText, listed, valueText } from './labels.js';
 export { htmlPage, type Section } from './page.js';
 export { PALETTE } from './palette.js';
 export { moments, type Pictured, type Placed, pictureOf, verdictSentence } from './picture.js';
@@ -24,4 +26,3 @@ export {
   timeLineShape,
 } from './time-line.js';
 export { diagramOfTrace, type TraceDiagram, type TracedEvent } from './trace.js';
-export { callText, listed, valueText } from './words.js';

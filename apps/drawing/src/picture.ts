@@ -1,7 +1,7 @@
 /** From operations and a verdict to a time line, and to one sentence that says the same. */
 import type { Model, Operation, Verdict } from '@dsys/check';
+import { callText, listed, valueText } from './labels.js';
 import type { Bar, Copy, Point, TimeLine, Tone } from './time-line.js';
-import { callText, listed, valueText } from './words.js';
 
 /** An operation with its place in the picture. */
 export interface Placed {

@@ -13,8 +13,8 @@ import { mustBe, optionsOf, outOfRange, wrongType } from '@dsys/codec';
 import { type Fingerprints, HashedFingerprints, WholeFingerprints } from './fingerprints.js';
 import { Frontier } from './frontier.js';
 import { textOf } from './model.js';
+import { Ways } from './parents.js';
 import type { TransitionSystem } from './system.js';
-import { Ways } from './ways.js';
 
 /** Predicates of a state, by name: each must hold, or should sometimes. */
 export type Predicates<S> = Readonly<Record<string, (state: S) => boolean>>;

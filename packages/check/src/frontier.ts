@@ -3,7 +3,7 @@
  * state of a world is kilobytes. One that is not kept is made again, step by step from the nearest state on its way that
  * is at hand; neighbours share most of their way, so this costs little more than one step each.
  */
-import type { Ways } from './ways.js';
+import type { Ways } from './parents.js';
 
 /** Makes the state that this action leads to, once more. */
 type Again<S> = (state: S, action: string) => S;

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin } from '../src/index.js';
 import { measure, truthOf } from './accuracy.js';
-import { scale } from './laws.js';
+import { scale } from './properties.js';
 import { Zipf } from './zipf.js';
 
 const SHAPES = [

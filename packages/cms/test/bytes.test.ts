@@ -4,7 +4,7 @@ import { codecLaws } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
 import { readHead, writeHead } from '../src/cms-bytes.js';
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
-import { hexOf } from './laws.js';
+import { hexOf } from './properties.js';
 import { samples } from './samples.js';
 import { codecs } from './stored.js';
 

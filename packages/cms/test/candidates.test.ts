@@ -2,7 +2,7 @@ import { xxh64Lanes } from '@dsys/hash';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Candidate, Candidates } from '../src/top-k/candidates.js';
-import { holds } from './laws.js';
+import { holds } from './properties.js';
 
 const lanes = new Uint32Array(2);
 const hashOf = (key: number): [low: number, high: number] => {

@@ -1,6 +1,6 @@
 import { checkCodec } from '@dsys/codec/testing';
 import { expect, test } from 'vitest';
-import { scale } from './laws.js';
+import { scale } from './properties.js';
 import { codecs } from './stored.js';
 
 for (let seed = 1; seed <= scale; seed++)

@@ -11,7 +11,7 @@ import {
   toTransferable,
   WindowedCountMin,
 } from '../src/index.js';
-import { hexOf } from './laws.js';
+import { hexOf } from './properties.js';
 
 function filled(): Record<string, Transferable> {
   const plain = CountMinSketch.create({ width: 500, depth: 4 });

@@ -1,7 +1,7 @@
 import { withHashKernel } from '@dsys/hash/batch';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { CountMinSketch } from '../src/index.js';
-import { hexOf } from './laws.js';
+import { hexOf } from './properties.js';
 
 /** The bytes of sketches fed in batches of every size up to a few, and past the module's room. */
 function fed(width: number): string[] {

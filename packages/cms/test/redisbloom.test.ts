@@ -5,7 +5,7 @@ import { crc64 } from '../src/redisbloom/crc64.js';
 import { typeId } from '../src/redisbloom/dump.js';
 import { RedisBloomCountMin } from '../src/redisbloom/index.js';
 import { inflateLzf } from '../src/redisbloom/lzf.js';
-import { scale } from './laws.js';
+import { scale } from './properties.js';
 
 const read = (name: string): Uint8Array =>
   new Uint8Array(readFileSync(new URL(`vectors/redis/${name}`, import.meta.url)));

@@ -1,6 +1,6 @@
 import { type CodecUnderTest, insideEnvelope } from '@dsys/codec/testing';
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
-import { hexOf } from './laws.js';
+import { hexOf } from './properties.js';
 import * as made from './samples.js';
 
 /** What has a stored form. */

@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { Input } from './input.js';
 import type { Output } from './output.js';
-import type { Vocabulary } from './vocabulary.js';
+import type { Vocabulary } from './protocol-types.js';
 
 /**
  * A protocol as a value and a function:

@@ -22,8 +22,8 @@ import type { Input } from './input.js';
 import type { Output } from './output.js';
 import { PersistQueue } from './persist-queue.js';
 import type { Protocol } from './protocol.js';
+import type { Vocabulary } from './protocol-types.js';
 import { SnapshotPins } from './snapshot-pins.js';
-import type { Vocabulary } from './vocabulary.js';
 
 /** How a node is started. */
 export interface ExecutorOptions<V extends Vocabulary> {

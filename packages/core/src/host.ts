@@ -3,7 +3,7 @@ import type { ApplyWork } from './apply-queue.js';
 import type { Input, Ref } from './input.js';
 import type { Answer, Output, Peer, ReadSnapshot, WriteSnapshot } from './output.js';
 import type { Flush } from './persist-queue.js';
-import type { Vocabulary } from './vocabulary.js';
+import type { Vocabulary } from './protocol-types.js';
 
 /** The executor's calls to its driver. Each begins a piece of work and returns; none calls back. */
 export interface Host<V extends Vocabulary> {

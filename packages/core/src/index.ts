@@ -11,7 +11,7 @@ export type { Core, CoreOf, Rename } from './core.js';
 export { Executor, type ExecutorOptions } from './executor.js';
 export type { ExecutorLimits, Host } from './host.js';
 export { type Identity, isSameIdentity, readIdentity, WrongDisk, writeIdentity } from './identity.js';
-export { type BeginsRecovery, inOneGo, inPieces, type Recovering } from './in-pieces.js';
+export { type BeginsRecovery, inOneGo, inPieces, type Recovering } from './incremental-recovery.js';
 export type { Command, CommonInput, Input, Ref } from './input.js';
 export { OtherLog } from './other-log.js';
 export type {
@@ -35,8 +35,8 @@ export type {
 } from './output.js';
 export type { Flush } from './persist-queue.js';
 export type { Protocol, Recovered, Recovery } from './protocol.js';
+export type { Vocabulary } from './protocol-types.js';
 export { below, between, chance, nextUint32, pick, type Random, seededRandom, shuffle, split, unit } from './random.js';
 export type { StateMachine } from './state-machine.js';
 export { type Misplaced, StorageOutOfOrder } from './storage-out-of-order.js';
-export type { Vocabulary } from './vocabulary.js';
 export type { Action, Violation, World } from './world.js';

@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { Position, SnapshotInfo } from '@dsys/wal';
 import type { Entry } from './output.js';
-import type { Vocabulary } from './vocabulary.js';
+import type { Vocabulary } from './protocol-types.js';
 
 /**
  * Ties an answer to its request. The driver gives refs out, counting from 1 in each boot; a core only hands them back.

@@ -1,7 +1,7 @@
 import type { Lane, NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import type { Ref } from './input.js';
-import type { Vocabulary } from './vocabulary.js';
+import type { Vocabulary } from './protocol-types.js';
 
 /** A decided command, at its place in the order. Immutable; protocols add fields of their own (a term, a slot's ballot). */
 export interface Entry {

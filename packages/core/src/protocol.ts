@@ -2,7 +2,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Position, StoredRecord } from '@dsys/wal';
 import type { CoreOf, Rename } from './core.js';
 import type { Output } from './output.js';
-import type { Vocabulary } from './vocabulary.js';
+import type { Vocabulary } from './protocol-types.js';
 
 /** The past of a node, as its core learns it beside the records. */
 export interface Recovery {

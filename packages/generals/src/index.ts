@@ -28,7 +28,7 @@ export type {
   RoundFrame,
   RoundsOptions,
   RoundsWords,
-} from './over-a-network/words.js';
+} from './over-a-network/types.js';
 export { type PhaseKingOptions, type PhaseKingState, phaseKing } from './phase-king.js';
 export { type Findings, type QuestionOptions, question, type Testimony } from './question.js';
 export {

@@ -3,7 +3,7 @@ import * as hashes from '../src/index.js';
 
 /**
  * Every hash function of the package under its name, as text of its bits, with seeds that differ from 0 beside those
- * that don't. Whoever adds a function without adding it here is told so by `laws.test.ts`.
+ * that don't. Whoever adds a function without adding it here is told so by `properties.test.ts`.
  */
 export const functions: Record<string, (key: Key) => string> = {
   crc16: (key) => `${hashes.crc16(key)}`,

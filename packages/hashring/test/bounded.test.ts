@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { bounded, type Lease, Ring, type RingNodeObject } from '../src/index.js';
-import { holds, keysOf, nodesOf } from './laws.js';
+import { holds, keysOf, nodesOf } from './properties.js';
 
 type Step =
   | { readonly type: 'acquire'; readonly key: number }

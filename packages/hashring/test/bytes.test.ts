@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Member, Ring, type RingDialect, type RingError, type RingJson } from '../src/index.js';
 import { readRingBytes, ringBytes, type StoredRing } from '../src/ring-bytes.js';
-import { anyWeight, holds, keysOf, nodesOf, shuffled } from './laws.js';
+import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
 
 const small = { pointsPerNode: 4 };
 const { dialect: own } = Ring.of(['a']);

@@ -2,7 +2,7 @@ import { more, test } from '@dsys/machine-kit';
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { diff, MigrationPlan, Ring, type RingDialect, type RingNodeObject } from '../src/index.js';
-import { anyWeight, holds, keysOf, nodesOf } from './laws.js';
+import { anyWeight, holds, keysOf, nodesOf } from './properties.js';
 
 const own = Ring.of(['a']).dialect;
 const keys = keysOf(150);

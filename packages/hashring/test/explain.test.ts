@@ -1,7 +1,7 @@
 import { xxh32 } from '@dsys/hash';
 import { expect, test } from 'vitest';
 import { Ring } from '../src/index.js';
-import { keysOf } from './laws.js';
+import { keysOf } from './properties.js';
 
 test('an explanation names hash, point, virtual node and the way there', () => {
   const ring = Ring.of(['a', 'b', 'c'], { pointsPerNode: 4 });

@@ -10,7 +10,7 @@ import {
   type NumberedNode,
 } from '../src/index.js';
 import { read } from './compat/ground-truth.js';
-import { holds, keysOf } from './laws.js';
+import { holds, keysOf } from './properties.js';
 
 interface Vectors {
   readonly hash: readonly string[];

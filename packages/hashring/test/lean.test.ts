@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Ring } from '../src/index.js';
 import * as lean from '../src/lean.js';
-import { keysOf } from './laws.js';
+import { keysOf } from './properties.js';
 
 test('the lean ring places every key as the whole one does, through every change', () => {
   const nodes = [

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Ring, type RingDialect, type RingNodeObject } from '../src/index.js';
-import { holds, keysOf, nodesOf } from './laws.js';
+import { holds, keysOf, nodesOf } from './properties.js';
 
 const keys = keysOf(40);
 const own = Ring.of(['a']).dialect;

@@ -2,7 +2,7 @@ import { more, test } from '@dsys/machine-kit';
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { Ring, type RingDialect } from '../src/index.js';
-import { anyWeight, holds, keysOf, nodesOf } from './laws.js';
+import { anyWeight, holds, keysOf, nodesOf } from './properties.js';
 
 const own = Ring.of(['a']).dialect;
 const searches = ['at-or-above', 'above', 'nearest'] as const;

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Search, Ties } from '../src/dialect.js';
 import { mergedTable, type PointTable, runOf, tableOf } from '../src/points.js';
 import { Walk } from '../src/walk.js';
-import { holds } from './laws.js';
+import { holds } from './properties.js';
 
 /** Positions that collide, crowd and lie at both ends. */
 const anyPosition = fc.oneof(

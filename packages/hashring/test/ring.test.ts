@@ -2,7 +2,7 @@ import { xxh32 } from '@dsys/hash';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Ring, type RingNodeObject } from '../src/index.js';
-import { anyId, anyWeight, holds, keysOf, nodesOf, shuffled } from './laws.js';
+import { anyId, anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
 
 const idOf = (node: RingNodeObject): string => node.id;
 const small = { pointsPerNode: 16 };

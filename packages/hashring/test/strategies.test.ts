@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { Maglev, Rendezvous, Ring, type RingNodeObject } from '../src/index.js';
 import { filledTable } from '../src/maglev-table.js';
 import { minusLog } from '../src/minus-log.js';
-import { anyWeight, holds, keysOf, nodesOf, shuffled } from './laws.js';
+import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
 
 const keys = keysOf(300);
 const countsOf = (owners: readonly (string | RingNodeObject)[]): Map<string, number> => {

@@ -2,10 +2,10 @@
 import { below } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import { type PaxosInstance, paxos } from '../src/index.js';
+import { allDecided, IN_PEACE, sightings } from './coverage.js';
 import { textOf } from './decisions.js';
 import { decisionsAgree, memoriesLast, votesAgree } from './monitors.js';
 import { type Row, type RowWords, rowOf, writeOf } from './row.js';
-import { allDecided, IN_PEACE, sightings } from './sightings.js';
 
 /** A client's proposal to an instance. */
 export interface Proposal {

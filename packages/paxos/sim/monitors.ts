@@ -1,9 +1,9 @@
 /** The promises of Paxos over a row of instances (Paxos Made Simple §2.1 and §2.2). */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
 import { type Ballot, compareBallots, hasQuorum, type PaxosRecord, type PaxosState, type Vote } from '../src/index.js';
-import { type Book, entryOf, withEntry } from './book.js';
 import { textOf } from './decisions.js';
 import { stateOf } from './instance.js';
+import { type Book, entryOf, withEntry } from './monitor-state.js';
 import type { Row, RowWords } from './row.js';
 
 type Event = WorldEvent<RowWords>;

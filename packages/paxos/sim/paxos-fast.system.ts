@@ -1,8 +1,8 @@
 /** Four nodes whose instances begin with a fast round. `npm run sim -- paxos-fast` */
 import type { System } from '@dsys/sim';
 import { type Proposal, rowSystem } from './cluster.js';
+import { fastSightings } from './coverage.js';
 import type { RowWords } from './row.js';
-import { fastSightings } from './sightings.js';
 
 export { RUN as options, SHOW as show } from './cluster.js';
 

@@ -21,8 +21,8 @@ import { askForDecision, learn, learnDeadline, onAccepted, onLearn, waitForDecis
 import type { PaxosMessage } from './message.js';
 import { beginBallot, onPromise, onRefused, propose, takeOver } from './proposer.js';
 import type { Outputs, PaxosState } from './state.js';
+import type { PaxosTypes } from './types.js';
 import { hearVersion, speakInVersion } from './version.js';
-import type { PaxosTypes } from './words.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
 export class PaxosCore implements CoreOf<PaxosTypes> {

@@ -6,9 +6,9 @@
  * sides, with a quorum of phase 1 on the one and a quorum of phase 2 on the other.
  */
 import type { NodeId } from '@dsys/transport';
-import { dealtByWeight, isWeighed } from './dealt-by-weight.js';
 import { checkQuorumSystem } from './quorum-checks.js';
 import { type Grid, hasQuorum, type Listed, membersOf, type QuorumSystem } from './quorums.js';
+import { dealtByWeight, isWeighed } from './weighted-intersection.js';
 
 /** A quorum of each phase, without a member in common. */
 export interface DisjointQuorums {

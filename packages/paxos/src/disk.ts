@@ -4,7 +4,7 @@ import type { Identity } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import type { Ballot } from './ballot.js';
 import type { Vote } from './choose.js';
-import { SPELLING } from './codec/spelling.js';
+import { SPELLING } from './codec/versioned-codec.js';
 import { replay } from './replay.js';
 
 /** A node as it would come back. */

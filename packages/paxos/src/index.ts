@@ -127,4 +127,4 @@ export { QuorumConfigMismatch } from './recover.js';
 export { type RegisterDiskState, readRegisterDisk } from './register-disk.js';
 export { NewerDisk } from './replay.js';
 export type { Attempt, PaxosState, Saved, Waiting } from './state.js';
-export type { PaxosAnswer, PaxosEvent, PaxosInput, PaxosTypes } from './words.js';
+export type { PaxosAnswer, PaxosEvent, PaxosInput, PaxosTypes } from './types.js';

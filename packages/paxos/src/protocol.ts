@@ -1,10 +1,10 @@
 import { resolveOptions } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
 import { fingerprintMessage, fingerprintRecords } from './codec/fingerprints.js';
-import { SPELLING, type Spelling } from './codec/spelling.js';
+import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import { checkInstance, INSTANCE_NAMES, type PaxosInstance } from './instance.js';
 import { recover } from './recover.js';
-import type { PaxosTypes } from './words.js';
+import type { PaxosTypes } from './types.js';
 
 /**
  * Single-decree Paxos between the nodes of one instance, for whoever drives it: `@dsys/core`'s driver, a world of

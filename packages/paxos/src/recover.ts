@@ -10,14 +10,14 @@ import {
   WrongDisk,
 } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import type { Spelling } from './codec/spelling.js';
+import type { Spelling } from './codec/versioned-codec.js';
 import { PaxosCore } from './core.js';
 import { NOTHING, persistChanges } from './durability.js';
 import { type Instance, identityOf } from './instance.js';
 import { type PaxosOptions, withDefaults } from './options.js';
 import { replay } from './replay.js';
 import type { Outputs, PaxosState, Saved } from './state.js';
-import type { PaxosTypes } from './words.js';
+import type { PaxosTypes } from './types.js';
 
 /** The disk was begun with other acceptors or quorums. */
 export class QuorumConfigMismatch extends Error {

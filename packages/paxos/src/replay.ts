@@ -2,7 +2,7 @@ import { isDecodeError } from '@dsys/codec';
 import { type Identity, OtherLog } from '@dsys/core';
 import type { Position, StoredRecord } from '@dsys/wal';
 import { type Ballot, compareBallots } from './ballot.js';
-import type { Spelling } from './codec/spelling.js';
+import type { Spelling } from './codec/versioned-codec.js';
 import { NOTHING } from './durability.js';
 import type { PaxosRecord } from './record.js';
 import type { Saved } from './state.js';

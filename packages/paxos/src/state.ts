@@ -5,7 +5,7 @@ import type { Ballot } from './ballot.js';
 import type { Vote } from './choose.js';
 import type { Instance } from './instance.js';
 import type { Settings } from './options.js';
-import type { PaxosTypes } from './words.js';
+import type { PaxosTypes } from './types.js';
 
 export type Outputs = Output<PaxosTypes>[];
 

@@ -8,15 +8,15 @@
 import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
 import type { Protocol } from '@dsys/core';
 import { FAST_BALLOT } from './ballot.js';
-import { SPELLING, type Spelling } from './codec/spelling.js';
+import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import type { PaxosInstance } from './instance.js';
 import type { PaxosMessage } from './message.js';
 import { paxos, paxosOf } from './protocol.js';
-import type { PaxosTypes } from './words.js';
+import type { PaxosTypes } from './types.js';
 
 export { needsNewer } from '@dsys/codec/upgrade-testing';
-export { type MockCasUpgrade, mockCasUpgrade } from './cas/rehearsal.js';
-export { type MockLogUpgrade, mockLogUpgrade } from './multi/rehearsal.js';
+export { type MockCasUpgrade, mockCasUpgrade } from './cas/mock-upgrade.js';
+export { type MockLogUpgrade, mockLogUpgrade } from './multi/mock-upgrade.js';
 
 const NEXT: Spelling = {
   highest: NEXT_VERSION,

@@ -5,7 +5,7 @@ import { FAST_BALLOT, recoveryBallot } from '../src/ballot.js';
 import { readBallot, writeBallot } from '../src/codec/ballot.js';
 import { MAX_ROUND } from '../src/codec/limits.js';
 import { type Ballot, compareBallots } from '../src/index.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const ballot = (round: number, incarnation: number, boot: number, id: string): Ballot => ({
   round,

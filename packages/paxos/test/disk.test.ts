@@ -1,6 +1,6 @@
 /** What a disk keeps, and what a node makes of one that has lost something. */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 test('a proposer that never gets a quorum leaves a few records, and a restart finds the promise in them', () => {
   const hand = new Hand({ proposers: ['p'], learners: ['p'] });

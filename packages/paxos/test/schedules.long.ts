@@ -1,7 +1,7 @@
 /** Short instances by chance, in which also disks lose records and are full: the simulated worlds lose no disk. */
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const SCHEDULES = 10_000;
 

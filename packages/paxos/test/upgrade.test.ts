@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { NewerDisk } from '../src/index.js';
 import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const { older, newer } = mockUpgrade({ name: 'by hand', acceptors: NODES });

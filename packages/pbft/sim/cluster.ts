@@ -1,4 +1,4 @@
-/** A cluster of replicas as a system for seeds. Some of them may lie: see `liars.ts`. */
+/** A cluster of replicas as a system for seeds. Some of them may lie: see `byzantine.ts`. */
 import type { Protocol } from '@dsys/core';
 import type { CountsFrom, Profile, Show, SimulateOptions, System, Tamper, World } from '@dsys/sim';
 import { checkCluster, type PbftCluster, type PbftWords, pbft } from '../src/index.js';

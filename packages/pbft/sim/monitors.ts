@@ -1,7 +1,7 @@
 /** The promises of PBFT, kept by the replicas that don't lie. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
 import type { PbftCore, PbftEntry, PbftMessage, PbftRecord, PbftState, PbftWords } from '../src/index.js';
-import { Shelf } from './shelf.js';
+import { Shelf } from './persistent-array.js';
 
 type Event = WorldEvent<PbftWords>;
 type Stepped = Extract<Event, { type: 'stepped' }>;

@@ -1,8 +1,8 @@
 /** Seven replicas, two of which lie together. `npm run sim -- pbft-7` */
 import type { System } from '@dsys/sim';
 import type { PbftWords } from '../src/index.js';
+import { anyLie } from './byzantine.js';
 import { pbftSystem } from './cluster.js';
-import { anyLie } from './liars.js';
 import type { Op } from './workload.js';
 
 export { COUNTS_FROM as countsFrom, RUN as options, SHOW as show } from './cluster.js';

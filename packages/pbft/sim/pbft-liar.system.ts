@@ -1,8 +1,8 @@
 /** Four replicas, one of which lies. `npm run sim -- pbft-liar` */
 import type { System } from '@dsys/sim';
 import type { PbftWords } from '../src/index.js';
+import { anyLie, onlyStories } from './byzantine.js';
 import { pbftSystem } from './cluster.js';
-import { anyLie, onlyStories } from './liars.js';
 import type { Op } from './workload.js';
 
 export { COUNTS_FROM as countsFrom, RUN as options, SHOW as show } from './cluster.js';

@@ -14,7 +14,7 @@ import {
   requestText,
   signFrame,
 } from '../src/index.js';
-import { Lately, placeOf } from '../src/lately.js';
+import { Lately, placeOf } from '../src/object-cache.js';
 
 /** Two words that depend on each byte of signer and text. The text is taken four bytes at a time: each message is signed and checked. */
 function wordsOf(signer: string, text: Uint8Array): readonly [number, number] {

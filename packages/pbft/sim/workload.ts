@@ -3,7 +3,7 @@ import { keyValue, linearizable } from '@dsys/check';
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Workload } from '@dsys/sim';
 import type { Cluster, PbftWords } from '../src/index.js';
-import { decodeOutcome } from '../src/table/results.js';
+import { decodeOutcome } from '../src/reply-cache/results.js';
 import { bytesOf, type Command, KEYS } from './store.js';
 import { askedAs } from './symbolic.js';
 

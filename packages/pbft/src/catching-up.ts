@@ -9,11 +9,11 @@ import type { NodeId } from '@dsys/transport';
 import { retryCheckpoint } from './checkpoints.js';
 import { batchDigest } from './digest.js';
 import type { PbftMessage, Request } from './message.js';
-import { addBody, advance, bodyOf, maybeWriteProposal, sayProposal } from './order.js';
+import { addBody, advance, bodyOf, maybeWriteProposal, sayProposal } from './normal-case.js';
 import { isOverdue, maybeTellAll } from './requests.js';
 import { isPrimary, lowWatermark, othersOf, type PbftState, type Slot } from './state.js';
-import { watchLent, watchTransfer } from './transfer.js';
-import type { Outputs } from './words.js';
+import { watchLent, watchTransfer } from './state-transfer.js';
+import type { Outputs } from './types.js';
 
 /** Slots, and bytes of their operations, that one STATUS is answered with. */
 const ANSWERED_SLOTS = 16;

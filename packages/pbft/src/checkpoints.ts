@@ -11,7 +11,7 @@ import { type Checkpoint, type StableCheckpoint, UNSIGNED } from './message.js';
 import { sha256Text } from './sha256.js';
 import { endOf } from './slots.js';
 import { lowWatermark, othersOf, type PbftState, type Taken } from './state.js';
-import type { Outputs } from './words.js';
+import type { Outputs } from './types.js';
 
 export const CHUNK_BYTES: number = 256 << 10;
 

@@ -2,11 +2,11 @@
  * A replica. Its parts are in files of their own:
  *
  *     requests.ts      what waits, batches, and the patience with the primary
- *     order.ts         PRE-PREPARE, PREPARE, COMMIT
+ *     normal-case.ts         PRE-PREPARE, PREPARE, COMMIT
  *     executing.ts     decisions go to the state machine
  *     view-change.ts   another primary
  *     checkpoints.ts   snapshots that a quorum has signed, and the end of the log behind them
- *     transfer.ts      the state for whoever is far behind
+ *     state-transfer.ts      the state for whoever is far behind
  *     catching-up.ts   what was lost is said again
  *     durability.ts    what is on disk, and on its way there
  *
@@ -21,12 +21,12 @@ import { onPersisted, onWriteRefused, write } from './durability.js';
 import { execute, onApplied } from './executing.js';
 import { fingerprintState } from './fingerprint.js';
 import type { PbftMessage } from './message.js';
-import { advance, onCommit, onDecided, onPrePrepare, onPrepare, sayProposal } from './order.js';
+import { advance, onCommit, onDecided, onPrePrepare, onPrepare, sayProposal } from './normal-case.js';
 import { fillSlots, onRequests, propose, watchOldest } from './requests.js';
 import { type Mark, othersOf, type PbftState } from './state.js';
-import { onBaseDurable, onFetchState, onSnapshotWritten, onStable, onState, passOn } from './transfer.js';
+import { onBaseDurable, onFetchState, onSnapshotWritten, onStable, onState, passOn } from './state-transfer.js';
+import type { Outputs, PbftWords } from './types.js';
 import { onNewView, onViewChange, sayNewView, sayViewChange, startViewChange } from './view-change.js';
-import type { Outputs, PbftWords } from './words.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
 export class PbftCore implements CoreOf<PbftWords> {

@@ -7,8 +7,8 @@
 import { hexToBytes } from '@noble/hashes/utils.js';
 import type { Cluster } from './cluster.js';
 import { DIGEST_BYTES } from './codec/limits.js';
-import { isSmall, Lately } from './lately.js';
 import type { Request } from './message.js';
+import { isSmall, Lately } from './object-cache.js';
 import { sha256Text } from './sha256.js';
 import { requestText } from './statement.js';
 

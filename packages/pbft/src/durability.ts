@@ -5,10 +5,10 @@
 import { unreachable } from '@dsys/codec';
 import type { Position } from '@dsys/wal';
 import type { Request } from './message.js';
-import { bodyOf } from './order.js';
+import { bodyOf } from './normal-case.js';
 import type { PbftRecord } from './record.js';
 import type { Base, Mark, PbftState, Slot } from './state.js';
-import type { Outputs } from './words.js';
+import type { Outputs } from './types.js';
 
 /** Needed on a full disk too: a promise is small, and a checkpoint makes room. */
 const isEssential = ({ type }: Mark): boolean => type === 'head' || type === 'view' || type === 'base';

@@ -3,11 +3,11 @@ import type { Entry } from '@dsys/core';
 import { takeCheckpoint } from './checkpoints.js';
 import { requestDigest } from './digest.js';
 import type { Request } from './message.js';
-import { bodyOf } from './order.js';
+import { bodyOf } from './normal-case.js';
 import { forget } from './requests.js';
 import { endOf, slotUpTo } from './slots.js';
 import type { PbftState } from './state.js';
-import type { Outputs, PbftEntry } from './words.js';
+import type { Outputs, PbftEntry } from './types.js';
 
 /** Hands on all that is decided, up to the first gap. */
 export function execute(s: PbftState, now: number, out: Outputs): void {

@@ -38,4 +38,4 @@ export { NewerDisk } from './replay.js';
 export { type Claim, claimsIn, type Sign, signFrame } from './signing.js';
 export type { Base, Body, Lent, Mark, PbftState, Share, Slot, Taken, Told, Transfer, Waiting } from './state.js';
 export { requestText } from './statement.js';
-export type { PbftAnswer, PbftEntry, PbftEvent, PbftWords, WaitingLimit } from './words.js';
+export type { PbftAnswer, PbftEntry, PbftEvent, PbftWords, WaitingLimit } from './types.js';

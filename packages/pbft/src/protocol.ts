@@ -4,7 +4,7 @@ import { decodeMessage, encodeMessage } from './codec/messages.js';
 import { encodeRecords } from './codec/records.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
 import { recover } from './recover.js';
-import type { PbftWords } from './words.js';
+import type { PbftWords } from './types.js';
 
 /**
  * PBFT between the replicas of one cluster, for whoever drives it: `@dsys/core`'s driver, a world of `@dsys/sim`, a hand. It takes messages as

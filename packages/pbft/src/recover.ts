@@ -7,13 +7,13 @@ import type { Cluster } from './cluster.js';
 import { PbftCore } from './core.js';
 import { write } from './durability.js';
 import { execute } from './executing.js';
+import { advance } from './normal-case.js';
 import { type PbftOptions, withDefaults } from './options.js';
-import { advance } from './order.js';
 import { type Past, type PastSlot, replay } from './replay.js';
 import { endOf, slotUpTo } from './slots.js';
 import { lowWatermark, type PbftState, slotAt } from './state.js';
+import type { Outputs, PbftWords } from './types.js';
 import { sayViewChange, takeProposals } from './view-change.js';
-import type { Outputs, PbftWords } from './words.js';
 
 /** The disk was begun in a cluster of this name with other replicas, keys or limits. */
 export class OtherCluster extends Error {

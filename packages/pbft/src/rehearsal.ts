@@ -24,7 +24,7 @@ import { EMPTY_DIGEST } from './digest.js';
 import type { PbftMessage } from './message.js';
 import { pbft } from './protocol.js';
 import type { PbftRecord } from './record.js';
-import type { PbftWords } from './words.js';
+import type { PbftWords } from './types.js';
 
 export { needsNewer } from '@dsys/codec/rehearsal';
 

@@ -10,7 +10,7 @@ import { primaryOf } from './cluster.js';
 import { decodeRequest } from './codec/messages.js';
 import { batchDigest, requestDigest } from './digest.js';
 import { type Request, UNSIGNED } from './message.js';
-import { accept, addBody, isWithinLimits } from './order.js';
+import { accept, addBody, isWithinLimits } from './normal-case.js';
 import {
   isInWindow,
   isPrimary,
@@ -21,7 +21,7 @@ import {
   takesPart,
   type Waiting,
 } from './state.js';
-import type { Outputs, WaitingLimit } from './words.js';
+import type { Outputs, WaitingLimit } from './types.js';
 
 /** Clients have asked this replica. The primary is told at once. */
 export function propose(s: PbftState, commands: readonly Command[], now: number, out: Outputs): void {

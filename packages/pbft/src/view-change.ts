@@ -10,10 +10,10 @@ import { highestStable, isJustified, isProven, proposalsFrom } from './certifica
 import { adoptStable } from './checkpoints.js';
 import { primaryOf } from './cluster.js';
 import { type Certificate, type NewView, UNSIGNED, type ViewChange, type Vote } from './message.js';
-import { accept, advance } from './order.js';
+import { accept, advance } from './normal-case.js';
 import { patienceMs, queueAgain, tellPrimary } from './requests.js';
 import { isPrimary, lowWatermark, othersOf, type PbftState, slotAt } from './state.js';
-import type { Outputs } from './words.js';
+import type { Outputs } from './types.js';
 
 /** How many of the views before this one are kept for evidence. */
 const PAST_VIEWS = 8;

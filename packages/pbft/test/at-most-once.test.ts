@@ -3,11 +3,11 @@ import { memoryNetwork, requestReply } from '@dsys/transport';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { PbftClient } from '../src/clients/index.js';
 import { medianReply } from '../src/clients/probe.js';
-import { encodeReply, type Reply } from '../src/clients/words.js';
+import { encodeReply, type Reply } from '../src/clients/wire-format.js';
 import { decodeRequest } from '../src/codec/messages.js';
 import type { Request } from '../src/message.js';
-import { encodeOutcome } from '../src/table/results.js';
-import { ClientTable, judgeAll, REMEMBERED } from '../src/table/table.js';
+import { encodeOutcome } from '../src/reply-cache/results.js';
+import { ClientTable, judgeAll, REMEMBERED } from '../src/reply-cache/table.js';
 import { bytes, clusterOf, keyOf, textOf } from './node-parts.js';
 
 const cluster = clusterOf(4);

@@ -1,7 +1,7 @@
 /** Checkpoints (PBFT §4.3). */
 import { expect, test } from 'vitest';
 import type { PbftMessage } from '../src/index.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 test('the window stands still while no snapshot can be taken, and moves on afterwards', () => {
   const hand = new Hand({ checkpointSlots: 2 }, { viewChangeMs: 100_000, resendMs: 100 });

@@ -3,12 +3,12 @@ import { below, pick, seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
 import { Tally } from '../src/clients/tally.js';
 import { SPAN, Timestamps } from '../src/clients/timestamps.js';
-import { decodeReply, encodeReply, type Reply } from '../src/clients/words.js';
-import { clientMachine } from '../src/table/client-machine.js';
-import { decodeOutcome, encodeOutcome } from '../src/table/results.js';
-import { ClientTable, judgeAll, REMEMBERED } from '../src/table/table.js';
-import { withClients } from '../src/table/with-clients.js';
-import type { PbftEntry } from '../src/words.js';
+import { decodeReply, encodeReply, type Reply } from '../src/clients/wire-format.js';
+import { clientMachine } from '../src/reply-cache/client-machine.js';
+import { decodeOutcome, encodeOutcome } from '../src/reply-cache/results.js';
+import { ClientTable, judgeAll, REMEMBERED } from '../src/reply-cache/table.js';
+import { withClients } from '../src/reply-cache/with-clients.js';
+import type { PbftEntry } from '../src/types.js';
 import { bytes, Ledger, textOf } from './node-parts.js';
 
 let index = 0;

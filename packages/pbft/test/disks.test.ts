@@ -1,7 +1,7 @@
 /** Disks that are full, that lose a snapshot, and replicas that start again from what is on them. */
 import { expect, test } from 'vitest';
 import { evidence, statementsOf } from '../src/index.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const BACKUPS = ['n2', 'n3', 'n4'];
 const TIMES = { viewChangeMs: 100, resendMs: 100 };

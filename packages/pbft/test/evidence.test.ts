@@ -15,7 +15,7 @@ import {
   UNSIGNED,
 } from '../src/index.js';
 import { viewChangeText, voteText } from '../src/statement.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const cluster = checkCluster(clusterOf(4));
 

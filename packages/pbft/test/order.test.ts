@@ -1,7 +1,7 @@
 /** The normal case (PBFT §4.2). */
 import { expect, test } from 'vitest';
 import { UNSIGNED } from '../src/index.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 test.each([
   [4, 24],

@@ -2,7 +2,7 @@
 import { requestReply } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { decodeReply } from '../src/clients/words.js';
+import { decodeReply } from '../src/clients/wire-format.js';
 import { checkCluster } from '../src/cluster.js';
 import { encodeRequest } from '../src/codec/messages.js';
 import { PbftNode, type PbftNodeOptions } from '../src/driver/index.js';

@@ -1,7 +1,7 @@
 /** The state of a checkpoint, fetched from replicas of which one may lie. */
 import { expect, test } from 'vitest';
 import type { PbftMessage } from '../src/index.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const FIRST = ['n1', 'n2', 'n3'];
 const TIMES = { viewChangeMs: 1_000, resendMs: 10 };

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Bench, median } from '@dsys/bench-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import { compare } from './comparing.js';
+import { compare } from './anti-entropy.js';
 import type { Load, Pace, Setting } from './node-process.js';
 
 const bench = new Bench('quorum', { from: import.meta.url });

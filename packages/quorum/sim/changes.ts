@@ -5,7 +5,7 @@
 import type { CoreOf, Input, Output, Protocol, Ref, Rename } from '@dsys/core';
 import type { QuorumCore } from '../src/core.js';
 import type { QuorumInput, QuorumWords } from '../src/index.js';
-import { NEW } from '../src/rings.js';
+import { NEW } from '../src/ring-transition.js';
 
 /** Asks for the nodes that are to follow those that there are, see `RINGS`. An operator may change their mind, and keep what there is. */
 export interface Move {

@@ -1,8 +1,8 @@
 /** Counters and sets on five nodes: every addition counts once, and no element is lost or back. `npm run sim -- quorum-merging` */
 import { below, type Vocabulary } from '@dsys/core';
 import type { SimulateOptions, System, Workload, World } from '@dsys/sim';
+import { amountEntry, countIn, putting, removing } from '../src/crdt.js';
 import { type QuorumCluster, type QuorumWords, quorum } from '../src/index.js';
-import { amountEntry, countIn, putting, removing } from '../src/merging.js';
 import { entriesOf } from '../src/record.js';
 import { copiesIn, NODES, RUN, replicasDiffer, SMALL, SPACING } from './cluster.js';
 

@@ -11,7 +11,7 @@ import { decodeRecord, encodeRecords } from './codec/records.js';
 import type { QuorumRecord } from './disk-record.js';
 import { isDeleted, type KeyRecord, mergeRecords } from './record.js';
 import type { QuorumState } from './state.js';
-import { countOf, versionName } from './versions.js';
+import { countOf, versionName } from './version-vector.js';
 
 /** All that the nodes of a store had. */
 export interface StoreBackup {

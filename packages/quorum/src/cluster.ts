@@ -1,6 +1,6 @@
 /**
  * The ring says which nodes keep a key. All nodes must have the same one: two rings would send a write to some nodes and its
- * reads to others. Each frame carries the ring's mark, and a node refuses those of another ring. `rings.ts` says how one ring
+ * reads to others. Each frame carries the ring's mark, and a node refuses those of another ring. `ring-transition.ts` says how one ring
  * follows another.
  *
  *     key ──► ring ──► n2 n5 n1 │ n4 n3
@@ -13,7 +13,15 @@ import { Ring } from '@dsys/hashring/lean';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import { checkText } from './check-text.js';
 import { MAX_CLUSTER_BYTES, MAX_COPIES, MAX_KEY_BYTES, MAX_NODES } from './codec/limits.js';
-import { checkCopies, copiesOf, type KeyRange, type PlacedRange, type Rule, rangesOf, spanOfCopies } from './ranges.js';
+import {
+  checkCopies,
+  copiesOf,
+  type KeyRange,
+  type PlacedRange,
+  type Rule,
+  rangesOf,
+  spanOfCopies,
+} from './prefix-config.js';
 
 /** A node of the ring. */
 export interface QuorumMember {

@@ -14,13 +14,13 @@ import type { NodeId } from '@dsys/transport';
 import { standInsOf } from './cluster.js';
 import { keep, latestOf } from './disk.js';
 import type { Said } from './message.js';
+import { isMerging, ruleOf } from './prefix-config.js';
 import { isEnough } from './quorums.js';
-import { isMerging, ruleOf } from './ranges.js';
 import { entriesOf, isSameRecord, type KeyRecord, mergeRecords, type Stamp, type Ticket, valuesOf } from './record.js';
 import { isOfRule, isUpdated } from './replica.js';
-import { BOTH, homesOf, isServing, joined, type Place, placeOf } from './rings.js';
+import { BOTH, homesOf, isServing, joined, type Place, placeOf } from './ring-transition.js';
 import type { Heard, Outputs, QuorumState, Request } from './state.js';
-import type { QuorumAnswer, QuorumInput } from './words.js';
+import type { QuorumAnswer, QuorumInput } from './types.js';
 
 type Of<Type extends Said['type']> = Extract<Said, { type: Type }>;
 type Input<Type extends QuorumInput['type']> = Extract<QuorumInput, { type: Type }>;

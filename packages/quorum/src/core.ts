@@ -3,18 +3,23 @@
  *
  *     coordinator.ts   asks the replicas of a key for a client
  *     replica.ts       keeps records
- *     collecting.ts    forgets deleted keys
- *     comparing.ts     finds what two replicas have not in common
+ *     tombstone-gc.ts    forgets deleted keys
+ *     anti-entropy.ts     finds what two replicas have not in common
  *     refill.ts        restores the keys of a lost disk from peers
  *     disk.ts          knows what is on disk, and on its way there
- *     changing.ts      goes from ring to ring, when nodes come and go
- *     moving.ts        gives new homes their records
+ *     membership-change.ts      goes from ring to ring, when nodes come and go
+ *     rebalance.ts        gives new homes their records
  *
  * A node that is a replica of a key asks itself with the same messages as others; only that these need no network.
  */
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
+import { maybeCompare, maybeHandOff, onKeys, onSums, onWant } from './anti-entropy.js';
+import { get, onFound, onPatienceOver, onRefused, onStored, put } from './coordinator.js';
+import { onPersisted, onWriteRefused, persistChanges } from './disk.js';
+import { fingerprintState } from './fingerprint.js';
+import { hearVersion, inVersion } from './format-version.js';
 import {
   changeNodes,
   dropAgain,
@@ -25,20 +30,15 @@ import {
   onRing,
   onRingsKept,
   tell,
-} from './changing.js';
-import { isBehindFence, maybeCollect, onCollect, onCollected } from './collecting.js';
-import { maybeCompare, maybeHandOff, onKeys, onSums, onWant } from './comparing.js';
-import { get, onFound, onPatienceOver, onRefused, onStored, put } from './coordinator.js';
-import { onPersisted, onWriteRefused, persistChanges } from './disk.js';
-import { fingerprintState } from './fingerprint.js';
+} from './membership-change.js';
 import type { QuorumMessage, Said } from './message.js';
-import { goOnMoving, onLacks, onMove, onOffer } from './moving.js';
+import { goOnMoving, onLacks, onMove, onOffer } from './rebalance.js';
 import { advanceRefill, isRefilling, onPeerHashes, onRefillPersisted } from './refill.js';
 import { hintCountOf, isOfRule, isUpdated, onRead, onStore, onUpdate } from './replica.js';
-import { isHeard, isHomeAt, isServing, placeOf } from './rings.js';
+import { isHeard, isHomeAt, isServing, placeOf } from './ring-transition.js';
 import { cloneState, type Outputs, type QuorumState } from './state.js';
-import { hearVersion, inVersion } from './version.js';
-import type { QuorumWords } from './words.js';
+import { isBehindFence, maybeCollect, onCollect, onCollected } from './tombstone-gc.js';
+import type { QuorumWords } from './types.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
 export class QuorumCore implements CoreOf<QuorumWords> {

@@ -4,7 +4,7 @@ import type { NodeId } from '@dsys/transport';
 import type { RingPlan } from './cluster.js';
 import type { Fence } from './message.js';
 import type { KeyRecord } from './record.js';
-import type { Rings } from './rings.js';
+import type { Rings } from './ring-transition.js';
 
 /** How far a node can trust its disk. Replaced as a whole, never changed. */
 export interface Memory {

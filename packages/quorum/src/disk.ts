@@ -8,9 +8,9 @@ import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import { identityOf, planOf } from './cluster.js';
 import { NOTHING_COLLECTED, type QuorumRecord } from './disk-record.js';
+import { count } from './merkle-tree.js';
 import { besideBytesOf, isDeleted, type KeyRecord, mostRecordBytes, valueBytesOf } from './record.js';
 import type { Change, Outputs, Pending, QuorumState, Reply } from './state.js';
-import { count } from './tree.js';
 
 /** The record that the node goes by: perhaps it is not on disk yet. */
 export function latestOf(s: QuorumState, home: NodeId, key: string): KeyRecord | null {

@@ -6,9 +6,9 @@
 import type { Rename } from '@dsys/core';
 import { shownCollected, shownRecord, shownRings, shownSaid } from './codec/fingerprints.js';
 import type { Said } from './message.js';
-import type { Task } from './moving.js';
+import type { Task } from './rebalance.js';
 import type { Change, QuorumState, Request } from './state.js';
-import { renamed } from './versions.js';
+import { renamed } from './version-vector.js';
 
 export function fingerprintState(s: QuorumState, now: number, rename: Rename = (id) => id): string {
   const { random, memory, memoryAsked, shelves, inFlight, replies, requests, silent } = s;

@@ -2,8 +2,8 @@
 import type { NodeId } from '@dsys/transport';
 import type { RingPlan } from './cluster.js';
 import type { KeyRecord, Ticket } from './record.js';
-import type { Place } from './rings.js';
-import type { Dot } from './versions.js';
+import type { Place } from './ring-transition.js';
+import type { Dot } from './version-vector.js';
 
 /** A key and the digest of its versions. */
 export interface KeyDigest {
@@ -72,7 +72,7 @@ export type Said =
   | { readonly type: 'keys'; readonly leaf: number; readonly keys: readonly KeyDigest[] }
   /** Asks for the records of these keys. */
   | { readonly type: 'want'; readonly keys: readonly string[] }
-  /** A step towards forgetting deleted keys, see `collecting.ts`. The digests are those of their versions. */
+  /** A step towards forgetting deleted keys, see `tombstone-gc.ts`. The digests are those of their versions. */
   | {
       readonly type: 'collect';
       readonly ticket: Ticket;
@@ -87,7 +87,7 @@ export type Said =
       readonly keys: readonly string[];
       readonly upTo: Ticket;
     }
-  /** The rings between which the sender stands, see `rings.ts`. */
+  /** The rings between which the sender stands, see `ring-transition.ts`. */
   | {
       readonly type: 'ring';
       readonly now: RingPlan;
@@ -97,7 +97,7 @@ export type Said =
       /** Whether the sender waits to hear where the receiver stands. */
       readonly asks: boolean;
     }
-  /** Keys of which the receiver is a new home, see `moving.ts`. The digests are those of their versions. */
+  /** Keys of which the receiver is a new home, see `rebalance.ts`. The digests are those of their versions. */
   | { readonly type: 'offer'; readonly ticket: Ticket; readonly keys: readonly KeyDigest[] }
   /** Gives a record to a new home. */
   | { readonly type: 'move'; readonly ticket: Ticket; readonly key: string; readonly record: KeyRecord }

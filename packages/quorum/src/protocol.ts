@@ -1,9 +1,9 @@
 import { inPieces, type Protocol } from '@dsys/core';
 import { checkCluster, type QuorumCluster } from './cluster.js';
 import { fingerprintMessage, fingerprintRecords } from './codec/fingerprints.js';
-import { SPELLING, type Spelling } from './codec/spelling.js';
+import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import { recovering } from './recover.js';
-import type { QuorumWords } from './words.js';
+import type { QuorumWords } from './types.js';
 
 /**
  * The store of one cluster, for whoever drives it: `@dsys/core`'s driver, a world of `@dsys/sim`, a hand. Throws `RangeError`

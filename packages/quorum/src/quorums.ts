@@ -1,6 +1,6 @@
 /** How many answers are enough. While nodes change, a request needs its quorum in the old home of a key and in the new one. */
 import type { NodeId } from '@dsys/transport';
-import { homesOf } from './rings.js';
+import { homesOf } from './ring-transition.js';
 import type { Heard, QuorumState, Request } from './state.js';
 
 /** Whether the nodes that have answered are enough. Those that were asked to stand in count too, as long as there is one home. */

@@ -5,7 +5,7 @@ import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
 import type { RingPlan } from './cluster.js';
 import { replay } from './replay.js';
-import { type RingStep, STEPS } from './rings.js';
+import { type RingStep, STEPS } from './ring-transition.js';
 
 /** The state in which a node left its disk. */
 export interface DiskState {

@@ -2,7 +2,7 @@
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { MAX_BESIDE_BYTES } from './codec/limits.js';
-import { mergeVersions, type Versions } from './versions.js';
+import { mergeVersions, type Versions } from './version-vector.js';
 
 /** Names one request of one node, for good: a number repeats after a restart, and a boot on another disk. */
 export interface Ticket {

@@ -10,19 +10,19 @@ import {
 } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import { hasLostDisk, leaveBehind, reach } from './changing.js';
 import { identityOf, type Placement, placementOf, type RingPlan } from './cluster.js';
-import { SPELLING, type Spelling } from './codec/spelling.js';
+import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import { from, QuorumCore } from './core.js';
 import { persistChanges, shelve } from './disk.js';
 import type { Memory } from './disk-record.js';
-import { beginMoving } from './moving.js';
+import { hasLostDisk, leaveBehind, reach } from './membership-change.js';
 import { type QuorumOptions, withDefaults } from './options.js';
+import { beginMoving } from './rebalance.js';
 import { startRefill } from './refill.js';
 import { type Past, replaying } from './replay.js';
-import { firstRings, MOVING, NEW, type PlacedRings, REST } from './rings.js';
+import { firstRings, MOVING, NEW, type PlacedRings, REST } from './ring-transition.js';
 import type { Outputs, QuorumState } from './state.js';
-import type { QuorumWords } from './words.js';
+import type { QuorumWords } from './types.js';
 
 /** The disk was begun with another N or other ranges; or with other nodes, and they have not changed since. */
 export class OtherRing extends Error {

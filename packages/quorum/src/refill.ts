@@ -1,7 +1,7 @@
 /**
  * Refills a node whose disk was replaced or corrupted, and determines when the node has all of its keys again.
  *
- * The node runs anti-entropy rounds back to back (see `comparing.ts`) until each leaf of each peer's Merkle tree has matched its own
+ * The node runs anti-entropy rounds back to back (see `anti-entropy.ts`) until each leaf of each peer's Merkle tree has matched its own
  * once. It needs every peer, because any of them may hold the only other copy of a write. Its own tree covers durable records only.
  *
  * A peer does not respond for a branch that matches, and silence cannot be distinguished from a lost message. The node therefore sends
@@ -10,11 +10,11 @@
  * Progress is not stored. After a restart the node verifies all branches again, and transfers only the records that differ.
  */
 import type { NodeId } from '@dsys/transport';
-import { BRANCHES } from './comparing.js';
+import { BRANCHES } from './anti-entropy.js';
+import { branchSums, FAN_OUT, leafSum } from './merkle-tree.js';
 import type { PlacedSum, Said } from './message.js';
-import { isServing, ringsAt } from './rings.js';
+import { isServing, ringsAt } from './ring-transition.js';
 import type { Outputs, QuorumState } from './state.js';
-import { branchSums, FAN_OUT, leafSum } from './tree.js';
 
 /** The unverified branches of one peer, each with the peer's hashes of the unverified leaves, or null until the peer has sent them. */
 type Unverified = Map<number, readonly PlacedSum[] | null>;

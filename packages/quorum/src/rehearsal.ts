@@ -8,11 +8,11 @@
 import { asFirst, inVersion, NEXT_VERSION } from '@dsys/codec/rehearsal';
 import type { CoreOf, Input, Output, Protocol, Rename } from '@dsys/core';
 import type { QuorumCluster } from './cluster.js';
-import { SPELLING, type Spelling } from './codec/spelling.js';
+import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import type { QuorumCore } from './core.js';
 import type { QuorumMessage } from './message.js';
 import { quorum, quorumOf } from './protocol.js';
-import type { QuorumWords } from './words.js';
+import type { QuorumWords } from './types.js';
 
 export { needsNewer } from '@dsys/codec/rehearsal';
 

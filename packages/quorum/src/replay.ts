@@ -1,9 +1,9 @@
 import { type Identity, inOneGo } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import type { RingPlan } from './cluster.js';
-import { SPELLING, type Spelling } from './codec/spelling.js';
+import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import { type Collected, type Memory, NOTHING_COLLECTED, type QuorumRecord } from './disk-record.js';
-import type { Rings } from './rings.js';
+import type { Rings } from './ring-transition.js';
 
 type Kept = Extract<QuorumRecord, { type: 'keep' }>;
 

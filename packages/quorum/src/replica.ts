@@ -2,14 +2,14 @@
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { MAX_BESIDE_BYTES, MAX_ENTRIES } from './codec/limits.js';
+import { isRemoval, withChange } from './crdt.js';
 import { durableOf, keep, latestOf, replyWhenDurable } from './disk.js';
-import { isRemoval, withChange } from './merging.js';
 import type { Said } from './message.js';
-import { isMerging, ruleOf } from './ranges.js';
+import { isMerging, ruleOf } from './prefix-config.js';
 import { besideBytesOf, compareStamps, type KeyRecord, mergeRecords, type Ticket, valueBytesOf } from './record.js';
-import { placeOf } from './rings.js';
+import { placeOf } from './ring-transition.js';
 import { nameOf, type Outputs, type QuorumState } from './state.js';
-import { countOf, joinSeen, type Versions, versionName, withWrite } from './versions.js';
+import { countOf, joinSeen, type Versions, versionName, withWrite } from './version-vector.js';
 
 type Of<Type extends Said['type']> = Extract<Said, { type: Type }>;
 

@@ -3,15 +3,15 @@ import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import type { Placement } from './cluster.js';
 import type { Collected, Memory } from './disk-record.js';
+import { cloneTree, type Tree } from './merkle-tree.js';
 import type { CollectStep, KeyDigest, Said } from './message.js';
-import type { Moving } from './moving.js';
 import type { Settings } from './options.js';
+import type { Moving } from './rebalance.js';
 import type { KeyRecord, Ticket } from './record.js';
 import type { Refill } from './refill.js';
-import type { Place, PlacedRings } from './rings.js';
-import { cloneTree, type Tree } from './tree.js';
-import { type Dot, versionName } from './versions.js';
-import type { QuorumInput, QuorumWords } from './words.js';
+import type { Place, PlacedRings } from './ring-transition.js';
+import type { QuorumInput, QuorumWords } from './types.js';
+import { type Dot, versionName } from './version-vector.js';
 
 /**
  * The outputs of one step, before their messages get the place at which they are sent. The most frequent ones have room for it from the
@@ -115,7 +115,7 @@ export interface QuorumState {
   /** Null unless the node is refilling a lost disk. */
   refill: Refill | null;
   readonly settings: Settings;
-  /** The highest version that this release reads, and that other nodes have last said they read; see `version.ts`. */
+  /** The highest version that this release reads, and that other nodes have last said they read; see `format-version.ts`. */
   readonly highestVersion: number;
   readonly versions: Map<NodeId, number>;
   readonly random: Random;

@@ -6,7 +6,7 @@ import { inNewStore } from '../src/backup.js';
 import { foundStore, QuorumNode } from '../src/driver/index.js';
 import { openStoreBackup, WrongStoreBackup } from '../src/index.js';
 import { mergeRecords, valuesOf } from '../src/record.js';
-import { withWrite } from '../src/versions.js';
+import { withWrite } from '../src/version-vector.js';
 import frozen from './frozen-v1.json' with { type: 'json' };
 
 const RULES = {

@@ -3,7 +3,7 @@ import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
 import { QuorumNode } from '../src/driver/index.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 import { MESSAGES } from './samples.js';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };

@@ -5,8 +5,8 @@ import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
 import { openStoreIn } from '../src/clients/client.js';
-import { doorIn } from '../src/clients/door.js';
-import { WORDS } from '../src/clients/words.js';
+import { doorIn } from '../src/clients/handler.js';
+import { WORDS } from '../src/clients/wire-format.js';
 import { QuorumNode } from '../src/driver/index.js';
 
 const NEXT = {

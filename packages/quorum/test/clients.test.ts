@@ -13,7 +13,7 @@ import {
   encodeNodes,
   encodeRequest,
   NODES_QUESTION,
-} from '../src/clients/words.js';
+} from '../src/clients/wire-format.js';
 import { QuorumNode } from '../src/driver/index.js';
 import frozen from './frozen-v1.json' with { type: 'json' };
 

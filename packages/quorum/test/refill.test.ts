@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { QuorumNode } from '../src/driver/index.js';
 import { quorumWithRefill } from '../src/protocol.js';
 import { describeRefill, isRefilling } from '../src/refill.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const KEYS = Array.from({ length: 200 }, (_, i) => `key/${i}`);

@@ -1,7 +1,7 @@
 /** A store at work when all is well, and the requests that it refuses. */
 import { MemoryDisk } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { decode, Hand } from './hand.js';
+import { decode, Hand } from './harness.js';
 
 describe('siblings', () => {
   test('any node answers for any key', () => {

@@ -4,7 +4,7 @@ import { RUN } from '../sim/cluster.js';
 import { system } from '../sim/quorum-upgrades.system.js';
 import { readDisk } from '../src/index.js';
 import { needsNewer, twoReleases } from '../src/rehearsal.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 import { seedsOf } from './seeds.js';
 
 const { older, newer } = twoReleases({ cluster: 'hand', nodes: ['n1', 'n2', 'n3'].map((id) => ({ id })) });

@@ -10,7 +10,7 @@ import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { RUN, raftSystem } from '../sim/cluster.js';
 import { RaftNode } from '../src/driver/index.js';
-import { counter, fill, leads, ofEntries, ofSnapshot } from './standstill.js';
+import { counter, fill, leads, ofEntries, ofSnapshot } from './stalls.js';
 import type { Standstill } from './watching.js';
 
 const TIMES = [1, 10, 100];

@@ -2,8 +2,10 @@
 import type { Protocol } from '@dsys/core';
 import type { Monitor, Profile, Range, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import type { Configuration, RaftOptions, RaftWords } from '../src/index.js';
-import { matchesRise, ownTermFirst, successorsAreHelped, timersAreSet } from './beliefs.js';
+import { inOneMind } from './convergence.js';
+import { preVoteSightings, quorumSightings, sightings, splitVotes } from './coverage.js';
 import { oneLeaderATerm, votersKnowWhoVotes, votesAreDurable } from './elections.js';
+import { matchesRise, ownTermFirst, successorsAreHelped, timersAreSet } from './leader-monitors.js';
 import { leaseSightings, leasesAreKept, leasesBeginWithRounds } from './leases.js';
 import { logsAgree } from './logs.js';
 import {
@@ -17,11 +19,9 @@ import {
   oneChangeAtATime,
   POOL,
 } from './members.js';
-import { membersAreOfTheLog, outsidersKeepQuiet } from './outsiders.js';
-import { inOneMind } from './peace.js';
 import { busyForAReason } from './refusals.js';
+import { membersAreOfTheLog, outsidersKeepQuiet } from './removed-members.js';
 import { oneResult } from './results.js';
-import { preVoteSightings, quorumSightings, sightings, splitVotes } from './sightings.js';
 import { store } from './store.js';
 import { RAFT, stateOf } from './variants.js';
 import { workload as everything, type Op } from './workload.js';

@@ -7,7 +7,7 @@
  * If entries of equal index and term are equal, and so are those before them, then whole logs are (Raft §5.3).
  */
 import type { LogEntry, RaftLog } from '../src/index.js';
-import type { Shelf } from './shelf.js';
+import type { Shelf } from './persistent-array.js';
 
 /** An entry that some node has written. */
 export interface Written {

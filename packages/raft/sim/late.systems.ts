@@ -3,7 +3,7 @@
 import type { SystemModule, Workload } from '@dsys/sim';
 import type { RaftWords } from '../src/index.js';
 import { ms, RUN, raftSystem, runOf, SHOW } from './cluster.js';
-import { inOneMind } from './peace.js';
+import { inOneMind } from './convergence.js';
 import { stateOf } from './variants.js';
 import { judge, type Op, readers } from './workload.js';
 

@@ -3,7 +3,7 @@ import type { Monitor, Report } from '@dsys/sim';
 import type { Member, RaftRecord, RaftState, RaftWords } from '../src/index.js';
 import { diskName, ofNode, withNode } from './by-node.js';
 import { hasBehind, isSame, type Place, placeBehind, termIn, type WrittenShelf, writtenAt } from './entries.js';
-import { Shelf } from './shelf.js';
+import { Shelf } from './persistent-array.js';
 import { stateOf } from './variants.js';
 
 /** A node as it was when it last stepped. */

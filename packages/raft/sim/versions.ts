@@ -10,7 +10,7 @@ import { needsNewer, type TwoReleases, twoReleases } from '../src/rehearsal.js';
 import { AT_FIRST } from '../src/version.js';
 import { ofNode, withNode } from './by-node.js';
 import { ms } from './cluster.js';
-import { amongThoseWho } from './peace.js';
+import { amongThoseWho } from './convergence.js';
 import { stateOf } from './variants.js';
 
 /**

@@ -5,7 +5,7 @@
  */
 import { assert } from '@dsys/codec';
 import type { Ref } from '@dsys/core';
-import { numberIn, settleNumber } from './cluster-number.js';
+import { numberIn, settleNumber } from './cluster-uid.js';
 import { maybeTakeSnapshot } from './compaction.js';
 import type { LogEntry } from './entry.js';
 import { configurationsCommitted } from './membership.js';

@@ -10,7 +10,7 @@ import {
   takeSnapshot as take,
 } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
-import { endOfName, numberAt } from './cluster-number.js';
+import { endOfName, numberAt } from './cluster-uid.js';
 import { configurationAt, configurationsTrimmed } from './membership.js';
 import type { Outputs, RaftState } from './state.js';
 import { versionAt } from './version.js';

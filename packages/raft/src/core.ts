@@ -3,34 +3,33 @@
  * the paper:
  *
  *     election.ts      votes and the asking for them            §5.2, §5.4.1, thesis §9.6
- *     leading.ts       what a leader begins, takes and gives up
- *     replication.ts   the leader's half, appending.ts the follower's          §5.3
+ *     leader.ts       what a leader begins, takes and gives up
+ *     replication.ts   the leader's half, append-entries.ts the follower's          §5.3
  *     progress.ts      what the leader knows of a peer
- *     pacing.ts        how fast the leader feeds a peer that was away
+ *     catch-up-throttle.ts        how fast the leader feeds a peer that was away
  *     commit.ts        what is committed and applied            §5.3, §5.4.2
- *     changing.ts      the members: target.ts has the way there, membership.ts the configuration in force   §6, thesis §4
- *     transferring.ts  leadership handed over                   thesis §3.10
+ *     membership-change.ts      the members: membership-plan.ts has the way there, membership.ts the configuration in force   §6, thesis §4
+ *     leadership-transfer.ts  leadership handed over                   thesis §3.10
  *     upgrading.ts     which version is spoken: version.ts has the way there
  *     reads.ts         reads without an entry                   thesis §6.4
- *     compaction.ts    snapshots taken, snapshots.ts sent, installing.ts received     §7
+ *     compaction.ts    snapshots taken, snapshots.ts sent, install-snapshot.ts received     §7
  *     durability.ts    what is on disk, and on its way there
- *     doubt.ts         what a damaged disk has lost, repairing.ts the leader's help
- *     speak.ts         the messages that wait for the disk
+ *     corruption-recovery.ts         what a damaged disk has lost, follower-repair.ts the leader's help
+ *     after-persist.ts         the messages that wait for the disk
  *
  * A step changes the state. At its end it writes the changes that the disk was not yet asked to hold.
  *
- * Comments cite pitfalls of Raft by number, such as (R8): `docs/raft-museum.md` lists them.
+ * Comments cite pitfalls of Raft by number, such as (R8): `docs/raft-mutation-report.md` lists them.
  */
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { onAppendEntries } from './appending.js';
-import { hearCapacity } from './capacity.js';
-import { cancelChange, changeMembers, settleMembership } from './changing.js';
-import { isOfOtherCluster } from './cluster-number.js';
+import { speak } from './after-persist.js';
+import { onAppendEntries } from './append-entries.js';
+import { isOfOtherCluster } from './cluster-uid.js';
 import { answerUnknown, applyCommitted, heldBackIn, learnCommit } from './commit.js';
 import { onSnapshotted, removeOutdated, takeSnapshot } from './compaction.js';
-import { maybeEndDoubt, onDoubtResult } from './doubt.js';
+import { maybeEndDoubt, onDoubtResult } from './corruption-recovery.js';
 import { onPersisted, onRefused, persistChanges, retryRefused } from './durability.js';
 import {
   isDisturbing,
@@ -41,11 +40,15 @@ import {
   onTimeoutNow,
   onVote,
 } from './election.js';
+import { hearCapacity } from './entry-size-limit.js';
 import { fingerprintState } from './fingerprint.js';
-import { becomeFollower } from './following.js';
-import { onInstallSnapshot, onSnapshotWritten } from './installing.js';
-import { stateWith } from './leadership.js';
-import { giveNumber, onLeaderTimeout, propose } from './leading.js';
+import { becomeFollower } from './follower.js';
+import { onInDoubt } from './follower-repair.js';
+import { onInstallSnapshot, onSnapshotWritten } from './install-snapshot.js';
+import { giveNumber, onLeaderTimeout, propose } from './leader.js';
+import { stateWith } from './leader-state.js';
+import { followTransfer, transfer } from './leadership-transfer.js';
+import { cancelChange, changeMembers, settleMembership } from './membership-change.js';
 import type {
   AppendEntries,
   AppendEntriesResult,
@@ -70,16 +73,13 @@ import {
   refuseReadIndex,
   wantsRound,
 } from './reads.js';
-import { onInDoubt } from './repairing.js';
 import { hearPeer, onAppendResult, replicate, sendHeartbeats } from './replication.js';
-import { send, tellMatch } from './say.js';
+import { send, tellMatch } from './send.js';
 import { onInstallSnapshotResult, onSnapshotRead } from './snapshots.js';
-import { speak } from './speak.js';
 import { cloneState, type Outputs, type RaftState } from './state.js';
-import { followTransfer, transfer } from './transferring.js';
+import type { RaftWords } from './types.js';
 import { hearVersion, settleVersion } from './upgrading.js';
 import { speakInVersion } from './version.js';
-import type { RaftWords } from './words.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
 export class RaftCore implements CoreOf<RaftWords> {

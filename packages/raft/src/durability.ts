@@ -7,13 +7,13 @@
  *     durable     term 4, votedFor n1, log ..9       what it may say
  *
  * Nothing is queued. At the end of a step `persistChanges` compares memory with the last write, and writes the
- * differences. Refused writes are found again in the same way. When a write is durable, `speak` (`speak.ts`) derives
+ * differences. Refused writes are found again in the same way. When a write is durable, `speak` (`after-persist.ts`) derives
  * from memory and disk which messages may leave now: votes, requests for votes, acknowledgements, a node's own share of
  * a quorum.
  */
 import { assert } from '@dsys/codec';
 import type { Position } from '@dsys/wal';
-import { numberAt, numberInName } from './cluster-number.js';
+import { numberAt, numberInName } from './cluster-uid.js';
 import { configurationsTruncated } from './membership.js';
 import type { RaftRecord } from './record.js';
 import { addMark, type Mark } from './replay.js';

@@ -10,12 +10,12 @@
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { isDiskHung, lastSaved } from './durability.js';
-import { becomeFollower, enterTerm, hasLeader, waitAnew } from './following.js';
-import { becomeLeader } from './leading.js';
+import { becomeFollower, enterTerm, hasLeader, waitAnew } from './follower.js';
+import { becomeLeader } from './leader.js';
 import { isNeededToLead } from './membership.js';
 import type { PreVote, PreVoteResult, RequestVote, TimeoutNow, Vote } from './message.js';
 import { allMembers, hasQuorum, isVoter, memberOf } from './quorum.js';
-import { sayRole, sayVote, send } from './say.js';
+import { sayRole, sayVote, send } from './send.js';
 import type { Outputs, RaftState } from './state.js';
 
 /** The election timeout has passed, and no leader was heard. */

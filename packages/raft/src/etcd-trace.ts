@@ -27,7 +27,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Configuration, Member } from './configuration.js';
 import type { RaftMessage } from './message.js';
 import type { RaftState } from './state.js';
-import type { RaftWords } from './words.js';
+import type { RaftWords } from './types.js';
 
 /** One event, with etcd's names for fields and roles. Servers are called as here; nobody is "0". */
 export interface EtcdEvent {

@@ -7,8 +7,8 @@
  */
 import type { Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
+import { isPaceMoot } from './catch-up-throttle.js';
 import { fingerprintConfiguration, fingerprintEntries } from './codec/fingerprints.js';
-import { isPaceMoot } from './pacing.js';
 import type { Progress } from './progress.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 import type { Change, Question, RaftState, Saved, Transfer } from './state.js';

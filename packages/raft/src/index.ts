@@ -21,17 +21,21 @@ export {
   sessionMachine,
   withSessions,
 } from '@dsys/core/sessions';
+export { addressTrouble, isOwnMachine, toldAddress } from './addresses.js';
 export { type Backup, encodeBackupHead, openBackup, WrongBackup } from './backup.js';
+export type { Pace } from './catch-up-throttle.js';
 export { decodeConfiguration, encodeConfiguration } from './codec/configuration.js';
 export { decodeMessage, encodeMessage } from './codec/messages.js';
 export { decodeRecord, encodeRecords } from './codec/records.js';
 export type { Configuration, Member } from './configuration.js';
 export { RaftCore } from './core.js';
+export type { Doubt } from './corruption-recovery.js';
+export { DamagedSurvivor, recoverFromSurvivor, type Survived, type SurvivorOptions } from './disaster-recovery.js';
 export { type DiskState, readDisk } from './disk.js';
-export type { Doubt } from './doubt.js';
 export type { EntryKind, LogEntry } from './entry.js';
-export type { Leading } from './leadership.js';
+export type { Leading } from './leader-state.js';
 export type { LogBase, RaftLog } from './log.js';
+export type { Target } from './membership-plan.js';
 export type {
   AppendEntries,
   AppendEntriesResult,
@@ -49,10 +53,8 @@ export type {
   Vote,
 } from './message.js';
 export type { RaftGroup, RaftOptions, Settings } from './options.js';
-export type { Pace } from './pacing.js';
 export type { Progress } from './progress.js';
 export { raft } from './protocol.js';
-export { addressTrouble, isOwnMachine, toldAddress } from './reach.js';
 export type { Identity, RaftRecord } from './record.js';
 export { MissingSnapshot, WrongDisk } from './recover.js';
 export { ImpossibleLog, type Mark, NewerDisk } from './replay.js';
@@ -71,7 +73,5 @@ export type {
   Transfer,
   Waiting,
 } from './state.js';
-export { DamagedSurvivor, recoverFromSurvivor, type Survived, type SurvivorOptions } from './survivor.js';
-export type { Target } from './target.js';
+export type { RaftAnswer, RaftEvent, RaftInput, RaftWords, Refused, Role } from './types.js';
 export type { Version, VersionAt } from './version.js';
-export type { RaftAnswer, RaftEvent, RaftInput, RaftWords, Refused, Role } from './words.js';

@@ -1,6 +1,6 @@
 import { ByteWriter, outOfRange, writeString, wrongType } from '@dsys/codec';
 import { checkNodeId } from '@dsys/transport';
-import { MOST_NUMBERS } from './cluster-number.js';
+import { MOST_NUMBERS } from './cluster-uid.js';
 import { MAX_ADDRESS_BYTES, MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_MEMBERS } from './codec/limits.js';
 import { type Configuration, configurationFault, type Member } from './configuration.js';
 

@@ -34,13 +34,13 @@ export interface Progress {
   readonly leaving: Leaving | null;
   /** In `snapshot`: the transfer to the peer. `@dsys/core/snapshots` writes it. */
   sending: Sending | null;
-  /** The last index that it may be sent for now, where it lags (`pacing.ts`). */
+  /** The last index that it may be sent for now, where it lags (`catch-up-throttle.ts`). */
   paceEnd: number;
   /** The highest version that it would speak, 0 while it has not said (`upgrading.ts`). */
   speaks: number;
-  /** The number of its cluster, 0 where it knows none; null while it has not said, as members of the first release (`capacity.ts`). */
+  /** The number of its cluster, 0 where it knows none; null while it has not said, as members of the first release (`entry-size-limit.ts`). */
   clusterNumber: number | null;
-  /** The largest entry that it can take, as far as it has said (`capacity.ts`). */
+  /** The largest entry that it can take, as far as it has said (`entry-size-limit.ts`). */
   entryBytes: number;
 }
 

@@ -1,9 +1,9 @@
 import { inPieces, type Protocol } from '@dsys/core';
 import { fingerprintMessage, fingerprintRecords } from './codec/fingerprints.js';
-import { SPELLING, type Spelling } from './codec/spelling.js';
+import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import { checkGroup, type RaftGroup } from './options.js';
 import { recovering } from './recover.js';
-import type { RaftWords } from './words.js';
+import type { RaftWords } from './types.js';
 
 /**
  * Raft between the nodes of one group. `@dsys/core`'s driver runs it, a world of `@dsys/sim`, or code of your own.

@@ -11,7 +11,7 @@ import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { isVoterHere } from './membership.js';
 import type { ReadIndex, ReadIndexResult } from './message.js';
-import { isToThisBoot, send } from './say.js';
+import { isToThisBoot, send } from './send.js';
 import { dropFirst, type Outputs, type PendingRead, type Question, type RaftState } from './state.js';
 
 /** A caller of this node asks for a read. */

@@ -2,7 +2,7 @@
  * The records that a node must not forget. Each persist is a list of them; `recover` plays them all in order.
  *
  *     identity         whose disk this is: the first record, and carried by each compaction. Twice in a row: the number that the
- *                      log before it gives its cluster is settled (`cluster-number.ts`)
+ *                      log before it gives its cluster is settled (`cluster-uid.ts`)
  *     hardState        term and vote (Figure 2, persistent state)
  *     truncate         the log ends before this index: what follows takes the place of what was there
  *     entries          one after the other, directly behind the last

@@ -14,14 +14,14 @@ import {
   WrongDisk as WrongDiskOfAny,
 } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { numberAt, numberInName } from './cluster-number.js';
+import { numberAt, numberInName } from './cluster-uid.js';
 import { encodeConfiguration } from './codec/configuration.js';
 import type { Configuration } from './configuration.js';
 import { RaftCore } from './core.js';
 import { lastSaved, PERSIST_BYTES, persistChanges } from './durability.js';
 import type { LogEntry } from './entry.js';
-import { waitAnew } from './following.js';
-import { stateWith } from './leadership.js';
+import { waitAnew } from './follower.js';
+import { stateWith } from './leader-state.js';
 import { type RaftLog, sizeOf } from './log.js';
 import { appendEntry, heedEntry, NOBODY, sayPeers } from './membership.js';
 import type { RaftGroup, RaftOptions, Settings } from './options.js';
@@ -30,8 +30,8 @@ import { hasQuorum } from './quorum.js';
 import { ImpossibleLog, logOf, type Past, type ReadsRecords, replaying, THIS_RELEASE } from './replay.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 import type { Outputs, RaftState } from './state.js';
+import type { RaftWords } from './types.js';
 import { AT_FIRST, speakInVersion } from './version.js';
-import type { RaftWords } from './words.js';
 
 /** The disk is of another node, cluster or incarnation. */
 export class WrongDisk extends WrongDiskOfAny {

@@ -12,13 +12,13 @@ import { ByteReader } from '@dsys/codec';
 import { asFirst, inVersion } from '@dsys/codec/rehearsal';
 import type { Protocol } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { SPELLING, type Spelling } from './codec/spelling.js';
+import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import type { RaftMessage } from './message.js';
 import type { RaftGroup } from './options.js';
 import { raft, raftOf } from './protocol.js';
 import type { RaftRecord } from './record.js';
 import { checkRecords, NewerDisk, replay } from './replay.js';
-import type { RaftWords } from './words.js';
+import type { RaftWords } from './types.js';
 
 const HARD_STATE = 2;
 const BALLOT = 7;

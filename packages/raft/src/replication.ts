@@ -7,12 +7,12 @@
  */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { withinCapacity } from './capacity.js';
+import { keepPace, maybeSetPace } from './catch-up-throttle.js';
 import { maybeCommit } from './commit.js';
 import type { LogEntry } from './entry.js';
+import { withinCapacity } from './entry-size-limit.js';
 import { possibleMembers, sayPeers } from './membership.js';
 import type { AppendEntries, AppendEntriesResult } from './message.js';
-import { keepPace, maybeSetPace } from './pacing.js';
 import {
   becomeProbe,
   becomeReplicate,

@@ -6,7 +6,7 @@
  *     readSnapshot ─► snapshotRead ─► InstallSnapshot ─► … ─► InstallSnapshotResult { offset } ─► readSnapshot …
  */
 import * as chunks from '@dsys/core/snapshots';
-import { withinCapacity } from './capacity.js';
+import { withinCapacity } from './entry-size-limit.js';
 import type { InstallSnapshotResult } from './message.js';
 import { becomeSnapshot, endSnapshot, type Progress } from './progress.js';
 import type { Outputs, RaftState } from './state.js';

@@ -7,15 +7,15 @@ import type { Receiving as ReceivingOf, Sending as SendingOf } from '@dsys/core/
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import type { Configuration } from './configuration.js';
-import type { Doubt } from './doubt.js';
-import type { Leading } from './leadership.js';
+import type { Doubt } from './corruption-recovery.js';
+import type { Leading } from './leader-state.js';
 import type { RaftLog } from './log.js';
 import type { Settings } from './options.js';
 import type { Identity } from './record.js';
 import type { Mark } from './replay.js';
 import type { SnapshotPoint } from './snapshot-point.js';
+import type { RaftWords, Role } from './types.js';
 import type { VersionAt } from './version.js';
-import type { RaftWords, Role } from './words.js';
 
 /** The outputs of a step. */
 export type Outputs = Output<RaftWords>[];

@@ -5,7 +5,7 @@
  * is down may come back as older software.
  */
 import { encodeVersion } from './codec/version.js';
-import { appendOwn } from './leading.js';
+import { appendOwn } from './leader.js';
 import type { AppendEntriesResult } from './message.js';
 import type { Progress } from './progress.js';
 import { replicate } from './replication.js';

@@ -14,14 +14,14 @@
  * `upgrading.ts`; why all this is so is in `docs/decisions/0041-raft-versions.md`.
  */
 import type { Input } from '@dsys/core';
-import { numberInName, numberOf } from './cluster-number.js';
+import { numberInName, numberOf } from './cluster-uid.js';
 import { decodeVersion } from './codec/version.js';
 import type { LogEntry } from './entry.js';
 import type { RaftMessage } from './message.js';
 import type { Progress } from './progress.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 import type { Outputs, RaftState } from './state.js';
-import type { RaftWords } from './words.js';
+import type { RaftWords } from './types.js';
 
 /** The version that nodes write to each other and to their disks, and the highest that each must be able to read. */
 export interface Version {
@@ -33,7 +33,7 @@ export interface Version {
 /** A version and the entry that says it, or the end of the snapshot that it came with. */
 export interface VersionAt extends Version {
   readonly index: number;
-  /** The number of the cluster, from the entry on that repeats a version: see `cluster-number.ts`. 0 for none. */
+  /** The number of the cluster, from the entry on that repeats a version: see `cluster-uid.ts`. 0 for none. */
   readonly clusterNumber: number;
 }
 

@@ -1,6 +1,6 @@
-/** What each member can hold, and what the leader makes of it (`src/capacity.ts`). */
+/** What each member can hold, and what the leader makes of it (`src/entry-size-limit.ts`). */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const LARGE = 'x'.repeat(500);
 

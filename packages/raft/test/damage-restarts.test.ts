@@ -1,8 +1,8 @@
 /** Damaged disks that are started again, fed and compacted before all is well; and state machines that have more than they. */
 import { describe, expect, test } from 'vitest';
 import { type RaftCore, type RaftRecord, raft } from '../src/index.js';
-import { Hand } from './hand.js';
-import { append, behind, entry } from './letters.js';
+import { Hand } from './harness.js';
+import { append, behind, entry } from './message-builders.js';
 
 describe('a durable state machine that is ahead of what damage has left', () => {
   const protocol = raft({ cluster: 'c' });

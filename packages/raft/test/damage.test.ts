@@ -1,7 +1,7 @@
 /** A disk has lost what was durable: what its node must not do, and how it becomes whole again. */
 import { expect, test } from 'vitest';
-import { Hand, sentBy } from './hand.js';
-import { append, matched, preVote, requestVote, say, termsOf } from './letters.js';
+import { Hand, sentBy } from './harness.js';
+import { append, matched, preVote, requestVote, say, termsOf } from './message-builders.js';
 import { Transcript } from './transcript.js';
 
 /** n1 leads and n2 has what it has; n3 is cut off. Then n2 loses what it has from `index` on. */

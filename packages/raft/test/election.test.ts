@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RaftMessage } from '../src/index.js';
-import { Hand, sentBy } from './hand.js';
+import { Hand, sentBy } from './harness.js';
 
 const preVote = (term: number, lastIndex = 9, lastTerm = 9): RaftMessage => ({
   type: 'preVote',

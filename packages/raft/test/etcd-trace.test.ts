@@ -2,7 +2,7 @@
 
 import { type EtcdEvent, EtcdTrace, type EtcdView, etcdView } from '@dsys/raft/etcd-trace';
 import { expect, test } from 'vitest';
-import { Trio } from './trio.js';
+import { Trio } from './three-nodes.js';
 
 /** A run in which n1 is elected, some entries are committed, and then n2 is elected in its place. */
 function run(): EtcdEvent[] {

@@ -1,6 +1,6 @@
 /** Whole spaces must hold this: nothing is found in them, whatever the order of alike nodes, and whatever can't matter is left out. */
 import { expect } from 'vitest';
-import { fingerprintOfAlike } from '../sim/alike.js';
+import { fingerprintOfAlike } from '../sim/symmetry.js';
 import { exploreSpace, type Space, textsOf, withDeadLetters } from './exploring.js';
 
 export const TWO: Space = { nodes: 2, terms: 1, entries: 1, crashes: 1, maxStates: 20_000 };

@@ -2,7 +2,7 @@
  * Small clusters as worlds of which every state is visited, but for what makes no difference:
  *
  * - The network only grows: frames are lost and come twice for nothing. What can't matter any more is taken out.
- * - Nodes have no names (`../sim/alike.ts`).
+ * - Nodes have no names (`../sim/symmetry.ts`).
  * - A node that crashes comes back in the same step. One that is down does nothing and hears nothing, as one that is up and
  *   hears nothing; what it comes back with is on its disk alone, and it says nothing as it comes back.
  * - Only leaders are asked: others change nothing. Commands come in the order of their values: no core looks into them.
@@ -15,11 +15,11 @@
 import { type Exploration, explore, type TransitionSystem, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
 import { type Monitor, named, type SimAction, World } from '@dsys/sim';
-import { fingerprintOfAlike } from '../sim/alike.js';
 import { raftSystem } from '../sim/cluster.js';
 import { dropDeadLetters } from '../sim/dead-letters.js';
 import { oneLeaderATerm } from '../sim/elections.js';
 import { logsAgree } from '../sim/logs.js';
+import { fingerprintOfAlike } from '../sim/symmetry.js';
 import { stateOf } from '../sim/variants.js';
 import type { Op } from '../sim/workload.js';
 import type { RaftOptions, RaftState, RaftWords } from '../src/index.js';

@@ -1,6 +1,6 @@
 /** What blind seeds have found in the core, each by hand. */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 test('a refusal that comes when the leader has let go of what was refused leads to a snapshot, and not to a fault', () => {
   const hand = new Hand(3, { keepBytes: 0, snapshotAfterBytes: 200 });

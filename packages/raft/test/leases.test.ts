@@ -1,6 +1,6 @@
 /** Whatever else happens while a leader has a lease: nobody is elected, so what it reads is new (R11, thesis §6.4.1). */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const LEASE = { leaseReads: { maxDriftPpm: 0 } };
 

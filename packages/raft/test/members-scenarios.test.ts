@@ -1,6 +1,6 @@
 /** Stories of membership, by hand. What happened is in `golden/`, message by message. */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 import { Transcript } from './transcript.js';
 
 const golden = (transcript: Transcript, name: string): Promise<void> =>

@@ -1,7 +1,7 @@
 /** Changes of membership, sentence by sentence (Raft §6; thesis chapter 4). */
 import { describe, expect, test } from 'vitest';
-import { Hand, members } from './hand.js';
-import { append, matched, preVote, requestVote, say, vote, wholeSnapshot } from './letters.js';
+import { Hand, members } from './harness.js';
+import { append, matched, preVote, requestVote, say, vote, wholeSnapshot } from './message-builders.js';
 
 const ids = (list: readonly { readonly id: string }[] | null): string => (list ?? []).map(({ id }) => id).join(' ');
 /** `voters / of before / learners` */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RaftMessage } from '../src/index.js';
-import { Hand, sentBy } from './hand.js';
+import { Hand, sentBy } from './harness.js';
 
 const say = (hand: Hand, from: string, to: string, message: RaftMessage): RaftMessage[] =>
   sentBy(hand.step(to, { type: 'receive', from, message }));

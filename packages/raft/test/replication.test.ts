@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RaftMessage } from '../src/index.js';
-import { Hand } from './hand.js';
-import { append, say, termsOf } from './letters.js';
+import { Hand } from './harness.js';
+import { append, say, termsOf } from './message-builders.js';
 
 describe('a follower', () => {
   test('acknowledges what is durable, and nothing before', () => {

@@ -1,7 +1,7 @@
 /** The paper's famous traps, by hand. What happened is in `golden/`, message by message. */
 import { describe, expect, test } from 'vitest';
-import { Hand } from './hand.js';
-import { entry, termsOf } from './letters.js';
+import { Hand } from './harness.js';
+import { entry, termsOf } from './message-builders.js';
 import { Transcript } from './transcript.js';
 
 const golden = (transcript: Transcript, name: string): Promise<void> =>

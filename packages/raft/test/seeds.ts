@@ -1,9 +1,9 @@
 /** The clusters that blind seeds run on, and how a batch of them is judged. */
 import { type SeedsResult, type SimulateSeedsOptions, type System, type SystemModule, simulateSeeds } from '@dsys/sim';
-import { systems as changing } from '../sim/changing.systems.js';
-import { systems as founders } from '../sim/founders.systems.js';
 import { systems as late } from '../sim/late.systems.js';
 import type { MembersOp } from '../sim/members.js';
+import { systems as changing } from '../sim/membership.systems.js';
+import { systems as founders } from '../sim/static.systems.js';
 import * as three from '../sim/system.js';
 import { judge } from '../sim/workload.js';
 import type { RaftWords } from '../src/index.js';

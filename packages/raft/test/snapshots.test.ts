@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { InstallSnapshot } from '../src/index.js';
-import { Hand, typesOf } from './hand.js';
-import { append, behind, say, wholeSnapshot } from './letters.js';
+import { Hand, typesOf } from './harness.js';
+import { append, behind, say, wholeSnapshot } from './message-builders.js';
 
 describe('snapshots', () => {
   test('are named by a record, and the log before them is let go of, in memory and on disk', () => {

@@ -4,7 +4,7 @@
  */
 import type { Input, Output } from '@dsys/core';
 import type { Configuration, LogEntry, RaftEvent, RaftMessage, RaftRecord, RaftWords } from '../src/index.js';
-import type { Hand } from './hand.js';
+import type { Hand } from './harness.js';
 
 export class Transcript {
   private readonly lines: string[] = [];

@@ -1,8 +1,8 @@
 /** Leadership handed over, sentence by sentence (thesis §3.10). */
 import { describe, expect, test } from 'vitest';
 import type { TimeoutNow } from '../src/index.js';
-import { Hand } from './hand.js';
-import { requestVote, say } from './letters.js';
+import { Hand } from './harness.js';
+import { requestVote, say } from './message-builders.js';
 
 const timeoutNow = (term: number, round: number): TimeoutNow => ({ type: 'timeoutNow', term, incarnation: 1, round });
 

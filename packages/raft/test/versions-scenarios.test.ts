@@ -1,6 +1,6 @@
 /** Stories of upgrades, by hand. What happened is in `golden/`, message by message; what is not in version 1 says so. */
 import { expect, test } from 'vitest';
-import { Hand, NEXT, THIS } from './hand.js';
+import { Hand, NEXT, THIS } from './harness.js';
 import { Transcript } from './transcript.js';
 
 const golden = (transcript: Transcript, name: string): Promise<void> =>

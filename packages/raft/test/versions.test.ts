@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import type { NewerDisk, RaftOptions } from '../src/index.js';
 import { nextVersion } from '../src/upgrading.js';
 import type { Version } from '../src/version.js';
-import { Hand, NEXT, THIS } from './hand.js';
-import { say } from './letters.js';
+import { Hand, NEXT, THIS } from './harness.js';
+import { say } from './message-builders.js';
 
 const versionOf = (hand: Hand, id: string): string => {
   const { spoken, readable } = hand.state(id).version;

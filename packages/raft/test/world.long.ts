@@ -1,7 +1,7 @@
 /** The same as in `world.test.ts`, of more seeds and larger clusters, with the figures. */
 import { expect, test } from 'vitest';
 import { runOfSize } from './sizes.js';
-import { failovers } from './stage.js';
+import { failovers } from './virtual-cluster.js';
 
 test('a leader that dies is replaced within two times the upper election timeout at p99', () => {
   const took = failovers(1_000);

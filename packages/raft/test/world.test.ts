@@ -1,7 +1,7 @@
 /** What a cluster does in the world: it comes back after partitions and deaths, whatever its size. */
 import { describe, expect, test } from 'vitest';
 import { runOfSize } from './sizes.js';
-import { failovers, Stage } from './stage.js';
+import { failovers, Stage } from './virtual-cluster.js';
 
 describe('a partition that heals', () => {
   test('raises no term where a follower was cut off (thesis §9.6)', () => {

@@ -4,7 +4,7 @@
  */
 import { between, type Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Asked } from './ledger.js';
+import type { Asked } from './operations.js';
 
 interface Client {
   name: number;

@@ -47,15 +47,15 @@ export {
   readyTest,
 } from './deprecated.js';
 export { Digest, digestOf } from './digest.js';
-export type { DiskHarm } from './disk-harm.js';
+export type { DiskHarm } from './disk-faults.js';
 export { garbled } from './garble.js';
 export type { WorldGuard } from './guard.js';
 export type { HistoryEvent } from './history.js';
-export type { Asked } from './ledger.js';
 export { type Bandwidth, Links } from './links.js';
 export { type Machine, noMachine } from './machine.js';
 export type { Monitor, Observer, Report, WorldEvent } from './monitor.js';
 export { type Frame, Network, type NetworkKind } from './network.js';
+export type { Asked } from './operations.js';
 export { drawProfile, NO_FAULTS, type Profile, type Range, type Recurring, type Tolerated } from './profile.js';
 export {
   parseRun,
@@ -70,8 +70,8 @@ export {
 } from './run.js';
 export type { Owed, ScheduledNode, ScheduledWorld } from './scheduled.js';
 export type { ServiceClock, SleepOptions, Timer } from './service/clock.js';
-export { RealWorldError } from './service/guard.js';
 export { ServiceNode } from './service/node.js';
+export { RealWorldError } from './service/sandbox.js';
 export {
   type ReplayedService,
   replayService,

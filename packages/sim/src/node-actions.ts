@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { SimAction } from './action.js';
 import type { Spending } from './budget.js';
-import type { DiskHarm } from './disk-harm.js';
+import type { DiskHarm } from './disk-faults.js';
 import type { Owed, ScheduledNode } from './scheduled.js';
 
 /** Actions that concern a node alone, without a frame or a client. */

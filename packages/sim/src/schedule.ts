@@ -9,14 +9,14 @@
 
 import { below, between, nextUint32, type Random, seededRandom, split } from '@dsys/core';
 import { named, type SimAction } from './action.js';
-import { Agenda } from './agenda.js';
 import { ClientPool } from './client-pool.js';
 import { Digest } from './digest.js';
+import { Agenda } from './event-queue.js';
 import { FaultPlan } from './faults.js';
-import type { Asked } from './ledger.js';
 import { Links } from './links.js';
-import { Lives } from './lives.js';
 import type { Frame } from './network.js';
+import { Lives } from './node-lifecycle.js';
+import type { Asked } from './operations.js';
 import { drawProfile, type Profile } from './profile.js';
 import { acceptsClients } from './renamed.js';
 import type { RunOptions } from './run.js';

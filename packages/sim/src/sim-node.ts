@@ -21,7 +21,7 @@ import {
 } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
 import { type Appended, MemoryDisk } from '@dsys/wal';
-import { type DiskHarm, harmDisk } from './disk-harm.js';
+import { type DiskHarm, harmDisk } from './disk-faults.js';
 import { garbled } from './garble.js';
 import type { WorldGuard } from './guard.js';
 import { type Machine, noMachine } from './machine.js';

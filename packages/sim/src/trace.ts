@@ -11,9 +11,9 @@ import type { CommonInput, CoreOf, Input, Output, Vocabulary } from '@dsys/core'
 import type { NodeId } from '@dsys/transport';
 import type { SimAction } from './action.js';
 import { checkHas, checkObject } from './checked.js';
-import type { Asked } from './ledger.js';
+import { fromOutside } from './external-actions.js';
 import type { Frame } from './network.js';
-import { fromOutside } from './outside.js';
+import type { Asked } from './operations.js';
 import { parsedActions, type Replayable, type Run } from './run.js';
 import type { SimNode } from './sim-node.js';
 import type { TimedAction } from './simulation-result.js';

@@ -1,6 +1,6 @@
 import type { Input, Output, Vocabulary } from '@dsys/core';
-import type { Asked } from './ledger.js';
 import type { Frame } from './network.js';
+import type { Asked } from './operations.js';
 import type { SimNode } from './sim-node.js';
 
 /** Callbacks through which a scheduler learns what happens, so that it need not list the enabled actions. */

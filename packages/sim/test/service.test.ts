@@ -15,8 +15,8 @@ import {
   shrinkService,
   simulateService,
 } from '../src/index.js';
-import { guarded } from '../src/service/guard.js';
-import { byHand } from './by-hand.js';
+import { guarded } from '../src/service/sandbox.js';
+import { byHand } from './harness.js';
 import { counterSystem } from './services.js';
 import { serviceHashes } from './traces.js';
 

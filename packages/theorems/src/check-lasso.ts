@@ -4,8 +4,8 @@
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
 import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { allowed, checkEscape, type Leader, type Pause } from './assumptions.js';
 import { checkedSystem } from './checked.js';
-import { allowed, checkEscape, type Leader, type Pause } from './escape.js';
 import { initialOf } from './initial.js';
 import type { Lasso } from './lasso.js';
 import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.js';

@@ -12,9 +12,9 @@ import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
 import type { Run, System } from '@dsys/sim';
 import { acceptsClients } from './accepts-clients.js';
-import { CalmWorld, type Heard } from './calm.js';
 import { checkFunction } from './configurations.js';
 import { TheoremsError } from './errors.js';
+import { CalmWorld, type Heard } from './fault-free-world.js';
 
 /** The two requests, and where the network is cut. */
 export interface GilbertLynchOptions<Op> {

@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+export type { Escape, Leader, Pause } from './assumptions.js';
 export { type CheckLassoOptions, checkLasso } from './check-lasso.js';
 export { type Classification, type ClassifyOptions, classify } from './classify.js';
 export type { Limits, Way } from './configurations.js';
@@ -10,7 +12,6 @@ export { type Consensus, type ConsensusVerdict, judgeConsensus } from './consens
 export { type CoreSystemOptions, coreSystem, coresOf } from './core-system.js';
 export type { Decided, Decision } from './decisions.js';
 export { TheoremsError, type TheoremsErrorCode } from './errors.js';
-export type { Escape, Leader, Pause } from './escape.js';
 export { type GilbertLynchOptions, gilbertLynch, type Partition, type Request } from './gilbert-lynch.js';
 export { type Lasso, type LassoOptions, type LassoResult, lasso } from './lasso.js';
 export type { Rules } from './rules.js';

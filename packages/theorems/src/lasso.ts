@@ -9,6 +9,7 @@
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
 import { optionsOf } from '@dsys/codec';
+import { allowed, checkEscape, type Escape } from './assumptions.js';
 import { checkLasso } from './check-lasso.js';
 import { checkedSystem, listOf } from './checked.js';
 import {
@@ -20,7 +21,6 @@ import {
   wayTo,
 } from './configurations.js';
 import { TheoremsError } from './errors.js';
-import { allowed, checkEscape, type Escape } from './escape.js';
 import { fairLoop, type Undecided } from './fair-loop.js';
 import { initialOf } from './initial.js';
 import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.js';

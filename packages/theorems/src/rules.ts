@@ -1,10 +1,10 @@
 /** The rules that a run is judged by, and how they read a state. */
 import type { TransitionSystem } from '@dsys/check';
 import { wrongType } from '@dsys/codec';
+import { allowed, type Escape } from './assumptions.js';
 import { listOf } from './checked.js';
 import { checkFunction } from './configurations.js';
 import { type Decided, valuesIn } from './decisions.js';
-import { allowed, type Escape } from './escape.js';
 
 /** The rules that a run is judged by. */
 export interface Rules<S> {

@@ -1,6 +1,6 @@
 /** Deprecated names of `@dsys/transport`. */
-import { TransportStats } from './ledger.js';
-import type { DuplicateNodeId, TransportWarning } from './trouble.js';
+import { TransportStats } from './stats.js';
+import type { DuplicateNodeId, TransportWarning } from './warning.js';
 
 /** @deprecated Use {@link TransportStats}. */
 export const Ledger: typeof TransportStats = TransportStats;

@@ -1,5 +1,5 @@
 import type { Lane, NodeId, Transport } from './transport.js';
-import type { TransportWarning } from './trouble.js';
+import type { TransportWarning } from './warning.js';
 
 /** Why frames were dropped. New reasons may join; none changes its meaning. */
 export type DropReason =

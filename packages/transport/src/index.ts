@@ -10,19 +10,10 @@
  *
  * @module
  */
-export { CallError, type CallErrorCode } from './calls/failure.js';
-export {
-  type RequestContext,
-  type RequestHandler,
-  type RequestOptions,
-  RequestReply,
-  type RequestReplyOptions,
-  requestReply,
-} from './calls/request-reply.js';
+
 export { type IdClaimedTwice, Ledger, type Trouble } from './deprecated.js';
 export type { DropReason, TransportCounters, TransportEvents, WatchedTransport } from './events.js';
 export { FrameQueue } from './frame-queue.js';
-export { TransportStats } from './ledger.js';
 export { checkedLimits, LARGEST_FRAME_BYTES, type Limits, type TransportLimits } from './limits.js';
 export {
   MemoryNetwork,
@@ -39,6 +30,16 @@ export {
   multiplex,
 } from './multiplex.js';
 export { checkNodeId, MAX_ID_BYTES } from './node-id.js';
+export { CallError, type CallErrorCode } from './rpc/failure.js';
+export {
+  type RequestContext,
+  type RequestHandler,
+  type RequestOptions,
+  RequestReply,
+  type RequestReplyOptions,
+  requestReply,
+} from './rpc/request-reply.js';
+export { TransportStats } from './stats.js';
 export {
   type OpenStreamOptions,
   type StreamContext,
@@ -48,4 +49,4 @@ export {
   streams,
 } from './streams/streams.js';
 export type { Lane, NodeId, SendResult, Transport } from './transport.js';
-export type { DuplicateNodeId, ExpiringCertificate, TransportWarning, UnreachablePeer } from './trouble.js';
+export type { DuplicateNodeId, ExpiringCertificate, TransportWarning, UnreachablePeer } from './warning.js';

@@ -11,7 +11,7 @@ import {
 import { integerWithin, optionsOrIndex } from './limits.js';
 import { checkTransport, type OnFrame, Receiver } from './receiver.js';
 import type { Lane, NodeId, SendResult, Transport } from './transport.js';
-import type { TransportWarning } from './trouble.js';
+import type { TransportWarning } from './warning.js';
 
 /** Longest name of a channel, in bytes of UTF-8. */
 export const MAX_CHANNEL_NAME_BYTES = 64;

@@ -1,5 +1,5 @@
-import type { TransportStats } from './ledger.js';
 import type { Machine } from './piped/machine.js';
+import type { TransportStats } from './stats.js';
 import type { NodeId } from './transport.js';
 
 /** Why an attempt to reach a peer failed. */

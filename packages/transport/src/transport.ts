@@ -1,4 +1,4 @@
-import type { TransportWarning } from './trouble.js';
+import type { TransportWarning } from './warning.js';
 
 /** Names a node. Any text of 1 to 255 bytes in UTF-8. */
 export type NodeId = string;

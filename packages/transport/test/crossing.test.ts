@@ -5,9 +5,9 @@ import { afterEach, expect, test } from 'vitest';
 import { openMessagePorts, type PortLike } from '../src/message-port/index.js';
 import { encodeGreeting } from '../src/tcp/hello.js';
 import { openTcp } from '../src/tcp/index.js';
-import { HandMachine, HandPipe, handHub } from './by-hand.js';
+import { HandMachine, HandPipe, handHub } from './manual-harness.js';
 import { HandClock, Network, until } from './tcp-network.js';
-import { reasonTold, said } from './tcp-strangers.js';
+import { reasonTold, said } from './tcp-unauthenticated.js';
 
 const network = new Network();
 afterEach(() => network.dispose());

@@ -1,7 +1,6 @@
 /** What comes from outside, attacked: by the laws of codecs, and through the parts that act on it. */
 import { type ByteReader, DecodeError } from '@dsys/codec';
 import { type CheckOptions, type CodecUnderTest, checkCodec, Random, type Tally } from '@dsys/codec/testing';
-import { type CallMessage, decodeCall, encodeCall, frameWriter } from '../src/calls/message.js';
 import { memoryNetwork, multiplex, requestReply, streams } from '../src/index.js';
 import { Hub } from '../src/piped/hub.js';
 import type { Link } from '../src/piped/link.js';
@@ -16,6 +15,7 @@ import {
   type PipeMessage,
   readFrame,
 } from '../src/piped/wire.js';
+import { type CallMessage, decodeCall, encodeCall, frameWriter } from '../src/rpc/message.js';
 import { decodeStreamMessage, encodeStreamMessage, type StreamMessage } from '../src/streams/message.js';
 
 const MAX_FRAME_BYTES = 300;

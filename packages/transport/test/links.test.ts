@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { HubOptions } from '../src/piped/hub.js';
 import type { Machine } from '../src/piped/machine.js';
-import { HandMachine, HandPipe, handHub } from './by-hand.js';
+import { HandMachine, HandPipe, handHub } from './manual-harness.js';
 
 async function connected(options: Partial<HubOptions> = {}) {
   const machine = new HandMachine();

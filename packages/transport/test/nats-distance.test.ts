@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NatsTransport } from '../src/nats/index.js';
 import { openNatsOn } from '../src/nats/transport.js';
-import { HandMachine } from './by-hand.js';
+import { HandMachine } from './manual-harness.js';
 import { MemoryBroker } from './nats-broker.js';
 import { turns } from './tcp-network.js';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { BrokerWatch, leaveBroker } from '../src/nats/broker-watch.js';
 import type { NatsConnectionLike } from '../src/nats/index.js';
 import { openNats } from '../src/nats/index.js';
-import { HandMachine } from './by-hand.js';
+import { HandMachine } from './manual-harness.js';
 import { MemoryBroker } from './nats-broker.js';
 import { until } from './tcp-network.js';
 

@@ -4,7 +4,7 @@ import { HEAD_BYTES, readHead, wrap } from '../src/nats/envelope.js';
 import { type NatsConnectionLike, type NatsOptions, type NatsTransport, openNats } from '../src/nats/index.js';
 import { idOf, tokenOf } from '../src/nats/subject.js';
 import { openNatsOn } from '../src/nats/transport.js';
-import { HandMachine } from './by-hand.js';
+import { HandMachine } from './manual-harness.js';
 import { MemoryBroker, type MemoryClient } from './nats-broker.js';
 import { until } from './tcp-network.js';
 

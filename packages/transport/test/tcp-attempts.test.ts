@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { alternating, connectToAny } from '../src/tcp/attempts.js';
-import { HandMachine } from './by-hand.js';
+import { alternating, connectToAny } from '../src/tcp/happy-eyeballs.js';
+import { HandMachine } from './manual-harness.js';
 import { isUp, Network, until } from './tcp-network.js';
 
 /** A world in which each address answers, or refuses, after its time. */

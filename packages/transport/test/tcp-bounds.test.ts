@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { Network, turns, until } from './tcp-network.js';
-import { lonelyNode, reasonTold, said } from './tcp-strangers.js';
+import { lonelyNode, reasonTold, said } from './tcp-unauthenticated.js';
 
 const network = new Network();
 afterEach(() => network.dispose());

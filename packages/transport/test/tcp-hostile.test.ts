@@ -3,7 +3,7 @@ import { goodbye } from '../src/tcp/frames.js';
 import { encodeGreeting } from '../src/tcp/hello.js';
 import type { TcpTransport } from '../src/tcp/index.js';
 import { type HandClock, isUp, Network, type Stranger, turns, until } from './tcp-network.js';
-import { answer, framed, honest, lonelyNode, reasonTold, said } from './tcp-strangers.js';
+import { answer, framed, honest, lonelyNode, reasonTold, said } from './tcp-unauthenticated.js';
 
 const network = new Network();
 afterEach(() => network.dispose());

@@ -3,7 +3,7 @@ import { backoffMs } from '../src/backoff.js';
 import { encodeHello } from '../src/piped/wire.js';
 import type { WebSocketLike } from '../src/websocket/index.js';
 import { openWebSocketOn } from '../src/websocket/transport.js';
-import { HandMachine } from './by-hand.js';
+import { HandMachine } from './manual-harness.js';
 
 interface WebSocketEvent {
   readonly data?: unknown;

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest';
 import { type Holder, type Life, lifeOfListener, lifeOfProcess, parseHolder } from '../src/file/holder.js';
 import { acquireLock } from '../src/file/lock.js';
 import { nodeFiles } from '../src/file/node-files.js';
-import { bePresent, isPresent, socketName } from '../src/file/presence.js';
+import { bePresent, isPresent, socketName } from '../src/file/owner-liveness.js';
 import { CrashFiles } from './crash-files.js';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-lock-'));

@@ -8,7 +8,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { openLog, readLog } from '../src/file/index.js';
 import { acquireLock } from '../src/file/lock.js';
 import { nodeFiles } from '../src/file/node-files.js';
-import { isPresent } from '../src/file/presence.js';
+import { isPresent } from '../src/file/owner-liveness.js';
 import { type Child, startChild } from './kill.js';
 import { acquireLock as acquireReleased } from './released-lock.js';
 

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { SigningKey } from '@dsys/pbft/keys';
 import { type Settings, startReplica } from '../../../examples/shared-ledger/replica.js';
-import { twoStories } from './two-stories.js';
+import { twoStories } from './equivocation.js';
 
 /** The settings that the process is given, as JSON. */
 export interface Told extends Settings {

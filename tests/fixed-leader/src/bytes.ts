@@ -1,7 +1,7 @@
 /** Messages and records as bytes: version 1 │ kind, its place in the table │ the fields in order. */
 import * as c from '@dsys/codec';
 import { readIdentity, writeIdentity } from '@dsys/core';
-import type { LogRecord, Message } from './words.js';
+import type { LogRecord, Message } from './types.js';
 
 type Field = readonly [write: (writer: c.ByteWriter, value: never) => void, read: c.Read<unknown>];
 type Fields = Readonly<Record<string, Field>>;

@@ -12,7 +12,7 @@ import * as snapshots from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { decodeMessage, encodeMessage, encodeRecord } from './bytes.js';
 import { begin, type Follower, plain, replay, type State } from './state.js';
-import type { FixedLeaderWords, LogEntry, LogRecord, Message, Outputs, Snapshot } from './words.js';
+import type { FixedLeaderWords, LogEntry, LogRecord, Message, Outputs, Snapshot } from './types.js';
 
 const HEARTBEAT_MS = 50;
 const TERM = 1;

@@ -2,7 +2,7 @@
 import { type Beginning, beginLog, LogNode, type LogNodeOptions } from '@dsys/core/driver';
 import { jsonReply, probes, type Routes } from '@dsys/core/operator';
 import { type FixedLeaderCore, fixedLeader } from './core.js';
-import type { FixedLeaderOptions, FixedLeaderWords } from './words.js';
+import type { FixedLeaderOptions, FixedLeaderWords } from './types.js';
 
 export class FixedLeaderNode extends LogNode<FixedLeaderWords> {
   /** `bootstrap` for each node of a new log, `restart` for one that has run, `join` for a follower that has lost its disk. */

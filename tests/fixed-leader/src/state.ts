@@ -5,7 +5,7 @@ import type { Fed, Keeper, Receiver, Sender } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
 import { decodeRecord } from './bytes.js';
-import type { FixedLeaderOptions, LogEntry, LogRecord, Snapshot } from './words.js';
+import type { FixedLeaderOptions, LogEntry, LogRecord, Snapshot } from './types.js';
 
 export type State = ReturnType<typeof begin>;
 

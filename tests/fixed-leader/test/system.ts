@@ -6,7 +6,7 @@ import { coreBehind } from '@dsys/core/testing';
 import type { HistoryEvent, Judgement, Machine, Monitor, System, World } from '@dsys/sim';
 import type { FixedLeaderCore } from '../src/core.js';
 import { fixedLeader } from '../src/core.js';
-import type { FixedLeaderWords } from '../src/words.js';
+import type { FixedLeaderWords } from '../src/types.js';
 
 export type Op =
   | { readonly f: 'write'; readonly key: number; readonly value: number }

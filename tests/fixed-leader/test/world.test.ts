@@ -6,7 +6,7 @@ import { simulateSeeds, World } from '@dsys/sim';
 import { expect } from 'vitest';
 import type { FixedLeaderCore } from '../src/core.js';
 import { fixedLeader } from '../src/core.js';
-import type { FixedLeaderWords } from '../src/words.js';
+import type { FixedLeaderWords } from '../src/types.js';
 import { judge, system } from './system.js';
 
 test('keeps every promise in a world with faults', () => {

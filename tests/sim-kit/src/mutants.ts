@@ -1,5 +1,5 @@
 /**
- * Faults that a package's museum puts back (`test/museum.ts`), and what blind seeds make of them: each system runs with the
+ * Faults that a package's museum puts back (`test/mutants.ts`), and what blind seeds make of them: each system runs with the
  * fault bundled into it, seed after seed, until one breaks something or the time is over.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -43,14 +43,14 @@ export interface Kill {
 
 /** Throws `BadInput` for a package that has no museum. */
 export async function readRows(root: string, name: string): Promise<readonly Row[]> {
-  const file = join(root, 'packages', name, 'test', 'museum.ts');
-  if (!existsSync(file)) throw new BadInput(`packages/${name} has no test/museum.ts`);
+  const file = join(root, 'packages', name, 'test', 'mutants-command.ts');
+  if (!existsSync(file)) throw new BadInput(`packages/${name} has no test/mutants.ts`);
   const folder = mkdtempSync(join(tmpdir(), 'dsys-museum-'));
   const outfile = join(folder, 'rows.mjs');
   try {
     await build({ entryPoints: [file], bundle: true, outfile, format: 'esm', platform: 'node', logLevel: 'silent' });
     const { rows } = (await import(pathToFileURL(outfile).href)) as { rows?: readonly Row[] };
-    if (!Array.isArray(rows)) throw new BadInput(`packages/${name}/test/museum.ts exports no rows`);
+    if (!Array.isArray(rows)) throw new BadInput(`packages/${name}/test/mutants.ts exports no rows`);
     return rows;
   } finally {
     rmSync(folder, { recursive: true, force: true });

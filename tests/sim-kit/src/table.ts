@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { EXIT } from './bad-input.js';
+import { type PlantedFault, page, tryVariants } from './bug-variants.js';
 import { bundle } from './bundle.js';
 import type { Io } from './io.js';
 import type { Options } from './options.js';
-import { type PlantedFault, page, tryVariants } from './planted-faults.js';
 import type { Place } from './systems.js';
 
 /** Operations after which faults end: most runs are over before by time. */

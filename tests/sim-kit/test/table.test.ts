@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { columns, page } from '../src/planted-faults.js';
+import { columns, page } from '../src/bug-variants.js';
 import { Checkout } from './checkout.js';
 
 /** Fails at the first operation, whatever happens: each seed of each column is found. */

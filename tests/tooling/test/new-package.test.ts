@@ -1,9 +1,9 @@
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { tidy } from '../../../scripts/check/conventions/conventions.js';
 import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
 import { extract } from '../../../scripts/check/snippets/extract.js';
-import { tidy } from '../../../scripts/check/tidy/tidy.js';
 import { newPackage } from '../../../scripts/new-package/write.js';
 import { emptyFolder, said } from './fixture.js';
 
@@ -21,7 +21,7 @@ const SHARED = [
   'vitest.base.ts',
   'typedoc.json',
   '.size-limit.js',
-  'scripts/check/arrows.ts',
+  'scripts/check/dependencies.ts',
   'tests/packed/package.json',
 ];
 
@@ -99,8 +99,8 @@ describe('a generated package', () => {
   });
 
   test('is entered wherever packages are listed', () => {
-    expect(written).toContain('scripts/check/arrows.ts');
-    expect(readFileSync(join(root, 'scripts/check/arrows.ts'), 'utf8')).toMatch(/^ {2}novel: \[\],$/m);
+    expect(written).toContain('scripts/check/dependencies.ts');
+    expect(readFileSync(join(root, 'scripts/check/dependencies.ts'), 'utf8')).toMatch(/^ {2}novel: \[\],$/m);
     expect(readFileSync(join(root, '.size-limit.js'), 'utf8')).toContain("row('{ firstIdea }', '@dsys/novel', '1 kB')");
     expect(readFileSync(join(root, '.changeset/novel-arrives.md'), 'utf8')).toContain("'@dsys/novel': minor");
   });
@@ -123,9 +123,9 @@ describe('the generator', () => {
 
   test('leaves the row of a package that was foreseen', () => {
     const { root, discard } = fresh();
-    const before = readFileSync(join(root, 'scripts/check/arrows.ts'), 'utf8');
+    const before = readFileSync(join(root, 'scripts/check/dependencies.ts'), 'utf8');
     newPackage(root, 'bloom', DESCRIPTION);
-    expect(readFileSync(join(root, 'scripts/check/arrows.ts'), 'utf8')).toBe(before);
+    expect(readFileSync(join(root, 'scripts/check/dependencies.ts'), 'utf8')).toBe(before);
     discard();
   });
 });

@@ -118,7 +118,9 @@ while [ ! -e told ]; do sleep 0.01; done
 exit 5`,
       { 'packages/a/package.json': { name: 'a' } },
     );
-    const { runTurbo } = (await import(join(root, 'scripts/doing.mjs'))) as typeof import('../../../scripts/doing.mjs');
+    const { runTurbo } = (await import(
+      join(root, 'scripts/turbo-progress.mjs')
+    )) as typeof import('../../../scripts/turbo-progress.mjs');
     const said: string[] = [];
     const status = await runTurbo(['run'], {
       root,

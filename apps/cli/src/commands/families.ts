@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import type { Outcome } from '../frame/command.js';
-import type { Context } from '../frame/context.js';
+import type { Outcome } from '../shared/command.js';
+import type { Context } from '../shared/context.js';
 
 /**
  * The commands of one package. It is loaded only when one of them is called, so that no family slows the start of

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Every bit of the filter, 32 a row; a block of the split-block layout is eight rows. One bit takes the focus. */
 import { computed, nextTick, ref, watch } from 'vue';
-import { counted, quoted } from '../kit/say.js';
+import { counted, quoted } from '../kit/format.js';
 import type { BloomRun } from './demo.js';
 import { answerOf, bitsOfWord, settersOf } from './filter.js';
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { number, percent } from '../kit/say.js';
+import { number, percent } from '../kit/format.js';
 import type { BloomRun } from './demo.js';
 import { bitsOf, filterOf } from './filter.js';
 import { BIT_COUNTS, HASH_COUNTS, LAYOUTS, type Shape } from './state.js';

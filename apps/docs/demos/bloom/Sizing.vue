@@ -3,7 +3,7 @@
 import { planBloomFilter } from '@dsys/bloom';
 import { computed, ref, watch } from 'vue';
 import BandChart from '../kit/BandChart.vue';
-import { bytes, number, percent } from '../kit/say.js';
+import { bytes, number, percent } from '../kit/format.js';
 import { useSlices } from '../kit/use-slices.js';
 import type { BloomRun } from './demo.js';
 import { MAX_SEED, RATES, WISHED_LAYOUTS, type Wish } from './state.js';

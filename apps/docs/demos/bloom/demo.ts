@@ -2,8 +2,8 @@
 import { planBloomFilter } from '@dsys/bloom';
 import { xxh64 } from '@dsys/hash';
 import { digestOf } from '../kit/digest.js';
+import { bytes, counted, number, percent, quoted } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
-import { bytes, counted, number, percent, quoted } from '../kit/say.js';
 import type { RunInPage } from '../kit/use-run.js';
 import { answerOf, bitsOf, bitsOfWord, filterOf, settersOf } from './filter.js';
 import {

@@ -2,7 +2,7 @@
 import { planBloomFilter } from '@dsys/bloom';
 import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
 import { filterOf, wrongYes } from './filter.js';
-import { nextWords } from './words.js';
+import { nextWords } from './samples.js';
 
 /** A filter small enough to see every bit. */
 export interface Shape {

@@ -2,7 +2,7 @@
 /** The same requests to both stores, an answer beside the other, and the promises that were broken. */
 import type { StoreRequest, StoreTrial } from '@dsys/theorems';
 import { computed } from 'vue';
-import { lostIn, shown } from './say.js';
+import { lostIn, shown } from './narration.js';
 import { isOld, linesOf, type State } from './state.js';
 
 const props = defineProps<{ state: State }>();

@@ -2,7 +2,7 @@
 import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
-import { GREETING, say } from './say.js';
+import { GREETING, say } from './narration.js';
 import {
   type Action,
   isPut,

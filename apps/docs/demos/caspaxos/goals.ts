@@ -2,7 +2,7 @@
 import type { CasVote, CasWords } from '@dsys/paxos';
 import type { SceneGoal, Stage } from '../player/scene.js';
 import { stepsBy } from '../player/states.js';
-import { decidedIn, isShort, type Register, registerIn } from './say.js';
+import { decidedIn, isShort, type Register, registerIn } from './narration.js';
 
 /** The act by which a client asks this node to add 1. */
 export const add = (node: string): string => `ask ${node} 1 "add"`;

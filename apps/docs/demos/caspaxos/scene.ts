@@ -5,7 +5,7 @@ import type { Scene, Stage } from '../player/scene.js';
 import { statesBy } from '../player/states.js';
 import { firstToFire } from '../player/timers.js';
 import { add, goals } from './goals.js';
-import { changesOf, labelOfPart, lookOf, registerIn } from './say.js';
+import { changesOf, labelOfPart, lookOf, registerIn } from './narration.js';
 import { threeNodes } from './system.js';
 
 /** A node that waits tries again. Otherwise clients ask each node twice in turn: two round trips, then one. */

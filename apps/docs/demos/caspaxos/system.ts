@@ -1,7 +1,7 @@
 /** CASPaxos as a system to be run in a world: one published register on three nodes, to which clients add 1. */
 import { type CasWords, casPaxos, encodeRequest } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
-import { textOf } from '../paxos/words.js';
+import { textOf } from '../paxos/labels.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 export const KEY = 'counter';

@@ -1,6 +1,6 @@
 /** Histories from elsewhere: lines of JSON, as `dsys check` and Jepsen write them. */
 import { type HistoryEvent, linearizable, type Operation, operationsOf, parseHistory } from '@dsys/check';
-import { counted, number } from '../kit/say.js';
+import { counted, number } from '../kit/format.js';
 import { KINDS, type Kind, knowsAll } from './models.js';
 import {
   checkDrawn,

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
-import { bytes, number } from '../kit/say.js';
+import { bytes, number } from '../kit/format.js';
 import { type CmsRun, FIELD_TITLES } from './demo.js';
 import { ALL_LINES, DEPTHS, FIELDS, isKey, MAX_KEY_LENGTH, UPDATES, WIDTHS } from './state.js';
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import BandChart from '../kit/BandChart.vue';
-import { number } from '../kit/say.js';
+import { number } from '../kit/format.js';
 import { type CmsRun, figure } from './demo.js';
 import type { Report } from './report.js';
 import { UPDATES, WIDTHS } from './state.js';

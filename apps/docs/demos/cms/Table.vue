@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { number } from '../kit/say.js';
+import { number } from '../kit/format.js';
 import CellField from './CellField.vue';
 import type { CmsRun } from './demo.js';
 import type { Report } from './report.js';

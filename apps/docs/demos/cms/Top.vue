@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The most frequent by both rules, beside the exact list. */
 import { computed } from 'vue';
-import { number } from '../kit/say.js';
+import { number } from '../kit/format.js';
 import { type CmsRun, FIELD_TITLES, figure } from './demo.js';
 import type { Report } from './report.js';
 import { UPDATES } from './state.js';

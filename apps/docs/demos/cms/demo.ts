@@ -1,8 +1,8 @@
 /** Count-min as the kit sees it: what can be done, what happened, what to try. */
 import { xxh64 } from '@dsys/hash';
 import { digestOf } from '../kit/digest.js';
+import { bytes, counted, number, percent } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
-import { bytes, counted, number, percent } from '../kit/say.js';
 import type { RunInPage } from '../kit/use-run.js';
 import type { Report } from './report.js';
 import {

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The bytes, and beside them what each part is. Pointing at one shows the other. */
 import { computed, ref, watch } from 'vue';
-import { number } from '../kit/say.js';
+import { number } from '../kit/format.js';
 import type { Part } from './explained.js';
 
 const props = defineProps<{ bytes: Uint8Array; parts: readonly Part[] }>();

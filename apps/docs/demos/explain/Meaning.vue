@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
-import { bytes as size } from '../kit/say.js';
+import { bytes as size } from '../kit/format.js';
 import { type ExplainRun, explainedOf, sayCount } from './demo.js';
 import { bytesOf, MAX_KEY_LENGTH } from './state.js';
 

@@ -1,7 +1,7 @@
 /** Explain as the kit sees it: what can be done, what happened, what to try. */
 import { digestOf } from '../kit/digest.js';
+import { number, bytes as size } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
-import { number, bytes as size } from '../kit/say.js';
 import type { RunInPage } from '../kit/use-run.js';
 import { explain } from './explain.js';
 import type { Explained } from './explained.js';

@@ -1,7 +1,7 @@
 /** A Bloom filter of Guava, which has no magic: a strategy, a number of hashes, and a length that has to be right. */
 import { BloomFilter } from '@dsys/bloom';
 import { GuavaBloomFilter } from '@dsys/bloom/guava';
-import { number, percent } from '../kit/say.js';
+import { number, percent } from '../kit/format.js';
 import { type Explained, hex, type Part } from './explained.js';
 import { refusalOf } from './refusal.js';
 

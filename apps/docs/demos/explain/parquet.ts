@@ -1,7 +1,7 @@
 /** A column's Bloom filter of a Parquet file: a Thrift header that begins with 15, then blocks. */
 import { BloomFilter } from '@dsys/bloom';
 import { readParquetBloomFilter, writeParquetBloomFilter } from '@dsys/bloom/parquet';
-import { number, percent, bytes as size } from '../kit/say.js';
+import { number, percent, bytes as size } from '../kit/format.js';
 import { type Explained, hex, type Part } from './explained.js';
 
 const BLOCK_BYTES = 32;

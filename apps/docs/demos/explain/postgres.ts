@@ -1,7 +1,7 @@
 /** A value of type hll of PostgreSQL, which begins with 11, 12, 13 or 14. */
 import { HyperLogLog } from '@dsys/hll';
 import { PostgresHyperLogLog } from '@dsys/hll/postgres';
-import { number, percent } from '../kit/say.js';
+import { number, percent } from '../kit/format.js';
 import { bitsAt, type Explained, hex, type Part } from './explained.js';
 import { refusalOf } from './refusal.js';
 

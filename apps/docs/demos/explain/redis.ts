@@ -1,7 +1,7 @@
 /** A HyperLogLog of Redis, which begins with HYLL. */
 import { HyperLogLog } from '@dsys/hll';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
-import { counted, number, percent } from '../kit/say.js';
+import { counted, number, percent } from '../kit/format.js';
 import { bitsAt, type Explained, hex, type Part } from './explained.js';
 import { refusalOf } from './refusal.js';
 

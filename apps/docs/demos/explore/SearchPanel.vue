@@ -2,8 +2,8 @@
 /** The states that can follow: counted, by depth, with the shortest way to a broken invariant. */
 import type { PlainWords } from '@dsys/examples/two-phase-commit/plain.js';
 import { computed, onBeforeUnmount, ref, shallowRef, watch } from 'vue';
+import { counted, number } from '../kit/format.js';
 import { pathTo, START } from '../kit/history.js';
-import { counted, number } from '../kit/say.js';
 import type { RunInPage } from '../kit/use-run.js';
 import { cutLinks } from '../player/acts.js';
 import type { SceneOptions, Stage } from '../player/scene.js';

@@ -2,8 +2,8 @@
 /** The page of FLP: wires the pure parts to the kit's frame. */
 import { shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
+import { counted } from '../kit/format.js';
 import GoalList from '../kit/GoalList.vue';
-import { counted } from '../kit/say.js';
 import { usePlay } from '../kit/use-play.js';
 import { useRun } from '../kit/use-run.js';
 import { codeFor } from './code.js';

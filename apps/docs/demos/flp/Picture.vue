@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The four nodes, and on each link between them the message that is on its way: a button that delivers it. */
 import { computed } from 'vue';
-import { standingOf, wordsOf } from './say.js';
+import { standingOf, wordsOf } from './narration.js';
 import type { Action, State } from './state.js';
 import { ACCEPTORS, decisionIn, lettersIn, PROPOSERS, stateIn, WISHES } from './system.js';
 

@@ -2,7 +2,7 @@
 import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
-import { say } from './say.js';
+import { say } from './narration.js';
 import { type Action, nextLetter, type Options, readAction, type State, start, step } from './state.js';
 import { decisionIn, sameBut } from './system.js';
 

@@ -1,7 +1,7 @@
 /** The generals as the kit sees them: what can be done, what happened, what to try. */
 import { digestOf } from '../kit/digest.js';
+import { counted } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
-import { counted } from '../kit/say.js';
 import type { Rules } from '../kit/use-play.js';
 import type { RunInPage } from '../kit/use-run.js';
 import { type Action, isOver, type Options, readAction, roundsOf, type State, start, step, wordOf } from './state.js';

@@ -1,6 +1,6 @@
 /** The whole war behind a state of the demo, run by the package, and what can be read off it. */
 import { type Execution, oralMessages, run, type Said, signedMessages, type Treason } from '@dsys/generals';
-import { counted } from '../kit/say.js';
+import { counted } from '../kit/format.js';
 import { type Order, type State, wordOf } from './state.js';
 
 interface Ordered {

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The answers of two sketches with their margins, beside the truth. */
 import { computed } from 'vue';
-import { number, percent } from '../kit/say.js';
+import { number, percent } from '../kit/format.js';
 import type { HllRun } from './demo.js';
 import { type Row, rowsOf } from './sketches.js';
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
-import { number, percent } from '../kit/say.js';
+import { number, percent } from '../kit/format.js';
 import { type HllRun, PART_TITLES } from './demo.js';
 import { COUNTS, isWord, MAX_SEED, MAX_WORD_LENGTH, PARTS, PRECISIONS } from './state.js';
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { bytes, number } from '../kit/say.js';
+import { bytes, number } from '../kit/format.js';
 import type { HllRun } from './demo.js';
 import RegisterField from './RegisterField.vue';
 import { landingOf, sketchOf } from './sketches.js';

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import BandChart from '../kit/BandChart.vue';
-import { number, percent } from '../kit/say.js';
+import { number, percent } from '../kit/format.js';
 import { useSlices } from '../kit/use-slices.js';
 import type { HllRun } from './demo.js';
 import { ESTIMATORS } from './state.js';

@@ -2,7 +2,7 @@
 import type { LogState, MultiPaxosWords, SlotEntry } from '@dsys/paxos';
 import type { SceneGoal, Stage } from '../player/scene.js';
 import { stepsBy } from '../player/states.js';
-import { chosenIn, isRecovered, stateIn } from './say.js';
+import { chosenIn, isRecovered, stateIn } from './narration.js';
 
 type LogStage = Stage<MultiPaxosWords>;
 

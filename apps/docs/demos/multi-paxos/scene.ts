@@ -1,13 +1,13 @@
 /** Multi-Paxos in the player: three nodes, of which one leads. */
 import type { MultiPaxosWords } from '@dsys/paxos';
 import { named } from '@dsys/sim';
-import { shortBallot } from '../paxos/words.js';
+import { shortBallot } from '../paxos/labels.js';
 import { nextLetter } from '../player/clients.js';
 import type { NodeLook, Scene, Stage } from '../player/scene.js';
 import { statesBy, stepsBy } from '../player/states.js';
 import { firstToFire } from '../player/timers.js';
 import { goals } from './goals.js';
-import { changesOf, chosenIn, labelOfMessage, stateIn } from './say.js';
+import { changesOf, chosenIn, labelOfMessage, stateIn } from './narration.js';
 import { threeNodes } from './system.js';
 
 const TONES = { follower: 'plain', candidate: 'asks', leader: 'leads' } as const;

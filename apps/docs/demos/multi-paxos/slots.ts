@@ -1,9 +1,9 @@
 /** The logs of all nodes side by side, as plain data: a row a node, a column a slot. */
 import type { LogState, MultiPaxosWords } from '@dsys/paxos';
-import { shortBallot } from '../paxos/words.js';
+import { shortBallot } from '../paxos/labels.js';
 import type { Stage } from '../player/scene.js';
 import { statesBy } from '../player/states.js';
-import { stateIn } from './say.js';
+import { stateIn } from './narration.js';
 import { valueIn } from './system.js';
 
 /** One slot as one node knows it. A hole has no vote, and lies before a slot that has one. */

@@ -1,7 +1,7 @@
 /** Multi-Paxos as a system to be run in a world: the published log on three nodes, and what must hold of its slots. */
 import { type MultiPaxosCore, type MultiPaxosWords, multiPaxos, type SlotEntry } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
-import { textOf } from '../paxos/words.js';
+import { textOf } from '../paxos/labels.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 

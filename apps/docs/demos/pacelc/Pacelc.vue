@@ -2,8 +2,8 @@
 /** The page of PACELC: wires the pure parts to the kit's frame. */
 import { computed, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
+import { percent } from '../kit/format.js';
 import GoalList from '../kit/GoalList.vue';
-import { percent } from '../kit/say.js';
 import { usePlay } from '../kit/use-play.js';
 import { useRun } from '../kit/use-run.js';
 import { codeFor } from './code.js';

@@ -1,7 +1,7 @@
 /** PACELC as the kit sees it: what can be done, what happened, what to try. */
 import { digestOf } from '../kit/digest.js';
+import { percent } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
-import { percent } from '../kit/say.js';
 import type { Rules } from '../kit/use-play.js';
 import {
   type Action,

@@ -1,9 +1,9 @@
 /** The goals of Paxos, one thing after the other. */
 import type { PaxosWords } from '@dsys/paxos';
 import type { SceneGoal, Stage } from '../player/scene.js';
-import { statesOf } from './say.js';
+import { textOf } from './labels.js';
+import { statesOf } from './narration.js';
 import { accepts, ask, duel, prepares } from './scenarios.js';
-import { textOf } from './words.js';
 
 const isChosen = (stage: Stage<PaxosWords>): boolean =>
   [...statesOf(stage).values()].some(({ saved }) => saved.chosen !== null);

@@ -4,7 +4,7 @@ import { named, type System, World } from '@dsys/sim';
 import type { NodeLook, Scene, Stage, Variant } from '../player/scene.js';
 import { firstToFire } from '../player/timers.js';
 import { goals } from './goals.js';
-import { changesOf, isProposing, knows, labelOfMessage, memoryOf, roleOf, stateIn, toneOf } from './say.js';
+import { changesOf, isProposing, knows, labelOfMessage, memoryOf, roleOf, stateIn, toneOf } from './narration.js';
 import { fastRound, forgetfulAcceptors, gridOfFour, threeAcceptors } from './system.js';
 
 /** The nodes that want to know the decision. */

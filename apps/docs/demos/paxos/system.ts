@@ -2,7 +2,7 @@
 import type { Protocol, Vocabulary } from '@dsys/core';
 import { type PaxosInstance, type PaxosWords, paxos } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
-import { textOf } from './words.js';
+import { textOf } from './labels.js';
 
 /** A client's request to a proposer: to propose this word. */
 export type Op = string;

@@ -3,7 +3,7 @@ import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
 import { initialOf, type Kind, ledgerOf, stateIn } from './letters.js';
-import { greet, say } from './say.js';
+import { greet, say } from './narration.js';
 import {
   type Action,
   canWait,

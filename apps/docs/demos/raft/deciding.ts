@@ -5,8 +5,8 @@
  */
 import type { RaftState, RaftWords } from '@dsys/raft';
 import type { Stage } from '../player/scene.js';
+import { statesOf } from './narration.js';
 import { type Half, halvesOf, matchedBy } from './quorum.js';
-import { statesOf } from './say.js';
 
 /** One thing that is being decided, as the node sees it that asks for it. */
 export interface Decision {

@@ -4,8 +4,8 @@ import { cutLinks } from '../player/acts.js';
 import type { SceneGoal, Stage } from '../player/scene.js';
 import { OVERWRITTEN } from './figure8.js';
 import { isFounder } from './members.js';
+import { firstFallen, statesOf } from './narration.js';
 import { hasQuorum } from './quorum.js';
-import { firstFallen, statesOf } from './say.js';
 import {
   applied,
   election,

@@ -7,7 +7,7 @@ import { needsNewer, twoReleases } from '@dsys/raft/rehearsal';
 import type { NodeStart } from '@dsys/sim';
 import type { Restart } from '../player/restarts.js';
 import type { Stage } from '../player/scene.js';
-import { statesOf } from './say.js';
+import { statesOf } from './narration.js';
 
 export const RELEASES = /* @__PURE__ */ twoReleases({ cluster: 'demo' });
 

@@ -5,8 +5,8 @@ import type { NodeLook, Scene, Variant } from '../player/scene.js';
 import { stateOf } from './broken.js';
 import { goals } from './goals.js';
 import { asideRole, configurationList, isKnown, memberRequest } from './members.js';
+import { changesOf, labelOfMessage, ROLES } from './narration.js';
 import { restartsOf } from './releases.js';
-import { changesOf, labelOfMessage, ROLES } from './say.js';
 import type { Op } from './system.js';
 import {
   fiveNodes,

@@ -1,7 +1,7 @@
 import { wrongType } from '../bad-option.js';
 import { resolveOptions } from '../option-names.js';
 import type { CheckOptions, CodecUnderTest } from './codec-under-test.js';
-import { LAWS } from './laws.js';
+import { LAWS } from './properties.js';
 import { type Tally, Trial } from './trial.js';
 
 /** A law, ready to be a test: `for (const law of codecLaws(codec)) test(law.name, law.check)`. */

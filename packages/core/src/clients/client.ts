@@ -14,9 +14,9 @@ import { ClientSession } from '../sessions/client-session.js';
 import { encodeCommand } from '../sessions/commands.js';
 import { decodeResult, type SessionResult } from '../sessions/results.js';
 import { type ClientCredentials, fetchLine, tlsLine } from './http.js';
-import type { Heard, Line } from './line.js';
 import { Nodes } from './nodes.js';
-import { decodeReply, encodeQuestion, type Question, type Reply } from './words.js';
+import type { Heard, Line } from './transport.js';
+import { decodeReply, encodeQuestion, type Question, type Reply } from './wire-format.js';
 
 /** How a client is opened. */
 export interface ClientOptions {

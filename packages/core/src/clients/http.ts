@@ -4,8 +4,8 @@
  */
 import { wrongType } from '@dsys/codec';
 import { readAtMost } from './body.js';
-import type { Heard, Line } from './line.js';
-import { encodeReply } from './words.js';
+import type { Heard, Line } from './transport.js';
+import { encodeReply } from './wire-format.js';
 
 /** A certificate with its key, and the authorities that its owner trusts: PEM, as text or bytes. */
 export interface ClientCredentials {

@@ -2,7 +2,7 @@
  * Clients of a cluster, and the door through which a node lets them in. `openClient` finds the node that leads and has each
  * command applied once; `listenForClients` serves it over HTTP. Both work for any node that keeps a log.
  *
- * Start reading at `client.ts`, then `door.ts`.
+ * Start reading at `client.ts`, then `handler.ts`.
  *
  * @module
  */
@@ -14,8 +14,8 @@ export {
   type Read,
   type RequestOptions,
 } from './client.js';
-export { type Door, type DoorOptions, doorOf, type NodeAnswer, type NodeForClients } from './door.js';
+export { type Door, type DoorOptions, doorOf, type NodeAnswer, type NodeForClients } from './handler.js';
 export { type ClientCredentials, lineOverHttp } from './http.js';
-export { type Calls, type Heard, type Line, lineOver } from './line.js';
-export { type ClientListener, type ClientRequest, type ListenOptions, listenForClients } from './listening.js';
-export { decodeQuestion, decodeReply, encodeQuestion, encodeReply, type Question, type Reply } from './words.js';
+export { type ClientListener, type ClientRequest, type ListenOptions, listenForClients } from './http-server.js';
+export { type Calls, type Heard, type Line, lineOver } from './transport.js';
+export { decodeQuestion, decodeReply, encodeQuestion, encodeReply, type Question, type Reply } from './wire-format.js';

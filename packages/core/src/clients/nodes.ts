@@ -1,5 +1,5 @@
 import { outOfRange, wrongType } from '@dsys/codec';
-import type { Reply } from './words.js';
+import type { Reply } from './wire-format.js';
 
 /** Most nodes that a client learns of from other nodes. */
 const MAX_LEARNED = 100;

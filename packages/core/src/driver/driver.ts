@@ -4,11 +4,11 @@ import type { CloseOptions, Storage } from '@dsys/wal';
 import type { CoreOf } from '../core.js';
 import { Executor } from '../executor.js';
 import type { Host } from '../host.js';
-import { piecesOf } from '../in-pieces.js';
+import { piecesOf } from '../incremental-recovery.js';
 import type { Ref } from '../input.js';
 import { optionsOrIndex } from '../options-or-index.js';
 import type { Answer } from '../output.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 import {
   Admission,
   type AskOptions,
@@ -18,29 +18,29 @@ import {
   checkSignal,
   type InputOptions,
 } from './admission.js';
+import { StateWork } from './apply-worker.js';
 import { type Clock, systemClock } from './clock.js';
-import { Ending } from './ending.js';
 import type { DriverEvents } from './events.js';
 import { type FailedPart, NodeClosed, NodeFailed, type TimedInput } from './failure.js';
 import { Flushes } from './flushes.js';
 import { FrameGate } from './frames.js';
-import { GivingWay } from './giving-way.js';
 import { type Health, healthOf } from './health.js';
 import { hostOf } from './host.js';
 import { type CheckedLimits, checkedLimits } from './limits.js';
 import { codeOf, loadStorage, recoveryOf } from './load.js';
 import { Loop } from './loop.js';
 import type { Gauges } from './metrics.js';
-import { NO_STATE_MACHINE, NO_STORAGE } from './missing.js';
+import { NO_STATE_MACHINE, NO_STORAGE } from './null-storage.js';
 import { Observer } from './observer.js';
 import { checkOptions, type DriverOptions } from './options.js';
 import { Outstanding, UNKNOWN } from './outstanding.js';
 import { Peers } from './peers.js';
 import { Sender } from './sender.js';
+import { Ending } from './shutdown.js';
 import { SnapshotChunks } from './snapshot-chunks.js';
-import { StateWork } from './state-work.js';
 import type { DriverStatus } from './status.js';
-import { TroubleWatch } from './trouble-watch.js';
+import { TroubleWatch } from './transport-warnings.js';
+import { GivingWay } from './yield.js';
 
 /**
  * Runs one node of any protocol: a core, with a transport, a storage, a state machine and a clock round it.

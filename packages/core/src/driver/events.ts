@@ -1,6 +1,6 @@
 import { wrongType } from '@dsys/codec';
 import type { NodeId, Trouble } from '@dsys/transport';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 import type { NodeFailed } from './failure.js';
 import type { FrameFault } from './frames.js';
 import { callSafely } from './observe.js';

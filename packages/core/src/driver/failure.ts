@@ -1,6 +1,6 @@
 import type { NodeId } from '@dsys/transport';
 import type { Input } from '../input.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 
 /** The part of a node that failed. */
 export type FailedPart = 'core' | 'state-machine' | 'storage' | 'transport';

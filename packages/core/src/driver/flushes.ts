@@ -1,6 +1,6 @@
 import type { Appended, Storage } from '@dsys/wal';
 import type { Flush } from '../persist-queue.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 import { codeOf } from './load.js';
 import { type Completion, completion } from './loop.js';
 

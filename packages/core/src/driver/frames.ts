@@ -11,7 +11,7 @@
  */
 import { isDecodeError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Guard } from './guard.js';
+import type { Guard } from './authenticator.js';
 
 /** Why a frame that arrived was dropped. */
 export type FrameFault = 'full' | 'unverified' | 'malformed';

@@ -1,13 +1,13 @@
 import type { NodeId } from '@dsys/transport';
 import type { Host } from '../host.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
+import type { StateWork } from './apply-worker.js';
 import type { Flushes } from './flushes.js';
 import type { Observer } from './observer.js';
 import type { Outstanding } from './outstanding.js';
 import type { Peers } from './peers.js';
 import type { Sender } from './sender.js';
 import type { SnapshotChunks } from './snapshot-chunks.js';
-import type { StateWork } from './state-work.js';
 
 /** The parts that carry out an executor's calls. */
 export interface HostParts<V extends Vocabulary> {

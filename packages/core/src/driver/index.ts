@@ -10,14 +10,13 @@
  */
 export type { StateMachine } from '../state-machine.js';
 export type { AskOptions, Busy, InputOptions, Lag } from './admission.js';
-export { type BackupParts, backUpLog, type LogBackup } from './backing-up.js';
-export { AlreadyBegun, type Beginning, beginLog, type LogNodeOptions, NotBegun } from './beginning.js';
+export type { Guard } from './authenticator.js';
+export { type BackupParts, backUpLog, type LogBackup } from './backup.js';
 export { type Clock, systemClock } from './clock.js';
 export { Driver } from './driver.js';
 export type { DriverEvents } from './events.js';
 export { type FailedPart, type Failure, NodeClosed, NodeFailed, type TimedInput } from './failure.js';
 export type { FrameFault } from './frames.js';
-export type { Guard } from './guard.js';
 export type { Health, HealthCode, HealthReason, HealthWarning } from './health.js';
 export type { DriverLimits } from './limits.js';
 export {
@@ -42,4 +41,5 @@ export type {
 export type { Log, LogField, LogLevel, Trace, TraceStep } from './observe.js';
 export { CALL_OPTION_NAMES, LOG_NODE_OPTION_NAMES, NODE_OPTION_NAMES } from './option-names.js';
 export type { DriverOptions } from './options.js';
+export { AlreadyBegun, type Beginning, beginLog, type LogNodeOptions, NotBegun } from './startup.js';
 export type { DriverStatus } from './status.js';

@@ -2,7 +2,7 @@ import type { NodeId } from '@dsys/transport';
 import type { DamagedLog, Storage, StoredRecord } from '@dsys/wal';
 import type { Recovery } from '../protocol.js';
 import type { StateMachine } from '../state-machine.js';
-import type { GivingWay } from './giving-way.js';
+import type { GivingWay } from './yield.js';
 
 /** A node's past, as its disk has it. */
 export interface Loaded {

@@ -12,10 +12,10 @@ import type { Executor } from '../executor.js';
 import type { Command, Input } from '../input.js';
 import type { Output } from '../output.js';
 import { RECORD_OVERHEAD_BYTES } from '../persist-queue.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 import type { Clock } from './clock.js';
 import { LastInputs, type TimedInput } from './failure.js';
-import { Standstill } from './standstill.js';
+import { Standstill } from './suspend-detector.js';
 import { Wake } from './wake.js';
 
 /** A completed piece of work: the input that the core will get, and the call that tells the executor. */

@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { Input } from '../input.js';
 import type { Output } from '../output.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 
 /** How much a line of the log matters: `warn` deserves a look, `error` one now. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

@@ -1,7 +1,7 @@
 import type { NodeId, SendResult, Trouble } from '@dsys/transport';
 import type { Input } from '../input.js';
 import type { Output } from '../output.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 import { Listening } from './events.js';
 import { type FrameFault, faultDetail } from './frames.js';
 import { Counts, countOne, type Gauges, Metrics } from './metrics.js';

@@ -1,7 +1,7 @@
 import { assert } from '@dsys/codec';
 import type { Ref } from '../input.js';
 import type { Answer, Unknown } from '../output.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 
 /** The request may have taken effect, may do so yet, or never. */
 export const UNKNOWN: Unknown = { outcome: 'unknown' };

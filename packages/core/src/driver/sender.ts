@@ -1,5 +1,5 @@
 import type { Lane, NodeId, SendResult, Transport } from '@dsys/transport';
-import type { Guard } from './guard.js';
+import type { Guard } from './authenticator.js';
 import type { Counts } from './metrics.js';
 
 /** The parts and callbacks that a sender needs. */

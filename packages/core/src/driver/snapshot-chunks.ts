@@ -2,7 +2,7 @@
 import { joinBytes } from '@dsys/codec';
 import type { SnapshotInfo, SnapshotStore, SnapshotWriter } from '@dsys/wal';
 import type { ReadSnapshot, WriteSnapshot } from '../output.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 import { codeOf } from './load.js';
 import { type Completion, completion } from './loop.js';
 

@@ -12,5 +12,5 @@ export { ClientSession, type ClientSessionOptions } from './client-session.js';
 export { decodeCommand, encodeCommand, type SessionCommand } from './commands.js';
 export { decodeResult, encodeResult, type SessionResult } from './results.js';
 export { type SessionMachine, type SynchronousMachine, sessionMachine } from './session-machine.js';
-export { joinTable, splitTable } from './table-in-front.js';
+export { joinTable, splitTable } from './snapshot-prefix.js';
 export { hasSessions, type SessionOptions, withSessions } from './with-sessions.js';

@@ -2,8 +2,8 @@
 import { wrongType } from '@dsys/codec';
 import type { Entry } from '../output.js';
 import { judgeAll, resultsOf } from './batch.js';
+import { frameTable, HEAD_BYTES, tableBytes } from './snapshot-prefix.js';
 import { SessionTable } from './table.js';
-import { frameTable, HEAD_BYTES, tableBytes } from './table-in-front.js';
 import { type SessionOptions, sessionSettings } from './with-sessions.js';
 
 /** A state machine that a world runs: `Machine` of `@dsys/sim`. */

@@ -13,8 +13,8 @@ import { optionsOrIndex } from '../options-or-index.js';
 import type { Entry } from '../output.js';
 import type { StateMachine } from '../state-machine.js';
 import { judgeAll, resultsOf } from './batch.js';
+import { joinTable, splitTable } from './snapshot-prefix.js';
 import { type SessionSettings, SessionTable } from './table.js';
-import { joinTable, splitTable } from './table-in-front.js';
 
 /**
  * Options of sessions. They must be the same on all nodes, for as long as the log lives: a snapshot that was taken with

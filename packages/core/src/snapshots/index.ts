@@ -28,7 +28,17 @@
  */
 export { type BackupFile, type BackupFormat, openBackupFile, sealBackupHead, type Wrong } from './backup.js';
 export { type Digest, type Digester, goOnDigesting, sha256, startDigesting } from './digest.js';
-export { appendAll, checkNewDisk } from './founding.js';
+export { type PartsFormat, readParts, sealPart } from './parts.js';
+export {
+  type Chunk,
+  chunkWritten,
+  giveUpReceiving,
+  type Receiver,
+  type Receiving,
+  type ReceivingOptions,
+  takeChunk,
+} from './receiving.js';
+export { appendAll, checkNewDisk } from './restore.js';
 export {
   type CoverableLog,
   coverLog,
@@ -40,17 +50,7 @@ export {
   snapshotTaken,
   type TrimmableLog,
   takeSnapshot,
-} from './keeping.js';
-export { type PartsFormat, readParts, sealPart } from './parts.js';
-export {
-  type Chunk,
-  chunkWritten,
-  giveUpReceiving,
-  type Receiver,
-  type Receiving,
-  type ReceivingOptions,
-  takeChunk,
-} from './receiving.js';
+} from './retention.js';
 export {
   chunkRead,
   type Fed,

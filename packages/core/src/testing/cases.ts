@@ -1,8 +1,8 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import { optionsOrIndex } from '../options-or-index.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 import { ProtocolLawBroken } from './law-broken.js';
-import { LAWS } from './laws.js';
+import { LAWS } from './properties.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 
 /** One law, and how to see whether it is kept. */

@@ -3,7 +3,7 @@ import type { CoreOf, Rename } from '../core.js';
 import type { Input } from '../input.js';
 import type { Output } from '../output.js';
 import type { Protocol } from '../protocol.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 
 /** Functions that are called in place of a core's methods, with the core itself. The core does all that is left out. */
 export interface Interception<V extends Vocabulary, C extends CoreOf<V> = CoreOf<V>> {

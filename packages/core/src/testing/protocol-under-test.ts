@@ -1,8 +1,8 @@
 import type { NodeId } from '@dsys/transport';
 import type { Input, Ref } from '../input.js';
 import type { Protocol } from '../protocol.js';
+import type { Vocabulary } from '../protocol-types.js';
 import type { Random } from '../random.js';
-import type { Vocabulary } from '../vocabulary.js';
 
 /** A protocol, and the facts that a world needs to run it. */
 export interface ProtocolUnderTest<V extends Vocabulary> {

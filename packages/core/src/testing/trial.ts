@@ -5,8 +5,8 @@
  */
 import { InvariantViolation } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
+import type { Vocabulary } from '../protocol-types.js';
 import { below, between, chance, pick, type Random, seededRandom, split } from '../random.js';
-import type { Vocabulary } from '../vocabulary.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { shown } from './shown.js';
 import { TrialNode } from './trial-node.js';

@@ -5,7 +5,7 @@ import type { CoreOf } from '../core.js';
 import type { Input } from '../input.js';
 import type { Output } from '../output.js';
 import type { Recovered, Recovery } from '../protocol.js';
-import type { Vocabulary } from '../vocabulary.js';
+import type { Vocabulary } from '../protocol-types.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 
 /**

@@ -13,7 +13,7 @@ import {
 } from '@dsys/codec';
 import { AGREEMENT_BYTES } from '../members.js';
 import { keyOf, readJson } from '../plain.js';
-import type { RoundFrame } from './words.js';
+import type { RoundFrame } from './types.js';
 
 const VERSION = 1;
 

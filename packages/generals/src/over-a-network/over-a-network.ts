@@ -7,7 +7,7 @@ import { keyOf } from '../plain.js';
 import type { Rounds, Value } from '../rounds.js';
 import { decodeFrame, encodeFrame } from './frames.js';
 import { RoundsCore } from './rounds-core.js';
-import type { Keys, RoundFrame, RoundsOptions, RoundsWords } from './words.js';
+import type { Keys, RoundFrame, RoundsOptions, RoundsWords } from './types.js';
 
 /** The part of a network that a harness does without. */
 export interface OverANetworkOptions {

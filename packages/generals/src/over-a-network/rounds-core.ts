@@ -11,7 +11,7 @@
 import type { CoreOf, Input, Output, Ref, Rename } from '@dsys/core';
 import { keyOf } from '../plain.js';
 import type { Rounds, Signature, Value } from '../rounds.js';
-import type { Keys, RoundFrame, RoundsOptions, RoundsWords } from './words.js';
+import type { Keys, RoundFrame, RoundsOptions, RoundsWords } from './types.js';
 
 /** Plain data, replaced and never changed. */
 interface NodeState<State, Message, V> {

@@ -6,7 +6,7 @@ import type { Placement } from '../placement.js';
 import type { Flow } from '../plan.js';
 import { CIRCLE } from '../points.js';
 import { Ring } from '../ring.js';
-import { sentenceOf } from './comparison-words.js';
+import { sentenceOf } from './comparison-labels.js';
 import { type Difference, differencesOf, keyHashOf } from './differences.js';
 
 /**

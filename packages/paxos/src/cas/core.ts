@@ -3,10 +3,10 @@
  * in files of their own:
  *
  *     proposer.ts     gets changes decided
- *     deciding.ts     makes them on the latest value
+ *     apply-changes.ts     makes them on the latest value
  *     acceptor.ts     promises and votes, key by key
- *     changing.ts     changes the members, carrying.ts brings all keys to the new ones
- *     clearing.ts     lets all acceptors drop a deleted key, sweeping.ts those that were left behind
+ *     membership-change.ts     changes the members, key-migration.ts brings all keys to the new ones
+ *     delete.ts     lets all acceptors drop a deleted key, tombstone-gc.ts those that were left behind
  *     durability.ts   what is on disk, and on its way there; compaction.ts what can go from it
  *
  * The keys have nothing to do with each other but for messages and writes, which they share.
@@ -15,7 +15,12 @@ import { unreachable } from '@dsys/codec';
 import type { Command, CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { onAccept, onPrepare } from './acceptor.js';
-import { carryOn, onCarried, tellAdopted } from './carrying.js';
+import { newTurn, sendParts } from './batch.js';
+import { maybeCompact } from './compaction.js';
+import { onForget } from './delete.js';
+import { onPersisted, onWriteRefused, persistChanges } from './durability.js';
+import { fingerprintState } from './fingerprint.js';
+import { carryOn, onCarried, tellAdopted } from './key-migration.js';
 import {
   adopt,
   changeMembers,
@@ -24,20 +29,15 @@ import {
   onGreeting,
   onMembersDecided,
   onMembersDue,
-} from './changing.js';
-import { onForget } from './clearing.js';
-import { maybeCompact } from './compaction.js';
-import { onPersisted, onWriteRefused, persistChanges } from './durability.js';
-import { fingerprintState } from './fingerprint.js';
+} from './membership-change.js';
 import { type CasMessage, type CasPart, MEMBERS_KEY } from './message.js';
 import { begin, onAccepted, onPromise, onRefused, onWorkDue } from './proposer.js';
 import { decodeRequest } from './request.js';
 import { enqueue } from './requests.js';
 import { type CasState, type Turn, tell, type Work } from './state.js';
-import { sweep } from './sweeping.js';
-import { newTurn, sendParts } from './turn.js';
+import { sweep } from './tombstone-gc.js';
+import type { CasAnswer, CasTypes } from './types.js';
 import { hearVersion, speakInVersion } from './versions.js';
-import type { CasAnswer, CasTypes } from './words.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
 export class CasPaxosCore implements CoreOf<CasTypes> {

@@ -7,7 +7,7 @@ import type { Rename } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import type { Ballot } from '../ballot.js';
 import { hex, shownBallot } from '../codec/fingerprints.js';
-import { CAS_SPELLING, type CasSpelling } from './codec/spelling.js';
+import { CAS_SPELLING, type CasSpelling } from './codec/versioned-codec.js';
 import type { CasMember, CasMembers } from './members.js';
 import type { CasMessage, CasPart } from './message.js';
 import { replay } from './replay.js';

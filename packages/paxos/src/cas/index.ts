@@ -1,10 +1,10 @@
 /** Registers without a leader or a log. Start reading at `core.ts`. */
 export { openRegisterBackup, type RegisterBackup, WrongRegisterBackup } from './backup.js';
 export type { ChangeFunction, Changes } from './change.js';
-export type { CasMembersChange } from './changing.js';
 export { CasPaxosCore } from './core.js';
 export type { CasGroup, CheckedGroup } from './group.js';
 export type { CasMember, CasMembers, CasTarget } from './members.js';
+export type { CasMembersChange } from './membership-change.js';
 export type { CasMessage, CasPart } from './message.js';
 export type { CasOptions, CasSettings } from './options.js';
 export { casPaxos } from './protocol.js';
@@ -22,5 +22,5 @@ export type {
   Slot,
   Work,
 } from './state.js';
+export type { CasAnswer, CasChangeAnswer, CasEvent, CasInput, CasTypes } from './types.js';
 export type { CasVote, Run } from './vote.js';
-export type { CasAnswer, CasChangeAnswer, CasEvent, CasInput, CasTypes } from './words.js';

@@ -11,9 +11,9 @@ import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { MAX_ROUND } from '../codec/limits.js';
-import { clear, onLateRefusal, onLateVote } from './clearing.js';
+import { changesOn } from './apply-changes.js';
 import { decodeMembers } from './codec/members.js';
-import { changesOn } from './deciding.js';
+import { clear, onLateRefusal, onLateVote } from './delete.js';
 import { hasQuorum } from './members.js';
 import { type CasPart, MEMBERS_KEY } from './message.js';
 import { answerRequest } from './requests.js';
@@ -77,7 +77,7 @@ export function onPromise(s: CasState, t: Turn, from: NodeId, part: Extract<CasP
   const promisers = promises.map((each) => each.from);
   if (!hasQuorum(s.members, promisers)) return;
   const base = highest(promises.map((each) => each.vote));
-  // All acceptors that have dropped the key are below the highest floor: see `clearing.ts`.
+  // All acceptors that have dropped the key are below the highest floor: see `delete.ts`.
   const dropped = highest(promises.map((each) => each.floor && { ballot: each.floor }))?.ballot ?? null;
   ask(s, t, key, work, { ballot, base, floor: dropped });
 }

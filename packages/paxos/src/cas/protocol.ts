@@ -1,10 +1,10 @@
 import { resolveOptions } from '@dsys/codec';
 import { inPieces, type Protocol } from '@dsys/core';
-import { CAS_SPELLING, type CasSpelling } from './codec/spelling.js';
+import { CAS_SPELLING, type CasSpelling } from './codec/versioned-codec.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
 import { CAS_GROUP_NAMES, type CasGroup, checkGroup } from './group.js';
 import { recovering } from './recover.js';
-import type { CasTypes } from './words.js';
+import type { CasTypes } from './types.js';
 
 /**
  * Registers that these nodes keep by CASPaxos, for whoever drives it: `@dsys/core`'s driver, a world of `@dsys/sim`, a hand.

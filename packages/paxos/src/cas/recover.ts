@@ -3,19 +3,19 @@ import { isSameIdentity, type Recovering, type Recovery, seededRandom, split, Wr
 import type { StoredRecord } from '@dsys/wal';
 import { QuorumConfigMismatch } from '../recover.js';
 import { noteDeleted } from './acceptor.js';
-import { carriedBy } from './carrying.js';
-import { tellPeers } from './changing.js';
-import type { CasSpelling } from './codec/spelling.js';
+import { newTurn } from './batch.js';
+import type { CasSpelling } from './codec/versioned-codec.js';
 import { CasPaxosCore, settle } from './core.js';
 import { type CheckedGroup, identityOf } from './group.js';
+import { carriedBy } from './key-migration.js';
 import { NO_MEMBERS, nodesOf, voterIn } from './members.js';
+import { tellPeers } from './membership-change.js';
 import { MEMBERS_KEY } from './message.js';
 import { type CasOptions, withDefaults } from './options.js';
 import { replaying } from './replay.js';
 import type { CasState } from './state.js';
-import { newTurn } from './turn.js';
+import type { CasTypes } from './types.js';
 import { speakInVersion } from './versions.js';
-import type { CasTypes } from './words.js';
 
 /** A node from the records of its disk, in pieces: see `inPieces`. */
 export function* recovering(

@@ -4,7 +4,7 @@ import type { Position, StoredRecord } from '@dsys/wal';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { NewerDisk } from '../replay.js';
 import { UNWRITTEN } from './acceptor.js';
-import { CAS_SPELLING, type CasSpelling } from './codec/spelling.js';
+import { CAS_SPELLING, type CasSpelling } from './codec/versioned-codec.js';
 import { type CasMembers, goesOn, NO_MEMBERS } from './members.js';
 import type { CasRecord } from './record.js';
 import type { CasWritten, Cell } from './state.js';

@@ -2,7 +2,7 @@
 import type { Ref } from '@dsys/core';
 import type { CasRequest } from './request.js';
 import type { CasState, Pending, Turn, Work } from './state.js';
-import type { CasAnswer } from './words.js';
+import type { CasAnswer } from './types.js';
 
 /** Lets a request wait for its key, and returns the key's work. The caller begins it once all requests of the turn wait. */
 export function enqueue(s: CasState, t: Turn, { key, change, argument }: CasRequest, ref: Ref | null): Work {

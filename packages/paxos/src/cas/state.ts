@@ -2,15 +2,15 @@ import type { Output, Random, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import type { Ballot } from '../ballot.js';
-import type { CasMembersChange } from './changing.js';
 import type { CheckedGroup } from './group.js';
 import type { CasMember, CasMembers } from './members.js';
+import type { CasMembersChange } from './membership-change.js';
 import type { CasPart } from './message.js';
 import type { CasSettings } from './options.js';
 import type { CasRecord } from './record.js';
 import type { CasRequest } from './request.js';
+import type { CasAnswer, CasTypes } from './types.js';
 import { type CasVote, isSameValue } from './vote.js';
-import type { CasAnswer, CasTypes } from './words.js';
 
 export type Outputs = Output<CasTypes>[];
 

@@ -7,7 +7,7 @@ import type { Vote } from '../choose.js';
 import type { PaxosMessage } from '../message.js';
 import { replay } from '../replay.js';
 import type { Saved } from '../state.js';
-import { SPELLING, type Spelling } from './spelling.js';
+import { SPELLING, type Spelling } from './versioned-codec.js';
 
 const asItIs: Rename = (id) => id;
 

@@ -35,7 +35,7 @@ import { CAS_OPTION_NAMES, CAS_SUGGESTIONS, type CasOptions, withDefaults } from
 import { casPaxos } from '../cas/protocol.js';
 import { encodeRequest } from '../cas/request.js';
 import { mayVote } from '../cas/state.js';
-import type { CasAnswer, CasChangeAnswer, CasEvent, CasTypes } from '../cas/words.js';
+import type { CasAnswer, CasChangeAnswer, CasEvent, CasTypes } from '../cas/types.js';
 import { pickOptions } from '../option-checks.js';
 import { callOptions, closeOptions } from './call-options.js';
 import { NO_MACHINE } from './no-machine.js';

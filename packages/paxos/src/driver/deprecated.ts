@@ -1,5 +1,5 @@
 /** Deprecated names of `@dsys/paxos/driver`. */
-import { type RestoreTarget, restoreLog, restoreRegisters } from './founding.js';
+import { type RestoreTarget, restoreLog, restoreRegisters } from './restore.js';
 
 /** @deprecated Use {@link restoreLog}. */
 export const foundLog: typeof restoreLog = restoreLog;

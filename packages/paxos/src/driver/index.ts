@@ -19,7 +19,6 @@ export {
   type RegisterBackupResult,
 } from './cas-register.js';
 export { foundLog, foundRegisters, type LogFounder } from './deprecated.js';
-export { type RestoreTarget, restoreLog, restoreRegisters } from './founding.js';
 export {
   type MultiPaxosBackupResult,
   type MultiPaxosChangeResult,
@@ -41,4 +40,5 @@ export {
   type PaxosNodeOptions,
   type PaxosStatus,
 } from './paxos-node.js';
+export { type RestoreTarget, restoreLog, restoreRegisters } from './restore.js';
 export type { VotingDisabledEvent } from './voting-disabled.js';

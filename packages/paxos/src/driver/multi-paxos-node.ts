@@ -22,19 +22,19 @@ import type { Ballot } from '../ballot.js';
 import { encodeLogBackupHead } from '../multi/backup.js';
 import type { MultiPaxosCore } from '../multi/core.js';
 import type { LogSnapshot } from '../multi/entry.js';
-import { isBehind } from '../multi/following.js';
+import { isBehind } from '../multi/follower.js';
 import { type FirstMember, LOG_GROUP_NAMES, type MultiPaxosGroup } from '../multi/group.js';
-import { hasRoom } from '../multi/leading.js';
+import { hasRoom } from '../multi/leader.js';
 import { type LogMembers, partsOf } from '../multi/members.js';
 import { newestEra } from '../multi/membership.js';
 import { LOG_OPTION_NAMES, LOG_SUGGESTIONS, type MultiPaxosOptions, withDefaults } from '../multi/options.js';
 import { multiPaxos } from '../multi/protocol.js';
 import { type LogState, mayLead } from '../multi/state.js';
-import type { LogRole, LogTarget, MultiPaxosAnswer, MultiPaxosEvent, MultiPaxosTypes } from '../multi/words.js';
+import type { LogRole, LogTarget, MultiPaxosAnswer, MultiPaxosEvent, MultiPaxosTypes } from '../multi/types.js';
 import { pickOptions } from '../option-checks.js';
 import { callOptions } from './call-options.js';
+import { fitting, withinParts } from './size-limits.js';
 import { copyTarget } from './targets.js';
-import { fitting, withinParts } from './within-parts.js';
 
 /** The name of the log; this node's id, parts, and settings. Its members are on its disk, or a leader names them. */
 export interface MultiPaxosRestartOptions

@@ -21,7 +21,7 @@ import { pickOptions } from '../option-checks.js';
 import { PAXOS_OPTION_NAMES, PAXOS_SUGGESTIONS, type PaxosOptions, withDefaults } from '../options.js';
 import { paxos } from '../protocol.js';
 import { mayVote } from '../state.js';
-import type { PaxosEvent, PaxosTypes } from '../words.js';
+import type { PaxosEvent, PaxosTypes } from '../types.js';
 import { callOptions, closeOptions } from './call-options.js';
 import { NO_MACHINE } from './no-machine.js';
 import { onVotingDisabled, type VotingDisabledEvent } from './voting-disabled.js';

@@ -1,7 +1,7 @@
 /** The members that a caller asks for, as of the call: the core reads them a turn later, when the caller may have changed its lists. */
 import { outOfRange, requireOptions } from '@dsys/codec';
 import { type CasTarget, checkVoters } from '../cas/members.js';
-import type { LogTarget } from '../multi/words.js';
+import type { LogTarget } from '../multi/types.js';
 
 /** A checked copy of a target for registers. Throws `RangeError` or `TypeError` naming the option. */
 export function checkTarget(target: CasTarget): CasTarget {

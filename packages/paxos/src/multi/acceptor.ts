@@ -9,11 +9,11 @@ import { type Ballot, compareBallots } from '../ballot.js';
 import { MAX_SLOTS } from './codec/limits.js';
 import { advanceStored } from './durability.js';
 import { type SlotEntry, sizeOf } from './entry.js';
-import { hasLeader, hearLeader, joinBallot, waitAnew } from './following.js';
+import { hasLeader, hearLeader, joinBallot, waitAnew } from './follower.js';
 import { erasBehind, isVoterIn } from './members.js';
 import { learnFounders, newestEra } from './membership.js';
 import type { Accept, LeadersMessage, LogMessage } from './message.js';
-import { send } from './saying.js';
+import { send } from './send.js';
 import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs, type Written } from './state.js';
 
 type Prepare = Extract<LogMessage, { type: 'prepare' }>;

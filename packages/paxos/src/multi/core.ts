@@ -2,38 +2,39 @@
  * A node of a log that Paxos keeps (Paxos Made Simple §3). Each slot of the log is a decision of its own, and all share one first
  * phase: a leader that a quorum has promised its ballot proposes in every slot, also in those to come.
  *
- *     electing.ts       the first phase, and the slots that earlier leaders have left
- *     leading.ts        commands, heartbeats, and the end of a leadership
- *     feeding.ts        the leader's half of the second phase, and when a slot is chosen
+ *     phase1.ts       the first phase, and the slots that earlier leaders have left
+ *     leader.ts        commands, heartbeats, and the end of a leadership
+ *     replication.ts        the leader's half of the second phase, and when a slot is chosen
  *     acceptor.ts       promises and votes
- *     following.ts      the ballot in which a node takes part, and its leader
+ *     follower.ts      the ballot in which a node takes part, and its leader
  *     members.ts        the nodes that decide, slot by slot
  *     membership.ts     learning who they are
- *     changing.ts       changing them
- *     transferring.ts   handing leadership over
+ *     membership-change.ts       changing them
+ *     leadership-transfer.ts   handing leadership over
  *     applying.ts       chosen values on their way to the state machine
- *     reading.ts        reads without a slot
+ *     reads.ts        reads without a slot
  *     snapshotting.ts   snapshots taken, sent and received
  *     durability.ts     what is on disk, and on its way there
  *
- * Comments cite pitfalls by number, such as (P20): `test/museum.ts` of this package lists them.
+ * Comments cite pitfalls by number, such as (P20): `test/mutants.ts` of this package lists them.
  */
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { onAccept, onPrepare, speak } from './acceptor.js';
 import { applyChosen } from './applying.js';
-import { cancelChange, changeMembers, settleMembers } from './changing.js';
 import { onPersisted, onRefused as onWriteRefused, persistChanges } from './durability.js';
-import { ask, maybeLead, onBehind, onElectionTimeout, onPromise, onRefused } from './electing.js';
-import { choose, onAccepted, onSnapshotRead } from './feeding.js';
 import { fingerprintState } from './fingerprint.js';
-import { answerUnknown, onLeaderTimeout, propose } from './leading.js';
-import { endLease } from './leasing.js';
+import { answerUnknown, onLeaderTimeout, propose } from './leader.js';
+import { followTransfer, onHandOver, transfer } from './leadership-transfer.js';
+import { endLease } from './leases.js';
 import { partsOf } from './members.js';
 import { learnEras, sayPeers } from './membership.js';
+import { cancelChange, changeMembers, settleMembers } from './membership-change.js';
 import type { LogMessage } from './message.js';
-import { hearQuestion, onRead, onReadable, onReadTimeout, readDeadline, serveReads } from './reading.js';
+import { ask, maybeLead, onBehind, onElectionTimeout, onPromise, onRefused } from './phase1.js';
+import { hearQuestion, onRead, onReadable, onReadTimeout, readDeadline, serveReads } from './reads.js';
+import { choose, onAccepted, onSnapshotRead } from './replication.js';
 import {
   maybeInstall,
   maybeTakeSnapshot,
@@ -43,9 +44,8 @@ import {
   takeSnapshot,
 } from './snapshotting.js';
 import { cloneState, type LogState, type Outputs } from './state.js';
-import { followTransfer, onHandOver, transfer } from './transferring.js';
+import type { MultiPaxosTypes } from './types.js';
 import { speakInVersion } from './versions.js';
-import type { MultiPaxosTypes } from './words.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
 export class MultiPaxosCore implements CoreOf<MultiPaxosTypes> {

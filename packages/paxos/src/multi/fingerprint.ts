@@ -8,7 +8,7 @@ import type { StoredRecord } from '@dsys/wal';
 import type { Ballot } from '../ballot.js';
 import { hex, shownBallot } from '../codec/fingerprints.js';
 import { decodeChange } from './codec/members.js';
-import { LOG_SPELLING, type LogSpelling } from './codec/spelling.js';
+import { LOG_SPELLING, type LogSpelling } from './codec/versioned-codec.js';
 import type { LogSnapshot, SlotEntry } from './entry.js';
 import { diskOf, type Era, type LogMember, type LogMembers } from './members.js';
 import type { LogMessage } from './message.js';

@@ -32,4 +32,4 @@ export type {
   MultiPaxosInput,
   MultiPaxosTypes,
   Refused,
-} from './words.js';
+} from './types.js';

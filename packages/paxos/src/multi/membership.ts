@@ -2,7 +2,7 @@
 import type { NodeId } from '@dsys/transport';
 import { decodeChange } from './codec/members.js';
 import type { LogSnapshot } from './entry.js';
-import { endLease } from './leasing.js';
+import { endLease } from './leases.js';
 import { type Era, erasBehind, inForceAt, type LogMember, memberIn, withEra } from './members.js';
 import type { Accept } from './message.js';
 import type { LogState, Outputs } from './state.js';

@@ -1,10 +1,10 @@
 import { resolveOptions } from '@dsys/codec';
 import { inPieces, type Protocol } from '@dsys/core';
-import { LOG_SPELLING, type LogSpelling } from './codec/spelling.js';
+import { LOG_SPELLING, type LogSpelling } from './codec/versioned-codec.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
 import { checkGroup, LOG_GROUP_NAMES, type MultiPaxosGroup } from './group.js';
 import { recovering } from './recover.js';
-import type { MultiPaxosTypes } from './words.js';
+import type { MultiPaxosTypes } from './types.js';
 
 /**
  * A replicated log kept by Paxos, as a value: for `@dsys/sim`, `@dsys/check`, and drivers of your own. `MultiPaxosNode` of `/driver`

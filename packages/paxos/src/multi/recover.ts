@@ -11,18 +11,18 @@ import {
 import type { StoredRecord } from '@dsys/wal';
 import { FIRST_VERSION } from '../version.js';
 import { advanceAgreed } from './acceptor.js';
-import type { LogSpelling } from './codec/spelling.js';
+import type { LogSpelling } from './codec/versioned-codec.js';
 import { MultiPaxosCore, settle } from './core.js';
-import { waitAnew } from './following.js';
+import { waitAnew } from './follower.js';
 import { type Group, identityOf } from './group.js';
-import { silentUntil } from './leasing.js';
+import { silentUntil } from './leases.js';
 import { diskOf, inForceAt, isVoterIn } from './members.js';
 import { learnEras } from './membership.js';
 import { type MultiPaxosOptions, withDefaults } from './options.js';
 import { type Past, replaying } from './replay.js';
 import { SlotLog } from './slot-log.js';
 import type { LogState, Outputs } from './state.js';
-import type { MultiPaxosTypes } from './words.js';
+import type { MultiPaxosTypes } from './types.js';
 
 /**
  * The log on this disk is sound, and something else is missing. Either the state machine has more than the log, which is then an older copy

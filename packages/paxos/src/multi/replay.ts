@@ -3,7 +3,7 @@ import { type Identity, inOneGo, OtherLog } from '@dsys/core';
 import type { Position, StoredRecord } from '@dsys/wal';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { NewerDisk } from '../replay.js';
-import { LOG_SPELLING, type LogSpelling } from './codec/spelling.js';
+import { LOG_SPELLING, type LogSpelling } from './codec/versioned-codec.js';
 import { addMark } from './durability.js';
 import type { LogSnapshot, SlotEntry } from './entry.js';
 import type { LogMembers } from './members.js';

@@ -16,11 +16,11 @@ import type { SnapshotInfo } from '@dsys/wal';
 import { isFromLeader, sayAccepted } from './acceptor.js';
 import { TERM } from './codec/snapshot.js';
 import type { LogSnapshot } from './entry.js';
-import { keptIndex } from './feeding.js';
-import { answerUnknown } from './leading.js';
+import { answerUnknown } from './leader.js';
 import { erasBehind } from './members.js';
 import { learnSnapshotEras } from './membership.js';
 import type { LogMessage } from './message.js';
+import { keptIndex } from './replication.js';
 import { isPromiseDurable, type LogState, type Outputs, snapshotIndexOf } from './state.js';
 
 /** Takes a snapshot when enough was applied since the last one. */

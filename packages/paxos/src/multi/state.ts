@@ -7,7 +7,7 @@ import type { LogSnapshot, SlotEntry } from './entry.js';
 import { type Era, erasBehind, isVoterIn, type LogMembers } from './members.js';
 import type { LogSettings } from './options.js';
 import type { SlotLog } from './slot-log.js';
-import type { LogRole, MultiPaxosTypes } from './words.js';
+import type { LogRole, MultiPaxosTypes } from './types.js';
 
 export type Outputs = Output<MultiPaxosTypes>[];
 
@@ -246,7 +246,7 @@ export interface LogState extends Keeper<LogSnapshot>, Receiver<LogSnapshot>, Se
   leader: NodeId | null;
   heardAt: number;
   heardRound: number;
-  /** This acceptor promises nothing before: see `leasing.ts`. */
+  /** This acceptor promises nothing before: see `leases.ts`. */
   readonly silentUntil: number;
   /** The highest round of a ballot that was heard of. */
   ballotRound: number;

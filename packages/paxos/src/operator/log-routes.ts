@@ -11,7 +11,7 @@ import {
 } from '@dsys/core/operator';
 import type { StorageStatus } from '@dsys/wal';
 import type { MultiPaxosHealth, MultiPaxosNode, MultiPaxosStatus } from '../driver/multi-paxos-node.js';
-import type { LogTarget } from '../multi/words.js';
+import type { LogTarget } from '../multi/types.js';
 import { isSameMembers } from './same-members.js';
 
 /** The answer of a `MultiPaxosNode` to `GET status`: plain data, to which later releases may add. */

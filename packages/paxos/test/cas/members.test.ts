@@ -1,6 +1,6 @@
-/** Members of registers change, by hand. The numbers are those of the bug museum: `test/cas/museum.ts` has a mutant for each. */
+/** Members of registers change, by hand. The numbers are those of the bug museum: `test/cas/mutants.ts` has a mutant for each. */
 import { expect, test } from 'vitest';
-import { begun, changed, eraOf, NEW, OLD, until } from './members-by-hand.js';
+import { begun, changed, eraOf, NEW, OLD, until } from './members-harness.js';
 
 test('three nodes are replaced by three others, which have all keys', () => {
   const hand = begun();

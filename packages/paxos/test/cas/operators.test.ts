@@ -1,6 +1,6 @@
 /** Operators who change the members of registers: changes that can't be, are asked for twice, or lose their node. */
 import { expect, test } from 'vitest';
-import { begun, eraOf, NEW, OLD, until } from './members-by-hand.js';
+import { begun, eraOf, NEW, OLD, until } from './members-harness.js';
 
 test('a change to members that could not decide does not begin', () => {
   const hand = begun({ requestTimeoutMs: 1_000 });

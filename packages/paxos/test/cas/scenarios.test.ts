@@ -1,8 +1,8 @@
-/** The traps of CASPaxos, by hand. The numbers are those of the bug museum: `test/cas/museum.ts` has a mutant for each. */
+/** The traps of CASPaxos, by hand. The numbers are those of the bug museum: `test/cas/mutants.ts` has a mutant for each. */
 import { expect, test } from 'vitest';
+import { newTurn, sendParts } from '../../src/cas/batch.js';
 import type { CasState } from '../../src/cas/state.js';
-import { newTurn, sendParts } from '../../src/cas/turn.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 /** The register `a` has the value 1 on all nodes, by n1. */
 function begun(...given: ConstructorParameters<typeof Hand>): Hand {

@@ -1,7 +1,7 @@
 /** Followers that come back to a leader that knows them from before. */
 import { expect, test } from 'vitest';
-import { isBehind } from '../../src/multi/following.js';
-import { Hand } from './hand.js';
+import { isBehind } from '../../src/multi/follower.js';
+import { Hand } from './harness.js';
 
 /** The commands a and b by the leader n1; then n2 leads, and hears from n3 that it has both. */
 function succeeded(): Hand {

@@ -1,7 +1,7 @@
 /** Disks that have lost records which others count on. */
 import { expect, test } from 'vitest';
 import { type MultiPaxosCore, multiPaxos } from '../../src/index.js';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 /** The leader n1 has chosen a, and b with n2 alone. Then the disk of n2 has lost all but its first record. */
 function damaged(): Hand {

@@ -1,6 +1,6 @@
 /** A leader that can keep nothing more, while others can. */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 test('a leader whose disk stays full makes way for a node that has room', () => {
   const hand = new Hand();

@@ -1,6 +1,6 @@
 /** Reads by a lease, and all that ends one. The election timeout is 300 ms, and so is a lease, less a tenth. */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 /** The leader n1 has a lease from now on. */
 function leased(): Hand {

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { SlotEntry } from '../../src/index.js';
 import { encodeRecords, RECORD_BYTES } from '../../src/multi/codec/records.js';
-import { hasRoom } from '../../src/multi/leading.js';
-import { Hand } from './hand.js';
+import { hasRoom } from '../../src/multi/leader.js';
+import { Hand } from './harness.js';
 
 test('a record of recovered votes is no larger than others, however long the names of nodes are', () => {
   const ballot = { round: 2, incarnation: 1, boot: 1, id: 'n'.repeat(255) };

@@ -1,6 +1,6 @@
 /** A burst of reads. Each is a step of its own, so a step that looked at all waiting reads would hold the node up for minutes. */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const WAITING = 1_000;
 

@@ -1,6 +1,6 @@
-/** The traps of members that change, by hand. `test/multi/museum.ts` has a mutant for each. */
+/** The traps of members that change, by hand. `test/multi/mutants.ts` has a mutant for each. */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 const OLD = ['n1', 'n2', 'n3'];
 const NEW = ['n4', 'n5', 'n6'];

@@ -1,6 +1,6 @@
 /** Promises of many pages, over slow links. */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 test('P22: an acceptor doesn’t stand while a candidate still reads its pages', () => {
   const hand = new Hand(undefined, { appendBytes: 100 });

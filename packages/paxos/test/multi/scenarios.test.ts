@@ -1,10 +1,10 @@
 /**
- * The traps of a log that Paxos keeps, by hand. The numbers are those of the bug museum: `test/multi/museum.ts` has a mutant for
+ * The traps of a log that Paxos keeps, by hand. The numbers are those of the bug museum: `test/multi/mutants.ts` has a mutant for
  * each.
  */
 import { expect, test } from 'vitest';
 import type { LogMessage } from '../../src/index.js';
-import { CHECKSUM, Hand } from './hand.js';
+import { CHECKSUM, Hand } from './harness.js';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const counted = (members: readonly string[], needed: number) => ({ kind: 'counted', members, needed }) as const;

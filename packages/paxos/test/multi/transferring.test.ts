@@ -1,6 +1,6 @@
 /** Handing leadership over. The election timeout is 300 ms. */
 import { expect, test } from 'vitest';
-import { Hand } from './hand.js';
+import { Hand } from './harness.js';
 
 /** The leader n1 has a command that n3 has not heard of. */
 function begun(): Hand {

@@ -13,13 +13,13 @@ import { type Cluster, checkCluster, type PbftCluster, primaryOf } from '../clus
 import { encodeRequest } from '../codec/messages.js';
 import { SigningKey } from '../keys/index.js';
 import type { Request } from '../message.js';
+import { decodeOutcome } from '../reply-cache/results.js';
 import { requestText } from '../statement.js';
-import { decodeOutcome } from '../table/results.js';
-import { Ending } from './ending.js';
+import { Ending } from './cancellation.js';
 import { lastTimestampIn, medianReply, PROBE_TIMESTAMP } from './probe.js';
 import { Tally } from './tally.js';
 import { Timestamps } from './timestamps.js';
-import { decodeReply, type Reply } from './words.js';
+import { decodeReply, type Reply } from './wire-format.js';
 
 /** How a client is opened. */
 export interface PbftClientOptions {

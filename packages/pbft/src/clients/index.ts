@@ -6,5 +6,5 @@
  * @module
  */
 export type { Proposed, RequestOptions } from '@dsys/core/clients';
+export { type Introduction, introduction } from './auth-token.js';
 export { PbftClient, type PbftClientOptions } from './client.js';
-export { type Introduction, introduction } from './introduction.js';

@@ -1,7 +1,7 @@
 /**
  * Up to `f` replicas may lie, so a client believes what `f + 1` say alike: one of them is honest (PBFT §4.1).
  */
-import type { Reply } from './words.js';
+import type { Reply } from './wire-format.js';
 
 /** The answers to one request, each replica's last. */
 export class Tally {

@@ -33,8 +33,8 @@ import {
   wrongType,
 } from '@dsys/codec';
 import type { Cluster } from '../cluster.js';
-import { isSmall, Lately, placeOf } from '../lately.js';
 import type { NewView, PbftMessage, Request, ViewChange } from '../message.js';
+import { isSmall, Lately, placeOf } from '../object-cache.js';
 import * as f from './fields.js';
 import { MAX_CHUNK_BYTES, MAX_SEQUENCE, VERSION } from './limits.js';
 

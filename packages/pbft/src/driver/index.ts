@@ -1,11 +1,12 @@
 /**
  * PBFT in a service: `PbftNode` is one replica, over any transport and storage, and `answerClients` its door.
  *
- * Start reading at `pbft-node.ts`, then `guard.ts` for what is signed and verified, and `verifiers.ts` for where.
+ * Start reading at `pbft-node.ts`, then `authenticator.ts` for what is signed and verified, and `verifiers.ts` for where.
  *
  * @module
  */
-export { type AnswerOptions, answerClients } from './answering.js';
+
 export type { Clients } from './client-keys.js';
-export type { PbftHealth, PbftHealthReason, PbftStatus } from './condition.js';
+export { type AnswerOptions, answerClients } from './client-server.js';
+export type { PbftHealth, PbftHealthReason, PbftStatus } from './health.js';
 export { PbftNode, type PbftNodeEvents, type PbftNodeOptions, type RequestResult, WrongKey } from './pbft-node.js';

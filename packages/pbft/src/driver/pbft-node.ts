@@ -11,7 +11,7 @@ import {
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
-import { isIntroduced } from '../clients/introduction.js';
+import { isIntroduced } from '../clients/auth-token.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
 import { decodeRequest } from '../codec/messages.js';
 import type { PbftCore } from '../core.js';
@@ -20,13 +20,13 @@ import { SigningKey } from '../keys/index.js';
 import type { Request } from '../message.js';
 import { type PbftOptions, withDefaults } from '../options.js';
 import { pbft } from '../protocol.js';
+import { withClients } from '../reply-cache/with-clients.js';
 import { requestText } from '../statement.js';
-import { withClients } from '../table/with-clients.js';
-import type { PbftAnswer, PbftEvent, PbftWords } from '../words.js';
-import { Claims } from './claims.js';
+import type { PbftAnswer, PbftEvent, PbftWords } from '../types.js';
+import { PbftGuard } from './authenticator.js';
 import { ClientKeys, type Clients } from './client-keys.js';
-import { healthOf, type PbftHealth, type PbftStatus, statusOf } from './condition.js';
-import { PbftGuard } from './guard.js';
+import { healthOf, type PbftHealth, type PbftStatus, statusOf } from './health.js';
+import { Claims } from './signature-cache.js';
 import { checkSizes } from './sizes.js';
 import { Verifiers } from './verifiers.js';
 

@@ -14,7 +14,7 @@ import {
   probes,
   type Routes,
 } from '@dsys/core/operator';
-import type { PbftHealth, PbftStatus } from '../driver/condition.js';
+import type { PbftHealth, PbftStatus } from '../driver/health.js';
 import type { PbftNode } from '../driver/pbft-node.js';
 
 /** The answer to `GET status`: plain data, to which later releases may add. */

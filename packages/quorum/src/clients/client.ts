@@ -23,10 +23,17 @@ import {
   type QuorumMap,
   type QuorumSet,
   setOf,
-} from '../driver/merging.js';
+} from '../driver/crdt-handles.js';
 import type { GetOptions, GetResult, PutOptions, PutResult } from '../driver/requests.js';
-import type { MergingRule } from '../ranges.js';
-import { type ClientWords, decodeNodes, NODES_QUESTION, type StoreAnswer, type StoreRequest, WORDS } from './words.js';
+import type { MergingRule } from '../prefix-config.js';
+import {
+  type ClientWords,
+  decodeNodes,
+  NODES_QUESTION,
+  type StoreAnswer,
+  type StoreRequest,
+  WORDS,
+} from './wire-format.js';
 
 /** How a client is opened. */
 export interface StoreClientOptions {

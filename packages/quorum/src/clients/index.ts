@@ -7,4 +7,4 @@
  * @module
  */
 export { openStore, RequestRefused, type StoreClient, type StoreClientOptions } from './client.js';
-export { forClients } from './door.js';
+export { forClients } from './handler.js';

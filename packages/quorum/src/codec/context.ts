@@ -7,7 +7,7 @@
  */
 import { ByteReader, ByteWriter, readU8, readU32, writeU8, writeU32 } from '@dsys/codec';
 import { xxh32 } from '@dsys/hash';
-import type { Dot } from '../versions.js';
+import type { Dot } from '../version-vector.js';
 import { readDots, writeDots } from './fields.js';
 import { VERSION } from './limits.js';
 

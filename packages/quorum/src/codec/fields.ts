@@ -38,7 +38,7 @@ import { MAX_ID_BYTES } from '@dsys/transport';
 import { MAX_WEIGHT, markOf, type QuorumMember, type RingPlan } from '../cluster.js';
 import type { Fence } from '../message.js';
 import type { KeyRecord, Ticket } from '../record.js';
-import { compareDots, type Dot, isSeen, type Sibling } from '../versions.js';
+import { compareDots, type Dot, isSeen, type Sibling } from '../version-vector.js';
 import {
   MAX_COUNT,
   MAX_KEY_BYTES,

@@ -6,9 +6,9 @@ import type { Collected } from '../disk-record.js';
 import type { QuorumMessage, Said } from '../message.js';
 import type { KeyRecord } from '../record.js';
 import { replay } from '../replay.js';
-import type { Rings } from '../rings.js';
-import { type Dot, renamed } from '../versions.js';
-import { SPELLING, type Spelling } from './spelling.js';
+import type { Rings } from '../ring-transition.js';
+import { type Dot, renamed } from '../version-vector.js';
+import { SPELLING, type Spelling } from './versioned-codec.js';
 
 const asItIs: Rename = (id) => id;
 

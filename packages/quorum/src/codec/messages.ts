@@ -19,7 +19,7 @@
  *     14 move       ticket │ key │ record
  *     15 lacks      ticket │ keys, as in `want`
  *
- * So a node refuses the frames of another cluster, and those of another ring: see `rings.ts`.
+ * So a node refuses the frames of another cluster, and those of another ring: see `ring-transition.ts`.
  */
 import {
   ByteReader,
@@ -50,9 +50,9 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import type { Placement } from '../cluster.js';
+import { FAN_OUT } from '../merkle-tree.js';
 import type { KeyDigest, PlacedSum, QuorumMessage, Said } from '../message.js';
-import type { Place } from '../rings.js';
-import { FAN_OUT } from '../tree.js';
+import type { Place } from '../ring-transition.js';
 import {
   readCount,
   readDots,

@@ -32,7 +32,7 @@ import {
 import { readIdentity, writeIdentity } from '@dsys/core';
 import type { RingPlan } from '../cluster.js';
 import type { Memory, QuorumRecord } from '../disk-record.js';
-import { REST, type Rings, STEPS } from '../rings.js';
+import { REST, type Rings, STEPS } from '../ring-transition.js';
 import {
   readCount,
   readFences,

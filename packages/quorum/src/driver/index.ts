@@ -5,7 +5,7 @@
  *
  * @module
  */
-export { foundStore, type StoreFounder } from './founding.js';
+
 export type {
   ChangeOptions,
   QuorumCounter,
@@ -13,7 +13,7 @@ export type {
   QuorumSet,
   ReadOptions,
   ReadResult,
-} from './merging.js';
+} from './crdt-handles.js';
 export {
   QuorumNode,
   type QuorumNodeEvents,
@@ -30,3 +30,4 @@ export type {
   PutResult,
   QuorumBackupResult,
 } from './requests.js';
+export { foundStore, type StoreFounder } from './restore.js';

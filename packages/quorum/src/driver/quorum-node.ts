@@ -20,14 +20,14 @@ import { decodeContext, encodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
 import type { QuorumCore } from '../core.js';
 import { type QuorumOptions, withDefaults } from '../options.js';
+import { checkNodesSuffice, copiesOf, isMerging, type MergingRule, ruleOf } from '../prefix-config.js';
 import { quorumWithRefill } from '../protocol.js';
-import { checkNodesSuffice, copiesOf, isMerging, type MergingRule, ruleOf } from '../ranges.js';
 import { isDeleted, mostRecordBytes } from '../record.js';
 import { describeRefill, isRefilling } from '../refill.js';
 import { hintCountOf } from '../replica.js';
-import { isServing, REST, type RingStep, STEPS } from '../rings.js';
+import { isServing, REST, type RingStep, STEPS } from '../ring-transition.js';
 import { nameOf, type QuorumState } from '../state.js';
-import type { QuorumEvent, QuorumWords } from '../words.js';
+import type { QuorumEvent, QuorumWords } from '../types.js';
 import {
   counterOf,
   type Found,
@@ -37,7 +37,7 @@ import {
   type QuorumMap,
   type QuorumSet,
   setOf,
-} from './merging.js';
+} from './crdt-handles.js';
 import type {
   ChangeNodesOptions,
   ChangeNodesResult,

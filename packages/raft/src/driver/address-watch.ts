@@ -1,8 +1,8 @@
 import type { Driver, Log } from '@dsys/core/driver';
+import { addressTrouble } from '../addresses.js';
 import type { Configuration } from '../configuration.js';
 import type { RaftCore } from '../core.js';
-import { addressTrouble } from '../reach.js';
-import type { RaftWords } from '../words.js';
+import type { RaftWords } from '../types.js';
 
 /** Says in the log when members can't reach one another at their addresses: at the start, and when members change. */
 export function watchAddresses(driver: Driver<RaftWords>, log: Log | undefined): void {

@@ -6,10 +6,9 @@
  * @module
  */
 export type { ProposeOptions, ReadResult } from '@dsys/core/driver';
-export type { BackupResult } from './backing-up.js';
-export { AlreadyBegun, NotBegun } from './beginning.js';
-export type { RaftHealth, RaftHealthReason, RaftHealthWarning, RaftStatus } from './condition.js';
-export { foundCluster, WrongSnapshot } from './founding.js';
+export type { BackupResult } from './backup.js';
+export { AlreadyBegun, NotBegun } from './errors.js';
+export type { RaftHealth, RaftHealthReason, RaftHealthWarning, RaftStatus } from './health.js';
 export type { BootstrapOptions, FirstMember, RestartOptions } from './options.js';
 export {
   type ChangeResult,
@@ -20,3 +19,4 @@ export {
   type RaftNodeEvents,
   type TransferResult,
 } from './raft-node.js';
+export { foundCluster, WrongSnapshot } from './restore.js';

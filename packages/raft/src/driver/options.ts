@@ -1,11 +1,11 @@
 import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
 import type { LogNodeOptions } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
+import { toldAddress } from '../addresses.js';
 import type { Configuration, Member } from '../configuration.js';
+import type { Target } from '../membership-plan.js';
 import { type RaftGroup, type RaftOptions, withDefaults } from '../options.js';
-import { toldAddress } from '../reach.js';
-import type { Target } from '../target.js';
-import type { RaftWords } from '../words.js';
+import type { RaftWords } from '../types.js';
 
 /** A node that has run before needs its id, its parts, and the options of `raft` for tuning. Its members are on its disk. */
 export interface RestartOptions

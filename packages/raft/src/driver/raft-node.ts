@@ -12,16 +12,16 @@ import {
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
 import type { RaftCore } from '../core.js';
-import { hasRoom } from '../leading.js';
+import { hasRoom } from '../leader.js';
+import type { Target } from '../membership-plan.js';
 import type { RaftOptions } from '../options.js';
 import { raft } from '../protocol.js';
-import type { Target } from '../target.js';
-import type { RaftAnswer, RaftEvent, RaftWords } from '../words.js';
+import type { RaftAnswer, RaftEvent, RaftWords } from '../types.js';
 import { watchAddresses } from './address-watch.js';
-import { type BackupResult, backUp } from './backing-up.js';
-import { AlreadyBegun, NotBegun } from './beginning.js';
-import { type RaftHealth, type RaftStatus, statusOf, withLeader } from './condition.js';
-import { drawNumber } from './drawing.js';
+import { type BackupResult, backUp } from './backup.js';
+import { drawNumber } from './cluster-uid.js';
+import { AlreadyBegun, NotBegun } from './errors.js';
+import { type RaftHealth, type RaftStatus, statusOf, withLeader } from './health.js';
 import {
   type BootstrapOptions,
   entryBytesOf,

@@ -27,7 +27,7 @@ import {
   type Routes,
 } from '@dsys/core/operator';
 import type { RaftNode } from '../driver/raft-node.js';
-import type { Target } from '../target.js';
+import type { Target } from '../membership-plan.js';
 import { operatorStatus } from './status.js';
 
 /** The face for `createServer` of `node:http` and `node:https`: `(request, response) => …`. Imports nothing of Node's. */

@@ -1,4 +1,4 @@
-import type { RaftHealth, RaftStatus } from '../driver/condition.js';
+import type { RaftHealth, RaftStatus } from '../driver/health.js';
 import type { RaftNode } from '../driver/raft-node.js';
 import type { Version } from '../version.js';
 

@@ -1,7 +1,7 @@
 /** What the paper says of terms and elections, sentence by sentence. */
 import { describe, expect, test } from 'vitest';
-import { Hand } from '../hand.js';
-import { append, matched, preVote, preVoteResult, requestVote, say, vote } from '../letters.js';
+import { Hand } from '../harness.js';
+import { append, matched, preVote, preVoteResult, requestVote, say, vote } from '../message-builders.js';
 
 /** n1 stands in term 2, and its own vote is durable. */
 function candidate(count = 3): Hand {

@@ -1,7 +1,7 @@
 /** What the paper says of logs, of commitment and of what is asked twice, sentence by sentence. */
 import { describe, expect, test } from 'vitest';
-import { Hand, sentBy } from '../hand.js';
-import { append, entry, matched, requestVote, say, termsOf } from '../letters.js';
+import { Hand, sentBy } from '../harness.js';
+import { append, entry, matched, requestVote, say, termsOf } from '../message-builders.js';
 
 function led(count = 3, options: ConstructorParameters<typeof Hand>[1] = {}): Hand {
   const hand = new Hand(count, options);

@@ -1,8 +1,8 @@
 /** What the paper says of compaction and of clients, and the thesis of reads, sentence by sentence. */
 import { describe, expect, test } from 'vitest';
 import type { SnapshotPoint } from '../../src/index.js';
-import { Hand } from '../hand.js';
-import { append, matched, say, termsOf, wholeSnapshot } from '../letters.js';
+import { Hand } from '../harness.js';
+import { append, matched, say, termsOf, wholeSnapshot } from '../message-builders.js';
 
 const SNAPSHOT = new TextEncoder().encode('a\nb');
 

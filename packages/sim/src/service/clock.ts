@@ -1,5 +1,5 @@
 import { outOfRange } from '@dsys/codec';
-import { Agenda } from '../agenda.js';
+import { Agenda } from '../event-queue.js';
 
 /** A timer that was set. */
 export interface Timer {

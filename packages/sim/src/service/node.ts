@@ -1,7 +1,7 @@
 /** One node of a world of services: a disk and a clock that outlive crashes, and the life of a service on them. */
 import type { NodeId } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
-import { type DiskHarm, harmDisk } from '../disk-harm.js';
+import { type DiskHarm, harmDisk } from '../disk-faults.js';
 import type { Owed, ScheduledNode } from '../scheduled.js';
 import { firstUsAt, localMs } from '../skew.js';
 import { Life, type LifeHost } from './life.js';

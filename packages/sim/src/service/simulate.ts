@@ -16,8 +16,8 @@ import { Schedule } from '../schedule.js';
 import { type Shrinkable, type ShrinkOptions, shrinking } from '../shrink.js';
 import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
 import type { SimulationResult, TimedAction } from '../simulation-result.js';
-import { guarded } from './guard.js';
 import type { ServiceNode } from './node.js';
+import { guarded } from './sandbox.js';
 import type { ServiceSystem } from './system.js';
 import { ServiceWorld } from './world.js';
 

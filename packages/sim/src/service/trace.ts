@@ -3,16 +3,16 @@
 import type { NodeId } from '@dsys/transport';
 import type { SimAction } from '../action.js';
 import { checkHas, checkObject } from '../checked.js';
-import type { Asked } from '../ledger.js';
+import { fromOutside } from '../external-actions.js';
 import type { Frame } from '../network.js';
-import { fromOutside } from '../outside.js';
+import type { Asked } from '../operations.js';
 import { oneByOne, replaying } from '../replaying.js';
 import type { Run } from '../run.js';
 import type { TimedAction } from '../simulation-result.js';
 import { type TraceEvent, timed } from '../trace.js';
 import { VectorClocks } from '../vector-clocks.js';
-import { guarded } from './guard.js';
 import type { ServiceNode } from './node.js';
+import { guarded } from './sandbox.js';
 import type { ServiceInvariant, ServiceSystem } from './system.js';
 import { ServiceWorld, type ServiceWorldOptions } from './world.js';
 

@@ -17,17 +17,17 @@ import { checkHas } from '../checked.js';
 import { Digest } from '../digest.js';
 import { garbled } from '../garble.js';
 import type { HistoryEvent } from '../history.js';
-import { type Asked, Ledger, lineOf } from '../ledger.js';
 import { type Frame, Network } from '../network.js';
 import { happenTo } from '../node-actions.js';
+import { type Asked, Ledger, lineOf } from '../operations.js';
 import { checkAfterRecovery, checkRenamedMembers } from '../renamed.js';
 import type { Owed, ScheduledWorld } from '../scheduled.js';
 import { Tampering } from '../tamper.js';
 import { Verdict } from '../verdict.js';
 import { COMES_RIGHT, checkNodes } from '../world.js';
-import { enter, type Inside, type RealWorldError, turn } from './guard.js';
 import type { LifeHost } from './life.js';
 import { ServiceNode } from './node.js';
+import { enter, type Inside, type RealWorldError, turn } from './sandbox.js';
 import type { ServiceEvent, ServiceOutcome, ServiceSystem } from './system.js';
 
 /** How a world of services is made. */

@@ -4,7 +4,7 @@ import { checkedLimits, type Limits, optionsOrIndex, type TransportLimits } from
 import { checkNodeId } from '../node-id.js';
 import { LIMIT_NAMES, warnIfUnknown } from '../options.js';
 import type { Lane, NodeId } from '../transport.js';
-import { Row } from './row.js';
+import { Row } from './queue.js';
 import { type Host, type Link, MemoryTransport } from './transport.js';
 
 /** The limits given here are the defaults of all nodes. */

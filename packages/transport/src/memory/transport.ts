@@ -1,12 +1,12 @@
 import { assert } from '@dsys/codec';
 import type { TransportCounters, TransportEvents, WatchedTransport } from '../events.js';
 import { FrameQueue } from '../frame-queue.js';
-import { TransportStats } from '../ledger.js';
 import type { Limits } from '../limits.js';
 import { checkNodeId, checkPeers } from '../node-id.js';
 import { type OnFrame, Receiver } from '../receiver.js';
+import { TransportStats } from '../stats.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
-import type { TransportWarning } from '../trouble.js';
+import type { TransportWarning } from '../warning.js';
 
 /** The calls that a node makes to its network. */
 export interface Host {

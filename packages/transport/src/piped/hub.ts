@@ -4,17 +4,17 @@
  */
 
 import type { OptionNames } from '@dsys/codec';
-import { Claimants, Sessions } from '../claimants.js';
-import { TransportStats } from '../ledger.js';
+import { Claimants, Sessions } from '../duplicate-id.js';
 import { checkedLimits, integerWithin, type Limits, type TransportLimits } from '../limits.js';
 import { checkNodeId } from '../node-id.js';
 import { LIMIT_NAMES } from '../options.js';
 import { Receiver } from '../receiver.js';
+import { TransportStats } from '../stats.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
-import { settleLinks } from './dispute.js';
 import { Link, type LinkHost, type LinkOptions, type Pipe, type Refusal } from './link.js';
 import type { Machine } from './machine.js';
 import type { PipeReason } from './reason.js';
+import { settleLinks } from './tie-break.js';
 import type { PipeHello } from './wire.js';
 
 /** Options that all piped carriers share. */

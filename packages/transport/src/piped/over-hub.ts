@@ -1,6 +1,6 @@
 import type { TransportCounters, TransportEvents } from '../events.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
-import type { TransportWarning } from '../trouble.js';
+import type { TransportWarning } from '../warning.js';
 import type { Hub } from './hub.js';
 
 /** The methods of a piped transport that only forward to its hub. Each carrier adds its own way to make links. */

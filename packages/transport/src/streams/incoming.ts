@@ -1,4 +1,4 @@
-import { CallError } from '../calls/failure.js';
+import { CallError } from '../rpc/failure.js';
 
 /** Waiting chunks are joined up to this size. A small chunk alone would hold many times its bytes in memory. */
 const JOINED_BYTES = 4096;

@@ -26,8 +26,8 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import { type CallErrorCode, MAX_REASON_BYTES, TOLD } from '../calls/failure.js';
-import type { CallId } from '../calls/message.js';
+import { type CallErrorCode, MAX_REASON_BYTES, TOLD } from '../rpc/failure.js';
+import type { CallId } from '../rpc/message.js';
 
 /** Longest head of a stream, in bytes. The head says what the stream is. */
 export const MAX_STREAM_HEAD_BYTES: number = 4096;

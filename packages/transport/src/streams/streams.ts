@@ -1,9 +1,9 @@
 import { isDecodeError, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { CallError, reasonOf } from '../calls/failure.js';
-import type { CallId } from '../calls/message.js';
 import type { WatchedTransport } from '../events.js';
 import { integerWithin } from '../limits.js';
 import { checkCallback, checkTransport, checkWatch } from '../receiver.js';
+import { CallError, reasonOf } from '../rpc/failure.js';
+import type { CallId } from '../rpc/message.js';
 import type { Lane, NodeId, Transport } from '../transport.js';
 import { Incoming } from './incoming.js';
 import {

@@ -13,10 +13,10 @@
 import type { Socket } from 'node:net';
 import type { FrameQueue } from '../frame-queue.js';
 import type { Machine } from '../piped/machine.js';
-import type { ClaimOnConnection } from './claim.js';
 import { beat, FrameReader, type FrameSink, goodbye, LENGTH_BYTES, writeLength } from './frames.js';
 import type { Reason } from './reason.js';
 import { lingerThenDestroy } from './socket.js';
+import type { ClaimOnConnection } from './tie-break.js';
 
 /**
  * Frames up to this size are copied into the buffer of a write, since three writes of a socket that leave as one cost more

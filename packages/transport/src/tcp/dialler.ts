@@ -13,7 +13,7 @@ import { connect as connectTls } from 'node:tls';
 import { Backoff } from '../backoff.js';
 import type { Machine } from '../piped/machine.js';
 import type { Address } from './address.js';
-import { abandon, connectToAny } from './attempts.js';
+import { abandon, connectToAny } from './happy-eyeballs.js';
 import { encodeGreeting, type Hello } from './hello.js';
 import type { Reason } from './reason.js';
 import { awaitGreeting } from './socket.js';

@@ -4,8 +4,8 @@
  * it.
  */
 import { X509Certificate } from 'node:crypto';
-import type { TransportStats } from '../ledger.js';
 import type { Machine } from '../piped/machine.js';
+import type { TransportStats } from '../stats.js';
 import type { NodeId } from '../transport.js';
 
 const DAY_MS = 86_400_000;

@@ -8,9 +8,9 @@ import type { DropReason } from '../events.js';
 import { FrameQueue } from '../frame-queue.js';
 import type { Limits } from '../limits.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
-import { type ClaimOnConnection, type Life, settleClaim } from './claim.js';
 import type { Connection, ConnectionParts, Ending } from './connection.js';
 import type { Dialler } from './dialler.js';
+import { type ClaimOnConnection, type Life, settleClaim } from './tie-break.js';
 
 export interface LinkParts {
   readonly self: NodeId;
@@ -75,7 +75,7 @@ export class Link {
     return 'queued';
   }
 
-  /** Whether a connection may take this lane over; see `claim.ts`. */
+  /** Whether a connection may take this lane over; see `tie-break.ts`. */
   judge(candidate: ClaimOnConnection, latest: Life | null): 'take' | 'stale' | 'duplicate' {
     return settleClaim({
       self: this.parts.self,

@@ -6,7 +6,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import type { Machine } from '../piped/machine.js';
 import { type Address, formatAddress } from './address.js';
-import { Door, type DoorLimits, type Guest } from './door.js';
+import { Door, type DoorLimits, type Guest } from './admission.js';
 import { encodeGreeting, type Hello } from './hello.js';
 import type { Reason } from './reason.js';
 import { awaitGreeting, lingerThenDestroy } from './socket.js';

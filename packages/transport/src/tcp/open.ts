@@ -3,7 +3,7 @@ import { thisMachine } from '../driver/this-machine.js';
 import { warnIfUnknown } from '../options.js';
 import type { Machine } from '../piped/machine.js';
 import { parseAddress } from './address.js';
-import { Carrier } from './carrier.js';
+import { Carrier } from './context.js';
 import { settingsOf, type TcpOptions } from './settings.js';
 import type { TcpTransport } from './tcp-transport.js';
 import { TLS_OPTION_NAMES } from './tls.js';

@@ -1,9 +1,9 @@
-import { Sessions } from '../claimants.js';
+import { Sessions } from '../duplicate-id.js';
 import type { Reach } from '../reach.js';
 import type { Lane, NodeId } from '../transport.js';
 import type { Address } from './address.js';
-import { type Claim, type ClaimOnConnection, compareLives, type Life } from './claim.js';
 import type { Link } from './link.js';
+import { type Claim, type ClaimOnConnection, compareLives, type Life } from './tie-break.js';
 
 /** Another node: its address, its two lanes, and its latest life that this node has met. */
 export class Peer {
@@ -46,7 +46,7 @@ export class Peer {
     return later?.standing?.address ?? null;
   }
 
-  /** Whether a connection may take a lane over; see `claim.ts`. */
+  /** Whether a connection may take a lane over; see `tie-break.ts`. */
   judge(lane: Lane, candidate: ClaimOnConnection): 'take' | 'stale' | 'duplicate' | 'claimed-twice' {
     const ruling = this.link(lane).judge(candidate, this.latest);
     return ruling === 'take' && this.laterThan(candidate.claim) !== null ? 'claimed-twice' : ruling;

@@ -3,7 +3,7 @@ import { checkedLimits, integerWithin, type Limits, type TransportLimits } from 
 import { checkNodeId } from '../node-id.js';
 import { LIMIT_NAMES, readDuration } from '../options.js';
 import type { NodeId } from '../transport.js';
-import type { DoorLimits } from './door.js';
+import type { DoorLimits } from './admission.js';
 import { MIN_IDLE_TIMEOUT_MS, type ProtocolRange } from './hello.js';
 import type { TlsOptions } from './tls.js';
 

@@ -13,7 +13,7 @@ import { connectionCases } from './connections.js';
 import { frameCases } from './frames.js';
 import type { HarnessAbility, TransportHarness } from './harness.js';
 import { identityCases } from './identity.js';
-import { lifeCases } from './life.js';
+import { lifeCases } from './lifecycle.js';
 
 /** Promises that not every carrier can make. */
 export interface TransportCapabilities {

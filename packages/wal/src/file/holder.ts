@@ -1,6 +1,6 @@
 /**
  * Identifies the process that holds a lock, and checks whether it is still running. This process check complements the
- * socket check in `presence.ts`. It starts from the holder's pid:
+ * socket check in `owner-liveness.ts`. It starts from the holder's pid:
  *
  *     another boot of the machine                     dead
  *     this boot, our pid namespace                    alive if a process has this pid and the start time in the file;

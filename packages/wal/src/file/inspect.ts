@@ -6,8 +6,8 @@ import { walkLog } from '../format/walk.js';
 import type { SnapshotInfo } from '../snapshot.js';
 import { pathOf, readFolder, SNAPSHOTS } from './folder.js';
 import { nodeFiles } from './node-files.js';
+import { sourceOf } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
-import { sourceOf } from './survey.js';
 
 /** The contents of a log's folder, in the order in which they are found. */
 export type InspectEvent =

@@ -5,7 +5,7 @@ import type { Fault } from '../format/walk.js';
 import type { Position, StoredRecord } from '../storage.js';
 import type { FileSystem } from './filesystem.js';
 import type { Manifest } from './folder.js';
-import type { UsedSegment } from './survey.js';
+import type { UsedSegment } from './scan.js';
 
 /**
  * Reads the records `start..upTo` of a log that was found good when it was opened. A bad record is therefore damage,

@@ -1,6 +1,6 @@
 /**
  * Keeps a log to one owner. The file `lock` names the owner's process in one line of JSON, and the owner listens on a
- * socket beside it (`presence.ts`). A dead owner leaves both behind. The next process takes over only if neither the
+ * socket beside it (`owner-liveness.ts`). A dead owner leaves both behind. The next process takes over only if neither the
  * socket nor the process check (`holder.ts`) shows a live owner. Earlier releases know only the file and look for its process, so they and this release still keep each
  * other out.
  *
@@ -23,7 +23,7 @@ import { WalError } from '../errors.js';
 import { errorCode, type FileSystem, isNoRoom, readWhole, removeIfThere } from './filesystem.js';
 import { ROOM_FOR_LOCK } from './folder.js';
 import { type Holder, type Life, lifeOfListener, lifeOfProcess, parseHolder, thisProcess } from './holder.js';
-import { bePresent, isPresent, socketName } from './presence.js';
+import { bePresent, isPresent, socketName } from './owner-liveness.js';
 
 /** A lock that is held. */
 export interface Lock {

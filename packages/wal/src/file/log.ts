@@ -17,9 +17,9 @@ import { errorCode } from './filesystem.js';
 import { readRecords } from './load.js';
 import type { Site } from './open.js';
 import type { SegmentPool } from './pool.js';
+import type { Survey } from './scan.js';
 import { LogSegments } from './segments.js';
 import type { FileSnapshots } from './snapshots.js';
-import type { Survey } from './survey.js';
 import type { LogTail } from './tail.js';
 import { closed, LogWriter } from './writer.js';
 

@@ -34,8 +34,8 @@ import {
 import { FileLog } from './log.js';
 import { type Machine, thisMachine } from './machine.js';
 import { durably, SegmentPool } from './pool.js';
+import { type Survey, sourceOf, surveyLog } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
-import { type Survey, sourceOf, surveyLog } from './survey.js';
 import { LogTail, type TailOptions } from './tail.js';
 
 /** Options of `openLog`. The sizes are those of a new log. */

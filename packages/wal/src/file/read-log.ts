@@ -6,8 +6,8 @@ import { pathOf, readFolder, SNAPSHOTS } from './folder.js';
 import { readRecords } from './load.js';
 import { refuseInUse } from './lock.js';
 import { nodeFiles } from './node-files.js';
+import { sourceOf, surveyLog } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
-import { sourceOf, surveyLog } from './survey.js';
 
 /** A log that no process has open, as `openLog` would find it. */
 export interface ClosedLog {

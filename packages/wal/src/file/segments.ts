@@ -2,7 +2,7 @@ import type { SegmentFile } from '../format/walk.js';
 import type { Position } from '../storage.js';
 import type { FileLogParts } from './log.js';
 import type { OpenSegment, SegmentPool } from './pool.js';
-import type { UsedSegment } from './survey.js';
+import type { UsedSegment } from './scan.js';
 import type { Flush, LogTail } from './tail.js';
 
 /** The segments that hold the log. The tail takes new ones from the pool, and compactions give old ones back. */

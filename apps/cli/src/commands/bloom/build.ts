@@ -1,13 +1,13 @@
 import { BloomFilter } from '@dsys/bloom';
 import { Option } from 'commander';
-import { type CommandSpec, integerOption, numberOption } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT, usageError } from '../../frame/exit.js';
-import { checkOutput } from '../../frame/file.js';
-import type { KeyType } from '../../frame/key.js';
-import { keyOptions, type LinesJson, linesJson, openKeys, passedOver } from '../../frame/keys.js';
-import { readSketch, writeSketch } from '../../frame/sketch-file.js';
-import { byteSize, count, percent, plural } from '../../frame/table.js';
+import { type CommandSpec, integerOption, numberOption } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT, usageError } from '../../shared/exit.js';
+import { checkOutput } from '../../shared/file.js';
+import type { KeyType } from '../../shared/key.js';
+import { keyOptions, type LinesJson, linesJson, openKeys, passedOver } from '../../shared/keys.js';
+import { readSketch, writeSketch } from '../../shared/sketch-file.js';
+import { byteSize, count, percent, plural } from '../../shared/table.js';
 
 interface Options {
   readonly keys?: string | undefined;

@@ -1,10 +1,10 @@
 import { BloomFilter } from '@dsys/bloom';
 import { Option } from 'commander';
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT, usageError } from '../../frame/exit.js';
-import { type KeyType, keyJson, showKey } from '../../frame/key.js';
-import { keyOptions, openKeys } from '../../frame/keys.js';
-import { readSketch } from '../../frame/sketch-file.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT, usageError } from '../../shared/exit.js';
+import { type KeyType, keyJson, showKey } from '../../shared/key.js';
+import { keyOptions, openKeys } from '../../shared/keys.js';
+import { readSketch } from '../../shared/sketch-file.js';
 
 interface Options {
   readonly keys?: string | undefined;

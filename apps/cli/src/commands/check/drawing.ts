@@ -1,7 +1,7 @@
 /** Draws a verdict. */
 import { type HistoryEvent, type Model, type Operation, operationsOf, type Verdict } from '@dsys/check';
 import { layOut, type Placed, pictureOf, type Section, timeLineShape, verdictSentence } from '@dsys/drawing';
-import { count, plural } from '../../frame/table.js';
+import { count, plural } from '../../shared/table.js';
 import { witnessText } from './witness.js';
 
 /** Most operations in a drawing. More can't be made out. */

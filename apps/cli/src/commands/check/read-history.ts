@@ -1,7 +1,7 @@
 import { type HistoryEvent, parseEvent } from '@dsys/check';
-import { inputError } from '../../frame/exit.js';
-import { LineReader } from '../../frame/lines.js';
-import type { Source } from '../../frame/source.js';
+import { inputError } from '../../shared/exit.js';
+import { LineReader } from '../../shared/lines.js';
+import type { Source } from '../../shared/source.js';
 
 const MAX_BYTES = 512 * 2 ** 20;
 /** A client's value may be long, but an endless line must not fill the memory. */

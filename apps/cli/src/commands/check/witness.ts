@@ -1,7 +1,7 @@
 /** Shows a contradiction to people and to programs. */
 import type { Operation, Verdict, Witness } from '@dsys/check';
-import { showText } from '../../frame/key.js';
-import { plural } from '../../frame/table.js';
+import { showText } from '../../shared/key.js';
+import { plural } from '../../shared/table.js';
 
 const WIDTH = 44;
 

@@ -1,13 +1,13 @@
 import { HyperLogLog } from '@dsys/hll';
 import type { Command } from 'commander';
-import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT, usageError } from '../../frame/exit.js';
-import { checkOutput } from '../../frame/file.js';
-import type { KeyType } from '../../frame/key.js';
-import { type KeysRead, keyOptions, type LinesJson, linesJson, openKeys, passedOver } from '../../frame/keys.js';
-import { outOption, readSketch, writeSketch } from '../../frame/sketch-file.js';
-import { count, percent, plural } from '../../frame/table.js';
+import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT, usageError } from '../../shared/exit.js';
+import { checkOutput } from '../../shared/file.js';
+import type { KeyType } from '../../shared/key.js';
+import { type KeysRead, keyOptions, type LinesJson, linesJson, openKeys, passedOver } from '../../shared/keys.js';
+import { outOption, readSketch, writeSketch } from '../../shared/sketch-file.js';
+import { count, percent, plural } from '../../shared/table.js';
 
 interface Options {
   readonly keys?: string | undefined;

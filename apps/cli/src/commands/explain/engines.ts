@@ -7,7 +7,7 @@ import { ByteReader } from '@dsys/codec';
 import { DataSketchesHyperLogLog } from '@dsys/hll/datasketches';
 import { PostgresHyperLogLog } from '@dsys/hll/postgres';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
-import { percent } from '../../frame/table.js';
+import { percent } from '../../shared/table.js';
 import { cardinality, type Explanation, exactly, type Format } from './explanation.js';
 
 const beginsWith = (bytes: Uint8Array, text: string): boolean =>

@@ -9,7 +9,7 @@ import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCou
 import { ByteReader, openEnvelope, peekEnvelope, readString } from '@dsys/codec';
 import { Ring, type RingDialect } from '@dsys/hashring';
 import { HyperLogLog, UltraLogLog } from '@dsys/hll';
-import { percent } from '../../frame/table.js';
+import { percent } from '../../shared/table.js';
 import { dialectOf } from '../ring/dialect-names.js';
 import { cardinality, type Explanation, exactly, type Format } from './explanation.js';
 

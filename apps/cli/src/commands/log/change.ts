@@ -1,17 +1,17 @@
 /** `add`, `remove` and `replace` of the families whose nodes keep a log. */
 import { addressTrouble } from '@dsys/raft';
 import { Option } from 'commander';
-import { type CommandSpec, integerOption } from '../../frame/command.js';
-import { confirm, yesOption } from '../../frame/confirm.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../frame/operators.js';
-import { count, plural } from '../../frame/table.js';
-import { askOrThrow, refusalText, sameAgain } from './asking.js';
+import { type CommandSpec, integerOption } from '../../shared/command.js';
+import { confirm, yesOption } from '../../shared/confirm.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { count, plural } from '../../shared/table.js';
 import { facts } from './facts.js';
 import type { LogFamily } from './family.js';
 import { membershipLines, namesOf } from './members-text.js';
+import { askOrThrow, refusalText, sameAgain } from './requests.js';
 import { Change, type Member, type Members, memberOf, spare } from './target.js';
 
 interface ChangeOptions extends OperatorOptions {

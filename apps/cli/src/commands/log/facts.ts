@@ -1,4 +1,4 @@
-import type { Context } from '../../frame/context.js';
+import type { Context } from '../../shared/context.js';
 
 /** Lists facts, one a line, each with its name in bold. */
 export function facts(context: Context, lines: readonly (readonly [string, string])[]): string {

@@ -1,7 +1,7 @@
 /** The families of commands for clusters whose nodes keep a log. Their commands differ in the words alone. */
-import type { Context } from '../../frame/context.js';
-import type { LogOperators, LogStatus } from '../../frame/log-nodes.js';
-import type { OperatorOptions } from '../../frame/operators.js';
+import type { Context } from '../../shared/context.js';
+import type { LogOperators, LogStatus } from '../../shared/log-nodes.js';
+import type { OperatorOptions } from '../../shared/operators.js';
 import type { Members } from './target.js';
 
 /** The status of a node that can be asked for other members. */

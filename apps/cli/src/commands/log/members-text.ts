@@ -1,4 +1,4 @@
-import { showText } from '../../frame/key.js';
+import { showText } from '../../shared/key.js';
 import type { Member, Members } from './target.js';
 
 /** The members' ids: `n1, n2, n3`. */

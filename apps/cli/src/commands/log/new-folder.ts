@@ -4,9 +4,9 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { Storage } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 import type { Option } from 'commander';
-import { integerOption } from '../../frame/command.js';
-import { inputError, Stopped, usageError } from '../../frame/exit.js';
-import { cannotRead, syncFolder } from '../../frame/file.js';
+import { integerOption } from '../../shared/command.js';
+import { inputError, Stopped, usageError } from '../../shared/exit.js';
+import { cannotRead, syncFolder } from '../../shared/file.js';
 
 /** The log of a new node, and the way to stop its making. */
 export interface Disk {

@@ -1,9 +1,9 @@
 import { Option } from 'commander';
-import { fromBackup } from '../../frame/backup-file.js';
-import { type CommandSpec, grouped } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { byteSize, count } from '../../frame/table.js';
+import { fromBackup } from '../../shared/backup-file.js';
+import { type CommandSpec, grouped } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { byteSize, count } from '../../shared/table.js';
 import { facts } from './facts.js';
 import type { LogFamily } from './family.js';
 import { namesOf } from './members-text.js';

@@ -3,9 +3,9 @@
  * made.
  */
 import { toldAddress } from '@dsys/raft';
-import { usageError } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { nearest } from '../../frame/suggest.js';
+import { usageError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { nearest } from '../../shared/suggest.js';
 
 /** A member of a log, whatever protocol keeps it. */
 export interface Member {

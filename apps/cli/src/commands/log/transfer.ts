@@ -1,9 +1,9 @@
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../frame/operators.js';
-import { askOrThrow, refusalText } from './asking.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
 import type { LogFamily } from './family.js';
+import { askOrThrow, refusalText } from './requests.js';
 
 /** Makes another node the leader. */
 export const transferCommandOf = (family: LogFamily): CommandSpec<OperatorOptions> => ({

@@ -1,10 +1,10 @@
 import { openLogBackup } from '@dsys/paxos';
-import { refuseExisting, saveBackup } from '../../frame/backup-file.js';
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../frame/operators.js';
-import { byteSize, count } from '../../frame/table.js';
+import { refuseExisting, saveBackup } from '../../shared/backup-file.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { byteSize, count } from '../../shared/table.js';
 import { logOperators } from './operators.js';
 import { backUpRegisters, registersAmong } from './registers-backup.js';
 

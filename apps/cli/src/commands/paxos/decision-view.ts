@@ -1,6 +1,6 @@
 import type { OperatorStatus } from '@dsys/paxos/operator';
-import { healthText } from '../../frame/health.js';
-import { showText } from '../../frame/key.js';
+import { healthText } from '../../shared/health.js';
+import { showText } from '../../shared/key.js';
 import { shownBallot, shownValue } from './shown.js';
 import type { View } from './view.js';
 

@@ -1,7 +1,7 @@
 import { readDisk, readLogDisk, readRegisterDisk } from '@dsys/paxos';
-import type { CommandSpec } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT } from '../../frame/exit.js';
+import type { CommandSpec } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT } from '../../shared/exit.js';
 import type { ClosedRecords } from '../wal/closed-log.js';
 import { readNodeDisk } from '../wal/node-disk.js';
 import { decisionJson, decisionOverview } from './decision-disk.js';

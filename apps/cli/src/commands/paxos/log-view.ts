@@ -1,7 +1,7 @@
 import type { LogOperatorStatus } from '@dsys/paxos/operator';
-import { healthText } from '../../frame/health.js';
-import { showText } from '../../frame/key.js';
-import { count, plural } from '../../frame/table.js';
+import { healthText } from '../../shared/health.js';
+import { showText } from '../../shared/key.js';
+import { count, plural } from '../../shared/table.js';
 import { shownBallot } from './shown.js';
 import type { View } from './view.js';
 

@@ -1,7 +1,7 @@
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { membersTable } from '../../frame/members-table.js';
-import { type OperatorOptions, optionsToAsk } from '../../frame/operators.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { membersTable } from '../../shared/members-table.js';
+import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
 import { logOperators } from './operators.js';
 
 /** `dsys paxos members`: lists the members of a log. */

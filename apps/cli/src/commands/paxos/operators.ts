@@ -1,8 +1,8 @@
 import type { LogOperatorStatus } from '@dsys/paxos/operator';
-import type { Context } from '../../frame/context.js';
-import { usageError } from '../../frame/exit.js';
-import { LogOperators } from '../../frame/log-nodes.js';
-import type { OperatorOptions } from '../../frame/operators.js';
+import type { Context } from '../../shared/context.js';
+import { usageError } from '../../shared/exit.js';
+import { LogOperators } from '../../shared/log-nodes.js';
+import type { OperatorOptions } from '../../shared/operators.js';
 import type { Answered, LogFamily } from '../log/family.js';
 import type { Members } from '../log/target.js';
 

@@ -1,8 +1,8 @@
 /** The disk of a node that keeps registers, in the words of an operator. */
 import type { RegisterDiskState } from '@dsys/paxos';
-import type { Context } from '../../frame/context.js';
-import { showText } from '../../frame/key.js';
-import { byteSize, count, plural } from '../../frame/table.js';
+import type { Context } from '../../shared/context.js';
+import { showText } from '../../shared/key.js';
+import { byteSize, count, plural } from '../../shared/table.js';
 import { facts } from '../log/facts.js';
 import type { ClosedRecords } from '../wal/closed-log.js';
 import { folderJson, remarksText } from './remarks.js';

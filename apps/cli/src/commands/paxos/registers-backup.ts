@@ -1,12 +1,12 @@
 /** The backup of nodes that keep registers: all of them are asked at once, and merged when the file is read. */
 import { openRegisterBackup } from '@dsys/paxos';
 import type { CasOperatorStatus, LogOperatorStatus } from '@dsys/paxos/operator';
-import { saveBackups } from '../../frame/backup-file.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT, inputError } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type Found, type OperatorOptions, Operators } from '../../frame/operators.js';
-import { count } from '../../frame/table.js';
+import { saveBackups } from '../../shared/backup-file.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT, inputError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
+import { count } from '../../shared/table.js';
 
 interface Reached {
   readonly url: string;

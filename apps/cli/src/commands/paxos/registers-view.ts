@@ -1,7 +1,7 @@
 import type { CasOperatorStatus } from '@dsys/paxos/operator';
-import { healthText } from '../../frame/health.js';
-import { showText } from '../../frame/key.js';
-import { count } from '../../frame/table.js';
+import { healthText } from '../../shared/health.js';
+import { showText } from '../../shared/key.js';
+import { count } from '../../shared/table.js';
 import type { View } from './view.js';
 
 /** The nodes of a group that keeps registers. */

@@ -1,4 +1,4 @@
-import type { Context } from '../../frame/context.js';
+import type { Context } from '../../shared/context.js';
 import type { ClosedRecords } from '../wal/closed-log.js';
 
 /** The findings about a folder, as paragraphs; `after` says what becomes of a damaged one. */

@@ -1,7 +1,7 @@
 import { peekEnvelope } from '@dsys/codec';
 import { openLogBackup, openRegisterBackup } from '@dsys/paxos';
 import { foundLog, foundRegisters } from '@dsys/paxos/driver';
-import { count } from '../../frame/table.js';
+import { count } from '../../shared/table.js';
 import { type Disk, refuseSameName, writeNodeDisk } from '../log/new-folder.js';
 import { type Founder, type Restored, upTo } from '../log/restore.js';
 

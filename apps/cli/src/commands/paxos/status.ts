@@ -1,10 +1,10 @@
 import { unreachable } from '@dsys/codec';
 import type { CasOperatorStatus, LogOperatorStatus, OperatorStatus } from '@dsys/paxos/operator';
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT, usageError } from '../../frame/exit.js';
-import { isClaimedTwice, warningsOf } from '../../frame/health.js';
-import { bestOf } from '../../frame/log-nodes.js';
-import { type Found, type OperatorOptions, Operators, optionsToAsk } from '../../frame/operators.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT, usageError } from '../../shared/exit.js';
+import { isClaimedTwice, warningsOf } from '../../shared/health.js';
+import { bestOf } from '../../shared/log-nodes.js';
+import { type Found, type OperatorOptions, Operators, optionsToAsk } from '../../shared/operators.js';
 import { decisionView } from './decision-view.js';
 import { logView } from './log-view.js';
 import { epochOf } from './operators.js';

@@ -1,6 +1,6 @@
-import type { Context } from '../../frame/context.js';
-import type { Found, StatusAtLeast } from '../../frame/operators.js';
-import { type Column, table } from '../../frame/table.js';
+import type { Context } from '../../shared/context.js';
+import type { Found, StatusAtLeast } from '../../shared/operators.js';
+import { type Column, table } from '../../shared/table.js';
 
 /** How nodes of one kind are shown. */
 export interface View<S extends StatusAtLeast> {

@@ -1,8 +1,8 @@
 import { readDisk } from '@dsys/pbft';
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { count, plural } from '../../frame/table.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { count, plural } from '../../shared/table.js';
 import { facts } from '../log/facts.js';
 import { readNodeDisk } from '../wal/node-disk.js';
 

@@ -3,11 +3,11 @@ import { mkdir, open, readFile, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { SigningKey } from '@dsys/pbft/keys';
 import { Option } from 'commander';
-import type { CommandSpec } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT, inputError, usageError } from '../../frame/exit.js';
-import { cannotRead } from '../../frame/file.js';
-import { showText } from '../../frame/key.js';
+import type { CommandSpec } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT, inputError, usageError } from '../../shared/exit.js';
+import { cannotRead } from '../../shared/file.js';
+import { showText } from '../../shared/key.js';
 
 interface KeysOptions {
   readonly out?: string;

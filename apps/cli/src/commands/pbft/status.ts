@@ -1,9 +1,9 @@
 import type { OperatorStatus } from '@dsys/pbft/operator';
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type Found, type OperatorOptions, Operators, optionsToAsk } from '../../frame/operators.js';
-import { count, table } from '../../frame/table.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type Found, type OperatorOptions, Operators, optionsToAsk } from '../../shared/operators.js';
+import { count, table } from '../../shared/table.js';
 
 /** `dsys pbft status`: shows the state of each replica. */
 export const statusCommand: CommandSpec<OperatorOptions> = {

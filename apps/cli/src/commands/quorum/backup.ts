@@ -1,10 +1,10 @@
 import { openStoreBackup } from '@dsys/quorum';
-import { refuseExisting, saveBackups } from '../../frame/backup-file.js';
-import { type CommandSpec, listOption } from '../../frame/command.js';
-import { EXIT, inputError } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../frame/operators.js';
-import { count } from '../../frame/table.js';
+import { refuseExisting, saveBackups } from '../../shared/backup-file.js';
+import { type CommandSpec, listOption } from '../../shared/command.js';
+import { EXIT, inputError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { count } from '../../shared/table.js';
 import { latestOf, membersOf, operatorsOf } from './store.js';
 
 interface BackupOptions extends OperatorOptions {

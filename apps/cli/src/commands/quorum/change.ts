@@ -1,13 +1,13 @@
 /** `add`, `remove` and `replace`: each asks a node of the store for the nodes that there are to be. */
 import type { QuorumMember } from '@dsys/quorum';
 import { Option } from 'commander';
-import type { CommandSpec } from '../../frame/command.js';
-import { confirm, yesOption } from '../../frame/confirm.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT, inputError, usageError } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type OperatorOptions, optionsToAsk, reasonOf } from '../../frame/operators.js';
-import { nearest } from '../../frame/suggest.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { confirm, yesOption } from '../../shared/confirm.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT, inputError, usageError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type OperatorOptions, optionsToAsk, reasonOf } from '../../shared/operators.js';
+import { nearest } from '../../shared/suggest.js';
 import { facts } from '../log/facts.js';
 import { memberOf } from '../log/target.js';
 import { type Changed, latestOf, operatorsOf } from './store.js';

@@ -1,11 +1,11 @@
 import { openStoreBackup } from '@dsys/quorum';
 import { foundStore } from '@dsys/quorum/driver';
 import { Option } from 'commander';
-import { fromBackup } from '../../frame/backup-file.js';
-import { type CommandSpec, grouped } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { count } from '../../frame/table.js';
+import { fromBackup } from '../../shared/backup-file.js';
+import { type CommandSpec, grouped } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { count } from '../../shared/table.js';
 import { refuseFull, refuseSameName, segmentOption, writeNodeDisk } from '../log/new-folder.js';
 
 interface RestoreOptions {

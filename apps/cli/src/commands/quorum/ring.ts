@@ -1,9 +1,9 @@
 import type { QuorumMember } from '@dsys/quorum';
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type OperatorOptions, optionsToAsk } from '../../frame/operators.js';
-import { table } from '../../frame/table.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
+import { table } from '../../shared/table.js';
 import { latestOf, operatorsOf } from './store.js';
 
 /** `dsys quorum ring`: lists the nodes that share the keys. */

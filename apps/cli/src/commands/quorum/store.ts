@@ -1,8 +1,8 @@
 /** Asks the nodes of a store which of them there are. */
 import type { OperatorStatus } from '@dsys/quorum/operator';
-import type { Context } from '../../frame/context.js';
-import { inputError } from '../../frame/exit.js';
-import { type Found, type OperatorOptions, Operators } from '../../frame/operators.js';
+import type { Context } from '../../shared/context.js';
+import { inputError } from '../../shared/exit.js';
+import { type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
 
 /** The answer to a change of nodes. */
 export interface Changed {

@@ -1,9 +1,9 @@
 import { openBackup } from '@dsys/raft';
-import { refuseExisting, saveBackup } from '../../frame/backup-file.js';
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { byteSize, count } from '../../frame/table.js';
+import { refuseExisting, saveBackup } from '../../shared/backup-file.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { byteSize, count } from '../../shared/table.js';
 import { type OperatorOptions, operatorOptions, operatorsOf } from './operators.js';
 
 /** `dsys raft backup`: writes all committed entries into a file. */

@@ -1,5 +1,5 @@
 import type { OperatorStatus } from '@dsys/raft/operator';
-import { showText } from '../../frame/key.js';
+import { showText } from '../../shared/key.js';
 import type { Found } from './operators.js';
 
 /** Returns a sentence for each contradiction among nodes that should be of one cluster. Empty when they agree. */

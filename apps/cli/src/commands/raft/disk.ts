@@ -2,7 +2,7 @@
 import { type DiskState, readDisk } from '@dsys/raft';
 import type { StoredRecord } from '@dsys/wal';
 import type { ClosedLog } from '@dsys/wal/file';
-import type { Context } from '../../frame/context.js';
+import type { Context } from '../../shared/context.js';
 import { readNodeDisk } from '../wal/node-disk.js';
 
 /** The contents of a node's data folder. */

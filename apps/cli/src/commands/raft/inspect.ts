@@ -1,8 +1,8 @@
-import type { CommandSpec } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { byteSize, count, plural } from '../../frame/table.js';
+import type { CommandSpec } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { byteSize, count, plural } from '../../shared/table.js';
 import { facts } from '../log/facts.js';
 import { membershipLines } from '../log/members-text.js';
 import { type NodeDisk, readRaftDisk } from './disk.js';

@@ -1,6 +1,6 @@
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { membersTable } from '../../frame/members-table.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { membersTable } from '../../shared/members-table.js';
 import { type OperatorOptions, operatorOptions, operatorsOf } from './operators.js';
 
 /** `dsys raft members`: lists the members. */

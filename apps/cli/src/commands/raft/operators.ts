@@ -1,12 +1,12 @@
 /** Asks the nodes of a Raft cluster. */
 import type { OperatorStatus } from '@dsys/raft/operator';
 import type { Option } from 'commander';
-import type { Context } from '../../frame/context.js';
-import { bestOf, LogOperators } from '../../frame/log-nodes.js';
-import { type Found as FoundOf, type OperatorOptions, optionsToAsk } from '../../frame/operators.js';
+import type { Context } from '../../shared/context.js';
+import { bestOf, LogOperators } from '../../shared/log-nodes.js';
+import { type Found as FoundOf, type OperatorOptions, optionsToAsk } from '../../shared/operators.js';
 import type { Answered, LogFamily } from '../log/family.js';
 
-export type { OperatorOptions } from '../../frame/operators.js';
+export type { OperatorOptions } from '../../shared/operators.js';
 
 /** The options of every command that asks running nodes. */
 export const operatorOptions = (): Option[] => optionsToAsk('raft');

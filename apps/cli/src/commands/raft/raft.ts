@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { addCommand, type Outcome } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
+import { addCommand, type Outcome } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
 import { addCommandOf, removeCommandOf, replaceCommandOf } from '../log/change.js';
 import { restoreCommandOf } from '../log/restore.js';
 import { transferCommandOf } from '../log/transfer.js';

@@ -1,9 +1,9 @@
 import type { OperatorStatus } from '@dsys/raft/operator';
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { healthText, isClaimedTwice, warningsOf } from '../../frame/health.js';
-import { showText } from '../../frame/key.js';
-import { count, table } from '../../frame/table.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { healthText, isClaimedTwice, warningsOf } from '../../shared/health.js';
+import { showText } from '../../shared/key.js';
+import { count, table } from '../../shared/table.js';
 import { contradictionsAmong } from './contradictions.js';
 import { bestInformed, type Found, type OperatorOptions, operatorOptions, operatorsOf } from './operators.js';
 

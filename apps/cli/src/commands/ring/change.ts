@@ -1,8 +1,8 @@
 import { Option } from 'commander';
-import { grouped, listOption } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { inputError, usageError } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
+import { grouped, listOption } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { inputError, usageError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
 import { type ListedNode, NODE_HINT, problemOf } from './listing.js';
 import { checkKnown, NODES_HELP, type NodeList, readNodes } from './nodes.js';
 

@@ -1,11 +1,11 @@
 import { type Comparison, compare } from '@dsys/hashring/compat';
 import { Option } from 'commander';
-import { type CommandSpec, integerOption } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type KeyOptions, keyOptions, openKeys } from '../../frame/keys.js';
-import { type Column, count, percent, plural, table } from '../../frame/table.js';
+import { type CommandSpec, integerOption } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.js';
+import { type Column, count, percent, plural, table } from '../../shared/table.js';
 import { type Moves, sampledMoves } from './moves.js';
 import { nodesOption, readNodes } from './nodes.js';
 import { type Placed, placeByName } from './placements.js';

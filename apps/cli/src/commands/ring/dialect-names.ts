@@ -15,9 +15,9 @@ import {
   twemproxy,
   uhashring,
 } from '@dsys/hashring/compat';
-import { usageError } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { nearest } from '../../frame/suggest.js';
+import { usageError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { nearest } from '../../shared/suggest.js';
 
 /** A dialect with its name on the command line. */
 export interface NamedDialect {

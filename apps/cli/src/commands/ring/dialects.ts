@@ -1,6 +1,6 @@
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { table } from '../../frame/table.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { table } from '../../shared/table.js';
 import { dialects } from './dialect-names.js';
 
 /** `dsys ring dialects`: lists the rules that a ring can follow. */

@@ -1,10 +1,10 @@
 import type { Key, RingPoint } from '@dsys/hashring';
-import { type CommandSpec, integerOption, listOption } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT, usageError } from '../../frame/exit.js';
-import { type KeyType, type KeyValue, keyJson, keyOf, showKey, showText } from '../../frame/key.js';
-import { keyOptions, openKeys } from '../../frame/keys.js';
-import { count, percent, plural, position } from '../../frame/table.js';
+import { type CommandSpec, integerOption, listOption } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT, usageError } from '../../shared/exit.js';
+import { type KeyType, type KeyValue, keyJson, keyOf, showKey, showText } from '../../shared/key.js';
+import { keyOptions, openKeys } from '../../shared/keys.js';
+import { count, percent, plural, position } from '../../shared/table.js';
 import type { ListedNode } from './listing.js';
 import { checkKnown, nodesOption, readNodes } from './nodes.js';
 import { type Placed, type PlacementOptions, place, placementOptions } from './placements.js';

@@ -1,7 +1,7 @@
 import { type Member, Rendezvous, type RingNodeObject } from '@dsys/hashring';
 import type { SlotRange } from '@dsys/hashring/compat';
-import type { CommandError } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
+import type { CommandError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
 
 /** A node of a list. It has weight and zone if they were given, and slots for a Redis Cluster. */
 export interface ListedNode extends RingNodeObject {

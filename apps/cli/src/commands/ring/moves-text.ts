@@ -1,7 +1,7 @@
-import type { Context } from '../../frame/context.js';
-import { showText } from '../../frame/key.js';
-import { passedOver } from '../../frame/keys.js';
-import { byteSize, type Column, count, percent, plural, position, table } from '../../frame/table.js';
+import type { Context } from '../../shared/context.js';
+import { showText } from '../../shared/key.js';
+import { passedOver } from '../../shared/keys.js';
+import { byteSize, type Column, count, percent, plural, position, table } from '../../shared/table.js';
 import type { CountedRange, Moves, Summary } from './moves.js';
 import type { Placed } from './placements.js';
 

@@ -1,5 +1,5 @@
 import type { MigrationPlan, PlanRange } from '@dsys/hashring';
-import type { KeySource, KeysRead } from '../../frame/keys.js';
+import type { KeySource, KeysRead } from '../../shared/keys.js';
 import { expectedShares, type Placed } from './placements.js';
 
 /**

@@ -1,8 +1,8 @@
 /** Reads nodes from JSON, in which an id may be any text, and from a stored ring. */
 import { Ring, type RingError, type RingJson } from '@dsys/hashring';
 import { nodesOf, type Server } from '@dsys/hashring/compat';
-import { inputError } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
+import { inputError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
 import { dialectOf } from './dialect-names.js';
 import { type Fail, type ListedNode, Listing } from './listing.js';
 import { misspelt } from './misspelt.js';

@@ -9,7 +9,7 @@
  */
 import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { type CsvError, parse } from 'csv-parse/sync';
-import { showText } from '../../frame/key.js';
+import { showText } from '../../shared/key.js';
 import { type Fail, type Listing, type WrittenLine, weightOf } from './listing.js';
 import { misspelt } from './misspelt.js';
 import { isJson } from './node-json.js';

@@ -1,9 +1,9 @@
-import { type CommandSpec, numberOption } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { type KeyOptions, type KeySource, keyOptions, openKeys, passedOver } from '../../frame/keys.js';
-import { byteSize, type Column, count, percent, plural, table } from '../../frame/table.js';
+import { type CommandSpec, numberOption } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { type KeyOptions, type KeySource, keyOptions, openKeys, passedOver } from '../../shared/keys.js';
+import { byteSize, type Column, count, percent, plural, table } from '../../shared/table.js';
 import { nodesOption, readNodes } from './nodes.js';
 import { expectedShares, type Placed, type PlacementOptions, place, placementOptions } from './placements.js';
 

@@ -18,9 +18,9 @@ import {
   type SlotNode,
 } from '@dsys/hashring/compat';
 import { Option } from 'commander';
-import { grouped, integerOption } from '../../frame/command.js';
-import { CommandError, inputError, usageError } from '../../frame/exit.js';
-import { count, plural } from '../../frame/table.js';
+import { grouped, integerOption } from '../../shared/command.js';
+import { CommandError, inputError, usageError } from '../../shared/exit.js';
+import { count, plural } from '../../shared/table.js';
 import { dialectOf, dialects } from './dialect-names.js';
 import { type ListedNode, memberOf } from './listing.js';
 import type { NodeList } from './nodes.js';

@@ -1,9 +1,9 @@
 import { diff, type MigrationPlan } from '@dsys/hashring';
 import { Option } from 'commander';
-import { type CommandSpec, integerOption, numberOption } from '../../frame/command.js';
-import { EXIT, usageError } from '../../frame/exit.js';
-import { type KeyOptions, keyOptions, openKeys } from '../../frame/keys.js';
-import { count } from '../../frame/table.js';
+import { type CommandSpec, integerOption, numberOption } from '../../shared/command.js';
+import { EXIT, usageError } from '../../shared/exit.js';
+import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.js';
+import { count } from '../../shared/table.js';
 import { type ChangeOptions, changeOptions, readChange } from './change.js';
 import { planMoves, sampledMoves } from './moves.js';
 import { movesText } from './moves-text.js';

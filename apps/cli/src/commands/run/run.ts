@@ -1,14 +1,14 @@
 import { diagramOfTrace, htmlPage, type Section, sequenceShape } from '@dsys/drawing';
 import { transcript } from '@dsys/sim';
 import { type Command, Option } from 'commander';
-import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT } from '../../frame/exit.js';
-import { checkOutput } from '../../frame/file.js';
-import { htmlOption, writeHtml } from '../../frame/html.js';
-import { showLines } from '../../frame/key.js';
-import { Source } from '../../frame/source.js';
-import { count } from '../../frame/table.js';
+import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT } from '../../shared/exit.js';
+import { checkOutput } from '../../shared/file.js';
+import { htmlOption, writeHtml } from '../../shared/html.js';
+import { showLines } from '../../shared/key.js';
+import { Source } from '../../shared/source.js';
+import { count } from '../../shared/table.js';
 import { readSavedTrace, type SavedTrace } from './saved-trace.js';
 
 interface Options {

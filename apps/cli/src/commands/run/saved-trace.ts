@@ -1,6 +1,6 @@
 /** Reads a saved run with its `trace`, or a trace alone, and checks every field. */
 import type { TracedEvent } from '@dsys/drawing';
-import { inputError } from '../../frame/exit.js';
+import { inputError } from '../../shared/exit.js';
 
 export interface SavedTrace {
   /** Null where the file doesn't say. */

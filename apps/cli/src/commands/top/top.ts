@@ -1,10 +1,10 @@
 import { type SpaceSaving, TopK } from '@dsys/cms';
 import type { Command } from 'commander';
-import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT, inputError, usageError } from '../../frame/exit.js';
-import { checkOutput } from '../../frame/file.js';
-import { type KeyType, type KeyValue, keyJson, showKey } from '../../frame/key.js';
+import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT, inputError, usageError } from '../../shared/exit.js';
+import { checkOutput } from '../../shared/file.js';
+import { type KeyType, type KeyValue, keyJson, showKey } from '../../shared/key.js';
 import {
   type KeyBatch,
   type KeysRead,
@@ -13,9 +13,9 @@ import {
   linesJson,
   openKeys,
   passedOver,
-} from '../../frame/keys.js';
-import { outOption, readSketch, writeSketch } from '../../frame/sketch-file.js';
-import { count, percent, plural, table } from '../../frame/table.js';
+} from '../../shared/keys.js';
+import { outOption, readSketch, writeSketch } from '../../shared/sketch-file.js';
+import { count, percent, plural, table } from '../../shared/table.js';
 
 interface Options {
   readonly keys?: string | undefined;

@@ -1,5 +1,5 @@
-import { showText } from '../../frame/key.js';
-import { count } from '../../frame/table.js';
+import { showText } from '../../shared/key.js';
+import { count } from '../../shared/table.js';
 import type { LogSurvey } from './survey.js';
 
 /** A fault of a log, or a trace of a crash. */

@@ -1,9 +1,9 @@
 import { Option } from 'commander';
-import { type CommandSpec, grouped, integerOption } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
-import { EXIT, usageError } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { byteSize, count, plural, table } from '../../frame/table.js';
+import { type CommandSpec, grouped, integerOption } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
+import { EXIT, usageError } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { byteSize, count, plural, table } from '../../shared/table.js';
 import { faultJson, findingsOf } from './findings.js';
 import { type LogSurvey, type RecordEvent, surveyLog } from './survey.js';
 

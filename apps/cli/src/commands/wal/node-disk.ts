@@ -1,5 +1,5 @@
-import type { Context } from '../../frame/context.js';
-import { inputError } from '../../frame/exit.js';
+import type { Context } from '../../shared/context.js';
+import { inputError } from '../../shared/exit.js';
 import { type ClosedRecords, readClosedLog } from './closed-log.js';
 import { notOf, PROTOCOLS, type ProtocolName } from './owner.js';
 import { cannotReadLog } from './survey.js';

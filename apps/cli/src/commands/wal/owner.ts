@@ -1,5 +1,5 @@
-import type { Context } from '../../frame/context.js';
-import { type CommandError, inputError } from '../../frame/exit.js';
+import type { Context } from '../../shared/context.js';
+import { type CommandError, inputError } from '../../shared/exit.js';
 import { readClosedLog } from './closed-log.js';
 
 /** The protocols whose nodes keep a log: as `dsys` calls them, and as people do. */

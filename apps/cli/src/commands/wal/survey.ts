@@ -1,9 +1,9 @@
 /** Gathers the contents of a log's folder. Its memory grows with the segments and faults, not with the records. */
 import { type InspectEvent, inspectLog } from '@dsys/wal/file';
-import type { Context } from '../../frame/context.js';
-import { CommandError, EXIT, inputError } from '../../frame/exit.js';
-import { cannotRead } from '../../frame/file.js';
-import { startProgress } from '../../frame/progress.js';
+import type { Context } from '../../shared/context.js';
+import { CommandError, EXIT, inputError } from '../../shared/exit.js';
+import { cannotRead } from '../../shared/file.js';
+import { startProgress } from '../../shared/progress.js';
 
 export type RecordEvent = Extract<InspectEvent, { type: 'record' }>;
 type WalkEnd = Extract<InspectEvent, { type: 'end' }>['end'];

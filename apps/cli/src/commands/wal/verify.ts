@@ -1,8 +1,8 @@
 import { Option } from 'commander';
-import type { CommandSpec } from '../../frame/command.js';
-import { EXIT } from '../../frame/exit.js';
-import { showText } from '../../frame/key.js';
-import { count, plural } from '../../frame/table.js';
+import type { CommandSpec } from '../../shared/command.js';
+import { EXIT } from '../../shared/exit.js';
+import { showText } from '../../shared/key.js';
+import { count, plural } from '../../shared/table.js';
 import { faultJson, findingsOf } from './findings.js';
 import { type LogSurvey, surveyLog } from './survey.js';
 

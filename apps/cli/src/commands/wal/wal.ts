@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { addCommand, type Outcome } from '../../frame/command.js';
-import type { Context } from '../../frame/context.js';
+import { addCommand, type Outcome } from '../../shared/command.js';
+import type { Context } from '../../shared/context.js';
 import { inspectCommand } from './inspect.js';
 import { verifyCommand } from './verify.js';
 

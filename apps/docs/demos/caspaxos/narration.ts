@@ -1,0 +1,128 @@
+/** CASPaxos in words: the state of a node, the label of a message, and why a node did what it did. */
+import {
+  type CasAttempt,
+  type CasPart,
+  type CasPaxosCore,
+  type CasVote,
+  type CasWords,
+  type Cell,
+  compareBallots,
+  type Work,
+} from '@dsys/paxos';
+import type { SimNode } from '@dsys/sim';
+import { shortBallot } from '../paxos/labels.js';
+import type { Act } from '../player/acts.js';
+import { heardByClients } from '../player/clients.js';
+import type { NodeLook, Stage } from '../player/scene.js';
+import { type Step, stepsBy } from '../player/states.js';
+import { KEY, numberIn } from './system.js';
+
+/** The part of a node that concerns the one register: its promise and vote as an acceptor, its work as a proposer. */
+export interface Register extends Cell {
+  readonly id: string;
+  /** Null while no request waits. */
+  readonly work: Work | null;
+  readonly attempt: CasAttempt | null;
+  /** The vote that this node has had decided, until it begins its next ballot. */
+  readonly decided: CasVote | null;
+}
+
+type RegisterStep = Step<CasWords, Register>;
+
+export function registerIn({ id, executor }: SimNode<CasWords>): Register {
+  const { slots, works, owned } = (executor!.core as CasPaxosCore).state;
+  const { promised = null, vote = null } = slots.get(KEY)?.saved ?? {};
+  const work = works.get(KEY) ?? null;
+  return { id, promised, vote, work, attempt: work?.attempt ?? null, decided: owned.get(KEY) ?? null };
+}
+
+/** A ballot that went on from its proposer's last one had no `prepare`. */
+export const isShort = ({ ballot, since }: CasVote): boolean => since < ballot.round;
+
+/** The vote that a majority has accepted in this step; null for none. */
+export function decidedIn({ was, is }: RegisterStep): CasVote | null {
+  const vote = was.attempt?.vote ?? null;
+  if (vote === null) return null;
+  // With further requests the node goes on from the decided vote at once.
+  const next = is.attempt?.vote ?? null;
+  const goesOn = next !== null && isShort(next) && next.ballot.round === vote.ballot.round + 1;
+  return goesOn || (is.decided !== null && was.decided === null) ? vote : null;
+}
+
+/** Whether the value that the node proposes had one of its additions already, from an earlier ballot. */
+const isRepeating = ({ work, attempt }: Register): boolean =>
+  attempt?.vote != null && !work!.requests[0]!.tries.some(({ ballot }) => compareBallots(ballot, attempt.ballot) === 0);
+
+export function lookOf({ promised, vote, work, attempt }: Register): NodeLook {
+  const held = vote === null ? 'no value' : `${numberIn(vote.value)} from ${shortBallot(vote.ballot)}`;
+  const memory = `${held}, ${promised === null ? 'no promise' : `promised ${shortBallot(promised)}`}`;
+  const look = (role: string): NodeLook => ({ role, tone: work === null ? 'plain' : 'asks', memory, disk: memory });
+  if (work === null) return look(vote === null ? 'empty' : `holding ${numberIn(vote.value)}`);
+  if (attempt === null) return look('pausing');
+  return look(
+    attempt.vote === null ? `preparing ${shortBallot(attempt.ballot)}` : `proposing ${numberIn(attempt.vote.value)}`,
+  );
+}
+
+export function labelOfPart(part: CasPart): string {
+  switch (part.type) {
+    case 'prepare':
+      return `prepare ${shortBallot(part.ballot)}`;
+    case 'promise':
+      return `promise ${shortBallot(part.ballot)}, ${part.vote === null ? 'empty' : `has ${numberIn(part.vote.value)}`}`;
+    case 'accept':
+      return `accept ${numberIn(part.vote.value)}, ${shortBallot(part.vote.ballot)}`;
+    case 'accepted':
+      return `accepted ${shortBallot(part.ballot)}`;
+    case 'refused':
+      return `no, ${shortBallot(part.promised)}`;
+    default:
+      return part.type;
+  }
+}
+
+/** The reasons of what nodes do, and what clients hear. */
+export function changesOf(before: Stage<CasWords>, after: Stage<CasWords>, act: Act | null): string[] {
+  const steps = act === null ? [] : stepsBy(before, after, registerIn, act);
+  return [...steps.flatMap((step) => reasonOf(step) ?? []), ...heardByClients(before, after)];
+}
+
+function reasonOf(step: RegisterStep): string | null {
+  const { was, is, got } = step;
+  const decided = decidedIn(step);
+  if (decided !== null)
+    return `a majority has accepted it, and the ballot took ${isShort(decided) ? 'one round trip' : 'two round trips'}`;
+  const vote = is.attempt?.vote ?? null;
+  if (vote !== null && vote !== was.attempt?.vote) return proposing(is, vote);
+  if (was.attempt !== null && is.work !== null && is.attempt === null)
+    return 'a majority has promised a higher ballot, so it waits a random time';
+  if (was.work !== null && is.work !== null && is.work.requests.length > was.work.requests.length)
+    return `${is.id} is busy, and keeps the addition for its next proposal`;
+  return got === null ? null : meaningOf(got.parts[0]!, step);
+}
+
+function proposing(register: Register, vote: CasVote): string {
+  if (isShort(vote)) return 'the votes for its last change were promises too, so it skips the prepare';
+  if (isRepeating(register))
+    return 'the latest value of a majority has its addition already, so it does not add that again';
+  const added = register.attempt!.answers.length;
+  const latest = numberIn(vote.value) - added;
+  return `${latest === 0 ? 'a majority has no value yet' : `the latest value of a majority is ${latest}`}, and it adds ${added}`;
+}
+
+/** The meaning of a message that has not moved its receiver's own ballot on. */
+function meaningOf(part: CasPart, { was, is }: RegisterStep): string | null {
+  const { id, promised, vote, attempt } = is;
+  if (part.type === 'prepare' || part.type === 'accept') {
+    const { ballot } = part.type === 'accept' ? part.vote : part;
+    if (part.type === 'accept' && vote !== null && compareBallots(vote.ballot, ballot) === 0)
+      // A new role tells of the vote already.
+      return lookOf(was).role === lookOf(is).role ? `${id} accepts ${numberIn(vote.value)}` : null;
+    return compareBallots(ballot, promised!) < 0
+      ? `${id} has promised ${shortBallot(promised!)}, and takes nothing lower`
+      : `${id} promises, and tells what it holds`;
+  }
+  const isCurrent = attempt !== null && 'ballot' in part && compareBallots(part.ballot, attempt.ballot) === 0;
+  if (isCurrent && part.type === 'refused') return `${id} may still find a majority`;
+  return isCurrent && part.type === 'accepted' ? `${id} needs one more vote` : `${id} no longer needs this answer`;
+}

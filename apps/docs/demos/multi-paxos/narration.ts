@@ -1,0 +1,107 @@
+/** Multi-Paxos in words: the label of a message, and why a node did what it did. */
+import {
+  compareBallots,
+  type LogMessage,
+  type LogState,
+  type MultiPaxosCore,
+  type MultiPaxosWords,
+  type SlotEntry,
+} from '@dsys/paxos';
+import type { SimNode } from '@dsys/sim';
+import { shortBallot } from '../paxos/labels.js';
+import { type Act, listed } from '../player/acts.js';
+import { heardByClients } from '../player/clients.js';
+import type { Stage } from '../player/scene.js';
+import { type Step, stepsBy } from '../player/states.js';
+import { valueIn } from './system.js';
+
+type LogStep = Step<MultiPaxosWords, LogState>;
+
+export const stateIn = ({ executor }: SimNode<MultiPaxosWords>): LogState => (executor!.core as MultiPaxosCore).state;
+
+/** The slots that a leader has found to be chosen in this step. */
+export const chosenIn = ({ was, is }: LogStep): SlotEntry[] =>
+  is.role === 'leader' ? is.log.slice(was.chosenIndex + 1, is.chosenIndex) : [];
+
+/** Whether an older leader has proposed this value first. */
+export const isRecovered = ({ ballot, origin }: SlotEntry): boolean => compareBallots(origin, ballot) < 0;
+
+/** `1:A 2:B`. */
+const shortSlots = (entries: readonly SlotEntry[]): string =>
+  entries.map((entry) => `${entry.index}:${valueIn(entry)}`).join(' ');
+
+/** `A in slot 1 and B in slot 2`. */
+const inSlots = (entries: readonly SlotEntry[]): string =>
+  listed(entries.map((entry) => `${entry.kind === 'noop' ? 'the ' : ''}${valueIn(entry)} in slot ${entry.index}`));
+
+export function labelOfMessage(message: LogMessage): string {
+  switch (message.type) {
+    case 'prepare':
+      return `prepare ${shortBallot(message.ballot)}`;
+    case 'promise':
+      return `promise ${shortBallot(message.ballot)}${message.votes.length === 0 ? '' : `, voted ${shortSlots(message.votes)}`}`;
+    case 'accept':
+      return message.entries.length === 0 ? 'heartbeat' : `accept ${shortSlots(message.entries)}`;
+    case 'accepted':
+      if (message.missing > 0) return `slot ${message.missing} is missing`;
+      return message.index === 0 ? 'ok' : `accepted up to ${message.index}`;
+    case 'refused':
+      return `no, ${shortBallot(message.promised)}`;
+    default:
+      return message.type;
+  }
+}
+
+/** The reasons of what nodes do, and what clients hear. */
+export function changesOf(before: Stage<MultiPaxosWords>, after: Stage<MultiPaxosWords>, act: Act | null): string[] {
+  const steps = stepsBy(before, after, stateIn, act);
+  const told = steps.flatMap((step) => {
+    const chosen = chosenIn(step);
+    if (chosen.length > 0)
+      return [`a majority has accepted ${inSlots(chosen)}, so ${chosen.length === 1 ? 'it is' : 'they are'} chosen`];
+    if (act === null) return [];
+    return step.is.role === 'leader' ? ofLeader(step) : ofOthers(step);
+  });
+  return [...told, ...heardByClients(before, after)];
+}
+
+function ofLeader({ was, is, got, from }: LogStep): string[] {
+  const { id, log, chosenIndex } = is;
+  if (was.role !== 'leader') {
+    const open = log.slice(chosenIndex + 1, log.lastIndex);
+    if (open.length === 0) return ['a majority has promised, once for all slots to come'];
+    const again = open.filter(isRecovered);
+    const holes = open.filter((entry) => !isRecovered(entry)).map(({ index }) => `slot ${index}`);
+    if (holes.length === 0) return [`it proposes ${inSlots(again)} again, which may be chosen already`];
+    return [`it fills the empty ${listed(holes)} with a no-op, and proposes ${inSlots(again)} again`];
+  }
+  const added = log.slice(was.log.lastIndex + 1, log.lastIndex);
+  if (added.length > 0) return [`${id} puts ${inSlots(added)}, and needs no new promises`];
+  if (got?.type === 'promise') return [`${id} had enough promises already`];
+  if (got?.type === 'prepare') return [`${id} still leads, and answers no candidate`];
+  if (got?.type !== 'accepted' || got.missing > 0 || compareBallots(got.ballot, is.promised!) !== 0) return [];
+  return [got.index === 0 ? `${id} knows that ${from} follows it` : `${id} had a majority for that already`];
+}
+
+function ofOthers({ was, is, got }: LogStep): string[] {
+  const { id, log, promised, leader } = is;
+  if (got === null || !('ballot' in got)) return [];
+  if (got.type === 'refused') return was.role === is.role ? [] : ['another node has a higher ballot'];
+  if (got.type !== 'prepare' && got.type !== 'accept') return [`${id} has no use for it any more`];
+  const order = promised === null ? 1 : compareBallots(got.ballot, promised);
+  if (order < 0) return [`${id} has promised ${shortBallot(promised!)}, and takes nothing lower`];
+  if (got.type === 'prepare') {
+    if (order === 0) return [`${id} promises to take no lower ballot, in any slot`];
+    return [
+      leader === null ? `${id} stands in a higher ballot` : `${id} has just heard ${leader}, and answers no candidate`,
+    ];
+  }
+  const voted = got.entries.filter(({ index }) => was.log.at(index) !== log.at(index));
+  const hole = is.agreedIndex + 1;
+  const told = [
+    ...(voted.length === 0 ? [] : [`accepts ${inSlots(voted)}`]),
+    ...(hole < log.lastIndex && log.at(hole) === null ? [`has a hole in slot ${hole}`] : []),
+    ...(is.chosenIndex > was.chosenIndex ? [`learns that the log is chosen up to slot ${is.chosenIndex}`] : []),
+  ];
+  return [`${id} ${listed(told) || `follows ${leader}`}`];
+}

@@ -1,0 +1,142 @@
+/** Paxos in words: what a node is about, what a message says, and why something followed. */
+import type { Ballot, PaxosCore, PaxosWords } from '@dsys/paxos';
+import type { SimNode } from '@dsys/sim';
+import { type Act, listed } from '../player/acts.js';
+import { historySince } from '../player/clients.js';
+import type { NodeLook, Stage } from '../player/scene.js';
+import { statesBy } from '../player/states.js';
+import { shortBallot, textOf } from './labels.js';
+
+type State = PaxosCore['state'];
+
+export const stateIn = ({ executor }: SimNode<PaxosWords>): State => (executor!.core as PaxosCore).state;
+
+/** The states of all nodes that are up. */
+export const statesOf = (stage: Stage<PaxosWords>): ReadonlyMap<string, State> => statesBy(stage, stateIn);
+
+export const knows = (stage: Stage<PaxosWords>, id: string): boolean =>
+  (statesOf(stage).get(id)?.saved.chosen ?? null) !== null;
+export const isProposing = (stage: Stage<PaxosWords>, id: string): boolean =>
+  (statesOf(stage).get(id)?.attempt ?? null) !== null;
+
+export function labelOfMessage(message: PaxosWords['message']): string {
+  switch (message.type) {
+    case 'prepare':
+      return `prepare ${shortBallot(message.ballot)}`;
+    case 'promise':
+      return `promise ${shortBallot(message.ballot)}${message.vote === null ? '' : `, voted ${textOf(message.vote.value)}`}`;
+    case 'accept':
+      return `accept ${textOf(message.value)}, ${shortBallot(message.ballot)}`;
+    case 'accepted':
+      return `accepted ${textOf(message.value)}`;
+    case 'refused':
+      return `no, ${shortBallot(message.promised)}`;
+    case 'chosen':
+      return `${textOf(message.value)} is chosen`;
+    default:
+      return 'is it decided?';
+  }
+}
+
+/** Reads well after “a1 is now …”. */
+export function roleOf({ id, saved, attempt }: State): string {
+  if (saved.chosen !== null) return `sure of ${textOf(saved.chosen)}`;
+  if (id.startsWith('l')) return 'learner';
+  if (id.startsWith('p')) {
+    if (attempt === null) return 'proposer';
+    return attempt.value === null ? `preparing ${shortBallot(attempt.ballot)}` : `proposing ${textOf(attempt.value)}`;
+  }
+  if (saved.promised === null) return 'acceptor';
+  const isVote = saved.vote !== null && saved.vote.ballot === saved.promised;
+  return isVote ? `for ${textOf(saved.vote!.value)}` : `bound to ${shortBallot(saved.promised)}`;
+}
+
+/** The memory that a node goes by, in words. */
+export function memoryOf({ id, saved, attempt, votes }: State): string {
+  if (saved.chosen !== null) return `${textOf(saved.chosen)} is chosen`;
+  if (id.startsWith('a')) {
+    const { promised, vote } = saved;
+    if (promised === null) return 'no promise, no vote';
+    const voted = vote === null ? 'no vote' : `voted for ${textOf(vote.value)} in ${ballotInWords(vote.ballot)}`;
+    // A vote says as much as the promise of its ballot.
+    return vote?.ballot === promised ? voted : `promised ${shortBallot(promised)}, ${voted}`;
+  }
+  if (attempt === null) return 'no decision yet';
+  const { ballot, promises, value } = attempt;
+  if (value === null) return `${shortBallot(ballot)}, promised by ${listed([...promises.keys()]) || 'nobody'}`;
+  const voters = [...votes]
+    .filter(([, vote]) => shortBallot(vote.ballot) === shortBallot(ballot))
+    .map(([voter]) => voter);
+  return `${textOf(value)} in ${ballotInWords(ballot)}, accepted by ${listed(voters) || 'nobody'}`;
+}
+
+const ballotInWords = (ballot: Ballot): string => (ballot.round === 0 ? 'the fast round' : shortBallot(ballot));
+
+export function toneOf({ saved, attempt }: State): NodeLook['tone'] {
+  if (saved.chosen !== null) return 'leads';
+  return attempt === null ? 'plain' : 'asks';
+}
+
+/** The reasons of what nodes do, and what clients hear. */
+export function changesOf(before: Stage<PaxosWords>, after: Stage<PaxosWords>, act: Act | null): string[] {
+  const told: string[] = [];
+  const known = statesOf(before);
+  for (const [id, is] of statesOf(after)) {
+    const was = known.get(id);
+    if (was === undefined) {
+      if (after.variant.fault !== null) told.push(`but ${id} has forgotten what it promised, and its vote`);
+      continue;
+    }
+    if (was.attempt?.value === null && is.attempt !== null && is.attempt.value !== null)
+      told.push(
+        textOf(is.attempt.value) === textOf(is.own!)
+          ? `${enough(is, 'phase1')} has promised, and tells of no vote: ${id} may propose its own value`
+          : `${enough(is, 'phase1')} has promised, and tells of a vote for ${textOf(is.attempt.value)}: ${id} must propose that`,
+      );
+    const { vote } = is.saved;
+    // Its own ballot, which no promise had to open: it settles the collision of a fast round.
+    if (vote !== null && vote !== was.saved.vote && vote.ballot.id === id)
+      told.push(`the votes of the fast round differ, and ${id} settles it: all shall vote for ${textOf(vote.value)}`);
+  }
+  if (act?.type === 'deliver' || act?.type === 'repeat') told.push(...meaningOf(before, act.frame, after));
+  for (const { type, value } of historySince(before, after))
+    if (type === 'ok') told.push(`the client hears: ${String(value)}`);
+    else if (type === 'info') told.push('the client hears nothing, and can’t know whether it was chosen');
+  return told;
+}
+
+/** The acceptors that had to agree, in words. */
+function enough({ instance }: State, phase: 'phase1' | 'phase2'): string {
+  if (instance.fast !== null && phase === 'phase2') return 'a quorum';
+  const system = instance[phase];
+  return system.kind === 'grid' ? `a whole ${system.quorum}` : 'a majority';
+}
+
+/** The meaning of a message to its receiver. */
+function meaningOf(before: Stage<PaxosWords>, id: string, after: Stage<PaxosWords>): string[] {
+  const { to, bytes } = before.world.network.get(id)!;
+  const [was, is] = [statesOf(before).get(to)!, statesOf(after).get(to)!];
+  const message = before.variant.system.protocol.decodeMessage(bytes);
+  switch (message.type) {
+    case 'prepare':
+    case 'accept': {
+      const { promised, vote, chosen } = is.saved;
+      if (is.saved !== was.saved || promised === null || chosen !== null) return [];
+      return vote !== null && shortBallot(vote.ballot) === shortBallot(message.ballot)
+        ? [`${to} has voted in this ballot already, for ${textOf(vote.value)}`]
+        : [`${to} has promised ${shortBallot(promised)}, and takes nothing lower`];
+    }
+    case 'refused':
+      return is.attempt === null ? [] : [`${to} will try a higher ballot when its timer runs out`];
+    case 'accepted':
+      if (is.saved.chosen !== null && was.saved.chosen === null)
+        return [
+          `${enough(is, 'phase2')} has voted for ${textOf(is.saved.chosen)} in one ballot, so it is chosen for good`,
+        ];
+      return is.votes === was.votes ? [`${to} ${is.saved.chosen === null ? 'knew that' : 'is sure already'}`] : [];
+    case 'promise':
+      return is.attempt === was.attempt ? [`${to} had enough of them already`] : [];
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,106 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: patches are text, and a placeholder in them is the source's own.
+import type { Mutant } from '@dsys/mutation-kit';
+
+const LINEARIZABLE = ['test/linearizable.test.ts'];
+const HISTORY = ['test/history.test.ts'];
+const EXPLORE = ['test/explore.test.ts'];
+
+/** Checkers that can't fail, and other faults of those who judge. */
+export const mutants: readonly Mutant[] = [
+  {
+    id: 'K1',
+    sentence: 'Real time is ignored: an operation may take effect after its answer.',
+    file: 'src/search.ts',
+    find: 'if (list.isAnswer(this.at)) {',
+    replace: 'if (list.isAnswer(this.at) && list.next(this.at) < this.at) {',
+    killedBy: LINEARIZABLE,
+  },
+  {
+    id: 'K2',
+    sentence: 'Places are remembered by their state alone, without what is done.',
+    file: 'src/search.ts',
+    find: '${owes}${this.done.text()}${this.model',
+    replace: '${owes}${this.model',
+    killedBy: LINEARIZABLE,
+  },
+  {
+    id: 'K3',
+    sentence: 'An open operation must take effect.',
+    file: 'src/search.ts',
+    find: 'while (this.answersLeft > 0) {',
+    replace: 'while (this.answersLeft > 0 || this.choices.length < this.operations.length) {',
+    killedBy: LINEARIZABLE,
+  },
+  {
+    id: 'K4',
+    sentence: 'What failed is taken for something that nobody knows of.',
+    file: 'src/history.ts',
+    find: "if (event.type === 'info') found",
+    replace: "if (event.type !== 'ok') found",
+    killedBy: HISTORY,
+  },
+  {
+    id: 'K5',
+    sentence: 'A limit that is reached passes for a proof.',
+    file: 'src/explore.ts',
+    find: 'isComplete: this.violation === null && this.waiting === 0 && !this.isCut,',
+    replace: 'isComplete: this.violation === null,',
+    killedBy: EXPLORE,
+  },
+  {
+    id: 'K6',
+    sentence: 'Initial states are not judged.',
+    file: 'src/explore.ts',
+    find: '    this.judge(state, id);',
+    replace: '    if (from !== -1) this.judge(state, id);',
+    killedBy: EXPLORE,
+  },
+  {
+    id: 'K7',
+    sentence: 'Symmetry is asked for and ignored.',
+    file: 'src/explore.ts',
+    find: 'this.fingerprint = options.symmetry ?? this.show;',
+    replace: 'this.fingerprint = this.show;',
+    killedBy: EXPLORE,
+  },
+  {
+    id: 'K8',
+    sentence: 'Only the first key is searched.',
+    file: 'src/linearizable.ts',
+    find: 'for (const [key, operations] of byKey) this.parts.push(',
+    replace: 'for (const [key, operations] of [...byKey].slice(0, 1)) this.parts.push(',
+    killedBy: LINEARIZABLE,
+  },
+  {
+    id: 'K9',
+    sentence: 'Of two ways to one place, the one that has spent more open operations is kept.',
+    file: 'src/search.ts',
+    find: '(less & spent) === less',
+    replace: '(less & spent) === spent',
+    killedBy: LINEARIZABLE,
+  },
+  {
+    id: 'K10',
+    sentence: 'A state that is made again is made from the wrong way.',
+    file: 'src/frontier.ts',
+    find: '?.id === id;',
+    replace: ' !== undefined;',
+    killedBy: EXPLORE,
+  },
+  {
+    id: 'K11',
+    sentence: 'A group of a write and its reads may take effect while another holds the register.',
+    file: 'src/unique-writes.ts',
+    find: 'if (mustWait && group.firstEnd < holder.lastStart)',
+    replace: 'if (mustWait && group.firstEnd < holder.firstEnd)',
+    killedBy: ['test/unique-writes.test.ts'],
+  },
+  {
+    id: 'K12',
+    sentence: 'A read sees what was written after its answer.',
+    file: 'src/unique-writes.ts',
+    find: 'if (group.write !== null && read.end < group.write.start)',
+    replace: 'if (group.write !== null && read.end < 0)',
+    killedBy: ['test/unique-writes.test.ts'],
+  },
+];

@@ -1,0 +1,158 @@
+import type { Mutant } from '@dsys/mutation-kit';
+
+const GENERALS = ['test/generals.test.ts'];
+const HARNESS = ['test/harness.test.ts'];
+const KINGS = ['test/phase-king.test.ts'];
+const HEXAGON = ['test/hexagon.test.ts'];
+const NETWORK = ['test/over-a-network.test.ts'];
+const BEN_OR = ['test/ben-or.test.ts'];
+const EXCHANGE = ['test/exchange.test.ts'];
+const AGREEMENT = ['test/binary-agreement.test.ts'];
+
+/** Faults of agreement protocols, as they were made elsewhere (B11, B15) or easily are. */
+export const mutants: readonly Mutant[] = [
+  {
+    id: 'A1',
+    sentence: 'A lieutenant leaves out of the majority what the commander told it.',
+    file: 'src/oral-messages.ts',
+    find: '[own, ...others.map(',
+    replace: '[...others.map(',
+    killedBy: GENERALS,
+  },
+  {
+    id: 'A2',
+    sentence: 'An order is believed with fewer signatures than rounds have passed.',
+    file: 'src/signed-messages.ts',
+    find: 'signers.length === round &&',
+    replace: 'signers.length <= round &&',
+    killedBy: HARNESS,
+  },
+  {
+    id: 'A3',
+    sentence: 'Traitors have the signatures of all.',
+    file: 'src/rounds.ts',
+    find: 'this.traitors.includes(signature.by) || this.heard.has(named(signature))',
+    replace: 'signature.by >= 0',
+    killedBy: GENERALS,
+  },
+  {
+    id: 'A4',
+    sentence: 'Equal states are merged, and the executions that lead there forgotten.',
+    file: 'src/every.ts',
+    find: 'else known.count += count;',
+    replace: 'else known.count = count;',
+    killedBy: KINGS,
+  },
+  {
+    id: 'A5',
+    sentence: 'A simple majority is enough not to ask the king.',
+    file: 'src/phase-king.ts',
+    find: 'isSure: count > nodes / 2 + f',
+    replace: 'isSure: count > nodes / 2',
+    killedBy: KINGS,
+  },
+  {
+    id: 'A6',
+    sentence: 'A few proposals are enough not to ask the king.',
+    file: 'src/phase-king.ts',
+    find: 'isSure: count >= state.nodes - f',
+    replace: 'isSure: count > f',
+    killedBy: KINGS,
+  },
+  {
+    id: 'A7',
+    sentence: 'The ring falls apart into two triangles, which refute nothing.',
+    file: 'src/hexagon.ts',
+    find: '=== 2 ? 1 - copy : copy',
+    replace: '=== 2 ? copy : copy',
+    killedBy: HEXAGON,
+  },
+  {
+    id: 'A8',
+    sentence: 'A reader believes what f servers say.',
+    file: 'src/quorum-register.ts',
+    find: "kind === 'masking' ? f + 1 : 1",
+    replace: "kind === 'masking' ? f : 1",
+    killedBy: ['test/quorum-register.test.ts'],
+  },
+  {
+    id: 'A9',
+    sentence: 'A signature of one agreement is good in another.',
+    file: 'src/over-a-network/rounds-core.ts',
+    find: 'JSON.stringify([this.part.options.agreement, text])',
+    replace: 'JSON.stringify([text])',
+    killedBy: NETWORK,
+  },
+  {
+    id: 'A10',
+    sentence: 'What was said early, for a later round, is lost.',
+    file: 'src/over-a-network/rounds-core.ts',
+    find: 'if (round < this.state.round)',
+    replace: 'if (round !== this.state.round)',
+    killedBy: NETWORK,
+  },
+  {
+    id: 'B11',
+    sentence: 'The quorum is that of nodes that only stop, though some lie.',
+    file: 'src/ben-or.ts',
+    find: 'return { majority: (nodes + f) / 2, some: f + 1, many: (nodes + f) / 2 };',
+    replace: 'return { majority: nodes / 2, some: 1, many: f };',
+    killedBy: BEN_OR,
+  },
+  {
+    id: 'A11',
+    sentence: 'A broadcast is accepted when one loyal node may be ready for it.',
+    file: 'src/reliable-broadcast.ts',
+    find: '2 * count(echo, value) > nodes + f',
+    replace: 'count(echo, value) > f',
+    killedBy: BEN_OR,
+  },
+  {
+    id: 'A12',
+    sentence: 'A node that has decided says no more, and answers nobody.',
+    file: 'src/exchange/exchange-core.ts',
+    find: 'return repeats ? [this.frameTo(sender, [])] : [];',
+    replace: 'return [];',
+    killedBy: EXCHANGE,
+  },
+  {
+    id: 'B15',
+    sentence: 'The coin is opened before the bits are confirmed.',
+    file: 'src/binary-agreement.ts',
+    find: 'if (heard.length < enough) return nothing;\n      const share',
+    replace: 'if (heard.length < 1) return nothing;\n      const share',
+    killedBy: AGREEMENT,
+  },
+  {
+    id: 'A13',
+    sentence: 'A share of the coin is taken from whoever shows one.',
+    file: 'src/common-coin.ts',
+    find: 'tagOf(shown.share, key) === shown.tags[me]',
+    replace: 'shown.tags.length > me',
+    killedBy: AGREEMENT,
+  },
+  {
+    id: 'A14',
+    sentence: 'A signer that writes its number as text signs twice.',
+    file: 'src/over-a-network/rounds-core.ts',
+    find: "typeof signature.by === 'number' ? options.nodes[signature.by] : undefined",
+    replace: 'options.nodes[signature.by]',
+    killedBy: NETWORK,
+  },
+  {
+    id: 'A15',
+    sentence: 'A write has the timestamp of one that was broken off.',
+    file: 'src/quorum-register.ts',
+    find: 'Math.max(believed, ...known) + 1',
+    replace: 'believed + 1',
+    killedBy: ['test/quorum-register.test.ts'],
+  },
+  {
+    id: 'A16',
+    sentence: 'A state that its protocol changes belongs to other executions too.',
+    file: 'src/guarded.ts',
+    find: 'frozen(protocol.hear(state, round, frozen(heard)))',
+    replace: 'protocol.hear(state, round, heard)',
+    killedBy: ['test/own-protocols.test.ts'],
+  },
+];

@@ -1,0 +1,91 @@
+/** Makes the changes that wait for a key on its latest value, each once, however often its ballot got lost. */
+import type { Ballot } from '../ballot.js';
+import { changed } from './change.js';
+import { decodeMembers } from './codec/members.js';
+import { MEMBERS_KEY } from './message.js';
+import { answerRequest } from './requests.js';
+import { type CasState, hasChanged, type Pending, type Turn, type Work, withOne } from './state.js';
+import type { CasAnswer } from './types.js';
+import { type CasVote, comesFrom, isBelow } from './vote.js';
+
+/** The value on which a proposer goes on, and the ballot in which it does. */
+export interface Base {
+  readonly ballot: Ballot;
+  /** The latest vote; null where no acceptor has one. */
+  readonly base: CasVote | null;
+  /** Without a vote: the key may have been deleted, and dropped, in a ballot below this one. */
+  readonly floor: Ballot | null;
+}
+
+/** Leaves in `work` the requests that wait for this ballot, and returns the answer for each, and the new value. */
+export function changesOn(
+  s: CasState,
+  t: Turn,
+  work: Work,
+  { ballot, base, floor }: Base,
+): { readonly value: Uint8Array | null; readonly answers: readonly CasAnswer[] } {
+  let value = base?.value ?? null;
+  const [only] = work.requests;
+  if (work.requests.length === 1 && !only!.isOver && only!.tries.length === 0) {
+    // Most often one request waits, and it is new.
+    const { answer, next } = changeOf(s, only!, value);
+    if (next !== value) only!.tries = [{ ballot, answer, before: value, after: next }];
+    return { value: next, answers: [answer] };
+  }
+  const answers: CasAnswer[] = [];
+  const requests: Pending[] = [];
+  for (const request of work.requests) {
+    if (request.isOver) continue;
+    const earlier = earlierAnswer(request, base, floor);
+    if (earlier === 'forgotten') {
+      answerRequest(s, t, request, { outcome: 'unknown' });
+      continue;
+    }
+    requests.push(request);
+    if (earlier !== null) {
+      answers.push(earlier);
+      continue;
+    }
+    const { answer, next } = changeOf(s, request, value);
+    answers.push(answer);
+    if (next !== value) request.tries = withOne(request.tries, { ballot, answer, before: value, after: next });
+    value = next;
+  }
+  work.requests = requests;
+  return { value, answers };
+}
+
+/** The answer of an earlier ballot whose change is in the value; null where none is, and the change is to be made. */
+function earlierAnswer({ tries }: Pending, base: CasVote | null, floor: Ballot | null): CasAnswer | 'forgotten' | null {
+  let isForgotten = false;
+  for (const each of tries) {
+    if (!hasChanged(each)) continue;
+    const { ballot, answer } = each;
+    const found = base === null ? (isBelow(ballot, floor) ? 'forgotten' : 'no') : comesFrom(base, ballot);
+    if (found === 'yes') return answer;
+    isForgotten ||= found === 'forgotten';
+  }
+  return isForgotten ? 'forgotten' : null;
+}
+
+/** Members follow those that they were made for. A read, which has no argument, leaves them as they are. */
+function nextMembers(value: Uint8Array | null, argument: Uint8Array): Uint8Array | null | false {
+  const era = value === null ? 1 : (decodeMembers(value)?.era ?? 0);
+  return decodeMembers(argument)?.era === era + 1 ? argument : false;
+}
+
+function changeOf(
+  { group, settings: { valueBytes } }: CasState,
+  { key, change, argument }: Pending,
+  value: Uint8Array | null,
+): { readonly answer: CasAnswer; readonly next: Uint8Array | null } {
+  const by = key === MEMBERS_KEY ? nextMembers : group.changes.get(change);
+  const result =
+    by === undefined
+      ? { fault: 'there is no such function here' }
+      : changed(by, value, { argument, valueBytes: key === MEMBERS_KEY ? argument.length : valueBytes });
+  if ('fault' in result)
+    return { answer: { outcome: 'faulty', fault: `The change ${change} has failed: ${result.fault}.` }, next: value };
+  const { isApplied, value: next } = result;
+  return { answer: { outcome: 'decided', isApplied, value: next }, next };
+}

@@ -1,0 +1,215 @@
+/**
+ * The leader's half of the second phase. Each follower is sent the slots that it lacks, several messages at a time, as votes to
+ * give in the leader's ballot: also those that are chosen already, so one message does for news and for catching up.
+ */
+import * as snapshots from '@dsys/core/snapshots';
+import type { NodeId } from '@dsys/transport';
+import { MAX_SLOTS } from './codec/limits.js';
+import { TERM } from './codec/snapshot.js';
+import { beginRound, settleLease } from './leases.js';
+import { diskOf, erasBehind, type LogMember, type LogMembers, votersHave } from './members.js';
+import type { LogMessage } from './message.js';
+import { send } from './send.js';
+import { isSameBallot, type LogState, type Outputs, type Peer, snapshotIndexOf } from './state.js';
+import { readableVersion } from './versions.js';
+
+const NOTHING: readonly never[] = [];
+
+/** Sends each follower as much of what it lacks as its window takes. Followers that lack the same share a message. */
+export function feed(s: LogState, out: Outputs): void {
+  const { log, settings } = s;
+  const { peers } = s.leading!;
+  for (let isMore = true; isMore; ) {
+    isMore = false;
+    let batch: { readonly first: number; readonly end: number; readonly to: NodeId[] } | null = null;
+    for (const [id, peer] of peers) {
+      const first = peer.nextIndex;
+      if (first > s.agreedIndex || first <= log.baseIndex || isWindowFull(s, peer)) continue;
+      if (batch !== null && batch.first !== first) {
+        isMore = true; // It has its turn in the next round.
+        continue;
+      }
+      batch ??= { first, end: Math.min(s.agreedIndex, log.batchEnd(first, settings.appendBytes, MAX_SLOTS)), to: [] };
+      batch.to.push(id);
+      peer.nextIndex = batch.end + 1;
+      if (batch.end < s.agreedIndex) isMore = true;
+    }
+    if (batch !== null) sendAccept(s, batch.to, batch.first, batch.end, out);
+  }
+}
+
+function isWindowFull({ log, settings }: LogState, { matchIndex, fedFrom, nextIndex }: Peer): boolean {
+  const from = Math.max(matchIndex, fedFrom - 1);
+  return nextIndex > from + 1 && log.bytesBetween(from, nextIndex - 1) >= settings.windowBytes;
+}
+
+function sendAccept(s: LogState, to: readonly NodeId[], first: number, end: number, out: Outputs): void {
+  const { promised, chosenIndex, log, eras } = s;
+  const entries = end < first ? NOTHING : log.slice(first, end);
+  const readable = readableVersion(s);
+  const founders = first === 1 ? eras[0]!.members : null;
+  const { round } = s.leading!;
+  send(s, to, { type: 'accept', ballot: promised!, round, chosenIndex, first, entries, founders, readable }, out);
+}
+
+/** Begins a round: each follower hears how far the log has come, and says what it has. */
+export function sendHeartbeats(s: LogState, now: number, out: Outputs): void {
+  const leading = s.leading!;
+  beginRound(leading, now);
+  s.speakAt = now + s.settings.heartbeatMs;
+  const byNext = new Map<number, NodeId[]>();
+  for (const [id, peer] of leading.peers) {
+    const same = byNext.get(peer.nextIndex);
+    if (same === undefined) byNext.set(peer.nextIndex, [id]);
+    else same.push(id);
+    if (peer.nextIndex <= s.log.baseIndex) snapshots.retrySending(s, peer, s.snapshot, sendingOptions(s), now, out);
+  }
+  for (const [first, to] of byNext) sendAccept(s, to, first, 0, out);
+  settleRound(s);
+}
+
+/** Hears how far a follower has come. */
+export function onAccepted(
+  s: LogState,
+  from: NodeId,
+  message: Extract<LogMessage, { type: 'accepted' }>,
+  now: number,
+  out: Outputs,
+): void {
+  const peer = s.leading?.peers.get(from);
+  if (peer === undefined || !isSameBallot(message.ballot, s.promised)) return;
+  const { disk, missing, round, inForce, snapshotIndex, offset } = message;
+  // A former disk is lost, with all that it had (P14).
+  if (disk < peer.disk) return;
+  // No follower can have more than it was sent, or have heard a round that has not begun. But where this leader recovers only a part of
+  // the log, followers may know more of it as chosen.
+  if ((message.index > s.agreedIndex && s.leading!.stopIndex === null) || round > s.leading!.round) return;
+  const index = Math.min(message.index, s.agreedIndex);
+  peer.heardAt = now;
+  peer.reads = message.reads;
+  if (disk > peer.disk) {
+    // It is on another disk now, and says anew how far it has come.
+    peer.disk = disk;
+    peer.matchIndex = 0;
+    peer.ackedRound = 0;
+    peer.inForce = 0;
+    s.leading!.isSettling = true;
+  }
+  if (inForce > peer.inForce) peer.inForce = inForce;
+  if (round > peer.ackedRound) peer.ackedRound = round;
+  if (index > peer.matchIndex) peer.matchIndex = index;
+  if (index >= peer.nextIndex) peer.nextIndex = index + 1;
+  if (missing > 0 && missing < peer.nextIndex && round >= peer.resentRound) {
+    // A message was lost. The answers to those behind it ask for the same slots, and are not heard. Or the follower has started again:
+    // it had these slots, and has forgotten that they are chosen (P18).
+    peer.matchIndex = Math.min(peer.matchIndex, missing - 1);
+    peer.nextIndex = missing;
+    peer.fedFrom = missing;
+    beginRound(s.leading!, now);
+    peer.resentRound = s.leading!.round;
+  }
+  followSnapshot(s, peer, { index: snapshotIndex, term: TERM, offset }, now, out);
+  settleRound(s);
+  choose(s);
+  feed(s, out);
+}
+
+/** The follower needs slots that only a snapshot has. */
+function followSnapshot(
+  s: LogState,
+  peer: Peer,
+  progress: { readonly index: number; readonly term: number; readonly offset: number },
+  now: number,
+  out: Outputs,
+): void {
+  const { sending } = peer;
+  if (sending !== null && peer.matchIndex >= sending.point.index) {
+    peer.sending = null;
+    out.push({ type: 'event', event: { type: 'snapshot', what: 'sent', index: sending.point.index } });
+  }
+  if (peer.nextIndex > s.log.baseIndex) return;
+  if (peer.sending === null) snapshots.startSending(s, peer, s.snapshot, sendingOptions(s), now, out);
+  else snapshots.goOnSending(s, peer, progress, sendingOptions(s), now, out);
+}
+
+const sendingOptions = ({ settings }: LogState): snapshots.SendingOptions => ({
+  chunkBytes: settings.chunkBytes,
+  retryMs: settings.electionTimeoutMs.max,
+});
+
+/** A chunk was read from the disk, and goes to those that need it. */
+export function onSnapshotRead(
+  s: LogState,
+  read: { readonly name: string; readonly offset: number; readonly bytes: Uint8Array | null; readonly isLast: boolean },
+  now: number,
+  out: Outputs,
+): void {
+  const sent = snapshots.chunkRead(s, s.leading?.peers ?? [], read, now);
+  const { offset, bytes } = read;
+  if (sent === null || bytes === null) return;
+  const { round } = s.leading!;
+  send(s, sent.to, { type: 'chunk', ballot: s.promised!, round, snapshot: sent.point, offset, bytes }, out, 'bulk');
+}
+
+/**
+ * A slot is chosen once a quorum of its own members has its vote on disk (P17). The leader counts a member for a slot when it has all
+ * before that too, since nothing can be applied earlier.
+ */
+export function choose(s: LogState): void {
+  if (s.chosenIndex === s.agreedIndex) return;
+  const { id, storedIndex } = s;
+  const eras = erasBehind(s.eras, s.chosenIndex);
+  for (let i = 0; i < eras.length; i++) {
+    const lastIndex = (eras[i + 1]?.from ?? Number.POSITIVE_INFINITY) - 1;
+    const index = (voter: LogMember): number =>
+      Math.min(lastIndex, voter.id === id ? ownOf(s, voter, storedIndex) : (peerOf(s, voter)?.matchIndex ?? 0));
+    s.chosenIndex = highestWithQuorum(eras[i]!.members, index, s.chosenIndex);
+    if (s.chosenIndex < lastIndex) return;
+  }
+}
+
+const ownOf = ({ disk }: LogState, voter: LogMember, value: number): number => (diskOf(voter) === disk ? value : 0);
+
+/** The leader's knowledge of this voter. Another disk of the same node is not the voter (P14), nor is one that has forgotten (P15). */
+function peerOf({ leading }: LogState, voter: LogMember): Peer | null {
+  const peer = leading!.peers.get(voter.id);
+  return peer?.disk === diskOf(voter) ? peer : null;
+}
+
+/**
+ * Notes the latest round that quorums for all slots to come have answered. No other leader was elected before that round
+ * began.
+ */
+function settleRound(s: LogState): void {
+  const leading = s.leading!;
+  if (leading.quorumRound === leading.round) return;
+  const answered = (voter: LogMember): number =>
+    voter.id === s.id ? ownOf(s, voter, leading.round) : (peerOf(s, voter)?.ackedRound ?? 0);
+  let settled = Number.POSITIVE_INFINITY;
+  for (const { members } of erasBehind(s.eras, s.chosenIndex))
+    settled = Math.min(settled, highestWithQuorum(members, answered, leading.quorumRound));
+  settleLease(leading, settled);
+}
+
+/** The highest number that a quorum of phase 2 has reached; `least` where that is none above it. */
+function highestWithQuorum(members: LogMembers, reached: (voter: LogMember) => number, least: number): number {
+  const { voters, phase2 } = members;
+  let highest = least;
+  for (let i = 0; i < voters.length; i++) {
+    const number = reached(voters[i]!);
+    if (number > highest && votersHave(members, phase2, (voter) => reached(voter) >= number)) highest = number;
+  }
+  return highest;
+}
+
+/** A member that was silent for so many election timeouts is sent a snapshot when it comes back. */
+const AWAY_TIMEOUTS = 20;
+
+/** The log may let go of slots that no follower needs, but for those that wait for a snapshot. */
+export function keptIndex(s: LogState, now: number): number {
+  if (snapshotIndexOf(s) === 0) return 0;
+  // For a member that never comes back, memory would hold as many bytes of slots as the snapshot has.
+  const since = now - AWAY_TIMEOUTS * s.settings.electionTimeoutMs.max;
+  const peers = [...(s.leading?.peers.values() ?? [])].filter(({ heardAt }) => heardAt > since);
+  return snapshots.keptBehind(s.log, s.snapshot!, peers, s.settings);
+}

@@ -1,0 +1,15 @@
+/** A member that never comes back: the members of a log are fixed, so it stays one. */
+import { expect, test } from 'vitest';
+import { Hand } from './harness.js';
+
+test('a leader keeps no slots in memory for a member that is away for long', () => {
+  const hand = new Hand(undefined, { snapshotAfterBytes: 2_000, keepBytes: 500 });
+  hand.elect('n1', ['n2']);
+  for (let i = 0; i < 1_000; i++) {
+    hand.propose('n1', `${i}`);
+    hand.pass(10, 1, ['n1', 'n2']);
+  }
+  const { role, log } = hand.state('n1');
+  expect([role, log.lastIndex]).toEqual(['leader', 1_000]);
+  expect(log.bytesBetween(log.baseIndex, log.lastIndex)).toBeLessThan(3_000);
+});

@@ -1,0 +1,59 @@
+/**
+ * Stands between the core, which holds no key, and the network:
+ *
+ *     core ──► frame with 64 zeros where this replica signs ──► seal ──► signed ──► transport
+ *     core ◄── the same frame, if every signature in it is valid ◄── open ◄── transport
+ */
+import type { Guard } from '@dsys/core/driver';
+import type { NodeId } from '@dsys/transport';
+import type { Cluster } from '../cluster.js';
+import type { SigningKey } from '../keys/index.js';
+import { sha256Text } from '../sha256.js';
+import { claimsIn, signFrame } from '../signing.js';
+import { Recent } from './recent.js';
+import type { Claims } from './signature-cache.js';
+
+/** Signs and verifies the frames of one replica. */
+export class PbftGuard implements Guard {
+  private readonly cluster: Cluster;
+  private readonly id: NodeId;
+  private readonly key: SigningKey;
+  private readonly claims: Claims;
+  /** A message to several replicas is signed once. */
+  private readonly sealed = new WeakMap<Uint8Array, Uint8Array>();
+  /** A statement may leave many times: again for a replica that lost it, and in certificates. */
+  private readonly signed = new Recent<Uint8Array>();
+
+  constructor({ cluster, id, key, claims }: { cluster: Cluster; id: NodeId; key: SigningKey; claims: Claims }) {
+    this.cluster = cluster;
+    this.id = id;
+    this.key = key;
+    this.claims = claims;
+  }
+
+  /** Null for a frame with a signature that is not valid. Throws `DecodeError` for bytes that are no message of this cluster. */
+  open(_from: NodeId, frame: Uint8Array): Uint8Array | null | Promise<Uint8Array | null> {
+    const verdict = this.claims.areValid(claimsIn(this.cluster, frame));
+    if (typeof verdict === 'boolean') return verdict ? frame : null;
+    return verdict.then((isValid) => (isValid ? frame : null));
+  }
+
+  seal(_to: NodeId, bytes: Uint8Array): Uint8Array {
+    let frame = this.sealed.get(bytes);
+    if (frame === undefined) {
+      frame = signFrame(this.cluster, bytes, (text, replica) => (replica === this.id ? this.sign(text) : null));
+      this.sealed.set(bytes, frame);
+    }
+    return frame;
+  }
+
+  private sign(text: Uint8Array): Uint8Array {
+    const name = sha256Text(text);
+    let signature = this.signed.get(name, text);
+    if (signature === undefined) {
+      signature = this.key.sign(text);
+      this.signed.set(name, text, signature);
+    }
+    return signature;
+  }
+}

@@ -1,0 +1,91 @@
+/** A replica's door: its clients' requests over a transport of their own, each with a bounded number open. */
+import { isDecodeError, optionsOf, outOfRange, unreachable, wrongType } from '@dsys/codec';
+import { requestReply, type WatchedTransport } from '@dsys/transport';
+import { encodeReply, type Reply } from '../clients/wire-format.js';
+import { decodeRequest } from '../codec/messages.js';
+import type { PbftNode, RequestResult } from './pbft-node.js';
+
+/** Options of `answerClients`. */
+export interface AnswerOptions {
+  /** Most requests of one client that are open here. Default 128, twice as many as `PbftClient` has: this replica may be a little late. */
+  readonly openRequests?: number;
+  /** Most bytes of them. One request always finds room. Default 8 MiB. */
+  readonly openBytes?: number;
+}
+
+/** Requests of all clients that are open here, and their bytes. Beyond that, a client is told to ask later. */
+const OPEN = 65_536;
+const OPEN_BYTES = 256 << 20;
+
+/**
+ * Answers the clients that come over this transport: `answerClients(node, openWebSocket({ self: node.id, authorize: node.authorize }))`.
+ * Returns the way to stop; the transport stays open.
+ */
+export function answerClients(
+  node: PbftNode,
+  transport: WatchedTransport,
+  options: AnswerOptions = {},
+): () => Promise<void> {
+  const { openRequests = 128, openBytes = 8 << 20 } = optionsOf(options);
+  if (typeof node?.request !== 'function') throw wrongType('node', 'a PbftNode', node);
+  if (typeof transport?.on !== 'function') throw wrongType('transport', 'a transport with events', transport);
+  if (!Number.isSafeInteger(openRequests) || openRequests < 1)
+    throw outOfRange('openRequests', '1 or more', openRequests);
+  if (!Number.isSafeInteger(openBytes) || openBytes < 1) throw outOfRange('openBytes', '1 or more', openBytes);
+  const open = new Map<string, { readonly requests: number; readonly bytes: number }>();
+  let allBytes = 0;
+  const calls = requestReply(transport, {
+    boot: node.status().boot,
+    watch: transport,
+    maxServing: OPEN,
+    async onRequest(bytes, { from, signal }) {
+      const before = open.get(from) ?? { requests: 0, bytes: 0 };
+      const { view } = node;
+      const later = (limit: string) => encodeReply({ type: 'later', view, reason: `too-many-open: ${limit}` });
+      if (before.requests >= openRequests) return later('openRequests');
+      if (before.requests > 0 && before.bytes + bytes.length > openBytes) return later('openBytes');
+      if (allBytes > 0 && allBytes + bytes.length > OPEN_BYTES) return later('bytes of all clients');
+      // Its own client alone brings a request: others could use up the room that the client has here, with what it asked long ago.
+      if ((clientOf(bytes) ?? from) !== from) return encodeReply({ type: 'refused', view, reason: 'not-signed' });
+      open.set(from, { requests: before.requests + 1, bytes: before.bytes + bytes.length });
+      allBytes += bytes.length;
+      try {
+        return encodeReply(replyOf(await node.request(bytes, { signal }), view));
+      } finally {
+        const now = open.get(from)!;
+        if (now.requests === 1) open.delete(from);
+        else open.set(from, { requests: now.requests - 1, bytes: now.bytes - bytes.length });
+        allBytes -= bytes.length;
+      }
+    },
+  });
+  return () => calls.close();
+}
+
+/** Null for bytes that are no request. */
+function clientOf(bytes: Uint8Array): string | null {
+  try {
+    return decodeRequest(bytes).client;
+  } catch (error) {
+    if (isDecodeError(error)) return null;
+    throw error;
+  }
+}
+
+function replyOf(result: RequestResult, view: number): Reply {
+  switch (result.outcome) {
+    case 'applied':
+      return { type: 'result', view, bytes: result.result };
+    case 'too-many-open':
+      return { type: 'later', view, reason: `${result.outcome}: ${result.limit}` };
+    case 'busy':
+    case 'unknown':
+      return { type: 'later', view, reason: result.outcome };
+    case 'malformed':
+    case 'too-large':
+    case 'not-signed':
+      return { type: 'refused', view, reason: result.outcome };
+    default:
+      return unreachable(result);
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * Forgets deleted keys. A deleted key keeps its versions, since they tell an old value from a new one. They can go once nothing can
+ * bring an old value back: no replica, no copy that is kept for another node, and no message on its way (Q2). One node asks all
+ * others four times:
+ *
+ *     have    every replica has the same versions on disk: from now on none gives out older ones
+ *     stop    nobody keeps or moves other ones; each node says with which number it has sent its last older message
+ *     fence   each node refuses older messages from now on, also after a restart, and still nobody keeps other versions
+ *     drop    the replicas forget the key, and refuse what was sent before the last answer: a copy that was kept for another
+ *             node and offered to it twice may still be on its way
+ *
+ * A message that is refused is lost, as any may be. Where a node is away, keys are forgotten once it is back, and while nodes change,
+ * once that is over: the new homes must hear of the deletion, or an old value on its way to them would be there again.
+ */
+import { below } from '@dsys/core';
+import type { NodeId } from '@dsys/transport';
+import { homeOf } from './cluster.js';
+import { ticketOf } from './coordinator.js';
+import { durableOf, keep, latestOf, sendWhenKept } from './disk.js';
+import { digestOf } from './merkle-tree.js';
+import type { CollectStep, KeyDigest, Said } from './message.js';
+import { ruleOf } from './prefix-config.js';
+import { compareTickets, isDeleted, type Ticket } from './record.js';
+import { REST } from './ring-transition.js';
+import { nameOf, type Outputs, type QuorumState } from './state.js';
+import { countOf } from './version-vector.js';
+
+type Of<Type extends Said['type']> = Extract<Said, { type: Type }>;
+
+/** Keys that are forgotten at a time, their bytes together, and the most that are looked at for them. */
+const KEYS = 256;
+const KEY_BYTES = 32 << 10;
+const LOOKS = 4_096;
+const STEPS: readonly CollectStep[] = ['have', 'stop', 'fence', 'drop'];
+
+/** Begins to forget keys of which this node is the first replica. */
+export function maybeCollect(s: QuorumState, now: number, out: Outputs): void {
+  if (s.collection !== null && now >= s.collection.at) s.collection = null;
+  if (now < s.collectAt) return;
+  s.collectAt = now + s.settings.collectMs;
+  if (s.collection !== null) return;
+  const keys = keysToForget(s);
+  if (keys.length > 0) ask(s, 'have', keys, [], now, out);
+}
+
+function keysToForget(s: QuorumState): KeyDigest[] {
+  const all = [...s.deleted];
+  // Another part of them each time: some may be in use.
+  const first = all.length > KEYS ? below(s.random, all.length) : 0;
+  const keys: KeyDigest[] = [];
+  let room = KEY_BYTES;
+  for (const key of [...all.slice(first), ...all.slice(0, first)].slice(0, LOOKS)) {
+    if (homeOf(s.placement, key)[0] !== s.id) continue;
+    room -= 3 * key.length + 8;
+    if (room < 0 || keys.length === KEYS) break;
+    keys.push({ key, digest: digestOf(key, durableOf(s, s.id, key)!) });
+  }
+  return keys;
+}
+
+function ask(
+  s: QuorumState,
+  step: CollectStep,
+  keys: readonly KeyDigest[],
+  fences: Of<'collect'>['fences'],
+  now: number,
+  out: Outputs,
+): void {
+  const number = ++s.lastNumber;
+  const isLast = step === 'drop';
+  s.collection = isLast ? null : { number, step, keys, heard: new Map(), at: now + s.settings.patienceMs };
+  out.push({
+    type: 'send',
+    to: s.placement.ids,
+    message: { type: 'collect', ticket: ticketOf(s, number), step, keys, fences },
+  });
+}
+
+export function onCollect(s: QuorumState, from: NodeId, message: Of<'collect'>, out: Outputs): void {
+  if (s.rings.step !== REST) return;
+  const { ticket, step, fences } = message;
+  const asked = message.keys.filter(({ key, digest }) => hasOnly(s, key, digest));
+  raise(s, fences);
+  if (step === 'drop') {
+    // A node that is no home of these keys keeps the fences all the same, and may have no other writes for days.
+    s.isTidying = true;
+    return forget(
+      s,
+      asked.map(({ key }) => key),
+    );
+  }
+  const inUse = new Set(Array.from(s.requests.values(), ({ key }) => key));
+  const keys = step === 'have' ? asked : asked.filter(({ key }) => !inUse.has(key) && !isKeptForOthers(s, key));
+  const upTo = ticketOf(s, s.lastNumber);
+  s.lastNumber++; // Messages that leave from here on have a higher number.
+  sendWhenKept(s, from, { type: 'collected', ticket, keys: keys.map(({ key }) => key), upTo }, out);
+}
+
+export function onCollected(
+  s: QuorumState,
+  from: NodeId,
+  { ticket, keys, upTo }: Of<'collected'>,
+  now: number,
+  out: Outputs,
+): void {
+  const { collection } = s;
+  if (collection === null || compareTickets(ticket, ticketOf(s, collection.number)) !== 0) return;
+  const agreed = new Set(keys);
+  const left = collection.keys.filter(({ key }) => agreed.has(key));
+  const heard = new Map(collection.heard).set(from, upTo);
+  s.collection = left.length === 0 ? null : { ...collection, keys: left, heard };
+  if (left.length === 0 || s.placement.ids.some((id) => !heard.has(id))) return;
+  const next = STEPS[STEPS.indexOf(collection.step) + 1]!;
+  // Where many keys were deleted, the next ones follow soon.
+  if (next === 'drop') s.collectAt = now + Math.ceil(s.settings.collectMs / 64);
+  const fences = next === 'stop' ? [] : s.placement.ids.map((id) => ({ id, upTo: heard.get(id)! }));
+  ask(s, next, left, fences, now, out);
+}
+
+/** Whether a message was sent before its sender has said that it has no older versions. */
+export const isBehindFence = ({ collected }: QuorumState, from: NodeId, sentAt: Ticket): boolean =>
+  collected.fences.some(({ id, upTo }) => id === from && compareTickets(sentAt, upTo) <= 0);
+
+/** Whether this node has these versions of a deleted key on disk, and no others on their way; or is no replica of it. */
+function hasOnly(s: QuorumState, key: string, digest: number): boolean {
+  const record = durableOf(s, s.id, key);
+  if (latestOf(s, s.id, key) !== record) return false;
+  if (record === null) return !homeOf(s.placement, key).includes(s.id);
+  return isDeleted(record) && digestOf(key, record) === digest;
+}
+
+const isKeptForOthers = (s: QuorumState, key: string): boolean =>
+  [...s.shelves.keys(), ...homeOf(s.placement, key)].some(
+    (home) => home !== s.id && (durableOf(s, home, key) !== null || latestOf(s, home, key) !== null),
+  );
+
+function raise(s: QuorumState, fences: Of<'collect'>['fences']): void {
+  if (fences.length === 0) return;
+  // Nobody hears nodes that have left.
+  const stay = s.collected.fences.filter(({ id }) => s.placement.ids.includes(id));
+  const all = new Map(stay.map(({ id, upTo }) => [id, upTo]));
+  for (const { id, upTo } of fences) {
+    const before = all.get(id);
+    if (!s.placement.ids.includes(id)) continue;
+    if (before === undefined || compareTickets(before, upTo) < 0) all.set(id, upTo);
+  }
+  const sorted = Array.from(all, ([id, upTo]) => ({ id, upTo })).sort((a, b) => (a.id < b.id ? -1 : 1));
+  s.collected = { ...s.collected, fences: sorted };
+}
+
+/** The node must never count the writes of these keys from 1 again (Q1): it goes on above all that it has forgotten. */
+export function forget(s: QuorumState, keys: Iterable<string>): void {
+  let { floor, stampFloor } = s.collected;
+  for (const key of keys) {
+    const record = durableOf(s, s.id, key);
+    if (record === null) continue;
+    if (record.type === 'versions') floor = Math.max(floor, countOf(record.seen, nameOf(s)));
+    else if (ruleOf(s.placement, key) === 'linearizable') stampFloor = Math.max(stampFloor, record.stamp.count);
+    keep(s, { home: s.id, key, record: null });
+  }
+  if (floor !== s.collected.floor || stampFloor !== s.collected.stampFloor)
+    s.collected = { ...s.collected, floor, stampFloor };
+}

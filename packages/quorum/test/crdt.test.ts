@@ -1,0 +1,278 @@
+/** Counters, sets and maps: concurrent changes merge by themselves. */
+import { memoryNetwork } from '@dsys/transport';
+import { openMemory } from '@dsys/wal';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import {
+  amountEntry,
+  countIn,
+  elementsIn,
+  fieldEntry,
+  fieldName,
+  fieldsIn,
+  putting,
+  removing,
+  withChange,
+} from '../src/crdt.js';
+import { QuorumNode } from '../src/driver/index.js';
+import { entriesOf } from '../src/record.js';
+import { mergeVersions } from '../src/version-vector.js';
+import { Hand } from './harness.js';
+
+const PARTS = ['milk', 'bread', 'eggs'];
+const bytes = (text) => new TextEncoder().encode(text);
+const textOf = (value) => new TextDecoder().decode(value);
+
+/** Three replicas that take changes and merge with each other. */
+const steps = fc.array(
+  fc.record({
+    at: fc.nat(2),
+    from: fc.nat(2),
+    kind: fc.constantFrom('put', 'put', 'remove', 'merge', 'clear'),
+    part: fc.constantFrom(...PARTS),
+    timeMs: fc.nat(3),
+  }),
+  { maxLength: 25 },
+);
+
+const CHANGES = {
+  counter: ({ timeMs }) => putting(amountEntry(timeMs - 1)),
+  set: ({ kind, part }) => (kind === 'put' ? putting(bytes(part)) : removing(bytes(part))),
+  map: ({ kind, part, timeMs }, i) =>
+    kind === 'put' ? putting(fieldEntry({ name: part, timeMs, value: bytes(`${i}`) })) : removing(fieldName(part)),
+};
+
+/** Plays the steps, beside the rule in words: a change stands until another one replaces it that has seen it. */
+function play(rule, all) {
+  const replicas = [null, null, null];
+  const stand = [new Set(), new Set(), new Set()];
+  const known = [new Set(), new Set(), new Set()];
+  for (const [i, step] of all.entries()) {
+    const { at, from, kind, part } = step;
+    if (kind === 'merge') {
+      if (replicas[from] !== null)
+        replicas[at] = replicas[at] === null ? replicas[from] : mergeVersions(replicas[at], replicas[from]);
+      const both = [...stand[at], ...stand[from]];
+      const isGone = (change) =>
+        [at, from].some((replica) => known[replica].has(change) && !stand[replica].has(change));
+      stand[at] = new Set(both.filter((change) => !isGone(change)));
+      known[at] = new Set([...known[at], ...known[from]]);
+      continue;
+    }
+    if (rule === 'counter' && kind === 'remove') continue;
+    const change = kind === 'clear' ? null : CHANGES[rule](step, i);
+    replicas[at] = withChange(replicas[at], rule, { by: `1.1.0@n${at}`, change, floor: 0 });
+    stand[at] = new Set(
+      [...stand[at]].filter((other) => kind !== 'clear' && (rule === 'counter' || other.part !== part)),
+    );
+    if (kind !== 'put') continue;
+    const made = { ...step, i };
+    stand[at].add(made);
+    known[at].add(made);
+  }
+  return { replicas, stand };
+}
+
+describe.each(['counter', 'set', 'map'])('a %s', (rule) => {
+  test('merges to the same in any order, and as often as one likes', () => {
+    fc.assert(
+      fc.property(steps, (all) => {
+        const replicas = play(rule, all).replicas.filter((each) => each !== null);
+        for (const a of replicas)
+          for (const b of replicas) {
+            const merged = mergeVersions(a, b);
+            expect(mergeVersions(b, a)).toEqual(merged);
+            expect(mergeVersions(merged, b)).toBe(merged);
+            for (const c of replicas) expect(mergeVersions(merged, c)).toEqual(mergeVersions(a, mergeVersions(b, c)));
+          }
+      }),
+      { seed: 1, numRuns: 60 },
+    );
+  });
+});
+
+test('a counter has the sum of all that was added', () => {
+  fc.assert(
+    fc.property(steps, (given) => {
+      const all = given.filter(({ kind }) => kind !== 'clear');
+      const merged = play('counter', all).replicas.filter((each) => each !== null);
+      const added = all.filter(({ kind }) => kind === 'put').reduce((sum, { timeMs }) => sum + timeMs - 1, 0);
+      expect(merged.length === 0 ? 0 : countIn(entriesOf(merged.reduce(mergeVersions)))).toBe(added);
+    }),
+    { seed: 2, numRuns: 150 },
+  );
+});
+
+test('Q5: a change of a set or a map replaces its own part alone, as far as its replica has seen it', () => {
+  fc.assert(
+    fc.property(steps, (all) => {
+      const set = play('set', all);
+      const map = play('map', all);
+      for (const at of [0, 1, 2]) {
+        const elements = elementsIn(entriesOf(set.replicas[at])).map(textOf);
+        expect(elements.sort()).toEqual([...new Set([...set.stand[at]].map(({ part }) => part))].sort());
+        const fields = fieldsIn(entriesOf(map.replicas[at]));
+        expect([...fields.keys()].sort()).toEqual(elements);
+        for (const [name, value] of fields) {
+          const ofPart = [...map.stand[at]].filter(({ part }) => part === name);
+          const latest = Math.max(...ofPart.map(({ timeMs }) => timeMs));
+          expect(ofPart.filter(({ timeMs }) => timeMs === latest).map(({ i }) => `${i}`)).toContain(textOf(value));
+        }
+      }
+    }),
+    { seed: 3, numRuns: 150 },
+  );
+});
+
+describe('in a service', () => {
+  const ranges = { 'likes/': 'counter', 'cart/': 'set', 'profile/': 'map' };
+  const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id }));
+  async function withThree(run) {
+    const network = memoryNetwork();
+    const started = await Promise.all(
+      nodes.map(({ id }) =>
+        QuorumNode.bootstrap({
+          cluster: 'shop',
+          nodes,
+          ranges,
+          id,
+          transport: network.join(id),
+          storage: openMemory(),
+        }),
+      ),
+    );
+    try {
+      return await run(started);
+    } finally {
+      for (const node of started) await node.close();
+    }
+  }
+
+  test('all nodes change a counter, a set and a map at once, and nothing is lost', () =>
+    withThree(async (all) => {
+      await Promise.all(
+        all.flatMap((node, i) => [
+          ...Array.from({ length: 20 }, () => node.counterAt('likes/1').add(i + 1)),
+          node.setAt('cart/1').add(bytes(`item ${i}`)),
+          node.mapAt('profile/1').set(`field ${i}`, bytes(`${i}`)),
+        ]),
+      );
+      for (const node of all) {
+        expect(await node.counterAt('likes/1').read()).toEqual({ outcome: 'found', count: 120 });
+        const { elements } = await node.setAt('cart/1').read();
+        expect(elements.map(textOf).sort()).toEqual(['item 0', 'item 1', 'item 2']);
+        const { fields } = await node.mapAt('profile/1').read();
+        expect([...fields].map(([name, value]) => `${name}: ${textOf(value)}`).sort()).toEqual([
+          'field 0: 0',
+          'field 1: 1',
+          'field 2: 2',
+        ]);
+      }
+    }));
+
+  test('what one node has removed, no other has any more', () =>
+    withThree(async ([a, b, c]) => {
+      await a.setAt('cart/1').add(bytes('milk'));
+      await b.setAt('cart/1').remove(bytes('milk'));
+      expect((await c.setAt('cart/1').read()).elements).toEqual([]);
+      await a.mapAt('profile/1').set('name', bytes('Ada'));
+      await c.mapAt('profile/1').remove('name');
+      expect((await b.mapAt('profile/1').read()).fields.size).toBe(0);
+      await a.counterAt('likes/1').add(5);
+      await b.delete('likes/1');
+      expect((await c.counterAt('likes/1').read()).count).toBe(0);
+    }));
+
+  test.each([
+    ['a part of a whole value', (node) => node.counterAt('x'), 'key must be one of a range of counter'],
+    ['a counter as a set', (node) => node.setAt('likes/1'), 'key must be one of a range of set'],
+    ['a counter as a whole', (node) => node.get('likes/1'), 'key must be one of a range of whole values'],
+    ['half an addition', (node) => node.counterAt('likes/1').add(0.5), 'amount must be an integer'],
+    ['an element that is none', (node) => node.setAt('cart/1').add('milk'), 'element must be a Uint8Array'],
+    ['a field without a name', (node) => node.mapAt('profile/1').set('', bytes('x')), 'name must be 1 to 1024 bytes'],
+  ])('%s is refused', (_what, ask, message) =>
+    withThree(async ([node]) => {
+      await expect((async () => ask(node))()).rejects.toMatchObject({
+        code: 'bad-option',
+        message: expect.stringContaining(message),
+      });
+    }),
+  );
+});
+
+test('a set takes 256 elements, and can be made smaller when two sides of a partition have made it larger', () => {
+  const hand = new Hand({ ranges: { '': 'set' } });
+  const fill = (id, count) => {
+    const by = `1.1.0@${id}`;
+    const siblings = Array.from({ length: count }, (_, i) => ({ by, count: i + 1, value: bytes(`${id} ${i}`) }));
+    const record = { type: 'versions', seen: [{ by, count }], siblings };
+    const message = {
+      type: 'store',
+      ticket: null,
+      sentAt: { incarnation: 1, boot: 1, number: 1 },
+      home: null,
+      key: 'x',
+      record,
+    };
+    for (const to of ['n1', 'n2', 'n3']) hand.step(to, { type: 'receive', from: id, message });
+    hand.settle();
+  };
+  const change = (made) => {
+    const answer = hand.ask('n3', {
+      type: 'put',
+      key: 'x',
+      value: made,
+      context: [],
+      timeMs: 0,
+      w: 2,
+      standIns: false,
+    });
+    hand.settle();
+    return answer().outcome;
+  };
+  fill('n1', 255);
+  expect([change(putting(bytes('a'))), change(putting(bytes('b')))]).toEqual(['stored', 'too-many-siblings']);
+  fill('n2', 255);
+  expect([change(removing(bytes('n1 7'))), change(putting(bytes('b')))]).toEqual(['stored', 'too-many-siblings']);
+  expect(hand.read('n1', 'x').values).toHaveLength(510);
+});
+
+test.each([
+  ['the deletion of a counter', { before: 10, after: null, sum: 0 }],
+  ['an addition to a deleted counter', { before: null, after: 1, sum: 1 }],
+])('%s counts with what a majority has, also by a node that lags', (_what, { before, after, sum }) => {
+  const late = 'n3';
+  const hand = new Hand({ ranges: { likes: 'counter' } });
+  const change = (id, amount, w = 2) => {
+    const value = amount === null ? null : putting(amountEntry(amount));
+    const answer = hand.ask(id, { type: 'put', key: 'likes', value, context: [], timeMs: 0, w, standIns: false });
+    hand.settle();
+    expect(answer()).toEqual({ outcome: 'stored' });
+  };
+  change(late, 5, 3);
+  hand.part(late);
+  change('n1', before);
+  hand.heal();
+  change(late, after);
+  const answer = hand.get('n1', 'likes', { r: 3 });
+  hand.settle();
+  expect(countIn(answer().values)).toBe(sum);
+});
+
+test('a set takes an element with stand-ins while two of its three homes are away, as a key with siblings does', () => {
+  const nodes = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
+  const hand = new Hand({ nodes, ranges: { '': 'set' } });
+  const [first, ...away] = hand.home('cart');
+  hand.part(...away);
+  const add = (item, standIns) => {
+    const input = { type: 'put', key: 'cart', value: putting(bytes(item)), context: [], timeMs: 0, w: 2, standIns };
+    const answer = hand.ask(first, input);
+    hand.pass(3_000);
+    return answer().outcome;
+  };
+  expect([add('bread', false), add('milk', true)]).toEqual(['unavailable', 'stored']);
+  hand.stop(first);
+  hand.heal();
+  hand.pass(10_000);
+  expect(hand.read(away[0], 'cart', { r: 2 }).values).toEqual(['milk']);
+});

@@ -1,0 +1,20 @@
+/** Raft's codes for the refusals that all nodes with a log share: see `errors.ts` of `@dsys/core/driver`. */
+import { AlreadyBegun as AlreadyBegunAnywhere, NotBegun as NotBegunAnywhere } from '@dsys/core/driver';
+
+/** `bootstrap` or `join` was given a disk on which this node has begun before. */
+export class AlreadyBegun extends AlreadyBegunAnywhere {
+  override readonly code = 'raft-already-begun';
+
+  constructor(id: string) {
+    super(id, 'RaftNode');
+  }
+}
+
+/** `restart` was given a disk on which no node has begun: an empty one, or one whose first write a crash cut short. */
+export class NotBegun extends NotBegunAnywhere {
+  override readonly code = 'raft-not-begun';
+
+  constructor(id: string) {
+    super(id, 'RaftNode');
+  }
+}

@@ -1,0 +1,298 @@
+/**
+ * The carrier as a whole: the methods that its user calls, and its peers. `handshake.ts` turns sockets into
+ * connections.
+ */
+import { wrongType } from '@dsys/codec';
+import { Claimants } from '../duplicate-id.js';
+import type { TransportCounters, TransportEvents } from '../events.js';
+import { checkNodeId } from '../node-id.js';
+import { warnIfUnknown } from '../options.js';
+import type { Machine } from '../piped/machine.js';
+import { Reach } from '../reach.js';
+import { type OnFrame, Receiver } from '../receiver.js';
+import { TransportStats } from '../stats.js';
+import type { Lane, NodeId, SendResult } from '../transport.js';
+import type { TransportWarning } from '../warning.js';
+import { type Address, formatAddress, parseAddress } from './address.js';
+import type { Ending } from './connection.js';
+import { ExpiryWatch } from './expiry.js';
+import { Introductions } from './handshake.js';
+import { Pulse } from './heartbeat.js';
+import { Link } from './link.js';
+import { Listener } from './listener.js';
+import { Peer } from './peer.js';
+import type { Reason } from './reason.js';
+import type { Settings } from './settings.js';
+import type { PeerStatus, TcpTransport } from './tcp-transport.js';
+import { type Credentials, TLS_OPTION_NAMES, type TlsOptions, TlsSide } from './tls.js';
+
+/** See `TcpTransport`. */
+export class Carrier implements TcpTransport {
+  readonly self: NodeId;
+  readonly maxFrameBytes: number;
+  private readonly settings: Settings;
+  private readonly machine: Machine;
+  private readonly tls: TlsSide | null;
+  private readonly listener: Listener | null;
+  private readonly stats = new TransportStats();
+  private readonly claimants: Claimants;
+  private readonly expiry: ExpiryWatch;
+  private readonly known = new Map<NodeId, Peer>();
+  private readonly up = new Set<NodeId>();
+  private readonly introductions: Introductions;
+  private readonly pulse: Pulse;
+  private readonly receiver = new Receiver();
+  private closing: Promise<void> | null = null;
+
+  constructor(
+    settings: Settings,
+    machine: Machine,
+    { tls, listens }: { readonly tls: TlsOptions | undefined; readonly listens: boolean },
+  ) {
+    this.settings = settings;
+    this.machine = machine;
+    this.self = settings.self;
+    this.maxFrameBytes = settings.limits.maxFrameBytes;
+    this.tls = tls === undefined ? null : new TlsSide(settings.self, tls);
+    this.pulse = new Pulse(machine, {
+      idleTimeoutMs: settings.idleTimeoutMs,
+      minHeartbeatMs: () =>
+        Math.min(settings.heartbeatMs, ...this.links().map((link) => link.standing?.heartbeatMs ?? Infinity)),
+      onPulse: (now) => {
+        for (const link of this.links()) link.pulse(now);
+      },
+    });
+    const reject = (peer: NodeId | null, address: string, reason: Reason, detail: string): void =>
+      this.reject(peer, address, reason, detail);
+    this.claimants = new Claimants(machine, this.stats);
+    this.expiry = new ExpiryWatch(machine, this.stats);
+    this.introductions = new Introductions({
+      settings,
+      machine,
+      tls: this.tls,
+      claimants: this.claimants,
+      peer: (id) => this.known.get(id),
+      onFrame: (from, lane, frame) => this.onFrame(from, lane, frame),
+      onRejected: reject,
+      onCertificate: (from, validity) => this.expiry.look(from, validity),
+      onBeats: (heartbeatMs) => this.pulse.quicken(heartbeatMs),
+    });
+    const { door, handshakeTimeoutMs } = settings;
+    this.listener = !listens
+      ? null
+      : new Listener({
+          machine,
+          tls: this.tls,
+          door,
+          handshakeTimeoutMs,
+          onCaller: (caller) => this.introductions.onCaller(caller),
+          onRejected: (address, reason, detail) => reject(null, address, reason, detail),
+        });
+  }
+
+  /** Listens, then dials. */
+  async begin(listen: Address | null, peers: ReadonlyMap<NodeId, string>): Promise<void> {
+    const parsed = this.parsePeers(peers);
+    if (listen !== null) await this.listener?.listen(listen);
+    this.pulse.start();
+    this.applyPeers(parsed);
+    // The watch begins a turn later, so that the program that opened the transport can add its listeners.
+    if (this.tls !== null) this.machine.after(0, () => this.watchOwnCertificate());
+  }
+
+  get address(): string | null {
+    return this.listener?.address ?? null;
+  }
+
+  send(to: NodeId, frame: Uint8Array, lane: Lane = 'control'): SendResult {
+    if (this.closing !== null) return 'closed';
+    const peer = this.known.get(to);
+    if (peer === undefined) return 'unknown-peer';
+    const result = peer.link(lane).send(frame);
+    if (result === 'down') return 'queued';
+    if (result === 'queued') this.stats.sent(frame.length);
+    return result;
+  }
+
+  receive(onFrame: OnFrame): () => void {
+    return this.receiver.set(onFrame);
+  }
+
+  writable(to: NodeId, lane: Lane = 'control'): Promise<void> {
+    return this.known.get(to)?.link(lane).queue.writable() ?? Promise.resolve();
+  }
+
+  setPeers(peers: ReadonlyMap<NodeId, string>): void {
+    const parsed = this.parsePeers(peers);
+    if (this.closing === null) this.applyPeers(parsed);
+  }
+
+  setCredentials(credentials: Credentials): void {
+    if (this.tls === null) throw new TypeError('the transport was opened without tls');
+    warnIfUnknown<TlsOptions>('TcpTransport.setCredentials', credentials, TLS_OPTION_NAMES);
+    this.tls.replace(credentials);
+    this.listener?.useCredentials();
+    this.watchOwnCertificate();
+  }
+
+  peerAddresses(): Map<NodeId, string> {
+    return new Map([...this.known.values()].map(({ id, address }) => [id, formatAddress(address)]));
+  }
+
+  on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void {
+    return this.stats.on(name, listener);
+  }
+
+  counters(): TransportCounters {
+    return this.stats.counters();
+  }
+
+  warnings(): readonly TransportWarning[] {
+    return this.stats.warnings();
+  }
+
+  /** @deprecated Use `warnings`. */
+  troubles(): readonly TransportWarning[] {
+    return this.warnings();
+  }
+
+  peers(): PeerStatus[] {
+    return [...this.known.values()].map((peer) => ({
+      id: peer.id,
+      address: formatAddress(peer.address),
+      isUp: peer.isUp,
+      protocol: peer.control.protocol,
+      incarnation: peer.latest?.incarnation ?? null,
+      boot: peer.latest?.boot ?? null,
+      controlBytes: peer.control.queue.bytes,
+      bulkBytes: peer.bulk.queue.bytes,
+    }));
+  }
+
+  close(): Promise<void> {
+    this.closing ??= this.closeNow();
+    return this.closing;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  private async closeNow(): Promise<void> {
+    this.pulse.stop();
+    this.introductions.close();
+    this.claimants.close();
+    this.expiry.stop();
+    const closed = this.listener?.close();
+    for (const peer of this.known.values()) this.part(peer, 'closed');
+    this.listener?.dismissStrangers();
+    this.receiver.close();
+    await closed;
+    await this.introductions.allClosed();
+  }
+
+  private links(): Link[] {
+    return [...this.known.values()].flatMap((peer) => peer.links);
+  }
+
+  private watchOwnCertificate(): void {
+    const { tls } = this;
+    if (tls !== null && this.closing === null) this.expiry.start(this.self, tls.chain);
+  }
+
+  private parsePeers(peers: ReadonlyMap<NodeId, string>): Map<NodeId, Address> {
+    if (!(peers instanceof Map)) throw wrongType('peers', 'a Map of ids and addresses', peers);
+    const parsed = new Map<NodeId, Address>();
+    for (const [id, address] of peers) {
+      checkNodeId('peers', id);
+      if (id !== this.self) parsed.set(id, parseAddress(`peers[${id}]`, address, { lowestPort: 1 }));
+    }
+    return parsed;
+  }
+
+  private applyPeers(peers: ReadonlyMap<NodeId, Address>): void {
+    for (const [id, peer] of this.known) {
+      if (peers.has(id)) continue;
+      this.known.delete(id);
+      this.claimants.forget(id);
+      this.stats.clearWarning('certificate', id);
+      this.part(peer, 'removed');
+    }
+    for (const [id, address] of peers) {
+      const peer = this.known.get(id);
+      if (peer === undefined) this.meet(id, address);
+      else if (formatAddress(peer.address) !== formatAddress(address)) {
+        peer.address = address;
+        for (const link of peer.links) link.dialAfresh();
+      }
+    }
+  }
+
+  private meet(id: NodeId, address: Address): void {
+    const { self, settings, machine, stats } = this;
+    const { limits, connectTimeoutMs } = settings;
+    const peer: Peer = new Peer(
+      id,
+      address,
+      new Reach({ machine, stats, peer: id, graceMs: connectTimeoutMs }),
+      (lane) =>
+        new Link({
+          self,
+          peer: id,
+          lane,
+          limits,
+          onUp: () => this.onLinkUp(peer),
+          onDown: (_, ending) => this.onLinkDown(peer, ending),
+          onDropped: (_, frames, reason) => stats.dropped(id, lane, frames, reason),
+        }),
+    );
+    this.known.set(id, peer);
+    for (const link of peer.links) link.begin(this.introductions.diallerFor(peer, link));
+    peer.reach.seek();
+  }
+
+  private part(peer: Peer, reason: 'closed' | 'removed'): void {
+    for (const link of peer.links) link.end(reason);
+    peer.reach.rest();
+  }
+
+  private onFrame(from: NodeId, lane: Lane, frame: Uint8Array): void {
+    const receive = this.receiver.current;
+    if (receive === null) {
+      this.stats.dropped(from, lane, 1, 'no-receiver');
+      return;
+    }
+    this.stats.received(frame.length);
+    try {
+      receive(from, frame);
+    } catch (error) {
+      // The receiver's error must not keep the next frames from being delivered.
+      queueMicrotask(() => {
+        throw error;
+      });
+    }
+  }
+
+  private onLinkUp(peer: Peer): void {
+    if (!peer.isUp || this.up.has(peer.id)) return;
+    this.up.add(peer.id);
+    peer.reach.rest();
+    this.stats.up(peer.id);
+  }
+
+  private onLinkDown(peer: Peer, { reason, detail, isByPeer }: Ending): void {
+    if (isPutOut(reason))
+      this.reject(peer.id, formatAddress(peer.address), reason, isByPeer ? `${peer.id} said so` : detail);
+    peer.reach.seek();
+    if (this.up.delete(peer.id)) this.stats.down(peer.id, reason);
+  }
+
+  private reject(peer: NodeId | null, address: string, reason: Reason, detail: string): void {
+    this.stats.rejected({ peer, address, reason, detail });
+  }
+}
+
+/** Whether one side ended the connection for a fault of the other, and not because it broke or was closed. */
+function isPutOut(reason: Reason): boolean {
+  return !['closed', 'removed', 'superseded', 'duplicate', 'silent', 'broken'].includes(reason);
+}

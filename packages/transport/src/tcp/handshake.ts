@@ -1,0 +1,205 @@
+/**
+ * Turns sockets into connections of peers: says this node's hellos, judges those of others, and decides which of two
+ * processes is the peer.
+ *
+ *     dialler ── welcome ──┐                                          ┌── control ── queue, connection
+ *                          ├── hello judged, claim settled ── peer ───┤
+ *     listener ── hello ───┘                                          └── bulk ───── queue, connection
+ */
+import type { Socket } from 'node:net';
+import type { Claimants } from '../duplicate-id.js';
+import type { Machine } from '../piped/machine.js';
+import type { Lane, NodeId } from '../transport.js';
+import { formatAddress } from './address.js';
+import { Connection } from './connection.js';
+import { type DialFailure, Dialler, type Welcome } from './dialler.js';
+import type { Validity } from './expiry.js';
+import { goodbye } from './frames.js';
+import { encodeGreeting, type Hello } from './hello.js';
+import type { Link } from './link.js';
+import type { Caller } from './listener.js';
+import type { Peer } from './peer.js';
+import type { Reason } from './reason.js';
+import type { Settings } from './settings.js';
+import { lingerThenDestroy } from './socket.js';
+import { type ClaimOnConnection, compareLives, type Life } from './tie-break.js';
+import type { Shown, TlsSide } from './tls.js';
+import { judgeHello } from './validate-handshake.js';
+
+export interface IntroductionsParts {
+  readonly settings: Settings;
+  readonly machine: Machine;
+  readonly tls: TlsSide | null;
+  readonly claimants: Claimants;
+  peer(id: NodeId): Peer | undefined;
+  onFrame(from: NodeId, lane: Lane, frame: Uint8Array): void;
+  onRejected(peer: NodeId | null, address: string, reason: Reason, detail: string): void;
+  /** A peer was let in with this certificate. */
+  onCertificate(peer: NodeId, validity: Validity): void;
+  /** A connection has come up on which this node sends beats this often. */
+  onBeats(heartbeatMs: number): void;
+}
+
+export class Introductions {
+  private readonly parts: IntroductionsParts;
+  private readonly session: number;
+  private serial = 0;
+  /** The sockets of connections, until they are closed. */
+  private readonly sockets = new Set<Socket>();
+  private isClosed = false;
+
+  constructor(parts: IntroductionsParts) {
+    this.parts = parts;
+    this.session = Math.floor(parts.machine.random() * Number.MAX_SAFE_INTEGER);
+  }
+
+  /** Lets no more peers in. */
+  close(): void {
+    this.isClosed = true;
+  }
+
+  /** Resolves when no socket of a connection is left. */
+  async allClosed(): Promise<void> {
+    await Promise.all([...this.sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve))));
+  }
+
+  diallerFor(peer: Peer, link: Link): Dialler {
+    const { machine, tls, settings } = this.parts;
+    const { connectTimeoutMs, handshakeTimeoutMs } = settings;
+    return new Dialler({
+      machine,
+      tls,
+      connectTimeoutMs,
+      handshakeTimeoutMs,
+      address: () => peer.address,
+      hello: () => this.helloTo(peer.id, link.lane),
+      onWelcome: (welcome) => this.onWelcome(peer, link, welcome),
+      onFailure: (failure) => this.onDialFailed(peer, link, failure),
+    });
+  }
+
+  /** Another node has dialled this one. */
+  onCaller({ socket, hello, rest, shown, address, letIn }: Caller): void {
+    const refuse = (reason: Reason, detail: string, { quietly = false } = {}): void => {
+      if (!quietly) this.parts.onRejected(hello.from, address, reason, detail);
+      lingerThenDestroy(socket, encodeGreeting({ kind: 'refusal', reason, detail }), this.parts.machine);
+    };
+    if (this.isClosed) return refuse('closed', 'the transport is closed', { quietly: true });
+    const judgement = this.judge(hello, null, shown);
+    if ('fault' in judgement) return refuse(judgement.fault, judgement.detail);
+    const peer = this.parts.peer(hello.from)!;
+    const link = peer.link(hello.lane);
+    const claim = { claim: hello, dialledBy: peer.id };
+    const ruling = peer.judge(hello.lane, claim);
+    if (ruling === 'duplicate') return refuse(ruling, 'another connection of this node stays', { quietly: true });
+    if (ruling !== 'take') return refuse(ruling, this.dismiss(peer, hello, address));
+    letIn();
+    socket.write(encodeGreeting({ kind: 'welcome', hello: this.helloTo(peer.id, hello.lane) }));
+    this.connect(peer, link, claim, { socket, hello, rest, shown, address }, judgement.protocol);
+  }
+
+  /** A peer that this node dialled has said welcome. */
+  private onWelcome(peer: Peer, link: Link, { socket, hello, rest, shown }: Welcome): void {
+    const address = formatAddress(peer.address);
+    const refuse = (reason: Reason, detail: string, { quietly = false } = {}): void => {
+      if (!quietly) {
+        this.parts.onRejected(hello.from, address, reason, detail);
+        peer.reach.failed({ address, reason, detail });
+      }
+      lingerThenDestroy(socket, goodbye(reason), this.parts.machine);
+      link.redial();
+    };
+    const judgement = this.judge(hello, peer.id, shown);
+    if ('fault' in judgement) return refuse(judgement.fault, judgement.detail);
+    if (hello.lane !== link.lane)
+      return refuse('malformed-hello', `the other side answered for the lane ${hello.lane}`);
+    const claim = { claim: hello, dialledBy: this.parts.settings.self };
+    const ruling = peer.judge(link.lane, claim);
+    if (ruling === 'duplicate') return refuse(ruling, 'another connection of this node stays', { quietly: true });
+    if (ruling !== 'take') return refuse(ruling, this.dismiss(peer, hello, address));
+    this.connect(peer, link, claim, { socket, hello, rest, shown, address }, judgement.protocol);
+  }
+
+  /** Explains why this process is not the peer: a later one is connected, or has been. */
+  private dismiss(peer: Peer, hello: Hello, address: string): string {
+    const { id, latest } = peer;
+    const other = peer.laterThan(hello);
+    const seen = latest === null ? 'none' : describe(latest);
+    if (other !== null) {
+      const words = `Two processes say that they are ${id}: one at ${other} (${seen}), which came later and stays connected, and one at ${address} (${describe(hello)}). Stop the one that should not run`;
+      this.parts.claimants.refused(id, [other, address], words);
+    }
+    const isLifeOver = latest !== null && compareLives(hello, latest) < 0;
+    return isLifeOver
+      ? `the other side has ${describe(hello)}, but ${seen} was seen already`
+      : `another process that says it is ${id} came later, and is connected from ${other}`;
+  }
+
+  private onDialFailed(peer: Peer, link: Link, { reason, detail, isByPeer }: DialFailure): void {
+    const address = formatAddress(peer.address);
+    const words = isByPeer ? `${peer.id} said: ${detail}` : detail;
+    if (!QUIET_FAILURES.includes(reason)) this.parts.onRejected(peer.id, address, reason, words);
+    if (reason !== 'duplicate') peer.reach.failed({ address, reason, detail: words });
+    // If a peer had let this node in and now calls it stale, it has met a later start of this node, which runs
+    // somewhere else.
+    const isBeaten = reason === 'claimed-twice' || (reason === 'stale' && peer.latest !== null);
+    if (isByPeer && isBeaten) this.parts.claimants.refused(this.parts.settings.self, ['', ''], words);
+    link.redial();
+  }
+
+  private helloTo(to: NodeId, lane: Lane): Hello {
+    const { self: from, protocol, clusterId, incarnation, boot, idleTimeoutMs, limits } = this.parts.settings;
+    const { session } = this;
+    const serial = ++this.serial;
+    const { maxFrameBytes } = limits;
+    return { protocol, clusterId, from, to, lane, incarnation, boot, session, serial, maxFrameBytes, idleTimeoutMs };
+  }
+
+  private judge(hello: Hello, dialled: NodeId | null, shown: Shown | null): ReturnType<typeof judgeHello> {
+    const { self, clusterId, protocol } = this.parts.settings;
+    const isPeer = (id: NodeId): boolean => this.parts.peer(id) !== undefined;
+    return judgeHello(hello, { self, clusterId, protocol, dialled, names: shown?.names ?? null, isPeer });
+  }
+
+  private connect(
+    peer: Peer,
+    link: Link,
+    claim: ClaimOnConnection,
+    { socket, hello, rest, shown, address }: Pick<Caller, 'socket' | 'hello' | 'rest' | 'shown' | 'address'>,
+    protocol: number,
+  ): void {
+    const { settings, machine } = this.parts;
+    const { limits, idleTimeoutMs, frameTimeoutMs } = settings;
+    // Beats come often enough for the other side's `idleTimeoutMs`, which may be shorter than ours.
+    const heartbeatMs = Math.min(settings.heartbeatMs, hello.idleTimeoutMs >> 2);
+    peer.meet(hello);
+    this.sockets.add(socket);
+    socket.once('close', () => this.sockets.delete(socket));
+    const connection = new Connection({
+      ...claim,
+      socket,
+      address,
+      queue: link.queue,
+      machine,
+      rest,
+      protocol,
+      maxFrameBytes: limits.maxFrameBytes,
+      peerMaxFrameBytes: hello.maxFrameBytes,
+      heartbeatMs,
+      idleTimeoutMs,
+      frameTimeoutMs,
+      onFrame: (frame) => this.parts.onFrame(peer.id, link.lane, frame),
+    });
+    if (shown !== null && shown.validity !== null) this.parts.onCertificate(peer.id, shown.validity);
+    link.adopt(connection);
+    this.parts.onBeats(heartbeatMs);
+  }
+}
+
+/**
+ * Failures that are no rejection, since they happen every day: the peer is not up yet, both sides dialled at once, or
+ * the other side is closing.
+ */
+const QUIET_FAILURES: readonly Reason[] = ['broken', 'connect-timeout', 'duplicate', 'closed'];
+
+const describe = ({ incarnation, boot }: Life): string => `incarnation ${incarnation}, boot ${boot}`;

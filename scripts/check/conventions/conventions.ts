@@ -1,0 +1,45 @@
+/** The rules of the house that no off-the-shelf tool knows. Each is a function in a file beside this one. */
+import type { Check, Finding } from '../check.js';
+import { type Repository, readRepository } from '../workspace.js';
+import { noClockTimerOrRandom } from './determinism.js';
+import { arrowsInImports } from './imports.js';
+import { noWordsOfMachines } from './machine-paths.js';
+import {
+  arrowsInManifests,
+  changesetsMakeSense,
+  dependenciesHaveReasons,
+  manifestsAreComplete,
+  onlookersSeeAll,
+} from './manifests.js';
+import { faultsFindTheirPlace } from './mutants.js';
+import { sentencesWithoutSubject } from './sentences.js';
+import { sourcesHaveShape } from './shape.js';
+import { testsAllRun } from './tests.js';
+
+const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]>)[] = [
+  arrowsInManifests,
+  arrowsInImports,
+  dependenciesHaveReasons,
+  manifestsAreComplete,
+  onlookersSeeAll,
+  changesetsMakeSense,
+  noClockTimerOrRandom,
+  sourcesHaveShape,
+  testsAllRun,
+  faultsFindTheirPlace,
+  noWordsOfMachines,
+];
+
+export const tidy: Check = {
+  name: 'tidy',
+  holds:
+    'Packages import only whom they may, cores touch no world, every test runs, every planted fault finds its place, manifests are complete.',
+  needsBuild: false,
+  async run(root, note) {
+    const repository = readRepository(root);
+    const hints = sentencesWithoutSubject(repository);
+    if (hints.length > 0) note(`hint: ${hints.length} sentences in comments begin with Who, Whoever, What or Of:`);
+    for (const { at, begins } of hints.slice(0, 10)) note(`  ${at}  ${begins}`);
+    return (await Promise.all(RULES.map((rule) => rule(repository)))).flat();
+  },
+};

@@ -1,0 +1,119 @@
+/** `npm run museum`, as a function of its world. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { resolve } from 'node:path';
+import { Command, CommanderError } from 'commander';
+import { BadInput, EXIT } from './bad-input.js';
+import type { Io } from './io.js';
+import { type Control, checkPlaces, control, type Kill, killBySeeds, type Row, readRows } from './mutants.js';
+import { isFallen, linesOf, NOTHING, page, readPage, sharesOf } from './mutation-report.js';
+import { count } from './options.js';
+import { startProgress } from './progress.js';
+import { findSystems } from './systems.js';
+
+interface Given {
+  readonly only?: string;
+  readonly survivors?: boolean;
+  readonly seconds?: string;
+  readonly workers?: string;
+  readonly out?: string;
+  readonly json?: boolean;
+}
+
+/** Of the faults that a schedule can show, so many must fall to blind seeds. */
+const WANTED = 0.95;
+
+/** Runs it with these arguments. The exit code; never throws for what the caller did wrong. */
+export async function museum(argv: readonly string[], io: Io): Promise<number> {
+  const program = programFor(io);
+  try {
+    await program.parseAsync(argv, { from: 'user' });
+    return await perform(io, program.args[0]!, program.opts<Given>());
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.held : EXIT.badInput;
+    if (!(error instanceof BadInput)) throw error;
+    io.stderr.write(`museum: ${error.message}\n`);
+    return EXIT.badInput;
+  }
+}
+
+async function perform(io: Io, name: string, given: Given): Promise<number> {
+  const seconds = count('--seconds', given.seconds, 1) ?? 60;
+  const workers = count('--workers', given.workers, 1) ?? availableParallelism();
+  const all = await readRows(io.root, name);
+  const out = given.out === undefined ? null : resolve(io.cwd, given.out);
+  const before = out === null || !existsSync(out) ? NOTHING : readPage(readFileSync(out, 'utf8'));
+  if (given.survivors === true && before === NOTHING)
+    throw new BadInput('--survivors goes on from a page: name it with --out');
+  const named = given.only === undefined ? all : given.only.split(',').map((id) => rowOf(all, id));
+  const rows = given.survivors === true ? named.filter((row) => !isFallen(before.get(row.id))) : named;
+  checkPlaces(io.root, name, rows);
+  const places = findSystems(io.root).filter(({ file }) => file.startsWith(`packages/${name}/sim/`));
+  if (places.length === 0) throw new BadInput(`packages/${name} has no system in sim/`);
+  const options = { root: io.root, name, places, ms: 1_000 * seconds, workers };
+  const tried = rows.filter(({ unshowable }) => unshowable === undefined);
+  const progress = startProgress(io, tried.length + 1, 'faults');
+  const kills: Kill[] = [];
+  let right: Control;
+  const lines = () => linesOf(given.out === undefined ? named : all, before, kills);
+  const write = () => out !== null && writeFileSync(out, page(name, lines(), right));
+  try {
+    right = await control(io, options);
+    for (const row of tried) {
+      if (io.signal.aborted) break;
+      const kill = await killBySeeds(io, row, right, options);
+      if (kill.found === null && io.signal.aborted) break; // It had less than its time.
+      kills.push(kill);
+      progress.update(kills.length, `${row.id} ${kill.found === null ? 'survived' : 'fell'}`);
+      if (given.json !== true) write(); // Whatever ends a run of hours, what it has found is there.
+    }
+  } finally {
+    progress.stop();
+  }
+  if (given.json === true) {
+    const { sights: _, ...control } = right;
+    const text = `${JSON.stringify({ package: name, seconds, workers, control, kills })}\n`;
+    if (out === null) io.stdout.write(text);
+    else writeFileSync(out, text);
+  } else if (out === null) io.stdout.write(page(name, lines(), right));
+  else write();
+  if (io.signal.aborted) return EXIT.interrupted;
+  if (right.found !== null)
+    io.stderr.write(
+      `Without any fault seed ${right.found.seed} of ${right.found.system} breaks: ${right.found.what}\n`,
+    );
+  const { fell, survived } = sharesOf(lines());
+  return right.found === null && fell >= WANTED * (fell + survived) ? EXIT.held : EXIT.broken;
+}
+
+function rowOf(rows: readonly Row[], id: string): Row {
+  const row = rows.find((each) => each.id === id);
+  if (row === undefined)
+    throw new BadInput(`no fault is called ${id}; there are ${rows.map((each) => each.id).join(' ')}`);
+  return row;
+}
+
+function programFor({ stdout, stderr }: Io): Command {
+  return new Command('npm run museum --')
+    .description('Puts each fault of a package’s museum back, and sees how long blind seeds take to find it.')
+    .argument('<name>', 'the package: one with test/mutants.ts and systems in sim/')
+    .option('--only <ids>', 'these faults alone: R2,R17a')
+    .option('--survivors', 'only those that the page given by --out does not have as fallen')
+    .option('--seconds <n>', 'of work, a thread, for each fault, all systems together (default 60)')
+    .option('--workers <n>', 'threads (default: one a core)')
+    .option('--out <file>', 'write the page there; what it says of faults that are not tried stays')
+    .option('--json', 'one object, for programs')
+    .helpOption('-h, --help', 'this text')
+    .exitOverride()
+    .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) })
+    .addHelpText(
+      'after',
+      `
+Exit codes: 0 nothing breaks without a fault and at least 95 % of those that a schedule can show fell, 1 not so, 3 bad input,
+130 interrupted: what was done by then is written.
+
+  npm run museum -- raft --only R3,R17 --seconds 20
+  npm run museum -- raft --out docs/raft-mutation-report.md
+  npm run museum -- raft --out docs/raft-mutation-report.md --survivors      goes on from there`,
+    );
+}
