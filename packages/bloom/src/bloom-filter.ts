@@ -10,7 +10,7 @@ import {
   writeU32,
 } from '@dsys/codec';
 import type { HashedKey, Key } from '@dsys/hash';
-import { hashBatches, type KeyBatch, settleKeys, waits } from '@dsys/hash/batch';
+import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { answersInBatches } from './answers.js';
 import { insertAll, searchAll } from './bits.js';
 import { type BloomFilterParts, CoreBloomFilter, type MadeOfParts } from './core-bloom-filter.js';
@@ -63,7 +63,7 @@ export class BloomFilter extends CoreBloomFilter {
    * must see every key.
    */
   override add(key: Key | HashedKey): void {
-    if (typeof key === 'string' && this.isAlone && this.bitCount <= MOST_BITS && waits(this, key)) return;
+    if (typeof key === 'string' && this.isAlone && this.bitCount <= MOST_BITS && deferKey(this, key)) return;
     super.add(key);
   }
 
@@ -98,7 +98,7 @@ export class BloomFilter extends CoreBloomFilter {
 
   /** @internal */
   protected override settle(): void {
-    settleKeys(this);
+    flushKeys(this);
   }
 
   /**

@@ -231,7 +231,7 @@ export const mutants: readonly Mutant[] = [
     id: 'B28',
     sentence: 'A filter is read while keys still wait, and denies them.',
     file: 'src/bloom-filter.ts',
-    find: '    settleKeys(this);',
+    find: '    flushKeys(this);',
     replace: '',
     killedBy: WAITING,
   },

@@ -1,5 +1,5 @@
 import type { HashedKey, Key } from '@dsys/hash';
-import { hashBatches, type KeyBatch, settleKeys, waits } from '@dsys/hash/batch';
+import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import {
   CoreHyperLogLog,
   checkPrecision,
@@ -59,7 +59,7 @@ export class HyperLogLog extends CoreHyperLogLog {
 
   /** @internal The state, with all waiting keys in it. */
   override get parts(): Parts {
-    settleKeys(this);
+    flushKeys(this);
     return super.parts;
   }
 
@@ -68,7 +68,7 @@ export class HyperLogLog extends CoreHyperLogLog {
    * way. O(1).
    */
   override add(key: Key | HashedKey): void {
-    if (typeof key === 'string' && this.#hashes && waits(this, key)) return;
+    if (typeof key === 'string' && this.#hashes && deferKey(this, key)) return;
     this.addIfNew(key);
   }
 

@@ -18,7 +18,7 @@ import {
   writeU8,
 } from '@dsys/codec';
 import { type HashedKey, hashedLanes, type Key } from '@dsys/hash';
-import { hashBatches, type KeyBatch, settleKeys, waits } from '@dsys/hash/batch';
+import { deferKey, flushKeys, hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { foreign } from './core-hyperloglog.js';
 import { checkDialect, type Dialect, HllError, outOfRange, resolveOptions, wrongType } from './errors.js';
 import { FGRA_ERROR, fgraEstimate } from './fgra.js';
@@ -67,7 +67,7 @@ export class UltraLogLog {
 
   /** @internal The state, with all waiting keys in it. */
   get parts(): UltraRegisters {
-    settleKeys(this);
+    flushKeys(this);
     return this.#parts;
   }
 
@@ -133,7 +133,7 @@ export class UltraLogLog {
    * way. O(1).
    */
   add(key: Key | HashedKey): void {
-    if (typeof key === 'string' && this.hash === 'xxh64' && waits(this, key)) return;
+    if (typeof key === 'string' && this.hash === 'xxh64' && deferKey(this, key)) return;
     this.addIfNew(key);
   }
 

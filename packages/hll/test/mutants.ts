@@ -283,7 +283,7 @@ export const mutants: readonly Mutant[] = [
     id: 'H22',
     sentence: 'A sketch is read while keys still wait, and has not counted them.',
     file: 'src/hyperloglog.ts',
-    find: '    settleKeys(this);',
+    find: '    flushKeys(this);',
     replace: '',
     killedBy: ['test/waiting.test.ts'],
   },

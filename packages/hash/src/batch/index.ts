@@ -11,6 +11,7 @@
 
 export { type HashKernel, hashKernel, withHashKernel } from '../kernel.js';
 export { wasmExports } from '../wasm.js';
+export { settleKeys, waits } from './deprecated.js';
 export { hashBatches, type KeyBatch } from './hash-batches.js';
 export { type PackedKeys, packKeys } from './packed-keys.js';
-export { type HashTaker, settleKeys, waits } from './waiting.js';
+export { deferKey, flushKeys, type HashTaker } from './waiting.js';

@@ -52,13 +52,13 @@ let poorTurns = 0;
 let toTurnAway = 0;
 
 /**
- * Lets a key wait for its taker, and returns whether it does. If it doesn't, the taker calls `settleKeys` and hashes
- * the key itself. The taker must also call `settleKeys` before it reads or changes its data.
+ * Lets a key wait for its taker, and returns whether it does. If it doesn't, the taker calls `flushKeys` and hashes
+ * the key itself. The taker must also call `flushKeys` before it reads or changes its data.
  *
  * At most 1,024 keys of 128 UTF-16 units wait, for one taker. The keys and the taker stay in memory until the next key
  * comes or the sketch is read.
  */
-export function waits(taker: HashTaker, key: string): boolean {
+export function deferKey(taker: HashTaker, key: string): boolean {
   let now = turn;
   if (now === undefined || now.taker !== taker) {
     now = moveIn(taker);
@@ -81,7 +81,7 @@ export function waits(taker: HashTaker, key: string): boolean {
 }
 
 /** Hashes the keys that wait for this taker. */
-export function settleKeys(taker: HashTaker): void {
+export function flushKeys(taker: HashTaker): void {
   if (turn !== undefined && turn.taker === taker && turn.count > 0) endTurn(turn);
 }
 

@@ -1,7 +1,7 @@
 /** Keys that wait are hashed as if they had not: the same hashes, in the same order, for whoever they were meant. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type HashKernel, settleKeys, waits, withHashKernel } from '../../src/batch/index.js';
+import { deferKey, flushKeys, type HashKernel, withHashKernel } from '../../src/batch/index.js';
 import { xxh64 } from '../../src/index.js';
 
 /** Takes hashes, and lists them. */
@@ -11,8 +11,8 @@ class Taker {
 
   /** By waiting, or, where the room is closed, at once. */
   add(key: string): void {
-    if (waits(this, key)) return;
-    settleKeys(this);
+    if (deferKey(this, key)) return;
+    flushKeys(this);
     this.hashes.push(xxh64(key));
   }
 
@@ -22,7 +22,7 @@ class Taker {
   }
 
   settled(): bigint[] {
-    settleKeys(this);
+    flushKeys(this);
     return this.hashes;
   }
 }

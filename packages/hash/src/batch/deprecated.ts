@@ -1,0 +1,8 @@
+/** Deprecated names of `@dsys/hash/batch`. */
+import { deferKey, flushKeys } from './waiting.js';
+
+/** @deprecated Use {@link deferKey}. */
+export const waits: typeof deferKey = deferKey;
+
+/** @deprecated Use {@link flushKeys}. */
+export const settleKeys: typeof flushKeys = flushKeys;
