@@ -248,7 +248,7 @@ export class MemoryDisk {
   clone(): MemoryDisk {
     // The fields are copied one by one, since an exploration clones hundreds of thousands of disks and `Object.assign`
     // takes six times as long.
-    const copy = new MemoryDisk(this);
+    const copy = new MemoryDisk({ maxRecordBytes: this.maxRecordBytes, maxAppendBytes: this.maxAppendBytes });
     copy.snapshots = this.snapshots.clone();
     copy.records = this.records;
     copy.begin = this.begin;
