@@ -6,5 +6,6 @@ export default library({
   driver: 'src/driver/index.ts',
   keys: 'src/keys/index.ts',
   operator: 'src/operator/index.ts',
+  'upgrade-testing': 'src/upgrade-testing.ts',
   rehearsal: 'src/rehearsal.ts',
 });

@@ -12,9 +12,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Bench, median, quantile } from '@dsys/bench-kit';
 import { PbftClient } from '@dsys/pbft/clients';
-import { answerClients, PbftNode } from '@dsys/pbft/driver';
+import { PbftNode, serveClients } from '@dsys/pbft/driver';
 import { SigningKey } from '@dsys/pbft/keys';
-import { GENTLE, type Profile, simulate } from '@dsys/sim';
+import { NO_FAULTS, type Profile, simulate } from '@dsys/sim';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
@@ -60,7 +60,7 @@ if (!bench.skips(FLUSHING)) bench.table(FLUSHING, await flush());
 const EVENTS = quick ? 100_000 : 200_000;
 const four = pbftSystem({ name: 'pbft' });
 function run(profile?: Profile): void {
-  const most = { operations: 1e9, maxEvents: EVENTS, maxUs: 1e12, tailUs: 0 };
+  const most = { operations: 1e9, maxEvents: EVENTS, maxUs: 1e12, recoveryUs: 0 };
   const { violation } = simulate(four, { ...RUN, seed: 1, ...(profile && { profile }), ...most });
   if (violation !== null) throw new Error(`${violation.invariant}: ${violation.detail}`);
 }
@@ -71,7 +71,7 @@ await bench.compare({
   rounds: 5,
   clock: 'cpu',
   contenders: [
-    { name: 'no faults, all monitors (wanted: 100,000/s)', run: () => run(GENTLE) },
+    { name: 'no faults, all monitors (wanted: 100,000/s)', run: () => run(NO_FAULTS) },
     { name: 'harsh faults, all monitors', run: () => run() },
   ],
 });
@@ -89,13 +89,13 @@ async function order(n: number, batch: number): Promise<Record<string, unknown>>
       ...{ cluster, id, key: keyOf(i + 1), clients: keys.map((key) => `${key.publicKey}`) },
       ...{ transport: network.join(id), storage: openMemory(), stateMachine: nothing },
       // Few slots at a time fill up. Nothing gets lost here, and a busy machine is no reason to say all again, or for another view.
-      ...{ pipeline: batch === 1 ? 64 : 2, resendMs: 5_000, viewChangeMs: 600_000, threads: 1 },
+      ...{ pipeline: batch === 1 ? 64 : 2, resendMs: 5_000, viewChangeTimeoutMs: 600_000, threads: 1 },
     });
-    answerClients(node, doors.join(id));
+    serveClients(node, doors.join(id));
     nodes.push(node);
   }
   const clients = keys.map((key) =>
-    PbftClient.open({ cluster, key, transport: doors.join(`${key.publicKey}`), patienceMs: 600_000 }),
+    PbftClient.open({ cluster, key, transport: doors.join(`${key.publicKey}`), broadcastAfterMs: 600_000 }),
   );
   const rounds: { perSecond: number; ms: number[]; cost: number; limit: number; slots: number }[] = [];
   const requests = REQUESTS[batch]![n]!;

@@ -1,7 +1,7 @@
 /** A cluster of replicas as a system for seeds. Some of them may lie: see `byzantine.ts`. */
 import type { Protocol } from '@dsys/core';
-import type { CountsFrom, Profile, Show, SimulateOptions, System, Tamper, World } from '@dsys/sim';
-import { checkCluster, type PbftCluster, type PbftWords, pbft } from '../src/index.js';
+import type { MinimumActivity, Profile, Show, SimulateOptions, System, Tamper, World } from '@dsys/sim';
+import { checkCluster, type PbftCluster, type PbftTypes, pbft } from '../src/index.js';
 import { oneOrder, saidIsDurable, sightings, stateOf } from './monitors.js';
 import { store } from './store.js';
 import { guardOf } from './symbolic.js';
@@ -18,7 +18,7 @@ export interface ClusterOptions {
   readonly liars?: readonly string[];
   readonly tamper?: (of: PbftCluster, liars: readonly string[]) => Tamper;
   /** Default: the right one. */
-  readonly protocol?: (of: PbftCluster) => Protocol<PbftWords>;
+  readonly protocol?: (of: PbftCluster) => Protocol<PbftTypes>;
 }
 
 export const clusterOf = (n: number, checkpointSlots = 16): PbftCluster => ({
@@ -35,7 +35,7 @@ export function pbftSystem({
   liars = [],
   tamper,
   protocol = pbft,
-}: ClusterOptions): System<PbftWords, Op> {
+}: ClusterOptions): System<PbftTypes, Op> {
   const of = clusterOf(n, checkpointSlots);
   const cluster = checkCluster(of);
   const nodes = cluster.ids;
@@ -45,18 +45,18 @@ export function pbftSystem({
     protocol: protocol(of),
     nodes,
     // With one slot at a time there would be fewer events, and hardly ever one that is decided at one replica alone when the view changes (B4).
-    options: () => ({ viewChangeMs: 300, resendMs: 60, pipeline: 4 }),
+    options: () => ({ viewChangeTimeoutMs: 300, resendMs: 60, pipeline: 4 }),
     machine: store,
     workload: workloadOf(cluster, honest),
     monitors: [oneOrder(honest), saidIsDurable(honest), sightings(honest)],
     guard: (id) => guardOf(cluster, liars.includes(id) ? liars : [id]),
-    ...(tamper !== undefined && { tamper: tamper(of, liars), liars }),
-    atPeace: (world) => keptUp(world, honest),
+    ...(tamper !== undefined && { tamper: tamper(of, liars), byzantineNodes: liars }),
+    checkAfterRecovery: (world) => keptUp(world, honest),
   };
 }
 
 /** When faults have ended, all honest replicas execute what is ordered. */
-function keptUp(world: World<PbftWords, Op>, honest: readonly string[]): string | null {
+function keptUp(world: World<PbftTypes, Op>, honest: readonly string[]): string | null {
   const handed = honest.map((id) => stateOf(world.nodes.get(id)!.executor!.core).handed);
   const least = Math.min(...handed);
   const most = Math.max(...handed);
@@ -84,14 +84,14 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   peaceThinkUs: 1_000_000,
   operations: 500,
   maxUs: 8_000_000,
-  tailUs: 2_000_000,
+  recoveryUs: 2_000_000,
 };
 
 /** A seed of the harsher half has about 300 acknowledged operations, and a dozen views. */
-export const COUNTS_FROM: CountsFrom = { acknowledged: 200, faultKinds: 3 };
+export const MINIMUM_ACTIVITY: MinimumActivity = { acknowledged: 200, faultKinds: 3 };
 
 /** How a trace says what messages and nodes have. */
-export const SHOW: Show<PbftWords> = {
+export const SHOW: Show<PbftTypes> = {
   message: (message) => JSON.stringify(message, (_, value) => (value instanceof Uint8Array ? undefined : value)),
   core: (core) => {
     const { view, isActive, handed } = stateOf(core);

@@ -1,15 +1,15 @@
 /** The promises of PBFT, kept by the replicas that don't lie. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
-import type { PbftCore, PbftEntry, PbftMessage, PbftRecord, PbftState, PbftWords } from '../src/index.js';
+import type { PbftCore, PbftEntry, PbftMessage, PbftRecord, PbftState, PbftTypes } from '../src/index.js';
 import { Shelf } from './persistent-array.js';
 
-type Event = WorldEvent<PbftWords>;
+type Event = WorldEvent<PbftTypes>;
 type Stepped = Extract<Event, { type: 'stepped' }>;
 
 export const stateOf = (core: unknown): Readonly<PbftState> => (core as PbftCore).state;
 
 /** Safety (PBFT §3): there is one order, and honest replicas execute it without a gap. */
-export const oneOrder = (honest: readonly string[]): Monitor<PbftWords, Shelf<Executed>> => ({
+export const oneOrder = (honest: readonly string[]): Monitor<PbftTypes, Shelf<Executed>> => ({
   name: 'honest replicas execute the same requests in the same order',
   init: new Shelf(),
   only: ['apply', 'install'],
@@ -53,7 +53,7 @@ function isSame(a: Executed, b: Executed): boolean {
 }
 
 /** A claim that a record makes, or a message. Those about a view have neither slot nor digest. */
-interface Claim {
+interface SignedPayload {
   readonly type: 'proposal' | 'prepared' | 'view' | 'newView';
   readonly view: number;
   readonly sequence: number;
@@ -61,7 +61,7 @@ interface Claim {
 }
 
 /** A claim that is on a disk, and those before it: most are looked for at once. */
-interface Durable extends Claim {
+interface Durable extends SignedPayload {
   readonly before: Durable | null;
 }
 
@@ -74,7 +74,7 @@ interface Memory {
 const NOTHING: Memory = { durable: null, writes: [] };
 
 /** The monitor counts for itself what a disk must have: it takes no core's word for it. It has a memory for each honest replica. */
-export const saidIsDurable = (honest: readonly string[]): Monitor<PbftWords, readonly Memory[]> => ({
+export const saidIsDurable = (honest: readonly string[]): Monitor<PbftTypes, readonly Memory[]> => ({
   name: 'a claim is on the disk before a replica makes it',
   init: honest.map(() => NOTHING),
   only: ['crashed', 'recover', 'persisted', 'refused', 'persist', 'send'],
@@ -96,7 +96,7 @@ function follow(before: Memory, { node, core, input, outputs }: Stepped, report:
   let { durable, writes } = before;
   // After a crash some of the flush that was in flight may be there: what the replica knows of it is on its disk.
   if (input === null) {
-    durable = claimsIn(stateOf(core), durable);
+    durable = signaturesIn(stateOf(core), durable);
     writes = [];
   } else if (input.type === 'persisted')
     while (writes.length > 0 && writes[0]!.id <= input.id) {
@@ -115,18 +115,18 @@ function follow(before: Memory, { node, core, input, outputs }: Stepped, report:
   return durable === before.durable && writes === before.writes ? before : { durable, writes };
 }
 
-function isAmong(durable: Durable | null, { type, view, sequence, digest }: Claim): boolean {
+function isAmong(durable: Durable | null, { type, view, sequence, digest }: SignedPayload): boolean {
   for (let each = durable; each !== null; each = each.before)
     if (each.sequence === sequence && each.type === type && each.view === view && each.digest === digest) return true;
   return false;
 }
 
-const shown = ({ type, view, sequence, digest }: Claim): string =>
+const shown = ({ type, view, sequence, digest }: SignedPayload): string =>
   digest === '' ? `${type} ${view}` : `${type} ${view} ${sequence} ${digest}`;
 
 const ofSlot = (
   type: 'proposal' | 'prepared',
-  { view, sequence, digest }: Omit<Claim, 'type'>,
+  { view, sequence, digest }: Omit<SignedPayload, 'type'>,
   before: Durable | null,
 ): Durable => ({ type, view, sequence, digest, before });
 
@@ -139,7 +139,7 @@ const ofView = (type: 'view' | 'newView', view: number, before: Durable | null):
 });
 
 /** The claims of a replica that has come back. */
-function claimsIn({ slots, durableView, newView }: Readonly<PbftState>, before: Durable | null): Durable | null {
+function signaturesIn({ slots, durableView, newView }: Readonly<PbftState>, before: Durable | null): Durable | null {
   let claims = ofView('view', durableView, before);
   if (newView !== null) claims = ofView('newView', newView.view, claims);
   for (const { proposal, isProposalDurable, prepared } of slots.values()) {
@@ -165,7 +165,7 @@ function withRecord(record: PbftRecord, before: Durable | null): Durable | null 
 }
 
 /** The claim that a message makes for the replica that sends it; null where it makes none. */
-function claimOfMessage(replica: number, message: PbftMessage): Claim | null {
+function claimOfMessage(replica: number, message: PbftMessage): SignedPayload | null {
   switch (message.type) {
     case 'prePrepare':
     case 'prepare':
@@ -182,7 +182,7 @@ function claimOfMessage(replica: number, message: PbftMessage): Claim | null {
 }
 
 /** Rare things that seeds must have seen, or their silence proves nothing. */
-export const sightings = (honest: readonly string[]): Monitor<PbftWords, null> => ({
+export const sightings = (honest: readonly string[]): Monitor<PbftTypes, null> => ({
   name: 'sightings',
   init: null,
   only: ['event', 'persist'],

@@ -1,22 +1,22 @@
 /** Four replicas that are started as this release and as the next one, in any order. `npm run sim -- pbft-upgrades` */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
-import type { PbftWords } from '../src/index.js';
-import { guardOfBoth, needsNewer, twoReleases } from '../src/rehearsal.js';
+import type { PbftTypes } from '../src/index.js';
+import { mockUpgrade, mockUpgradeAuthenticator, needsNewer } from '../src/upgrade-testing.js';
 import { clusterOf, pbftSystem } from './cluster.js';
 import type { Op } from './workload.js';
 
-export { COUNTS_FROM as countsFrom, RUN as options, SHOW as show } from './cluster.js';
+export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.js';
 export { judge } from './workload.js';
 
-const { older, newer } = twoReleases(clusterOf(4));
+const { older, newer } = mockUpgrade(clusterOf(4));
 const plain = pbftSystem({ name: 'pbft-upgrades', protocol: () => newer });
 
 const SPOKEN = 'a message of version 2 is delivered';
 const MIXED = 'a replica hears both versions from one peer';
 
 /** The peers of each replica that have spoken version 2 to it. */
-const versions: Monitor<PbftWords, readonly string[]> = {
+const versions: Monitor<PbftTypes, readonly string[]> = {
   name: 'versions',
   init: [],
   sometimes: [SPOKEN, MIXED],
@@ -31,10 +31,10 @@ const versions: Monitor<PbftWords, readonly string[]> = {
   },
 };
 
-export const system: System<PbftWords, Op> = {
+export const system: System<PbftTypes, Op> = {
   ...plain,
   monitors: [...plain.monitors!, versions],
-  guard: (id) => guardOfBoth(plain.guard!(id)),
+  guard: (id) => mockUpgradeAuthenticator(plain.guard!(id)),
   software(id, { boot, records }) {
     const drawn = below(split(seededRandom(1), `${id} ${boot} ${records.at(-1)?.position}`), 3);
     return drawn === 0 || needsNewer(records) ? newer : older;

@@ -6,12 +6,12 @@ import { isDecodeError } from '@dsys/codec';
 import type { WorldGuard } from '@dsys/sim';
 import { messageIn } from '../src/codec/messages.js';
 import {
-  type Claim,
   type Cluster,
-  claimsIn,
   encodeRequest,
   type Request,
   requestText,
+  type SignedPayload,
+  signaturesIn,
   signFrame,
 } from '../src/index.js';
 import { Lately, placeOf } from '../src/object-cache.js';
@@ -46,7 +46,7 @@ export function symbolic(signer: string, text: Uint8Array): Uint8Array {
 }
 
 /** Whether the claim is true. */
-export function isTrue({ signer, text, signature }: Claim): boolean {
+export function isTrue({ signer, text, signature }: SignedPayload): boolean {
   const [a, b] = wordsOf(signer.type === 'client' ? clientKey(signer.client) : signer.id, text);
   if (wordAt(signature, 0) !== a >>> 0 || wordAt(signature, 4) !== b >>> 0 || signature[8] !== 1) return false;
   for (let i = 9; i < 64; i++) if (signature[i] !== 0) return false;
@@ -115,7 +115,7 @@ export const guardOf = (cluster: Cluster, keys: readonly string[]): WorldGuard =
     const place = placeOf(frame);
     let isOpened = OPENED.get(place, frame);
     if (isOpened === undefined) {
-      isOpened = claimsIn(cluster, frame).every(isTrue);
+      isOpened = signaturesIn(cluster, frame).every(isTrue);
       OPENED.set(place, frame, isOpened);
     }
     return isOpened ? frame : null;

@@ -3,14 +3,14 @@
  * only what it has said itself. So it tells two stories whenever the network lets them hear different things (Bano et al., Twins, 2020).
  */
 import type { CoreOf, Input, Output, Protocol } from '@dsys/core';
-import { type PbftCluster, type PbftCore, type PbftWords, pbft } from '../src/index.js';
+import { type PbftCluster, type PbftCore, type PbftTypes, pbft } from '../src/index.js';
 
 const TWIN = 'n1';
 /** The second copy, as the world calls it. */
 export const SECOND = 'n1b';
 
 /** The protocol in a world that has the second copy as a node of its own. */
-export function withTwins(of: PbftCluster): Protocol<PbftWords> {
+export function withTwins(of: PbftCluster): Protocol<PbftTypes> {
   const protocol = pbft(of);
   return {
     ...protocol,
@@ -25,13 +25,13 @@ export function withTwins(of: PbftCluster): Protocol<PbftWords> {
 const nameOf = (id: string): string => (id === SECOND ? TWIN : id);
 
 /** A message to the twin goes to both copies. */
-function toBoth(output: Output<PbftWords>): Output<PbftWords> {
+function toBoth(output: Output<PbftTypes>): Output<PbftTypes> {
   if (output.type !== 'send') return output;
   const to = [output.to].flat() as string[];
   return to.includes(TWIN) ? { ...output, to: [...to, SECOND] } : output;
 }
 
-class Wrapped implements CoreOf<PbftWords> {
+class Wrapped implements CoreOf<PbftTypes> {
   private readonly core: PbftCore;
 
   constructor(core: PbftCore) {
@@ -42,7 +42,7 @@ class Wrapped implements CoreOf<PbftWords> {
     return this.core.state;
   }
 
-  step(input: Input<PbftWords>, now: number): Output<PbftWords>[] {
+  step(input: Input<PbftTypes>, now: number): Output<PbftTypes>[] {
     const heard = input.type === 'receive' ? { ...input, from: nameOf(input.from) } : input;
     return this.core.step(heard, now).map(toBoth);
   }

@@ -2,7 +2,7 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Workload } from '@dsys/sim';
-import type { Cluster, PbftWords } from '../src/index.js';
+import type { Cluster, PbftTypes } from '../src/index.js';
 import { decodeOutcome } from '../src/reply-cache/results.js';
 import { bytesOf, type Command, KEYS } from './store.js';
 import { askedAs } from './symbolic.js';
@@ -14,7 +14,7 @@ export type Op = Command & { readonly client: number; readonly timestamp: number
 const VALUES = 12;
 
 /** Clients ask these replicas: an answer of one that lies would prove nothing to a client that asks it alone. */
-export const workloadOf = (cluster: Cluster, honest: readonly string[]): Workload<PbftWords, Op> => ({
+export const workloadOf = (cluster: Cluster, honest: readonly string[]): Workload<PbftTypes, Op> => ({
   next(random, client, count) {
     if (client % 4 !== 3) return draw(random, client, count + 1);
     // A faulty client gives two requests one timestamp (B16); or it repeats one, which is no fault.
@@ -23,7 +23,7 @@ export const workloadOf = (cluster: Cluster, honest: readonly string[]): Workloa
     const value = isSecond && !isAgain ? 2 + below(random, VALUES) : 1;
     return { f: 'write', key: client % KEYS, value, client, timestamp: count - (count % 2) + 1, isAgain };
   },
-  takes: (id) => honest.includes(id),
+  acceptsClients: (id) => honest.includes(id),
   describe(op) {
     const key = `${op.key}`;
     if (op.f === 'read') return { f: 'read', key };

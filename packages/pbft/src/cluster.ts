@@ -9,7 +9,15 @@
  *     f   1  1  1  2     3
  *     q   3  4  4  5     7          2f + 1 would be too few for 5 and 6 (B11)
  */
-import { ByteWriter, optionsOf, outOfRange, writeString, wrongType } from '@dsys/codec';
+import {
+  ByteWriter,
+  type OptionNames,
+  outOfRange,
+  requireOptions,
+  resolveOptions,
+  writeString,
+  wrongType,
+} from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import { sha256 } from '@noble/hashes/sha2.js';
 import {
@@ -64,6 +72,25 @@ export interface Cluster extends Required<PbftCluster> {
   readonly shortMark: number;
 }
 
+const CLUSTER_FIELDS: OptionNames<PbftCluster> = {
+  name: true,
+  replicas: true,
+  f: true,
+  checkpointSlots: true,
+  windowSlots: true,
+  requestBytes: true,
+  batchBytes: true,
+  batchRequests: true,
+};
+
+const CLUSTER_SUGGESTIONS: Readonly<Record<string, string>> = {
+  cluster: 'name',
+  nodes: 'replicas',
+  members: 'replicas',
+  faults: 'f',
+  batchSize: 'batchRequests',
+};
+
 /** The replica that leads a view. */
 export const primaryOf = ({ ids }: Pick<Cluster, 'ids'>, view: number): number => view % ids.length;
 
@@ -89,7 +116,9 @@ export function mustBeCluster(cluster: Cluster): void {
 
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the field. */
 export function checkCluster(of: PbftCluster): Cluster {
-  const { name, replicas } = optionsOf(of);
+  const { name, replicas } = requireOptions(of);
+  // A result of this function is a valid argument, although it has further fields.
+  if (!('mark' in of)) resolveOptions('PbftCluster', of, CLUSTER_FIELDS, { suggestions: CLUSTER_SUGGESTIONS });
   checkName(name);
   checkReplicas(replicas);
   const n = replicas.length;

@@ -25,18 +25,18 @@ import { advance, onCommit, onDecided, onPrePrepare, onPrepare, sayProposal } fr
 import { fillSlots, onRequests, propose, watchOldest } from './requests.js';
 import { type Mark, othersOf, type PbftState } from './state.js';
 import { onBaseDurable, onFetchState, onSnapshotWritten, onStable, onState, passOn } from './state-transfer.js';
-import type { Outputs, PbftWords } from './types.js';
+import type { Outputs, PbftTypes } from './types.js';
 import { onNewView, onViewChange, sayNewView, sayViewChange, startViewChange } from './view-change.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
-export class PbftCore implements CoreOf<PbftWords> {
+export class PbftCore implements CoreOf<PbftTypes> {
   private readonly s: PbftState;
 
   constructor(state: PbftState) {
     this.s = state;
   }
 
-  step(input: Input<PbftWords>, now: number): Output<PbftWords>[] {
+  step(input: Input<PbftTypes>, now: number): Output<PbftTypes>[] {
     const { s } = this;
     const out: Outputs = [];
     take(s, input, now, out);
@@ -86,7 +86,7 @@ export class PbftCore implements CoreOf<PbftWords> {
   }
 }
 
-function take(s: PbftState, input: Input<PbftWords>, now: number, out: Outputs): void {
+function take(s: PbftState, input: Input<PbftTypes>, now: number, out: Outputs): void {
   switch (input.type) {
     case 'receive':
       return receive(s, input.from, input.message, now, out);

@@ -8,6 +8,8 @@ export interface DiskState {
   /** Null where no replica has begun. */
   readonly identity: Identity | null;
   /** Records were lost once, so this replica never votes again. */
+  readonly hasLostState: boolean;
+  /** @deprecated Use `hasLostState`. */
   readonly hasForgotten: boolean;
   /** The replica takes part in no view below this one. */
   readonly view: number;
@@ -25,6 +27,7 @@ export function readDisk(records: readonly StoredRecord[]): DiskState {
   const stable = base?.stable.sequence ?? 0;
   return {
     identity,
+    hasLostState: hasForgotten,
     hasForgotten,
     view,
     stable,

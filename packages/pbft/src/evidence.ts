@@ -20,7 +20,7 @@ import {
   type ViewChange,
   type Vote,
 } from './message.js';
-import type { Claim } from './signing.js';
+import type { SignedPayload } from './signing.js';
 import type { PbftState } from './state.js';
 import { checkpointText, viewChangeText, voteText } from './statement.js';
 
@@ -38,7 +38,7 @@ export type Statement =
   | ({ readonly type: 'viewChange' } & ViewChange);
 
 /** Two statements of one replica, of which an honest one makes one at most. */
-export interface Accusation {
+export interface EquivocationProof {
   readonly replica: NodeId;
   readonly statements: readonly [Statement, Statement];
 }
@@ -95,11 +95,11 @@ function fromNewView(cluster: Cluster, { view, viewChanges, proposals }: NewView
  * proves nothing. A liar can hand in statements that nobody has signed, and hide others behind them: with `verify`, which checks one signature, they are
  * left out.
  */
-export function evidence(
+export function findEquivocations(
   cluster: Cluster,
   statements: readonly Statement[],
-  verify: (claim: Claim) => boolean = () => true,
-): readonly Accusation[] {
+  verify: (claim: SignedPayload) => boolean = () => true,
+): readonly EquivocationProof[] {
   mustBeCluster(cluster);
   if (!Array.isArray(statements)) throw wrongType('statements', 'an array of statements', statements);
   if (typeof verify !== 'function') throw wrongType('verify', 'a function', verify);
@@ -156,7 +156,11 @@ function hasForgotten({ view, stable, prepared }: ViewChange, commit: Vote): boo
  * Checks an accusation, whoever makes it: the statements contradict each other, and the accused has signed both. `verify` checks one signature with the
  * replica's public key.
  */
-export function convicts(cluster: Cluster, accusation: Accusation, verify: (claim: Claim) => boolean): boolean {
+export function verifyEquivocation(
+  cluster: Cluster,
+  accusation: EquivocationProof,
+  verify: (claim: SignedPayload) => boolean,
+): boolean {
   mustBeCluster(cluster);
   if (!Array.isArray(accusation?.statements)) throw wrongType('accusation', 'an accusation', accusation);
   if (typeof verify !== 'function') throw wrongType('verify', 'a function', verify);
@@ -191,7 +195,7 @@ function messageOf(statement: Statement): PbftMessage {
   return { type: 'commit', vote: statement };
 }
 
-function claimOf(cluster: Cluster, statement: Statement): Claim {
+function claimOf(cluster: Cluster, statement: Statement): SignedPayload {
   const { id, publicKey } = cluster.replicas[statement.replica]!;
   return {
     signer: { type: 'replica', id, publicKey },

@@ -15,8 +15,15 @@ export {
 } from './cluster.js';
 export { decodeRequest, encodeRequest } from './codec/messages.js';
 export { PbftCore } from './core.js';
+export { type Accusation, type Claim, claimsIn, convicts, evidence, type PbftWords } from './deprecated.js';
 export { type DiskState, readDisk } from './disk.js';
-export { type Accusation, convicts, evidence, type Statement, statementsOf } from './evidence.js';
+export {
+  type EquivocationProof,
+  findEquivocations,
+  type Statement,
+  statementsOf,
+  verifyEquivocation,
+} from './evidence.js';
 export type {
   Certificate,
   Checkpoint,
@@ -35,7 +42,7 @@ export { pbft } from './protocol.js';
 export type { PbftRecord } from './record.js';
 export { OtherCluster } from './recover.js';
 export { NewerDisk } from './replay.js';
-export { type Claim, claimsIn, type Sign, signFrame } from './signing.js';
+export { type Sign, type SignedPayload, signaturesIn, signFrame } from './signing.js';
 export type { Base, Body, Lent, Mark, PbftState, Share, Slot, Taken, Told, Transfer, Waiting } from './state.js';
 export { requestText } from './statement.js';
-export type { PbftAnswer, PbftEntry, PbftEvent, PbftWords, WaitingLimit } from './types.js';
+export type { PbftAnswer, PbftEntry, PbftEvent, PbftTypes, WaitingLimit } from './types.js';

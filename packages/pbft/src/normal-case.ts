@@ -12,7 +12,7 @@ import type { NodeId } from '@dsys/transport';
 import { certify, isPrepared, isQuorum } from './certificates.js';
 import { primaryOf } from './cluster.js';
 import { batchDigest, EMPTY_BATCH, EMPTY_DIGEST } from './digest.js';
-import { type Accusation, contradict, type Statement } from './evidence.js';
+import { contradict, type EquivocationProof, type Statement } from './evidence.js';
 import { type Certificate, type Request, UNSIGNED, type Vote } from './message.js';
 import {
   isInWindow,
@@ -100,7 +100,7 @@ function compare(s: PbftState, first: Statement, second: Statement, out: Outputs
   const { replica } = first;
   if (s.accused.includes(replica) || !contradict(first, second)) return;
   s.accused = [...s.accused, replica];
-  const accusation: Accusation = { replica: s.cluster.ids[replica]!, statements: [first, second] };
+  const accusation: EquivocationProof = { replica: s.cluster.ids[replica]!, statements: [first, second] };
   out.push({ type: 'event', event: { type: 'liar', accusation } });
 }
 

@@ -1,52 +1,135 @@
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { withCallerNames } from './option-checks.js';
 
-/** The settings of one replica, which may differ from those of the others. Plain data. Times are ms. */
+/** Options of one replica. They may differ between replicas. */
 export interface PbftOptions {
-  /** Counts the disks of this replica, from 1. A replica whose disk was lost starts with a higher one, and votes no more. */
+  /**
+   * Generation number of this replica's storage. Increase it when you replace a lost disk. A replica with an
+   * incarnation above 1 executes requests but never votes.
+   *
+   * @defaultValue 1
+   */
   readonly incarnation?: number;
   /**
-   * How long the oldest request may wait until this replica asks for the next view. Each further view change doubles it, six times at
-   * most, and an execution sets it back. Default 2,000.
+   * Time that the oldest pending request may wait before this replica starts a view change, in milliseconds. The
+   * timeout doubles with each consecutive view change, at most six times, and resets when a request is executed.
+   *
+   * @defaultValue 2,000
    */
-  readonly viewChangeMs?: number;
-  /** After so long without progress messages are sent again. Default 300. */
+  readonly viewChangeTimeoutMs?: number;
+  /**
+   * Time without progress after which messages are retransmitted, in milliseconds. At most `viewChangeTimeoutMs`.
+   *
+   * @defaultValue 300, or `viewChangeTimeoutMs` if that is lower
+   */
   readonly resendMs?: number;
-  /** Slots that the primary has under way at once, each with all requests that have gathered. Default 8. */
+  /**
+   * Maximum number of batches that the primary has in flight, 1 to 1,000.
+   *
+   * @defaultValue 8
+   */
   readonly pipeline?: number;
-  /** Requests of one client that may wait here, twice as many as a `PbftClient` has under way. Default 128. */
+  /**
+   * Maximum number of pending requests per client. The default is twice the number that a `PbftClient` has in flight.
+   *
+   * @defaultValue 128
+   */
+  readonly maxRequestsPerClient?: number;
+  /**
+   * Maximum size of one client's pending operations, in bytes. A single request may exceed it.
+   *
+   * @defaultValue 8 MiB
+   */
+  readonly maxBytesPerClient?: number;
+  /**
+   * Maximum number of pending requests of all clients together.
+   *
+   * @defaultValue 10,000
+   */
+  readonly maxPendingRequests?: number;
+  /**
+   * Maximum size of the pending operations of all clients together, in bytes.
+   *
+   * @defaultValue 128 MiB
+   */
+  readonly maxPendingBytes?: number;
+  /** @deprecated Use `viewChangeTimeoutMs`. */
+  readonly viewChangeMs?: number;
+  /** @deprecated Use `maxRequestsPerClient`. */
   readonly openRequests?: number;
-  /** Bytes of their operations. One request always finds room. Default 8 MiB. */
+  /** @deprecated Use `maxBytesPerClient`. */
   readonly openBytes?: number;
-  /** Requests of all clients that may wait here. Default 10,000. */
+  /** @deprecated Use `maxPendingRequests`. */
   readonly waitingRequests?: number;
-  /** Bytes of their operations. Default 128 MiB. */
+  /** @deprecated Use `maxPendingBytes`. */
   readonly waitingBytes?: number;
 }
 
-/** All options of a replica, with their defaults. */
-export type Settings = Required<PbftOptions>;
+export const PBFT_OPTION_NAMES: OptionNames<PbftOptions> = {
+  incarnation: true,
+  viewChangeTimeoutMs: true,
+  resendMs: true,
+  pipeline: true,
+  maxRequestsPerClient: true,
+  maxBytesPerClient: true,
+  maxPendingRequests: true,
+  maxPendingBytes: true,
+  viewChangeMs: 'viewChangeTimeoutMs',
+  openRequests: 'maxRequestsPerClient',
+  openBytes: 'maxBytesPerClient',
+  waitingRequests: 'maxPendingRequests',
+  waitingBytes: 'maxPendingBytes',
+};
 
-/** A day: times that are added up stay far below 2^53. */
+/** Corrections for likely mistakes that do not resemble the right name. */
+export const PBFT_SUGGESTIONS: Readonly<Record<string, string>> = {
+  electionTimeoutMs: 'viewChangeTimeoutMs',
+  heartbeatMs: 'resendMs',
+  maxInFlight: 'pipeline',
+};
+
+/**
+ * A replica's options with the defaults filled in. The fields use the deprecated option names, because they are part
+ * of the exported state.
+ *
+ * @internal
+ */
+export interface Settings {
+  readonly incarnation: number;
+  readonly viewChangeMs: number;
+  readonly resendMs: number;
+  readonly pipeline: number;
+  readonly openRequests: number;
+  readonly openBytes: number;
+  readonly waitingRequests: number;
+  readonly waitingBytes: number;
+}
+
+/** One day. Sums of timeouts stay far below 2^53. */
 const MAX_MS = 86_400_000;
 const MAX_BYTES: number = 2 ** 40;
 
-/** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
-export function withDefaults(options: PbftOptions): Settings {
-  const { incarnation = 1, viewChangeMs = 2_000, pipeline = 8, openRequests = 128 } = optionsOf(options);
-  const { resendMs = Math.min(300, viewChangeMs), waitingRequests = 10_000 } = options;
-  const { openBytes = 8 << 20, waitingBytes = 128 << 20 } = options;
-  checkInteger('incarnation', incarnation, Number.MAX_SAFE_INTEGER);
-  checkInteger('viewChangeMs', viewChangeMs, MAX_MS);
-  checkInteger('resendMs', resendMs, viewChangeMs);
-  checkInteger('pipeline', pipeline, 1_000);
-  checkInteger('openRequests', openRequests, 1_000_000);
-  checkInteger('openBytes', openBytes, MAX_BYTES);
-  checkInteger('waitingRequests', waitingRequests, 1_000_000);
-  checkInteger('waitingBytes', waitingBytes, MAX_BYTES);
-  return { incarnation, viewChangeMs, resendMs, pipeline, openRequests, openBytes, waitingRequests, waitingBytes };
+/** Fills in the defaults. Throws a `RangeError` or `TypeError` that names an invalid option. */
+export function withDefaults(given: PbftOptions): Settings {
+  const options = resolveOptions('pbft', given, PBFT_OPTION_NAMES, { suggestions: PBFT_SUGGESTIONS });
+  const { incarnation = 1, viewChangeTimeoutMs = 2_000, pipeline = 8 } = options;
+  const { resendMs = Math.min(300, viewChangeTimeoutMs) } = options;
+  const { maxRequestsPerClient = 128, maxBytesPerClient = 8 << 20 } = options;
+  const { maxPendingRequests = 10_000, maxPendingBytes = 128 << 20 } = options;
+  return withCallerNames(given, PBFT_OPTION_NAMES, () => ({
+    incarnation: integer('incarnation', incarnation, Number.MAX_SAFE_INTEGER),
+    viewChangeMs: integer('viewChangeTimeoutMs', viewChangeTimeoutMs, MAX_MS),
+    resendMs: integer('resendMs', resendMs, viewChangeTimeoutMs),
+    pipeline: integer('pipeline', pipeline, 1_000),
+    openRequests: integer('maxRequestsPerClient', maxRequestsPerClient, 1_000_000),
+    openBytes: integer('maxBytesPerClient', maxBytesPerClient, MAX_BYTES),
+    waitingRequests: integer('maxPendingRequests', maxPendingRequests, 1_000_000),
+    waitingBytes: integer('maxPendingBytes', maxPendingBytes, MAX_BYTES),
+  }));
 }
 
-function checkInteger(option: string, value: number, most: number): void {
+function integer(option: string, value: number, max: number): number {
   if (typeof value !== 'number') throw wrongType(option, 'a number', value);
-  if (!Number.isSafeInteger(value) || value < 1 || value > most) throw outOfRange(option, `1..${most}`, value);
+  if (!Number.isSafeInteger(value) || value < 1 || value > max) throw outOfRange(option, `1..${max}`, value);
+  return value;
 }

@@ -12,7 +12,7 @@ import { type PbftOptions, withDefaults } from './options.js';
 import { type Past, type PastSlot, replay } from './replay.js';
 import { endOf, slotUpTo } from './slots.js';
 import { lowWatermark, type PbftState, slotAt } from './state.js';
-import type { Outputs, PbftWords } from './types.js';
+import type { Outputs, PbftTypes } from './types.js';
 import { sayViewChange, takeProposals } from './view-change.js';
 
 /** The disk was begun in a cluster of this name with other replicas, keys or limits. */
@@ -33,7 +33,7 @@ export function recover(
   recovery: Recovery,
   records: readonly StoredRecord[],
   now: number,
-): Recovered<PbftWords> {
+): Recovered<PbftTypes> {
   const settings = withDefaults(options);
   const { id, damage } = recovery;
   const replica = cluster.ids.indexOf(id);

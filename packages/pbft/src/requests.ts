@@ -246,17 +246,17 @@ export function watchOldest(s: PbftState, now: number): void {
     s.viewChangeAt = null;
   } else if (s.timed !== oldest) {
     s.timed = oldest;
-    s.viewChangeAt = now + patienceMs(s);
+    s.viewChangeAt = now + viewChangeTimeout(s);
   }
 }
 
 /** Whether the oldest request has waited for so long that its message may be lost. */
 export const isOverdue = (s: PbftState, now: number): boolean =>
-  s.viewChangeAt !== null && now >= s.viewChangeAt - patienceMs(s) + s.settings.resendMs;
+  s.viewChangeAt !== null && now >= s.viewChangeAt - viewChangeTimeout(s) + s.settings.resendMs;
 
 /** The time doubles no more often: when a full disk or a cut link is mended after hours, a faulty primary must not have hours too. */
 const DOUBLINGS = 6;
 
 /** How long the primary of a view has. */
-export const patienceMs = ({ settings, attempts }: PbftState): number =>
+export const viewChangeTimeout = ({ settings, attempts }: PbftState): number =>
   settings.viewChangeMs * 2 ** Math.min(Math.max(0, attempts - 1), DOUBLINGS);

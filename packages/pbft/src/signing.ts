@@ -2,7 +2,7 @@
  * For guards: the statements in a frame. A guard holds the keys, and stands between the core and the network.
  *
  *     core ─► encode ─► signFrame: signatures that are still 64 zeros and belong to this replica are made ─► network
- *     network ─► claimsIn: every signature that the frame rests on ─► all verified? ─► decode ─► core
+ *     network ─► signaturesIn: every signature that the frame rests on ─► all verified? ─► decode ─► core
  *
  * A core keeps its own statements unsigned, and they are signed whenever they leave, also inside a certificate. Ed25519 gives the same
  * signature each time.
@@ -24,7 +24,7 @@ import {
 import { checkpointText, newViewText, requestText, viewChangeText, voteText } from './statement.js';
 
 /** A signature to be checked, and what it is said to sign. */
-export interface Claim {
+export interface SignedPayload {
   /** The replica's public key is in the cluster; a client's is for the guard to know. */
   readonly signer:
     | { readonly type: 'replica'; readonly id: NodeId; readonly publicKey: string }
@@ -40,9 +40,9 @@ export type Sign = (text: Uint8Array, replica: NodeId) => Uint8Array | null;
  * All signatures of a frame. The frame may be decoded once each of them is valid, and is refused otherwise. Throws `DecodeError` for bytes
  * that are no message, and for one with a signature that nobody has made, or by nobody of this cluster.
  */
-export function claimsIn(cluster: Cluster, frame: Uint8Array): readonly Claim[] {
+export function signaturesIn(cluster: Cluster, frame: Uint8Array): readonly SignedPayload[] {
   mustBeCluster(cluster);
-  const claims: Claim[] = [];
+  const claims: SignedPayload[] = [];
   withSignatures(cluster, decodeMessage(cluster, frame), (signer, text, signature) => {
     claims.push({ signer, text: text(), signature });
     return signature;
@@ -65,7 +65,7 @@ export function signFrame(cluster: Cluster, frame: Uint8Array, sign: Sign): Uint
 }
 
 /** Gives the signature to put in place of this one. */
-type Visit = (signer: Claim['signer'], text: () => Uint8Array, signature: Uint8Array) => Uint8Array;
+type Visit = (signer: SignedPayload['signer'], text: () => Uint8Array, signature: Uint8Array) => Uint8Array;
 
 /** The same message with other signatures. All that a message rests on is visited: what is left out here is never verified. */
 function withSignatures(cluster: Cluster, message: PbftMessage, visit: Visit): PbftMessage {
@@ -180,7 +180,7 @@ class Visitor {
   }
 }
 
-function signerOf(cluster: Cluster, replica: number): Claim['signer'] {
+function signerOf(cluster: Cluster, replica: number): SignedPayload['signer'] {
   const signer = cluster.replicas[replica];
   if (signer === undefined) throw unknownReplica(cluster, replica);
   return { type: 'replica', id: signer.id, publicKey: signer.publicKey };

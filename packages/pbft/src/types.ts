@@ -1,5 +1,5 @@
 import type { Entry, Output } from '@dsys/core';
-import type { Accusation } from './evidence.js';
+import type { EquivocationProof } from './evidence.js';
 import type { PbftMessage } from './message.js';
 import type { PbftOptions } from './options.js';
 import type { PbftRecord } from './record.js';
@@ -28,13 +28,13 @@ export type PbftEvent =
   | { readonly type: 'view'; readonly view: number; readonly primary: string }
   /** The replica has given up its view and asks for this one. */
   | { readonly type: 'viewChange'; readonly view: number }
-  /** A replica has signed two votes that contradict each other. Told once of each: `convicts` checks the proof. */
-  | { readonly type: 'liar'; readonly accusation: Accusation }
+  /** A replica has signed two votes that contradict each other. Told once of each: `verifyEquivocation` checks the proof. */
+  | { readonly type: 'liar'; readonly accusation: EquivocationProof }
   /** This replica's disk has lost records, or is not its first: it votes no more. */
   | { readonly type: 'abstains'; readonly reason: 'damaged' | 'replaced' };
 
 /** The words of this protocol. */
-export type PbftWords = {
+export type PbftTypes = {
   options: PbftOptions;
   message: PbftMessage;
   writes: readonly PbftRecord[];
@@ -43,4 +43,4 @@ export type PbftWords = {
   input: never;
 };
 
-export type Outputs = Output<PbftWords>[];
+export type Outputs = Output<PbftTypes>[];

@@ -11,7 +11,7 @@ import { adoptStable } from './checkpoints.js';
 import { primaryOf } from './cluster.js';
 import { type Certificate, type NewView, UNSIGNED, type ViewChange, type Vote } from './message.js';
 import { accept, advance } from './normal-case.js';
-import { patienceMs, queueAgain, tellPrimary } from './requests.js';
+import { queueAgain, tellPrimary, viewChangeTimeout } from './requests.js';
 import { isPrimary, lowWatermark, othersOf, type PbftState, slotAt } from './state.js';
 import type { Outputs } from './types.js';
 
@@ -65,7 +65,7 @@ function goOnChanging(s: PbftState, now: number, out: Outputs): void {
   if (s.isActive) return;
   const wanted = viewChanges.filter((each) => each !== null && each.view >= view);
   if (wanted.length < cluster.quorum) return;
-  s.viewChangeAt ??= now + patienceMs(s);
+  s.viewChangeAt ??= now + viewChangeTimeout(s);
   if (!isPrimary(s) || viewChanges[replica]?.view !== view) return;
   const forIt = viewChanges.filter((each): each is ViewChange => each?.view === view);
   if (forIt.length >= cluster.quorum) beginView(s, forIt, now, out);

@@ -6,7 +6,7 @@ import { PbftGuard } from '../src/driver/authenticator.js';
 import { ClientKeys } from '../src/driver/client-keys.js';
 import { Claims } from '../src/driver/signature-cache.js';
 import type { Signed } from '../src/driver/verifiers.js';
-import { convicts, evidence } from '../src/evidence.js';
+import { findEquivocations, verifyEquivocation } from '../src/evidence.js';
 import { verifyClaim } from '../src/keys/index.js';
 import { type PbftMessage, type Request, UNSIGNED } from '../src/message.js';
 import { requestText, voteText } from '../src/statement.js';
@@ -111,11 +111,11 @@ test('two signed stories convict their primary before anybody who has the public
     const vote = { ...vote0, digest: each };
     return { type: 'prePrepare', ...vote, signature: keyOf(1).sign(voteText(cluster, 'prePrepare', vote, 0)) } as const;
   });
-  const [accusation] = evidence(cluster, told);
+  const [accusation] = findEquivocations(cluster, told);
   expect(accusation!.replica).toBe('n1');
-  expect(convicts(cluster, accusation!, verifyClaim)).toBe(true);
-  const [forged] = evidence(cluster, [told[0]!, { ...told[1]!, signature: told[0]!.signature }]);
-  expect(convicts(cluster, forged!, verifyClaim)).toBe(false);
+  expect(verifyEquivocation(cluster, accusation!, verifyClaim)).toBe(true);
+  const [forged] = findEquivocations(cluster, [told[0]!, { ...told[1]!, signature: told[0]!.signature }]);
+  expect(verifyEquivocation(cluster, forged!, verifyClaim)).toBe(false);
 });
 
 test.each([

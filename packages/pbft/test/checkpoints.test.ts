@@ -4,7 +4,7 @@ import type { PbftMessage } from '../src/index.js';
 import { Hand } from './harness.js';
 
 test('the window stands still while no snapshot can be taken, and moves on afterwards', () => {
-  const hand = new Hand({ checkpointSlots: 2 }, { viewChangeMs: 100_000, resendMs: 100 });
+  const hand = new Hand({ checkpointSlots: 2 }, { viewChangeTimeoutMs: 100_000, resendMs: 100 });
   for (const id of hand.cluster.ids) hand.full.add(id);
   for (let timestamp = 1; timestamp < 7; timestamp++) {
     hand.ask('n1', `${timestamp}`, { timestamp });

@@ -1,10 +1,10 @@
 /** Disks that are full, that lose a snapshot, and replicas that start again from what is on them. */
 import { expect, test } from 'vitest';
-import { evidence, statementsOf } from '../src/index.js';
+import { findEquivocations, statementsOf } from '../src/index.js';
 import { Hand } from './harness.js';
 
 const BACKUPS = ['n2', 'n3', 'n4'];
-const TIMES = { viewChangeMs: 100, resendMs: 100 };
+const TIMES = { viewChangeTimeoutMs: 100, resendMs: 100 };
 
 /** These replicas wait in vain for a request, and go on to the next view without their primary. */
 function changeView(hand: Hand, ids: readonly string[], timestamp: number): void {
@@ -24,7 +24,7 @@ test('B17: a replica whose snapshot is lost still knows what was settled, fetche
   hand.lose();
   changeView(hand, BACKUPS, 5);
   expect(hand.state('n2').newView).toMatchObject({ view: 1 });
-  expect(evidence(hand.cluster, [...before, ...statementsOf(hand.state('n2'))])).toEqual([]);
+  expect(findEquivocations(hand.cluster, [...before, ...statementsOf(hand.state('n2'))])).toEqual([]);
   hand.pass(10);
   expect(hand.applied('n4')).toEqual(['1', '2', '3', '4', 'x']);
 });

@@ -6,13 +6,13 @@ import { stateOf } from '../sim/monitors.js';
 import { variants } from '../sim/pbft-liar.system.js';
 import { isTrue, symbolic } from '../sim/symbolic.js';
 import {
-  type Accusation,
   checkCluster,
-  convicts,
-  evidence,
+  type EquivocationProof,
+  findEquivocations,
   type Statement,
   statementsOf,
   UNSIGNED,
+  verifyEquivocation,
 } from '../src/index.js';
 import { viewChangeText, voteText } from '../src/statement.js';
 import { Hand } from './harness.js';
@@ -27,9 +27,9 @@ test.each([1, 3])(
     expect(result.violation?.invariant).toBe('honest replicas execute the same requests in the same order');
     const { world } = replay(system, runOf(system, result));
     const statements = ['n2', 'n3'].flatMap((id) => statementsOf(stateOf(world.nodes.get(id)!.executor!.core)));
-    const accusations = evidence(cluster, statements);
+    const accusations = findEquivocations(cluster, statements);
     expect(accusations.map(({ replica }) => replica)).toEqual(['n1', 'n4']);
-    for (const accusation of accusations) expect(convicts(cluster, accusation, isTrue)).toBe(true);
+    for (const accusation of accusations) expect(verifyEquivocation(cluster, accusation, isTrue)).toBe(true);
   },
 );
 
@@ -38,16 +38,16 @@ test('nobody is convicted by statements that agree, were altered, or were signed
   hand.ask('n1', 'a');
   hand.settle();
   const said = hand.cluster.ids.flatMap((id) => statementsOf(hand.state(id)));
-  expect(evidence(hand.cluster, said)).toEqual([]);
+  expect(findEquivocations(hand.cluster, said)).toEqual([]);
 
   const vote = said.find(({ type }) => type === 'commit')!;
   const voter = hand.cluster.ids[vote.replica]!;
   const altered = { ...vote, digest: 'ab'.repeat(32) } as typeof vote;
-  const [forged] = evidence(hand.cluster, [vote, altered]);
-  expect(convicts(hand.cluster, forged!, isTrue)).toBe(false);
-  const blamed: Accusation = { ...forged!, replica: hand.cluster.ids.find((id) => id !== voter)! };
-  expect(convicts(hand.cluster, blamed, () => true)).toBe(false);
-  expect(convicts(hand.cluster, { replica: voter, statements: [vote, vote] }, isTrue)).toBe(false);
+  const [forged] = findEquivocations(hand.cluster, [vote, altered]);
+  expect(verifyEquivocation(hand.cluster, forged!, isTrue)).toBe(false);
+  const blamed: EquivocationProof = { ...forged!, replica: hand.cluster.ids.find((id) => id !== voter)! };
+  expect(verifyEquivocation(hand.cluster, blamed, () => true)).toBe(false);
+  expect(verifyEquivocation(hand.cluster, { replica: voter, statements: [vote, vote] }, isTrue)).toBe(false);
 });
 
 test('a VIEW-CHANGE without a slot that its replica has committed to convicts it, across views', () => {
@@ -57,9 +57,9 @@ test('a VIEW-CHANGE without a slot that its replica has committed to convicts it
   const commit = statementsOf(hand.state('n1')).find(({ type }) => type === 'commit')!;
   const { replica } = commit;
   const forgetful = { type: 'viewChange', view: 1, replica, stable: null, prepared: [], signature: UNSIGNED } as const;
-  expect(evidence(hand.cluster, [commit, forgetful])).toMatchObject([{ replica: hand.cluster.ids[replica] }]);
+  expect(findEquivocations(hand.cluster, [commit, forgetful])).toMatchObject([{ replica: hand.cluster.ids[replica] }]);
   const prepared = [hand.state('n4').slots.get(1)!.prepared!];
-  expect(evidence(hand.cluster, [commit, { ...forgetful, prepared }])).toEqual([]);
+  expect(findEquivocations(hand.cluster, [commit, { ...forgetful, prepared }])).toEqual([]);
 });
 
 test('a replica that hears two stories tells its users, with the proof', () => {
@@ -73,7 +73,7 @@ test('a replica that hears two stories tells its users, with the proof', () => {
   hand.hear({ from: 'n4', to: 'n1', message: { type: 'commit', vote: other } });
   const [event] = hand.events('n1').filter(({ type }) => type === 'liar');
   expect(event).toMatchObject({ type: 'liar', accusation: { replica: 'n4' } });
-  expect(convicts(hand.cluster, (event as { accusation: Accusation }).accusation, isTrue)).toBe(true);
+  expect(verifyEquivocation(hand.cluster, (event as { accusation: EquivocationProof }).accusation, isTrue)).toBe(true);
 });
 
 test('nobody is convicted by a VIEW-CHANGE that is read in another way than it was signed', () => {
@@ -94,8 +94,8 @@ test('nobody is convicted by a VIEW-CHANGE that is read in another way than it w
   };
   expect(viewChangeText(cluster, twisted)).toEqual(text);
   const signature = symbolic('n1', voteText(cluster, 'commit', commit, 0));
-  const accusation: Accusation = { replica: 'n1', statements: [{ ...commit, signature }, twisted] };
-  expect(convicts(cluster, accusation, isTrue)).toBe(false);
+  const accusation: EquivocationProof = { replica: 'n1', statements: [{ ...commit, signature }, twisted] };
+  expect(verifyEquivocation(cluster, accusation, isTrue)).toBe(false);
 });
 
 test.each([
@@ -111,7 +111,9 @@ test.each([
     [statement, other],
     [other, statement],
   ])
-    expect(convicts(cluster, { replica: 'n1', statements } as unknown as Accusation, () => true)).toBe(false);
+    expect(verifyEquivocation(cluster, { replica: 'n1', statements } as unknown as EquivocationProof, () => true)).toBe(
+      false,
+    );
 });
 
 test('a liar can hide nobody behind statements that it has made up', () => {
@@ -125,7 +127,7 @@ test('a liar can hide nobody behind statements that it has made up', () => {
   const other = { ...commit, digest: 'ab'.repeat(32) };
   const lie = { ...other, signature: symbolic(liar, voteText(hand.cluster, 'commit', other, replica)) };
   const madeUp = [null, { type: 'no' }, { ...commit, digest: 'cd'.repeat(32) }] as unknown as Statement[];
-  const accusations = evidence(hand.cluster, [...madeUp, commit, lie], isTrue);
+  const accusations = findEquivocations(hand.cluster, [...madeUp, commit, lie], isTrue);
   expect(accusations).toMatchObject([{ replica: liar }]);
-  expect(convicts(hand.cluster, accusations[0]!, isTrue)).toBe(true);
+  expect(verifyEquivocation(hand.cluster, accusations[0]!, isTrue)).toBe(true);
 });

@@ -12,7 +12,7 @@ import {
   type PbftOptions,
   type PbftRecord,
   type PbftState,
-  type PbftWords,
+  type PbftTypes,
   pbft,
 } from '../src/index.js';
 import { clusterOf } from './samples.js';
@@ -31,7 +31,7 @@ export interface Which {
   readonly type?: PbftMessage['type'];
 }
 
-type Persist = Extract<Output<PbftWords>, { type: 'persist' }>;
+type Persist = Extract<Output<PbftTypes>, { type: 'persist' }>;
 
 interface Node {
   core: PbftCore;
@@ -219,7 +219,7 @@ export class Hand {
     }
   }
 
-  private perform(id: string, outputs: readonly Output<PbftWords>[]): void {
+  private perform(id: string, outputs: readonly Output<PbftTypes>[]): void {
     // As in an executor: all outputs of a step first, and then what comes of them.
     const owed: Parameters<PbftCore['step']>[0][] = [];
     for (const output of outputs) this.performOne(id, output, owed);
@@ -228,7 +228,7 @@ export class Hand {
       else this.step(id, input);
   }
 
-  private performOne(id: string, output: Output<PbftWords>, owed: Parameters<PbftCore['step']>[0][]): void {
+  private performOne(id: string, output: Output<PbftTypes>, owed: Parameters<PbftCore['step']>[0][]): void {
     const node = this.nodes.get(id)!;
     const { snapshots } = node;
     switch (output.type) {

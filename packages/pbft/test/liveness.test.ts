@@ -7,7 +7,7 @@ import { Hand } from './harness.js';
 const FIRST = ['n1', 'n2', 'n3'];
 
 test('B10: a request that one replica alone knows of is ordered, also while others are served', () => {
-  const hand = new Hand({}, { viewChangeMs: 1_000, resendMs: 100 });
+  const hand = new Hand({}, { viewChangeTimeoutMs: 1_000, resendMs: 100 });
   hand.ask('n3', 'lost', { client: 'poor' });
   hand.lose({ type: 'requests' });
   for (let timestamp = 1; timestamp <= 10; timestamp++) {
@@ -20,7 +20,7 @@ test('B10: a request that one replica alone knows of is ordered, also while othe
 });
 
 test('B10: a replica that has given up its view alone still tells all of the requests that it knows', () => {
-  const hand = new Hand({}, { viewChangeMs: 100, resendMs: 100 });
+  const hand = new Hand({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
   hand.ask('n3', 'lost', { client: 'poor' });
   hand.lose();
   hand.wake('n3', hand.state('n3').viewChangeAt!);
@@ -36,7 +36,7 @@ test('B10: a replica that has given up its view alone still tells all of the req
 });
 
 test('a replica that has given up its view alone executes what the others decide, without asking for it', () => {
-  const hand = new Hand({}, { viewChangeMs: 100, resendMs: 100 });
+  const hand = new Hand({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
   hand.ask('n3', 'late', { client: 'poor' });
   hand.lose();
   hand.wake('n3', hand.state('n3').viewChangeAt!);
@@ -75,7 +75,7 @@ test('a liar that repeats an executed request before a view change does not have
 });
 
 test('a liar that repeats what a client has asked long ago keeps no new request out', () => {
-  const hand = new Hand({}, { openRequests: 2 });
+  const hand = new Hand({}, { maxRequestsPerClient: 2 });
   hand.order(1, 2);
   const old = hand.sent.flatMap(({ message }) => (message.type === 'prePrepare' ? message.batch : []));
   hand.hear({ from: 'n4', to: 'n1', message: { type: 'requests', requests: old } });
@@ -85,10 +85,10 @@ test('a liar that repeats what a client has asked long ago keeps no new request 
 });
 
 test.each([
-  ['openRequests', { openRequests: 2 }, ['c1', 'c1', 'c1']],
-  ['openBytes', { openBytes: 20 }, ['c1', 'c1', 'c1']],
-  ['waitingRequests', { waitingRequests: 2 }, ['c1', 'c2', 'c3']],
-  ['waitingBytes', { waitingBytes: 20 }, ['c1', 'c2', 'c3']],
+  ['openRequests', { maxRequestsPerClient: 2 }, ['c1', 'c1', 'c1']],
+  ['openBytes', { maxBytesPerClient: 20 }, ['c1', 'c1', 'c1']],
+  ['waitingRequests', { maxPendingRequests: 2 }, ['c1', 'c2', 'c3']],
+  ['waitingBytes', { maxPendingBytes: 20 }, ['c1', 'c2', 'c3']],
 ])('a request beyond %s is refused by that name, until another one is executed', (limit, options, clients) => {
   const hand = new Hand({}, options);
   for (const [i, client] of clients.entries()) hand.ask('n1', 'ten bytes.', { client, timestamp: i + 1 });
@@ -119,7 +119,7 @@ test('a replica that asks without an end is answered a few times, and later agai
 });
 
 test('a client that asks the primary for other things than the backups does not have it deposed', () => {
-  const hand = new Hand({}, { openRequests: 1 });
+  const hand = new Hand({}, { maxRequestsPerClient: 1 });
   hand.ask('n1', 'a', { timestamp: 1 });
   hand.ask('n2', 'b', { timestamp: 2 });
   hand.deliver({ type: 'requests' });
@@ -160,7 +160,7 @@ test('a batch that was accepted is kept through later views, since a liar may ho
 });
 
 test('a primary proposes requests with their clients’ own signatures, whatever a liar has sent in their place', () => {
-  const hand = new Hand({}, { viewChangeMs: 100, resendMs: 100 });
+  const hand = new Hand({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
   const wait = (ids: readonly string[]) => {
     for (const id of ids) if (hand.state(id).viewChangeAt !== null) hand.wake(id, hand.state(id).viewChangeAt!);
   };
@@ -200,7 +200,7 @@ test('a primary proposes requests with their clients’ own signatures, whatever
 });
 
 test('a request that waits for long is told to all less and less often, and at least once while a primary has time', () => {
-  const hand = new Hand({}, { viewChangeMs: 1_600, resendMs: 100 });
+  const hand = new Hand({}, { viewChangeTimeoutMs: 1_600, resendMs: 100 });
   hand.ask('n3', 'slow');
   const told: number[] = [];
   for (let ms = 0; ms < 1_600 * 4; ms += 100) {

@@ -4,7 +4,7 @@ import { type MemoryNetwork, memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { PbftClient, type PbftClientOptions } from '../src/clients/index.js';
 import type { PbftCluster } from '../src/cluster.js';
-import { answerClients, PbftNode, type PbftNodeOptions } from '../src/driver/index.js';
+import { PbftNode, type PbftNodeOptions, serveClients } from '../src/driver/index.js';
 import { SigningKey } from '../src/keys/index.js';
 
 /** The n-th key, the same each time. */
@@ -63,7 +63,7 @@ export class Cluster {
     this.open.add(transport).add(storage);
     const key = keyOf(Number(id.slice(1)));
     const clients = [keyOf(100), keyOf(101)].map((each) => `${each.publicKey}`);
-    const times = { viewChangeMs: 60_000 }; // a busy machine is no reason for another view
+    const times = { viewChangeTimeoutMs: 60_000 }; // a busy machine is no reason for another view
     return {
       cluster: this.of,
       id,
@@ -89,7 +89,7 @@ export class Cluster {
     this.ledgers.set(id, parts.stateMachine as Ledger);
     const door = this.doors.join(id);
     this.open.add(node).add(door);
-    answerClients(node, door);
+    serveClients(node, door);
     void node['driver'].ended.then(() => door.close());
     return node;
   }
@@ -100,7 +100,7 @@ export class Cluster {
 
   client(n = 100, more: Partial<PbftClientOptions> = {}): PbftClient {
     const transport = this.doors.join(`${keyOf(n).publicKey}`);
-    const client = PbftClient.open({ cluster: this.of, key: keyOf(n), transport, patienceMs: 100, ...more });
+    const client = PbftClient.open({ cluster: this.of, key: keyOf(n), transport, broadcastAfterMs: 100, ...more });
     this.open.add(client);
     return client;
   }

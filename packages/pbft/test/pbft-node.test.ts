@@ -27,7 +27,7 @@ async function ask(client: ReturnType<Cluster['client']>, operation: string): Pr
 }
 
 /** With these a primary that does nothing is given up soon. */
-const IMPATIENT = { viewChangeMs: 200 };
+const IMPATIENT = { viewChangeTimeoutMs: 200 };
 
 describe('four replicas', () => {
   test('order the requests of two clients alike, each once', async () => {
@@ -142,7 +142,7 @@ describe('a client', () => {
   test('that gives up has no sure answer', async () => {
     const c = cluster();
     await c.start('n1');
-    const client = c.client(100, { tryMs: 50 });
+    const client = c.client(100, { timeoutMs: 50 });
     expect(await client.propose(bytes('x'))).toMatchObject({ outcome: 'unknown' });
     expect(await client.propose(bytes('x'), { signal: AbortSignal.abort() })).toMatchObject({ outcome: 'failed' });
   });
@@ -203,7 +203,7 @@ describe('a clear error, and nothing written', () => {
       { cluster: clusterOf(4, { windowSlots: 4_096, batchBytes: 8 << 20 }) },
       { code: 'bad-option' },
     ],
-    ['a patience of no time', { viewChangeMs: 0 }, { code: 'bad-option', option: 'viewChangeMs' }],
+    ['a patience of no time', { viewChangeTimeoutMs: 0 }, { code: 'bad-option', option: 'viewChangeTimeoutMs' }],
   ])('%s', async (_what, more, expected) => {
     const options = cluster().partsOf('n1', more);
     await expect(PbftNode.bootstrap(options)).rejects.toMatchObject(expected);

@@ -1,19 +1,19 @@
 /** PBFT for the laws that every protocol keeps, with checkpoints so frequent that all of it is met. */
 import { below, type Random } from '@dsys/core';
 import type { ProtocolUnderTest } from '@dsys/core/testing';
-import { encodeRequest, type PbftWords, pbft, UNSIGNED } from '../src/index.js';
+import { encodeRequest, type PbftTypes, pbft, UNSIGNED } from '../src/index.js';
 
 /** The names that trials give their nodes. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~', '~Grace~'];
 
-export const subject: ProtocolUnderTest<PbftWords> = {
+export const subject: ProtocolUnderTest<PbftTypes> = {
   protocol: pbft({
     name: 'laws',
     replicas: NODES.map((id, i) => ({ id, publicKey: `${i}`.padStart(64, '0') })),
     checkpointSlots: 4,
   }),
   nodeCount: 4,
-  options: () => ({ viewChangeMs: 200, resendMs: 50, pipeline: 1 }),
+  options: () => ({ viewChangeTimeoutMs: 200, resendMs: 50, pipeline: 1 }),
   command(random: Random) {
     const operation = Uint8Array.from({ length: below(random, 9) }, () => below(random, 256));
     const client = `c${below(random, 1_000)}`;

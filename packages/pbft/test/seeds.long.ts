@@ -21,7 +21,7 @@ test.each([
 
 test('one liar more than the cluster stands makes two ledgers in nearly every seed', { timeout: 600_000 }, () => {
   const found = Array.from({ length: 20 }, (_, i) =>
-    seedsOf(variants['two-liars']!, { from: 1 + i, seeds: 1, operations: 100, tailUs: 500_000 }),
+    seedsOf(variants['two-liars']!, { from: 1 + i, seeds: 1, operations: 100, recoveryUs: 500_000 }),
   ).filter(({ failure }) => failure !== null);
   expect(found.length).toBeGreaterThanOrEqual(18);
 });

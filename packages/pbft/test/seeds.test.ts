@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { SYSTEMS, seedsOf } from './seeds.js';
 
-const SHORT = { operations: 30, maxUs: 5_000_000, tailUs: 500_000 };
+const SHORT = { operations: 30, maxUs: 5_000_000, recoveryUs: 500_000 };
 
 test('with a liar among four, the others execute one order, and get on', () => {
   const { failure, totals } = seedsOf(SYSTEMS.liar, { ...SHORT, from: 3, seeds: 2 });

@@ -1,6 +1,6 @@
 /** The systems that blind seeds run on. */
 import { type SeedsResult, type SimulateSeedsOptions, simulateSeeds } from '@dsys/sim';
-import { COUNTS_FROM, RUN } from '../sim/cluster.js';
+import { MINIMUM_ACTIVITY, RUN } from '../sim/cluster.js';
 import { system as seven } from '../sim/pbft-7.system.js';
 import { system as liar } from '../sim/pbft-liar.system.js';
 import { system as plain } from '../sim/system.js';
@@ -17,7 +17,7 @@ export function seedsOf(
   return simulateSeeds(system, {
     ...RUN,
     judge,
-    countsFrom: COUNTS_FROM,
+    minimumActivity: MINIMUM_ACTIVITY,
     ...run,
     ...(one === undefined ? { from, seeds } : { from: Number(one), seeds: 1 }),
   });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { guardOf, isTrue, signRequest } from '../sim/symbolic.js';
 import { decodeMessage, encodeMessage } from '../src/codec/messages.js';
-import { checkCluster, claimsIn, type PbftMessage, UNSIGNED } from '../src/index.js';
+import { checkCluster, type PbftMessage, signaturesIn, UNSIGNED } from '../src/index.js';
 import { clusterOf } from './samples.js';
 
 const cluster = checkCluster(clusterOf(4));
@@ -31,7 +31,7 @@ test('B6: no vote can be replayed as another kind, in another view or slot, for 
   ];
   for (const other of others) expect(guardOf(cluster, []).open('n4', framed(other))).toBeNull();
   const elsewhere = checkCluster(clusterOf(4, { name: 'another' }));
-  const [claim] = claimsIn(elsewhere, encodeMessage(elsewhere, said));
+  const [claim] = signaturesIn(elsewhere, encodeMessage(elsewhere, said));
   expect(isTrue(claim!)).toBe(false);
 });
 

@@ -4,7 +4,7 @@ import type { PbftMessage } from '../src/index.js';
 import { Hand } from './harness.js';
 
 const FIRST = ['n1', 'n2', 'n3'];
-const TIMES = { viewChangeMs: 1_000, resendMs: 10 };
+const TIMES = { viewChangeTimeoutMs: 1_000, resendMs: 10 };
 
 /** n4 has missed four requests, and hears from n1 that their state can be had. */
 function behind(): Hand {

@@ -9,7 +9,7 @@ import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
 import { type PublicKey, SIGNATURE_BYTES, SigningKey } from '../keys/index.js';
 
 /** A client's name and its proof, as `openWebSocket` takes them. */
-export interface Introduction {
+export interface ClientCredentials {
   /** The client's name. */
   readonly self: string;
   /** Proves to this replica that the client has its key. */
@@ -17,14 +17,14 @@ export interface Introduction {
 }
 
 /**
- * Introduces a client to the replicas: `openWebSocket({ ...introduction(cluster, key), peers })`. `name` is what they know it by; default:
+ * Introduces a client to the replicas: `openWebSocket({ ...clientCredentials(cluster, key), peers })`. `name` is what they know it by; default:
  * its public key.
  */
-export function introduction(
+export function clientCredentials(
   of: PbftCluster,
   key: SigningKey,
   name: string = key?.publicKey?.toString(),
-): Introduction {
+): ClientCredentials {
   const cluster = checkCluster(of);
   if (!(key instanceof SigningKey)) throw wrongType('key', 'a SigningKey', key);
   if (typeof name !== 'string') throw wrongType('name', 'a string', name);

@@ -5,7 +5,7 @@
  *                                        │ slow, busy, or they differ
  *                                        └──► all others too, which see to it that the request is ordered
  */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Proposed, RequestOptions } from '@dsys/core/clients';
 import { type Clock, systemClock } from '@dsys/core/driver';
 import { type NodeId, type RequestReply, requestReply, type WatchedTransport } from '@dsys/transport';
@@ -13,6 +13,7 @@ import { type Cluster, checkCluster, type PbftCluster, primaryOf } from '../clus
 import { encodeRequest } from '../codec/messages.js';
 import { SigningKey } from '../keys/index.js';
 import type { Request } from '../message.js';
+import { withCallerNames } from '../option-checks.js';
 import { decodeOutcome } from '../reply-cache/results.js';
 import { requestText } from '../statement.js';
 import { Ending } from './cancellation.js';
@@ -27,15 +28,32 @@ export interface PbftClientOptions {
   readonly cluster: PbftCluster;
   /** The client's secret key, as `SigningKey.from` takes it. Give each process its own key; a brief overlap is safe. */
   readonly key: SigningKey | Uint8Array | string;
-  /** Leads to the replicas' doors, and is closed with the client: `openWebSocket({ ...introduction(cluster, key), peers })`. */
+  /** Leads to the replicas' doors, and is closed with the client: `openWebSocket({ ...clientCredentials(cluster, key), peers })`. */
   readonly transport: WatchedTransport;
   /** How long the first replicas have until all are asked, in milliseconds. Default 500. */
-  readonly patienceMs?: number;
+  readonly broadcastAfterMs?: number;
   /** How long the client tries a request, in milliseconds. Default 30,000. */
-  readonly tryMs?: number;
+  readonly timeoutMs?: number;
   /** Default: the runtime's. */
   readonly clock?: Clock;
+  /** @deprecated Use `broadcastAfterMs`. */
+  readonly patienceMs?: number;
+  /** @deprecated Use `timeoutMs`. */
+  readonly tryMs?: number;
 }
+
+const OPTION_NAMES: OptionNames<PbftClientOptions> = {
+  cluster: true,
+  key: true,
+  transport: true,
+  broadcastAfterMs: true,
+  timeoutMs: true,
+  clock: true,
+  patienceMs: 'broadcastAfterMs',
+  tryMs: 'timeoutMs',
+};
+
+const SUGGESTIONS: Readonly<Record<string, string>> = { attemptTimeoutMs: 'broadcastAfterMs', privateKey: 'key' };
 
 /** A replica that is connected and gives no answer for so long is asked again. */
 const SILENT_MS = 8_000;
@@ -60,8 +78,8 @@ export class PbftClient {
   private readonly transport: WatchedTransport;
   private readonly calls: RequestReply;
   private readonly clock: Clock;
-  private readonly patienceMs: number;
-  private readonly tryMs: number;
+  private readonly broadcastAfterMs: number;
+  private readonly timeoutMs: number;
   private readonly timestamps: Timestamps;
   /** The view in which each replica says that it is. */
   private readonly views = new Map<NodeId, number>();
@@ -75,20 +93,21 @@ export class PbftClient {
 
   /** Begins to connect. Throws `BadKey`, and `RangeError` or `TypeError` naming a bad option. */
   static open(options: PbftClientOptions): PbftClient {
-    return new PbftClient(optionsOf(options));
+    const resolved = resolveOptions('PbftClient.open', options, OPTION_NAMES, { suggestions: SUGGESTIONS });
+    return withCallerNames(options, OPTION_NAMES, () => new PbftClient(resolved));
   }
 
   private constructor(options: PbftClientOptions) {
-    const { transport, patienceMs = 500, tryMs = 30_000, clock = systemClock(), key } = options;
-    for (const [option, value] of Object.entries({ patienceMs, tryMs }))
+    const { transport, broadcastAfterMs = 500, timeoutMs = 30_000, clock = systemClock(), key } = options;
+    for (const [option, value] of Object.entries({ broadcastAfterMs, timeoutMs }))
       if (!(value > 0)) throw outOfRange(option, 'more than 0 ms', value);
     if (typeof clock?.wakeAfter !== 'function') throw wrongType('clock', 'a clock', clock);
     if (typeof transport?.on !== 'function') throw wrongType('transport', 'a transport with events', transport);
     this.cluster = checkCluster(options.cluster);
     this.key = key instanceof SigningKey ? key : SigningKey.from(key);
     this.name = transport.self;
-    this.patienceMs = patienceMs;
-    this.tryMs = tryMs;
+    this.broadcastAfterMs = broadcastAfterMs;
+    this.timeoutMs = timeoutMs;
     this.clock = clock;
     this.timestamps = new Timestamps(clock.wallNow?.() ?? Date.now());
     this.transport = transport;
@@ -105,7 +124,7 @@ export class PbftClient {
    * be executed later. Rejects only on misuse.
    */
   async propose(operation: Uint8Array, options: RequestOptions = {}): Promise<Proposed> {
-    const { signal } = optionsOf(options);
+    const { signal } = resolveOptions('PbftClient.propose', options, { signal: true });
     if (!(operation instanceof Uint8Array)) throw wrongType('operation', 'a Uint8Array', operation);
     const { requestBytes } = this.cluster;
     if (operation.length > requestBytes)
@@ -115,7 +134,7 @@ export class PbftClient {
       };
     const over = new Ending();
     const end = () => over.end();
-    const cancel = this.clock.wakeAfter(this.tryMs, end);
+    const cancel = this.clock.wakeAfter(this.timeoutMs, end);
     signal?.addEventListener('abort', end);
     this.ends.add(end);
     if (signal?.aborted || this.isClosed) end();
@@ -247,7 +266,7 @@ export class PbftClient {
       const askOthers = () => {
         for (const id of others.splice(0)) void ask(id);
       };
-      const cancel = this.clock.wakeAfter(this.patienceMs, askOthers);
+      const cancel = this.clock.wakeAfter(this.broadcastAfterMs, askOthers);
       over.add(giveUp);
       if (over.isOver) return giveUp();
       for (const id of inTurn.slice(0, f + 1)) void ask(id);

@@ -6,5 +6,6 @@
  * @module
  */
 export type { Proposed, RequestOptions } from '@dsys/core/clients';
-export { type Introduction, introduction } from './auth-token.js';
+export { type ClientCredentials, clientCredentials } from './auth-token.js';
 export { PbftClient, type PbftClientOptions } from './client.js';
+export { type Introduction, introduction } from './deprecated.js';

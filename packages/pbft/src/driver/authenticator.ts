@@ -9,7 +9,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Cluster } from '../cluster.js';
 import type { SigningKey } from '../keys/index.js';
 import { sha256Text } from '../sha256.js';
-import { claimsIn, signFrame } from '../signing.js';
+import { signaturesIn, signFrame } from '../signing.js';
 import { Recent } from './recent.js';
 import type { Claims } from './signature-cache.js';
 
@@ -33,7 +33,7 @@ export class PbftGuard implements Guard {
 
   /** Null for a frame with a signature that is not valid. Throws `DecodeError` for bytes that are no message of this cluster. */
   open(_from: NodeId, frame: Uint8Array): Uint8Array | null | Promise<Uint8Array | null> {
-    const verdict = this.claims.areValid(claimsIn(this.cluster, frame));
+    const verdict = this.claims.areValid(signaturesIn(this.cluster, frame));
     if (typeof verdict === 'boolean') return verdict ? frame : null;
     return verdict.then((isValid) => (isValid ? frame : null));
   }

@@ -23,6 +23,8 @@ export interface PbftStatus extends DriverStatus {
   readonly stable: number;
   /** Requests that wait here to be executed. */
   readonly waiting: number;
+  /** Whether this replica votes. If not, `abstains` has the reason. */
+  readonly isVoter: boolean;
   /** Why this replica never votes again, or null: its disk has lost records, or is not its first. */
   readonly abstains: 'damaged' | 'replaced' | null;
 }
@@ -51,6 +53,7 @@ export function statusOf(driver: DriverStatus, { state }: PbftCore): PbftStatus 
     executed: handed,
     stable: lowWatermark(state),
     waiting: waiting.size,
+    isVoter: abstains === null,
     abstains,
   };
 }

@@ -1,11 +1,13 @@
-import { isDecodeError, optionsOf, outOfRange } from '@dsys/codec';
+import { isDecodeError, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Applied, CoreOf, StateMachine, Unknown } from '@dsys/core';
 import {
   type AskOptions,
   type Busy,
   beginLog,
+  CALL_OPTION_NAMES,
   type Driver,
   type DriverEvents,
+  LOG_NODE_OPTION_NAMES,
   LogNode,
   type LogNodeOptions,
 } from '@dsys/core/driver';
@@ -15,14 +17,15 @@ import { isIntroduced } from '../clients/auth-token.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
 import { decodeRequest } from '../codec/messages.js';
 import type { PbftCore } from '../core.js';
-import { type Statement, statementsOf } from '../evidence.js';
+import { type EquivocationProof, type Statement, statementsOf } from '../evidence.js';
 import { SigningKey } from '../keys/index.js';
 import type { Request } from '../message.js';
-import { type PbftOptions, withDefaults } from '../options.js';
+import { pickOptions } from '../option-checks.js';
+import { PBFT_OPTION_NAMES, PBFT_SUGGESTIONS, type PbftOptions, withDefaults } from '../options.js';
 import { pbft } from '../protocol.js';
 import { withClients } from '../reply-cache/with-clients.js';
 import { requestText } from '../statement.js';
-import type { PbftAnswer, PbftEvent, PbftWords } from '../types.js';
+import type { PbftAnswer, PbftEvent, PbftTypes } from '../types.js';
 import { PbftGuard } from './authenticator.js';
 import { ClientKeys, type Clients } from './client-keys.js';
 import { healthOf, type PbftHealth, type PbftStatus, statusOf } from './health.js';
@@ -31,7 +34,7 @@ import { checkSizes } from './sizes.js';
 import { Verifiers } from './verifiers.js';
 
 /** The cluster, the same on all replicas; this replica's id, key, transport, storage and state machine; and its settings. */
-export interface PbftNodeOptions extends PbftOptions, Omit<LogNodeOptions<PbftWords>, 'commandBytes'> {
+export interface PbftNodeOptions extends PbftOptions, Omit<LogNodeOptions<PbftTypes>, 'commandBytes'> {
   readonly cluster: PbftCluster;
   /** The secret key of this replica, as `SigningKey.from` takes it. */
   readonly key: SigningKey | Uint8Array | string;
@@ -41,15 +44,40 @@ export interface PbftNodeOptions extends PbftOptions, Omit<LogNodeOptions<PbftWo
   readonly threads?: number;
 }
 
+const { commandBytes: _, ...DRIVER_OPTION_NAMES } = LOG_NODE_OPTION_NAMES;
+
+const OPTION_NAMES: OptionNames<PbftNodeOptions> = {
+  ...DRIVER_OPTION_NAMES,
+  ...PBFT_OPTION_NAMES,
+  cluster: true,
+  key: true,
+  clients: true,
+  threads: true,
+};
+
+const SUGGESTIONS: Readonly<Record<string, string>> = {
+  ...PBFT_SUGGESTIONS,
+  f: 'cluster.f',
+  replicas: 'cluster.replicas',
+  members: 'cluster.replicas',
+  commandBytes: 'cluster.requestBytes',
+  privateKey: 'key',
+  workers: 'threads',
+};
+
 /** The events of a node: those of PBFT, and those of the driver. */
-export interface PbftNodeEvents extends Omit<DriverEvents<PbftWords>, 'event'> {
+export interface PbftNodeEvents extends Omit<DriverEvents<PbftTypes>, 'event'> {
   /** The replica takes part in another view now. */
   readonly view: Extract<PbftEvent, { type: 'view' }>;
   /** The replica has given up its view. */
   readonly viewChange: Extract<PbftEvent, { type: 'viewChange' }>;
   /** This replica never votes again: its disk has lost records, or is not its first. */
+  readonly votingDisabled: { readonly type: 'votingDisabled'; readonly reason: 'damaged' | 'replaced' };
+  /** @deprecated Use `votingDisabled`. */
   readonly abstains: Extract<PbftEvent, { type: 'abstains' }>;
-  /** Another replica has signed two stories. `convicts` shows it to anybody. */
+  /** Another replica has signed two stories. `verifyEquivocation` shows it to anybody. */
+  readonly equivocation: { readonly type: 'equivocation'; readonly proof: EquivocationProof };
+  /** @deprecated Use `equivocation`. */
   readonly liar: Extract<PbftEvent, { type: 'liar' }>;
 }
 
@@ -77,8 +105,11 @@ export class WrongKey extends Error {
   }
 }
 
+/** The protocol events that `on` accepts and lists in its error message. */
+const EVENTS = ['view', 'viewChange', 'equivocation', 'votingDisabled', 'abstains', 'liar'] as PbftEvent['type'][];
+
 interface Parts {
-  readonly driver: Driver<PbftWords>;
+  readonly driver: Driver<PbftTypes>;
   readonly cluster: Cluster;
   readonly clients: ClientKeys;
   readonly claims: Claims;
@@ -94,8 +125,8 @@ interface Parts {
  * and quietly began anew would contradict what it has signed.
  */
 export class PbftNode {
-  private readonly driver: Driver<PbftWords>;
-  private readonly face: LogNode<PbftWords, PbftAnswer, PbftNodeEvents>;
+  private readonly driver: Driver<PbftTypes>;
+  private readonly face: LogNode<PbftTypes, PbftAnswer, PbftNodeEvents>;
   private readonly cluster: Cluster;
   private readonly clients: ClientKeys;
   private readonly claims: Claims;
@@ -118,9 +149,10 @@ export class PbftNode {
   }
 
   private static async start(given: PbftNodeOptions, how: 'bootstrap' | 'restart'): Promise<PbftNode> {
-    const { id, transport, storage, stateMachine, threads, log } = optionsOf(given);
+    resolveOptions(`PbftNode.${how}`, given, OPTION_NAMES, { suggestions: SUGGESTIONS });
+    const { id, transport, storage, stateMachine, threads, log } = given;
     const cluster = checkCluster(given.cluster);
-    const options = withDefaults(given);
+    const options = withDefaults(pickOptions(given, PBFT_OPTION_NAMES));
     const key = given.key instanceof SigningKey ? given.key : SigningKey.from(given.key);
     const replica = cluster.replicas.find((each) => each.id === id);
     if (replica === undefined) throw outOfRange('id', `one of ${cluster.ids.join(', ')}`, id);
@@ -134,7 +166,7 @@ export class PbftNode {
     try {
       const claims = new Claims(cluster, clients, verifiers);
       const guard = new PbftGuard({ cluster, id, key, claims });
-      const driver = await beginLog<PbftWords>(
+      const driver = await beginLog<PbftTypes>(
         { ...given, stateMachine: withClients(stateMachine) },
         { how, protocol: pbft(given.cluster), options, hasBegun, face: 'PbftNode', guard },
       );
@@ -151,7 +183,7 @@ export class PbftNode {
     this.cluster = cluster;
     this.clients = clients;
     this.claims = claims;
-    this.face = new LogNode({ driver, stateMachine, events: ['view', 'viewChange', 'abstains', 'liar'] });
+    this.face = new LogNode({ driver, stateMachine, events: EVENTS });
   }
 
   /** As the transport and the cluster know it. */
@@ -166,9 +198,10 @@ export class PbftNode {
 
   /**
    * Takes a request that a client has signed, and resolves with this replica's answer once it has executed it. `PbftClient` makes such
-   * requests, and `answerClients` hands them over.
+   * requests, and `serveClients` hands them over.
    */
   async request(bytes: Uint8Array, options: AskOptions = {}): Promise<RequestResult> {
+    checkNames('PbftNode.request', options, CALL_OPTION_NAMES);
     let request: Request;
     try {
       request = decodeRequest(bytes);
@@ -198,10 +231,15 @@ export class PbftNode {
 
   /**
    * Everything signed that this replica holds: since the last checkpoint but one, and of the last views. Where two ledgers differ,
-   * `evidence(cluster, statements, verifyClaim)` finds the guilty in the statements of both.
+   * `findEquivocations(cluster, statements, verifyClaim)` finds the guilty in the statements of both.
    */
   statements(): readonly Statement[] {
     return statementsOf(this.core.state);
+  }
+
+  /** Resolves when the node accepts requests again after `busy` (backpressure), or when it has stopped. */
+  waitForCapacity(): Promise<void> {
+    return this.face.room();
   }
 
   /** Figures as of now. */
@@ -216,11 +254,19 @@ export class PbftNode {
 
   /** Calls `listener` at each event of this name, and returns the way to stop. Throws `TypeError` for a name that there is not. */
   on<K extends keyof PbftNodeEvents>(name: K, listener: (event: PbftNodeEvents[K]) => void): () => void {
+    if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
+    // The core emits these two events under their deprecated names only, because saved simulation runs contain them.
+    const emit = listener as (event: PbftNodeEvents['equivocation' | 'votingDisabled']) => void;
+    if (name === 'equivocation')
+      return this.face.on('liar', ({ accusation }) => emit({ type: 'equivocation', proof: accusation }));
+    if (name === 'votingDisabled')
+      return this.face.on('abstains', ({ reason }) => emit({ type: 'votingDisabled', reason }));
     return this.face.on(name, listener);
   }
 
   /** Ends the node, with its transport and storage. Requests that wait are answered `unknown`. `abandon` waits for no disk. */
   close(options: CloseOptions = {}): Promise<void> {
+    checkNames('PbftNode.close', options, { abandon: true });
     return this.driver.close(options);
   }
 
@@ -234,8 +280,14 @@ export class PbftNode {
   }
 }
 
+/** Warns about unknown options of a method. Never throws: the driver rejects a value that is not an options object. */
+function checkNames<T extends object>(caller: string, options: T, names: NoInfer<OptionNames<T>>): void {
+  if (typeof options === 'object' && options !== null && !Array.isArray(options))
+    resolveOptions(caller, options, names);
+}
+
 /** Whether the disk had the replica's identity before this start. */
-function hasBegun(core: CoreOf<PbftWords>): boolean {
+function hasBegun(core: CoreOf<PbftTypes>): boolean {
   const { abstains, inFlight } = (core as PbftCore).state;
   // The first record of a disk is that of its identity, and it is asked for at once.
   return abstains === 'damaged' || !inFlight.some(({ marks }) => marks.some(({ type }) => type === 'head'));

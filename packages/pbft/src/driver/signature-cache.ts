@@ -6,7 +6,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Cluster } from '../cluster.js';
 import { PublicKey } from '../keys/index.js';
 import { isSigned } from '../message.js';
-import type { Claim } from '../signing.js';
+import type { SignedPayload } from '../signing.js';
 import type { ClientKeys } from './client-keys.js';
 import { keyOf, Recent } from './recent.js';
 import type { Signed, Verifiers } from './verifiers.js';
@@ -15,7 +15,7 @@ import type { Signed, Verifiers } from './verifiers.js';
 interface Open {
   /** Its signature. */
   readonly name: string;
-  readonly claim: Claim;
+  readonly claim: SignedPayload;
 }
 
 /** Says whether signatures are valid, and remembers those that are. */
@@ -35,7 +35,7 @@ export class Claims {
   }
 
   /** True at once where all of them are known. */
-  areValid(claims: readonly Claim[]): boolean | Promise<boolean> {
+  areValid(claims: readonly SignedPayload[]): boolean | Promise<boolean> {
     const open: Open[] = [];
     for (const claim of claims) {
       if (!isSigned(claim.signature)) return false;

@@ -33,6 +33,7 @@ export interface OperatorStatus
     | 'executed'
     | 'stable'
     | 'waiting'
+    | 'isVoter'
     | 'abstains'
     | 'peers'
     | 'troubles'
@@ -59,12 +60,12 @@ function routesOf(node: PbftNode): Routes {
 
 function statusOf(node: PbftNode): OperatorStatus {
   const { id, cluster, state, boot, view, primary, isActive, f, quorum, ...rest } = node.status();
-  const { executed, stable, waiting, abstains, peers, troubles } = rest;
+  const { executed, stable, waiting, isVoter, abstains, peers, troubles } = rest;
   return {
     kind: 'dsys-pbft-status',
     version: 1,
     ...{ id, cluster, state, boot, view, primary, isActive, f, quorum },
-    ...{ executed, stable, waiting, abstains, peers, troubles },
+    ...{ executed, stable, waiting, isVoter, abstains, peers, troubles },
     health: node.health(),
   };
 }

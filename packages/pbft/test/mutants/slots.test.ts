@@ -180,7 +180,7 @@ test('B17: a COMMIT leaves once the certificate is on disk, and not before', () 
 });
 
 test('B17: a VIEW-CHANGE leaves once the disk has given up the view, and not before', () => {
-  const hand = new Hand({}, { viewChangeMs: 100, resendMs: 100 });
+  const hand = new Hand({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
   hand.ask('n2', 'a');
   hand.lose();
   hand.now = 100;

@@ -5,7 +5,7 @@ import { type NewView, UNSIGNED, type ViewChange } from '../../src/index.js';
 import { Hand } from '../harness.js';
 
 const BACKUPS = ['n2', 'n3', 'n4'];
-const PATIENCE = { viewChangeMs: 100, resendMs: 100 };
+const PATIENCE = { viewChangeTimeoutMs: 100, resendMs: 100 };
 
 /** These replicas wait too long for a request that the primary never orders. */
 function loseTheView(hand: Hand, ids: readonly string[], text = 'lost', timestamp = 9): void {
