@@ -5,5 +5,6 @@ export default library({
   clients: 'src/clients/index.ts',
   driver: 'src/driver/index.ts',
   operator: 'src/operator/index.ts',
+  'upgrade-testing': 'src/upgrade-testing.ts',
   rehearsal: 'src/rehearsal.ts',
 });

@@ -1,6 +1,6 @@
 /** Two replicas with many keys, of which a few differ, and all the bytes that they send each other until none does. */
 import type { CoreOf, Output } from '@dsys/core';
-import { type QuorumRecord, type QuorumWords, quorum } from '@dsys/quorum';
+import { type QuorumRecord, type QuorumTypes, quorum } from '@dsys/quorum';
 
 const IDS = ['n1', 'n2'] as const;
 type Id = (typeof IDS)[number];
@@ -33,7 +33,7 @@ export function compare(keyCount: number, differing: number): Compared {
   let sentBytes = 0;
   let repaired = 0;
   const mail: { readonly from: Id; readonly to: Id; readonly bytes: Uint8Array }[] = [];
-  const perform = (from: Id, outputs: readonly Output<QuorumWords>[]): void => {
+  const perform = (from: Id, outputs: readonly Output<QuorumTypes>[]): void => {
     for (const output of outputs) {
       if (output.type === 'send')
         for (const to of output.to) {
@@ -59,11 +59,11 @@ export function compare(keyCount: number, differing: number): Compared {
 }
 
 /** A replica that starts again with these records on its disk. */
-function begin(id: Id, kept: readonly Uint8Array[]): CoreOf<QuorumWords> {
+function begin(id: Id, kept: readonly Uint8Array[]): CoreOf<QuorumTypes> {
   const start = (boot: number, all: readonly Uint8Array[]) => {
     const records = all.map((bytes, i) => ({ position: i + 1, bytes }));
     const recovery = { id, boot, appliedIndex: 0, nextPosition: all.length + 1, snapshots: [], damage: null };
-    return protocol.recover({ collectMs: 86_400_000 }, recovery, records, 0);
+    return protocol.recover({ tombstoneGcIntervalMs: 86_400_000 }, recovery, records, 0);
   };
   const first = start(1, []).outputs.flatMap((output) =>
     output.type === 'persist' ? protocol.encodeRecords(output.writes) : [],

@@ -47,7 +47,7 @@ const quorumNode = await QuorumNode.bootstrap({
     cluster: 'bench',
     id,
     nodes: ids.map((each) => ({ id: each })),
-    ranges: { 'n/': 'newest', 'l/': 'linearizable' },
+    prefixes: { 'n/': 'newest', 'l/': 'linearizable' },
   },
   ...(await open('store', store)),
 });

@@ -4,7 +4,7 @@
  */
 import type { CoreOf, Input, Output, Protocol, Ref, Rename } from '@dsys/core';
 import type { QuorumCore } from '../src/core.js';
-import type { QuorumInput, QuorumWords } from '../src/index.js';
+import type { QuorumInput, QuorumTypes } from '../src/index.js';
 import { NEW } from '../src/ring-transition.js';
 
 /** Asks for the nodes that are to follow those that there are, see `RINGS`. An operator may change their mind, and keep what there is. */
@@ -37,7 +37,7 @@ export interface Change {
   readonly standIns: boolean;
 }
 
-export type ChangeWords = Omit<QuorumWords, 'input'> & { input: QuorumInput | Change | Move };
+export type ChangeWords = Omit<QuorumTypes, 'input'> & { input: QuorumInput | Change | Move };
 
 /** The names of the values in a text, its own first. */
 export const namesIn = (value: Uint8Array): string[] => new TextDecoder().decode(value).split(' ');
@@ -77,7 +77,7 @@ class Changing implements CoreOf<ChangeWords> {
     return this.goOn(this.inner.step({ type: 'get', ref, key, r }, now), now);
   }
 
-  private goOn(outputs: readonly Output<QuorumWords>[], now: number): Output<ChangeWords>[] {
+  private goOn(outputs: readonly Output<QuorumTypes>[], now: number): Output<ChangeWords>[] {
     const all: Output<ChangeWords>[] = [];
     // The consequences of an answer come behind the rest of its step.
     const later: Output<ChangeWords>[] = [];
@@ -119,7 +119,7 @@ class Changing implements CoreOf<ChangeWords> {
 }
 
 /** The store, whose nodes take changes too. */
-export const withChanges = (protocol: Protocol<QuorumWords>): Protocol<ChangeWords> => ({
+export const withChanges = (protocol: Protocol<QuorumTypes>): Protocol<ChangeWords> => ({
   ...protocol,
   recover(options, recovery, records, now) {
     const { core, outputs } = protocol.recover(options, recovery, records, now);

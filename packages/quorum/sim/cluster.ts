@@ -21,10 +21,10 @@ export const NODES: QuorumCluster['nodes'] = ['n1', 'n2', 'n3', 'n4', 'n5'].map(
 
 /** Everything is quick and small, so that logs are written anew and replicas compare often. */
 export const SMALL: QuorumOptions = {
-  patienceMs: 200,
-  compareMs: 100,
-  handOffMs: 150,
-  collectMs: 200,
+  requestTimeoutMs: 200,
+  antiEntropyIntervalMs: 100,
+  handoffIntervalMs: 150,
+  tombstoneGcIntervalMs: 200,
   compactAfterBytes: 2_000,
 };
 
@@ -33,7 +33,7 @@ const IN_PEACE = 'peace/';
 
 export function storeSystem({
   name = 'quorum',
-  ranges = {},
+  prefixes = {},
   deletes = false,
   moves = false,
 }: Pick<QuorumCluster, 'ranges'> & { name?: string; deletes?: boolean; moves?: boolean } = {}): System<
@@ -45,7 +45,7 @@ export function storeSystem({
   const ops = deletes ? withDeletions : workload;
   return {
     name,
-    protocol: withChanges(quorum({ cluster: 'sim', nodes, ranges })),
+    protocol: withChanges(quorum({ cluster: 'sim', nodes, prefixes })),
     nodes: ids,
     options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: ids.indexOf(id) }),
     workload: moves ? withMoves(ops) : ops,

@@ -3,7 +3,7 @@ import { keyValue, linearizable } from '@dsys/check';
 import { below, type CoreOf, type Input, type Output, type Protocol, type Rename } from '@dsys/core';
 import type { HistoryEvent, Judgement, System, Workload } from '@dsys/sim';
 import type { QuorumCore } from '../src/core.js';
-import { type QuorumWords, quorum } from '../src/index.js';
+import { type QuorumTypes, quorum } from '../src/index.js';
 import { SMALL } from './cluster.js';
 
 /** A client's request. */
@@ -17,10 +17,10 @@ const IDS = ['n1', 'n2', 'n3'];
 
 export function registerSystem({
   name = 'quorum-linearizable',
-  change = (protocol: Protocol<QuorumWords>) => protocol,
+  change = (protocol: Protocol<QuorumTypes>) => protocol,
   deletes = false,
-} = {}): System<QuorumWords, RegisterOp> {
-  const cluster = { cluster: 'sim', nodes: IDS.map((id) => ({ id })), ranges: { '': 'linearizable' } } as const;
+} = {}): System<QuorumTypes, RegisterOp> {
+  const cluster = { cluster: 'sim', nodes: IDS.map((id) => ({ id })), prefixes: { '': 'linearizable' } } as const;
   return {
     name,
     protocol: change(quorum(cluster)),
@@ -30,7 +30,7 @@ export function registerSystem({
   };
 }
 
-export const workload: Workload<QuorumWords, RegisterOp> = {
+export const workload: Workload<QuorumTypes, RegisterOp> = {
   next: (random, client, count) => ({
     f: below(random, 3) === 0 ? 'write' : 'read',
     // With fewer keys a history takes long to judge.
@@ -61,7 +61,7 @@ export const workload: Workload<QuorumWords, RegisterOp> = {
   },
 };
 
-export const withDeletions: Workload<QuorumWords, RegisterOp> = {
+export const withDeletions: Workload<QuorumTypes, RegisterOp> = {
   ...workload,
   next(random, client, count, isPeaceful) {
     const op = workload.next(random, client, count, isPeaceful);
@@ -76,7 +76,7 @@ export const judge = (history: readonly HistoryEvent[]): Judgement =>
   );
 
 /** Broken: a reader takes it for granted that a majority keeps what it has read, and answers at once (Q4). */
-export const hurried = (protocol: Protocol<QuorumWords>): Protocol<QuorumWords> => ({
+export const hurried = (protocol: Protocol<QuorumTypes>): Protocol<QuorumTypes> => ({
   ...protocol,
   recover(options, recovery, records, now) {
     const { core, outputs } = protocol.recover(options, recovery, records, now);
@@ -84,16 +84,16 @@ export const hurried = (protocol: Protocol<QuorumWords>): Protocol<QuorumWords> 
   },
 });
 
-class Hurried implements CoreOf<QuorumWords> {
+class Hurried implements CoreOf<QuorumTypes> {
   readonly inner: QuorumCore;
 
   constructor(inner: QuorumCore) {
     this.inner = inner;
   }
 
-  step(input: Input<QuorumWords>, now: number): Output<QuorumWords>[] {
-    const all: Output<QuorumWords>[] = [];
-    const later: Output<QuorumWords>[] = [];
+  step(input: Input<QuorumTypes>, now: number): Output<QuorumTypes>[] {
+    const all: Output<QuorumTypes>[] = [];
+    const later: Output<QuorumTypes>[] = [];
     for (const output of this.inner.step(input, now)) {
       const message = output.type === 'send' ? output.message : null;
       const ticket = message?.type === 'store' ? message.ticket : null;

@@ -1,12 +1,12 @@
 /** Linearizable keys that are deleted and forgotten. `npm run sim -- quorum-linearizable-deleted` */
 import type { SimulateOptions, System } from '@dsys/sim';
-import type { QuorumWords } from '../src/index.js';
+import type { QuorumTypes } from '../src/index.js';
 import { RUN, SPACING } from './cluster.js';
 import { type RegisterOp, registerSystem } from './linearizable.js';
 
 export { judge } from './linearizable.js';
 
-export const system: System<QuorumWords, RegisterOp> = registerSystem({
+export const system: System<QuorumTypes, RegisterOp> = registerSystem({
   name: 'quorum-linearizable-deleted',
   deletes: true,
 });

@@ -2,7 +2,7 @@
 import { below, type Vocabulary } from '@dsys/core';
 import type { SimulateOptions, System, Workload, World } from '@dsys/sim';
 import { amountEntry, countIn, putting, removing } from '../src/crdt.js';
-import { type QuorumCluster, type QuorumWords, quorum } from '../src/index.js';
+import { type QuorumCluster, type QuorumTypes, quorum } from '../src/index.js';
 import { entriesOf } from '../src/record.js';
 import { copiesIn, NODES, RUN, replicasDiffer, SMALL, SPACING } from './cluster.js';
 
@@ -13,7 +13,7 @@ export interface Part {
   readonly value: string;
 }
 
-export const workload: Workload<QuorumWords, Part> = {
+export const workload: Workload<QuorumTypes, Part> = {
   next(random, client, count, isPeaceful) {
     const place = `${isPeaceful ? 'peace/' : ''}${below(random, 5)}`;
     if (below(random, 2) === 0) return { f: 'count', key: `counter/${place}`, value: '' };
@@ -81,11 +81,11 @@ export function misplaced<V extends Vocabulary>(world: World<V, Part>): string |
   return null;
 }
 
-export const ranges: QuorumCluster['ranges'] = { 'counter/': 'counter', 'set/': 'set' };
+export const prefixes: QuorumCluster['prefixes'] = { 'counter/': 'counter', 'set/': 'set' };
 
-export const system: System<QuorumWords, Part> = {
+export const system: System<QuorumTypes, Part> = {
   name: 'quorum-merging',
-  protocol: quorum({ cluster: 'sim', nodes: NODES, ranges }),
+  protocol: quorum({ cluster: 'sim', nodes: NODES, prefixes }),
   nodes: NODES.map(({ id }) => id),
   options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: NODES.findIndex((node) => node.id === id) }),
   workload,

@@ -14,7 +14,7 @@ const registers = withDeletions as Workload<ChangeWords, RegisterOp>;
 export const system: System<ChangeWords, RegisterOp> = {
   name: 'quorum-moving-linearizable',
   protocol: withChanges(
-    quorum({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })), ranges: { '': 'linearizable' } }),
+    quorum({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })), prefixes: { '': 'linearizable' } }),
   ),
   nodes: ids,
   options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: ids.indexOf(id) }),

@@ -3,7 +3,7 @@ import type { System, Workload } from '@dsys/sim';
 import { quorum } from '../src/index.js';
 import { type ChangeWords, RINGS, withChanges } from './changes.js';
 import { moveFor, moving, replicasDiffer, SMALL, somebodyWaits, withMoves } from './cluster.js';
-import { miscounted, misplaced, type Part, ranges, workload } from './quorum-merging.system.js';
+import { miscounted, misplaced, type Part, prefixes, workload } from './quorum-merging.system.js';
 
 export { options } from './quorum-merging.system.js';
 
@@ -12,7 +12,7 @@ const parts = workload as Workload<ChangeWords, Part>;
 
 export const system: System<ChangeWords, Part> = {
   name: 'quorum-moving-merging',
-  protocol: withChanges(quorum({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })), ranges: ranges! })),
+  protocol: withChanges(quorum({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })), prefixes: prefixes! })),
   nodes: ids,
   options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: ids.indexOf(id) }),
   workload: withMoves({

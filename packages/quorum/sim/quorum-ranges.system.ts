@@ -8,7 +8,7 @@ export { options } from './quorum-deleted.system.js';
 
 export const system: System<ChangeWords, Op> = storeSystem({
   name: 'quorum-ranges',
-  ranges: { 1: { n: 2 }, 2: { n: 5 } },
+  prefixes: { 1: { n: 2 }, 2: { n: 5 } },
   deletes: true,
   moves: true,
 });

@@ -1,13 +1,13 @@
 /** Nodes that are started as this release and as the next one, in any order, while they come and go. `npm run sim -- quorum-upgrades` */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
-import { needsNewer, twoReleases } from '../src/rehearsal.js';
+import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { type ChangeWords, innerOf, RINGS, withChanges } from './changes.js';
 import { type Op, storeSystem } from './cluster.js';
 
 export { RUN as options, SHOW as show } from './cluster.js';
 
-const releases = twoReleases({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })) });
+const releases = mockUpgrade({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })) });
 const older = withChanges(releases.older);
 const newer = withChanges(releases.newer);
 

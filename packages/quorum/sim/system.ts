@@ -9,5 +9,5 @@ export const system: System<ChangeWords, Op> = storeSystem();
 
 export const variants: Record<string, System<ChangeWords, Op>> = {
   /** Where the newest write stays and clocks differ, acknowledged writes are lost. */
-  newest: storeSystem({ name: 'quorum-newest', ranges: { '': 'newest' } }),
+  newest: storeSystem({ name: 'quorum-newest', prefixes: { '': 'newest' } }),
 };

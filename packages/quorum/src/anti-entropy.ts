@@ -14,11 +14,11 @@ import { homeOf } from './cluster.js';
 import { handOff, lastTicketOf } from './coordinator.js';
 import { durableOf } from './disk.js';
 import { branchSums, differing, digestOf, FAN_OUT, keysIn, leafSums } from './merkle-tree.js';
-import type { Said } from './message.js';
+import type { MessageBody } from './message.js';
 import { BOTH, isServing } from './ring-transition.js';
 import type { Outputs, QuorumState } from './state.js';
 
-type Of<Type extends Said['type']> = Extract<Said, { type: Type }>;
+type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 
 /** Branches that are looked into at a time: two replicas that have nothing in common must not flood each other. */
 export const BRANCHES = 16;
@@ -28,7 +28,7 @@ const OFFERS = 64;
 /** Begins a comparison with the next node. */
 export function maybeCompare(s: QuorumState, now: number, out: Outputs): void {
   if (now < s.compareAt) return;
-  s.compareAt = now + s.settings.compareMs;
+  s.compareAt = now + s.settings.antiEntropyIntervalMs;
   const others = s.placement.ids.filter((id) => id !== s.id);
   if (others.length === 0 || !isServing(s)) return;
   s.comparedWith = (s.comparedWith + 1) % others.length;
@@ -73,7 +73,7 @@ export const onWant = (s: QuorumState, from: NodeId, { keys }: Of<'want'>, out: 
 /** Offers records that are kept for others to those others. */
 export function maybeHandOff(s: QuorumState, now: number, out: Outputs): void {
   if (now < s.handOffAt) return;
-  s.handOffAt = now + s.settings.handOffMs;
+  s.handOffAt = now + s.settings.handoffIntervalMs;
   // An old home that has given away its keys could not give on what it gets: `rebalance.ts` takes the records to the new ones.
   if (s.rings.step >= BOTH) return;
   for (const [home, shelf] of s.shelves) {
@@ -103,6 +103,6 @@ export function digestIn(s: QuorumState, key: string): number {
   return record === null ? -1 : digestOf(key, record);
 }
 
-const send = (to: NodeId, message: Said, out: Outputs): void => {
+const send = (to: NodeId, message: MessageBody, out: Outputs): void => {
   out.push({ type: 'send', to: [to], message, lane: 'bulk' });
 };

@@ -28,7 +28,7 @@ export interface StoreBackup {
 }
 
 /** A file that is no whole backup of a store. */
-export class WrongStoreBackup extends Error {
+export class InvalidBackup extends Error {
   override readonly name: string = 'WrongStoreBackup';
   readonly code = 'quorum-wrong-backup';
 
@@ -40,7 +40,7 @@ export class WrongStoreBackup extends Error {
 const FORMAT: PartsFormat = {
   kind: 'qbak',
   version: 1,
-  wrong: (what, options) => new WrongStoreBackup(what, options),
+  wrong: (what, options) => new InvalidBackup(what, options),
 };
 
 const OTHER_STORES = 'its parts are of different stores';
@@ -65,7 +65,7 @@ export function backUp({ id, placement, rings, memory, settings, shelves }: Quor
 
 /**
  * Reads a backup to its end, in chunks of any size: the parts of several nodes, in any order. All keys are in memory then. Rejects with
- * `WrongStoreBackup`, and with the error of a chunk that can't be read.
+ * `InvalidBackup`, and with the error of a chunk that can't be read.
  */
 export async function openStoreBackup(chunks: AsyncIterable<Uint8Array>): Promise<StoreBackup> {
   const heads: Extract<QuorumRecord, { type: 'identity' }>[] = [];
@@ -77,22 +77,22 @@ export async function openStoreBackup(chunks: AsyncIterable<Uint8Array>): Promis
     else if (record.type === 'rings' && place === 1) rings.push(record.rings.now);
     else if (record.type === 'keep' && place > 1) {
       const known = records.get(record.key) ?? null;
-      if (known !== null && known.type !== record.record.type) throw new WrongStoreBackup(OTHER_STORES);
+      if (known !== null && known.type !== record.record.type) throw new InvalidBackup(OTHER_STORES);
       records.set(record.key, mergeRecords(known, record.record)!);
-    } else throw new WrongStoreBackup(`it has a record of kind ${record.type} at place ${place}`);
+    } else throw new InvalidBackup(`it has a record of kind ${record.type} at place ${place}`);
   });
   const [head] = heads;
   const [ring] = rings;
-  if (head === undefined || ring === undefined) throw new WrongStoreBackup('it does not say whose keys these are');
+  if (head === undefined || ring === undefined) throw new InvalidBackup('it does not say whose keys these are');
   const { cluster } = head.identity;
   if (heads.some(({ identity, mark }) => identity.cluster !== cluster || mark !== head.mark))
-    throw new WrongStoreBackup(OTHER_STORES);
+    throw new InvalidBackup(OTHER_STORES);
   if (rings.some(({ version }) => version !== ring.version))
-    throw new WrongStoreBackup('the nodes of the store have changed while it was taken');
+    throw new InvalidBackup('the nodes of the store have changed while it was taken');
   let keys = 0;
   for (const record of records.values()) if (!isDeleted(record)) keys++;
   const from = heads.map(({ identity }) => identity.id).sort();
-  if (new Set(from).size < from.length) throw new WrongStoreBackup(`it has parts of one node twice: ${from.join()}`);
+  if (new Set(from).size < from.length) throw new InvalidBackup(`it has parts of one node twice: ${from.join()}`);
   return { cluster, nodes: ring.members.map(({ id }) => id), from, keys, records, mark: head.mark };
 }
 

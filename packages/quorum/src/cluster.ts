@@ -6,19 +6,20 @@
  *     key ──► ring ──► n2 n5 n1 │ n4 n3
  *                      home: N  │ stand-ins, in this order
  */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { xxh64 } from '@dsys/hash';
 import { Ring } from '@dsys/hashring/lean';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import { checkText } from './check-text.js';
 import { MAX_CLUSTER_BYTES, MAX_COPIES, MAX_KEY_BYTES, MAX_NODES } from './codec/limits.js';
+import { withOptions } from './option-names.js';
 import {
+  type ConflictPolicy,
   checkCopies,
   copiesOf,
-  type KeyRange,
   type PlacedRange,
-  type Rule,
+  type PrefixConfig,
   rangesOf,
   spanOfCopies,
 } from './prefix-config.js';
@@ -48,8 +49,31 @@ export interface QuorumCluster {
    * The rule of each range of keys, or its rule and its `n`, by the prefix that its keys have. The longest prefix alone counts. Default:
    * `siblings` for all keys.
    */
-  readonly ranges?: Readonly<Record<string, Rule | KeyRange>>;
+  readonly prefixes?: Readonly<Record<string, ConflictPolicy | PrefixConfig>>;
+  /** @deprecated Use `prefixes`. */
+  readonly ranges?: Readonly<
+    Record<
+      string,
+      | Exclude<ConflictPolicy, 'last-write-wins'>
+      | { readonly rule?: Exclude<ConflictPolicy, 'last-write-wins'>; readonly n?: number }
+    >
+  >;
 }
+
+export const CLUSTER_OPTION_NAMES: OptionNames<QuorumCluster> = {
+  cluster: true,
+  nodes: true,
+  n: true,
+  prefixes: true,
+  ranges: 'prefixes',
+};
+
+/** Checks the option names of a cluster configuration, and calls `use` with the current names. */
+export const resolveCluster = <Result>(
+  caller: string,
+  given: QuorumCluster,
+  use: (cluster: QuorumCluster) => Result,
+): Result => withOptions(caller, given, CLUSTER_OPTION_NAMES, use);
 
 /** One of the rings that follow each other in a store. */
 export interface RingPlan {
@@ -84,12 +108,12 @@ export const MAX_WEIGHT = 1_000_000;
 
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
 export function checkCluster(of: QuorumCluster): Placement {
-  const { cluster, nodes, ranges = {} } = optionsOf(of);
+  const { cluster, nodes, prefixes = {} } = requireOptions(of);
   checkText('cluster', cluster, MAX_CLUSTER_BYTES);
   const members = checkMembers(nodes);
   const { n: copies = 3 } = of;
   checkCopies('n', copies, MAX_COPIES);
-  const sorted = rangesOf(ranges, copies);
+  const sorted = rangesOf(prefixes, copies);
   const rules = xxh64(JSON.stringify([copies, sorted]));
   return checkRing(placementOf({ cluster, copies, ranges: sorted, rules }, { version: 1, follows: 0n, members }));
 }

@@ -13,16 +13,24 @@
 import type { NodeId } from '@dsys/transport';
 import { standInsOf } from './cluster.js';
 import { keep, latestOf } from './disk.js';
-import type { Said } from './message.js';
+import type { MessageBody } from './message.js';
 import { isMerging, ruleOf } from './prefix-config.js';
 import { isEnough } from './quorums.js';
-import { entriesOf, isSameRecord, type KeyRecord, mergeRecords, type Stamp, type Ticket, valuesOf } from './record.js';
+import {
+  entriesOf,
+  isSameRecord,
+  type KeyRecord,
+  mergeRecords,
+  type RequestId,
+  type Timestamp,
+  valuesOf,
+} from './record.js';
 import { isOfRule, isUpdated } from './replica.js';
-import { BOTH, homesOf, isServing, joined, type Place, placeOf } from './ring-transition.js';
+import { BOTH, homesOf, isServing, joined, placeOf, type RingPosition } from './ring-transition.js';
 import type { Heard, Outputs, QuorumState, Request } from './state.js';
 import type { QuorumAnswer, QuorumInput } from './types.js';
 
-type Of<Type extends Said['type']> = Extract<Said, { type: Type }>;
+type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 type Input<Type extends QuorumInput['type']> = Extract<QuorumInput, { type: Type }>;
 
 /** A request before it is sent. It has all fields from the start: an object that grows costs ten times as much. */
@@ -229,7 +237,7 @@ function update(s: QuorumState, draft: Draft, now: number, out: Outputs): void {
 function storeStamped(s: QuorumState, draft: Draft, count: number, now: number, out: Outputs): void {
   // Each phase has a number of its own, so no two writes have one stamp.
   const { incarnation } = s.settings;
-  const stamp: Stamp = { count, id: s.id, incarnation, boot: s.boot, number: s.lastNumber + 1 };
+  const stamp: Timestamp = { count, id: s.id, incarnation, boot: s.boot, number: s.lastNumber + 1 };
   const record: KeyRecord = { type: 'register', stamp, value: draft.value };
   store(s, { ...draft, record, heard: [] }, now, out);
 }
@@ -280,7 +288,7 @@ function messageOf(
   s: QuorumState,
   number: number,
   { phase, key, value, context, record }: Request,
-): Said & { at: Place } {
+): MessageBody & { at: RingPosition } {
   const at = placeOf(s.rings);
   const ticket = ticketOf(s, number);
   switch (phase) {
@@ -325,19 +333,19 @@ const found = ({ placement }: QuorumState, key: string, record: KeyRecord | null
 });
 
 /** The request that waits for this answer of this node. Tickets of earlier starts and of other disks are nobody's. */
-function requestOf(s: QuorumState, from: NodeId, { incarnation, boot, number }: Ticket): Request | null {
+function requestOf(s: QuorumState, from: NodeId, { incarnation, boot, number }: RequestId): Request | null {
   if (boot !== s.boot || incarnation !== s.settings.incarnation) return null;
   const request = s.requests.get(number);
   return request?.to.includes(from) ? request : null;
 }
 
-export const ticketOf = ({ settings, boot }: QuorumState, number: number): Ticket => ({
+export const ticketOf = ({ settings, boot }: QuorumState, number: number): RequestId => ({
   incarnation: settings.incarnation,
   boot,
   number,
 });
 
-export const lastTicketOf = (s: QuorumState): Ticket => ticketOf(s, s.lastNumber);
+export const lastTicketOf = (s: QuorumState): RequestId => ticketOf(s, s.lastNumber);
 
 const newestOf = (heard: Heard): KeyRecord | null => {
   let newest: KeyRecord | null = null;
@@ -357,4 +365,4 @@ const homeOf = (s: QuorumState, key: string): readonly NodeId[] => joined(homesO
 
 const isLinearizable = (s: QuorumState, key: string): boolean => ruleOf(s.placement, key) === 'linearizable';
 
-const halfPatience = ({ settings }: QuorumState): number => Math.ceil(settings.patienceMs / 2);
+const halfPatience = ({ settings }: QuorumState): number => Math.ceil(settings.requestTimeoutMs / 2);

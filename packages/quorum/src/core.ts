@@ -19,7 +19,7 @@ import { maybeCompare, maybeHandOff, onKeys, onSums, onWant } from './anti-entro
 import { get, onFound, onPatienceOver, onRefused, onStored, put } from './coordinator.js';
 import { onPersisted, onWriteRefused, persistChanges } from './disk.js';
 import { fingerprintState } from './fingerprint.js';
-import { hearVersion, inVersion } from './format-version.js';
+import { hearVersion, toVersion } from './format-version.js';
 import {
   changeNodes,
   dropAgain,
@@ -31,24 +31,24 @@ import {
   onRingsKept,
   tell,
 } from './membership-change.js';
-import type { QuorumMessage, Said } from './message.js';
+import type { MessageBody, QuorumMessage } from './message.js';
 import { goOnMoving, onLacks, onMove, onOffer } from './rebalance.js';
 import { advanceRefill, isRefilling, onPeerHashes, onRefillPersisted } from './refill.js';
 import { hintCountOf, isOfRule, isUpdated, onRead, onStore, onUpdate } from './replica.js';
 import { isHeard, isHomeAt, isServing, placeOf } from './ring-transition.js';
 import { cloneState, type Outputs, type QuorumState } from './state.js';
 import { isBehindFence, maybeCollect, onCollect, onCollected } from './tombstone-gc.js';
-import type { QuorumWords } from './types.js';
+import type { QuorumTypes } from './types.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
-export class QuorumCore implements CoreOf<QuorumWords> {
+export class QuorumCore implements CoreOf<QuorumTypes> {
   private readonly s: QuorumState;
 
   constructor(state: QuorumState) {
     this.s = state;
   }
 
-  step(input: Input<QuorumWords>, now: number): Output<QuorumWords>[] {
+  step(input: Input<QuorumTypes>, now: number): Output<QuorumTypes>[] {
     const { s } = this;
     const out: Outputs = [];
     take(s, input, now, out);
@@ -57,7 +57,7 @@ export class QuorumCore implements CoreOf<QuorumWords> {
     maybeGoOn(s);
     const persists: Outputs = [];
     persistChanges(s, persists);
-    return inVersion(s, persists.length === 0 ? outside : [...outside, ...(persists as Output<QuorumWords>[])]);
+    return toVersion(s, persists.length === 0 ? outside : [...outside, ...(persists as Output<QuorumTypes>[])]);
   }
 
   deadline(): number | null {
@@ -95,7 +95,7 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 const firstOf = <T>(all: ReadonlyMap<unknown, T>): T | undefined => all.values().next().value;
 
-function take(s: QuorumState, input: Input<QuorumWords>, now: number, out: Outputs): void {
+function take(s: QuorumState, input: Input<QuorumTypes>, now: number, out: Outputs): void {
   switch (input.type) {
     case 'receive':
       return hear(s, input.from, input.message, now, out);
@@ -138,7 +138,7 @@ function hear(s: QuorumState, from: NodeId, message: QuorumMessage, now: number,
   tell(s, [from], out);
 }
 
-function receive(s: QuorumState, from: NodeId, message: Said, stage: number, now: number, out: Outputs): void {
+function receive(s: QuorumState, from: NodeId, message: MessageBody, stage: number, now: number, out: Outputs): void {
   switch (message.type) {
     case 'read':
       return onRead(s, from, message, out);
@@ -188,8 +188,8 @@ function receive(s: QuorumState, from: NodeId, message: Said, stage: number, now
 }
 
 /** Takes out what this node has said to itself, and lets it hear that in the same step. All else says where the node stands. */
-function hearOneself(s: QuorumState, said: Outputs, now: number): Output<QuorumWords>[] {
-  const outside: Output<QuorumWords>[] = [];
+function hearOneself(s: QuorumState, said: Outputs, now: number): Output<QuorumTypes>[] {
+  const outside: Output<QuorumTypes>[] = [];
   const at = placeOf(s.rings);
   // Hearing a message may make the node say more: `said` grows meanwhile.
   for (const output of said) {
@@ -208,9 +208,9 @@ function hearOneself(s: QuorumState, said: Outputs, now: number): Output<QuorumW
 }
 
 /** Says with each message where this node stands. */
-export function from(s: QuorumState, outputs: Outputs): Output<QuorumWords>[] {
+export function from(s: QuorumState, outputs: Outputs): Output<QuorumTypes>[] {
   const at = placeOf(s.rings);
-  return inVersion(
+  return toVersion(
     s,
     outputs.map((output) => (output.type === 'send' ? { ...output, message: { ...output.message, at } } : output)),
   );

@@ -7,7 +7,7 @@ import type { KeyRecord } from './record.js';
 import type { Rings } from './ring-transition.js';
 
 /** How far a node can trust its disk. Replaced as a whole, never changed. */
-export interface Memory {
+export interface ReplicaHistory {
   /** The start of the disk in which the node took its name in versions, and how often it found that name used already. */
   readonly life: number;
   readonly losses: number;
@@ -16,7 +16,7 @@ export interface Memory {
 }
 
 /** The traces of deleted keys that the node has forgotten. Replaced as a whole, never changed. */
-export interface Collected {
+export interface GcState {
   /** No write that the node takes has a count up to this one: it may have given it out for a forgotten key. */
   readonly floor: number;
   /** The same for the stamps of linearizable writes. */
@@ -32,7 +32,7 @@ export type QuorumRecord = { readonly version?: number } & (
       readonly type: 'identity';
       readonly identity: Identity;
       readonly mark: bigint;
-      readonly memory: Memory;
+      readonly memory: ReplicaHistory;
     }
   /** The record of a key: the node's own, or one that it keeps for `home`. */
   | { readonly type: 'keep'; readonly home: NodeId | null; readonly key: string; readonly record: KeyRecord }
@@ -40,8 +40,8 @@ export type QuorumRecord = { readonly version?: number } & (
   | { readonly type: 'drop'; readonly home: NodeId; readonly key: string }
   /** The node has forgotten a deleted key of its own. */
   | { readonly type: 'forget'; readonly key: string }
-  | { readonly type: 'collected'; readonly collected: Collected }
+  | { readonly type: 'collected'; readonly collected: GcState }
   | { readonly type: 'rings'; readonly rings: Rings<RingPlan> }
 );
 
-export const NOTHING_COLLECTED: Collected = { floor: 0, stampFloor: 0, fences: [] };
+export const NOTHING_COLLECTED: GcState = { floor: 0, stampFloor: 0, fences: [] };

@@ -157,7 +157,7 @@ export function onWriteRefused(s: QuorumState, id: number, now: number, out: Out
   // The writes may have carried the memory, or records that a pass relies on.
   s.memoryAsked = null;
   s.ringsAsked = null;
-  s.writeAgainAt = now + s.settings.patienceMs;
+  s.writeAgainAt = now + s.settings.requestTimeoutMs;
   s.pass = null;
   s.loggedBytes = mostLogged(s) + 1;
 }
@@ -234,7 +234,7 @@ const changeBytes = ({ key, record }: Change): number => (record === null ? 64 +
 
 /** A log takes four of them at once: the driver sees to it. */
 const largestRecord = ({ settings, placement }: QuorumState): number =>
-  mostRecordBytes(placement.mostCopies, settings.valueBytes);
+  mostRecordBytes(placement.mostCopies, settings.maxValueBytes);
 
 function recordOf({ id }: QuorumState, { home, key, record }: Change): QuorumRecord {
   if (record === null) return home === id ? { type: 'forget', key } : { type: 'drop', home, key };

@@ -5,7 +5,7 @@
  */
 import type { Rename } from '@dsys/core';
 import { shownCollected, shownRecord, shownRings, shownSaid } from './codec/fingerprints.js';
-import type { Said } from './message.js';
+import type { MessageBody } from './message.js';
 import type { Task } from './rebalance.js';
 import type { Change, QuorumState, Request } from './state.js';
 import { renamed } from './version-vector.js';
@@ -25,7 +25,7 @@ export function fingerprintState(s: QuorumState, now: number, rename: Rename = (
     replies
       .map(({ id, to, message }) => {
         // Where it is sent is said when it is sent.
-        const said = Object.assign({}, message, { at: undefined }) as Said;
+        const said = Object.assign({}, message, { at: undefined }) as MessageBody;
         const shown = said.type === 'found' ? shownRecord(said.record, rename) : shownSaid(said, rename);
         return `${id - s.lastId} ${rename(to)} ${JSON.stringify(message.ticket)} ${shown}`;
       })

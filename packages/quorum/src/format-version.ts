@@ -14,7 +14,7 @@ import type { NodeId } from '@dsys/transport';
 import type { QuorumMessage } from './message.js';
 import { nodesOf } from './ring-transition.js';
 import type { QuorumState } from './state.js';
-import type { QuorumWords } from './types.js';
+import type { QuorumTypes } from './types.js';
 
 /** The version that every release reads. A message or record that names none is of this one. */
 export const FIRST_VERSION = 1;
@@ -37,7 +37,7 @@ export function spokenVersion({ id, rings, highestVersion, versions }: QuorumSta
 }
 
 /** Puts the messages and records of a step into the version that is spoken. Software of the first version has nothing to say. */
-export function inVersion(s: QuorumState, outputs: Output<QuorumWords>[]): Output<QuorumWords>[] {
+export function toVersion(s: QuorumState, outputs: Output<QuorumTypes>[]): Output<QuorumTypes>[] {
   const { highestVersion: reads } = s;
   if (reads === FIRST_VERSION) return outputs;
   const version = spokenVersion(s);

@@ -4,18 +4,33 @@
  *
  * @module
  */
-export { openStoreBackup, type StoreBackup, WrongStoreBackup } from './backup.js';
+export { InvalidBackup, openStoreBackup, type StoreBackup } from './backup.js';
 export type { QuorumCluster, QuorumMember, RingPlan } from './cluster.js';
-export type { Collected, Memory, QuorumRecord } from './disk-record.js';
-export type { CollectStep, Fence, KeyDigest, PlacedSum, QuorumMessage, Said } from './message.js';
+export {
+  type Collected,
+  type KeyRange,
+  type Memory,
+  type MergingRule,
+  OtherRing,
+  type Place,
+  type PlacedSum,
+  type QuorumWords,
+  type Rule,
+  type Said,
+  type Stamp,
+  type Ticket,
+  WrongStoreBackup,
+} from './deprecated.js';
+export type { GcState, QuorumRecord, ReplicaHistory } from './disk-record.js';
+export type { CollectStep, Fence, KeyDigest, MessageBody, QuorumMessage, TreeNodeHash } from './message.js';
 export type { QuorumOptions } from './options.js';
 export { type Latencies, type LatencyPart, type PbsOptions, pbs, type Staleness } from './pbs.js';
-export type { KeyRange, MergingRule, Rule } from './prefix-config.js';
+export type { ConflictPolicy, CrdtType, PrefixConfig } from './prefix-config.js';
 export { quorum } from './protocol.js';
 export { type DiskState, readDisk } from './read-disk.js';
-export type { KeyRecord, Register, Stamp, Ticket } from './record.js';
-export { OtherRing } from './recover.js';
+export type { KeyRecord, Register, RequestId, Timestamp } from './record.js';
+export { ClusterConfigMismatch } from './recover.js';
 export { NewerDisk } from './replay.js';
-export type { Place, RingStep, Rings } from './ring-transition.js';
-export type { QuorumAnswer, QuorumEvent, QuorumInput, QuorumWords } from './types.js';
+export type { RingPosition, RingStep, Rings } from './ring-transition.js';
+export type { QuorumAnswer, QuorumEvent, QuorumInput, QuorumTypes } from './types.js';
 export type { Dot, Sibling, Versions } from './version-vector.js';

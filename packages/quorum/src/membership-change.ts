@@ -12,7 +12,7 @@ import {
 } from './cluster.js';
 import { beginAnew, endAll } from './coordinator.js';
 import { countAnew, durableOf, keep } from './disk.js';
-import type { Said } from './message.js';
+import type { MessageBody } from './message.js';
 import { beginMoving } from './rebalance.js';
 import {
   BOTH,
@@ -23,9 +23,9 @@ import {
   MOVING,
   NEW,
   nodesOf,
-  type Place,
   type PlacedRings,
   REST,
+  type RingPosition,
   STEPS,
   stageOf,
 } from './ring-transition.js';
@@ -34,7 +34,7 @@ import { forget } from './tombstone-gc.js';
 import type { QuorumInput } from './types.js';
 
 type ChangeNodes = Extract<QuorumInput, { type: 'changeNodes' }>;
-type RingMessage = Extract<Said, { type: 'ring' }>;
+type RingMessage = Extract<MessageBody, { type: 'ring' }>;
 /** The rings as a node tells others of them. */
 type Told = Omit<PlacedRings, 'step' | 'standing'>;
 
@@ -93,7 +93,7 @@ function mayLoseLastCopy(now: Placement, next: Placement, lost: readonly NodeId[
 export function onRing(
   s: QuorumState,
   from: NodeId,
-  message: RingMessage & { readonly at: Place },
+  message: RingMessage & { readonly at: RingPosition },
   out: Outputs,
 ): void {
   const { at, asks } = message;
@@ -153,7 +153,7 @@ export function maybeAsk(s: QuorumState, now: number, out: Outputs): void {
 
 /** A change may go on at any moment. A node that is to join may wait for days, and hears of the change that lets it in. */
 const askAgainAt = ({ settings, rings }: QuorumState, now: number): number =>
-  now + Math.ceil(settings.patienceMs / (rings.standing === 'new' ? 1 : 8));
+  now + Math.ceil(settings.requestTimeoutMs / (rings.standing === 'new' ? 1 : 8));
 
 /** Nodes that have left are peers for a while longer: they may have to hear that all is done. */
 export function maybeForgetPeers(s: QuorumState, now: number, out: Outputs): void {
@@ -255,7 +255,7 @@ function enter(s: QuorumState, before: PlacedRings, now: number, out: Outputs): 
   s.changing.clear();
   s.conflicts.clear();
   if (rings.now.mark !== before.now.mark) s.choiceHeard = 0;
-  s.forgetPeersAt = now + 10 * s.settings.patienceMs;
+  s.forgetPeersAt = now + 10 * s.settings.requestTimeoutMs;
   for (const asked of s.nextChanges.splice(0)) changeNodes(s, asked, out);
 }
 
@@ -284,7 +284,7 @@ export function dropAgain(s: QuorumState): void {
  * A node that has just begun takes the word of others for the ring that there is. It waits where that has no place for it yet; but if it
  * was a node of the ring with which it began, it has left.
  */
-function believe(s: QuorumState, theirs: Told, { stage }: Place): void {
+function believe(s: QuorumState, theirs: Told, { stage }: RingPosition): void {
   const step = stage % STEPS.length;
   // It may have taken writes before it was told, and has yet to give these away.
   if (nodesOf({ ...s.rings, ...theirs }).includes(s.id) && !theirs.lost.includes(s.id))
@@ -296,7 +296,7 @@ function believe(s: QuorumState, theirs: Told, { stage }: Place): void {
  * Nobody goes on so far without a node, unless that has left. Only one that lost its disk may have believed in a ring that was old
  * already, and has nothing that could be too old for a newer one.
  */
-function catchUp(s: QuorumState, theirs: Told, at: Place): void {
+function catchUp(s: QuorumState, theirs: Told, at: RingPosition): void {
   if (!s.rings.now.ids.includes(s.id)) waitAgain(s, theirs);
   else if (hasLostDisk(s)) believe(s, theirs, at);
   else leave(s);

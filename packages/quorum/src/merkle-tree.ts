@@ -9,7 +9,7 @@
 import { xxh32, xxh64Lanes } from '@dsys/hash';
 import type { NodeId } from '@dsys/transport';
 import { homeOf, type Placement } from './cluster.js';
-import type { PlacedSum } from './message.js';
+import type { TreeNodeHash } from './message.js';
 import type { KeyRecord } from './record.js';
 import type { Dot } from './version-vector.js';
 
@@ -77,7 +77,7 @@ export function count(
 }
 
 /** The sums of all branches that have one. */
-export function branchSums(tree: Tree, peer: NodeId): PlacedSum[] {
+export function branchSums(tree: Tree, peer: NodeId): TreeNodeHash[] {
   const all = new Map<number, number>();
   for (const [place, leaf] of tree) {
     const branch = Math.floor(place / FAN_OUT);
@@ -87,7 +87,7 @@ export function branchSums(tree: Tree, peer: NodeId): PlacedSum[] {
 }
 
 /** The sums of the leaves of one branch. */
-export const leafSums = (tree: Tree, peer: NodeId, branch: number): PlacedSum[] =>
+export const leafSums = (tree: Tree, peer: NodeId, branch: number): TreeNodeHash[] =>
   placed((place) => sumOf(tree.get(branch * FAN_OUT + place), peer));
 
 /** The sum of one leaf, over the keys that the peer shares. */
@@ -96,7 +96,7 @@ export const leafSum = (tree: Tree, peer: NodeId, leaf: number): number => sumOf
 const sumOf = (leaf: Leaf | undefined, peer: NodeId): number => leaf?.sums.find((each) => each.peer === peer)?.sum ?? 0;
 
 /** The places at which two replicas have different sums. Both lists are in the order of their places. */
-export function differing(a: readonly PlacedSum[], b: readonly PlacedSum[]): number[] {
+export function differing(a: readonly TreeNodeHash[], b: readonly TreeNodeHash[]): number[] {
   const places: number[] = [];
   for (let i = 0, j = 0; i < a.length || j < b.length; ) {
     const [mine, theirs] = [a[i]?.place ?? FAN_OUT, b[j]?.place ?? FAN_OUT];
@@ -107,8 +107,8 @@ export function differing(a: readonly PlacedSum[], b: readonly PlacedSum[]): num
   return places;
 }
 
-function placed(sumAt: (place: number) => number): PlacedSum[] {
-  const sums: PlacedSum[] = [];
+function placed(sumAt: (place: number) => number): TreeNodeHash[] {
+  const sums: TreeNodeHash[] = [];
   for (let place = 0; place < FAN_OUT; place++) {
     const sum = sumAt(place);
     if (sum !== 0) sums.push({ place, sum });

@@ -1,8 +1,8 @@
 /** The messages between nodes. A coordinator asks replicas; two replicas compare what they keep. */
 import type { NodeId } from '@dsys/transport';
 import type { RingPlan } from './cluster.js';
-import type { KeyRecord, Ticket } from './record.js';
-import type { Place } from './ring-transition.js';
+import type { KeyRecord, RequestId } from './record.js';
+import type { RingPosition } from './ring-transition.js';
 import type { Dot } from './version-vector.js';
 
 /** A key and the digest of its versions. */
@@ -13,7 +13,7 @@ export interface KeyDigest {
 }
 
 /** The sum of one branch or leaf, by its place `0..255`. Where there is none, it is 0. */
-export interface PlacedSum {
+export interface TreeNodeHash {
   readonly place: number;
   /** 48 bits. */
   readonly sum: number;
@@ -25,25 +25,25 @@ export type CollectStep = 'have' | 'stop' | 'fence' | 'drop';
 /** Records that `id` has sent up to this ticket are refused. */
 export interface Fence {
   readonly id: NodeId;
-  readonly upTo: Ticket;
+  readonly upTo: RequestId;
 }
 
 /** One message between two nodes, with the ring and the step of its sender. */
-export type QuorumMessage = Said & {
-  readonly at: Place;
+export type QuorumMessage = MessageBody & {
+  readonly at: RingPosition;
   /** The version of its bytes, and the highest one that its sender reads. Default: 1. */
   readonly version?: number;
   readonly reads?: number;
 };
 
 /** The content of a message. */
-export type Said =
+export type MessageBody =
   /** Asks for the record of a key. */
-  | { readonly type: 'read'; readonly ticket: Ticket; readonly key: string }
+  | { readonly type: 'read'; readonly ticket: RequestId; readonly key: string }
   /** Asks one replica to take a write, and to give it a dot. */
   | {
       readonly type: 'update';
-      readonly ticket: Ticket;
+      readonly ticket: RequestId;
       readonly key: string;
       readonly value: Uint8Array | null;
       readonly context: readonly Dot[];
@@ -53,21 +53,21 @@ export type Said =
   /** Gives a record to keep: for the receiver itself, or for `home` while that can't be reached. Without a ticket it has no answer. */
   | {
       readonly type: 'store';
-      readonly ticket: Ticket | null;
+      readonly ticket: RequestId | null;
       /** The last ticket that the sender had given out. */
-      readonly sentAt: Ticket;
+      readonly sentAt: RequestId;
       readonly home: NodeId | null;
       readonly key: string;
       readonly record: KeyRecord;
     }
   /** The sender's disk has this record: the answer to `read` and `update`. A linearizable write goes `above` this count too. */
-  | { readonly type: 'found'; readonly ticket: Ticket; readonly record: KeyRecord | null; readonly above: number }
+  | { readonly type: 'found'; readonly ticket: RequestId; readonly record: KeyRecord | null; readonly above: number }
   /** The sender's disk has the record, or one with a stamp of the count `newer` in its place. */
-  | { readonly type: 'stored'; readonly ticket: Ticket; readonly newer: number | null }
+  | { readonly type: 'stored'; readonly ticket: RequestId; readonly newer: number | null }
   /** The sender has not taken the write, and never will. */
-  | { readonly type: 'refused'; readonly ticket: Ticket; readonly reason: 'full' | 'siblings' }
+  | { readonly type: 'refused'; readonly ticket: RequestId; readonly reason: 'full' | 'siblings' }
   /** The sums of the sender's records that the receiver should have too, by places that rise: of all branches, or of the leaves of one. */
-  | { readonly type: 'sums'; readonly branch: number | null; readonly sums: readonly PlacedSum[] }
+  | { readonly type: 'sums'; readonly branch: number | null; readonly sums: readonly TreeNodeHash[] }
   /** The keys in a leaf whose sums differ. */
   | { readonly type: 'keys'; readonly leaf: number; readonly keys: readonly KeyDigest[] }
   /** Asks for the records of these keys. */
@@ -75,7 +75,7 @@ export type Said =
   /** A step towards forgetting deleted keys, see `tombstone-gc.ts`. The digests are those of their versions. */
   | {
       readonly type: 'collect';
-      readonly ticket: Ticket;
+      readonly ticket: RequestId;
       readonly step: CollectStep;
       readonly keys: readonly KeyDigest[];
       readonly fences: readonly Fence[];
@@ -83,9 +83,9 @@ export type Said =
   /** The sender agrees for these keys. `upTo` is the last ticket that it had given out. */
   | {
       readonly type: 'collected';
-      readonly ticket: Ticket;
+      readonly ticket: RequestId;
       readonly keys: readonly string[];
-      readonly upTo: Ticket;
+      readonly upTo: RequestId;
     }
   /** The rings between which the sender stands, see `ring-transition.ts`. */
   | {
@@ -98,8 +98,8 @@ export type Said =
       readonly asks: boolean;
     }
   /** Keys of which the receiver is a new home, see `rebalance.ts`. The digests are those of their versions. */
-  | { readonly type: 'offer'; readonly ticket: Ticket; readonly keys: readonly KeyDigest[] }
+  | { readonly type: 'offer'; readonly ticket: RequestId; readonly keys: readonly KeyDigest[] }
   /** Gives a record to a new home. */
-  | { readonly type: 'move'; readonly ticket: Ticket; readonly key: string; readonly record: KeyRecord }
+  | { readonly type: 'move'; readonly ticket: RequestId; readonly key: string; readonly record: KeyRecord }
   /** The offered keys of which the sender has other versions. None where the record is on its disk that it was given. */
-  | { readonly type: 'lacks'; readonly ticket: Ticket; readonly keys: readonly string[] };
+  | { readonly type: 'lacks'; readonly ticket: RequestId; readonly keys: readonly string[] };

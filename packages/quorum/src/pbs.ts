@@ -9,8 +9,9 @@
  *     write ──W──► replica ──A──► enough answers: the write is acknowledged
  *                                 read, t later ──R──► replica ──S──► the R fastest answers count
  */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, unit } from '@dsys/core';
+import { withOptions } from './option-names.js';
 
 /** A part of a mixture of latencies in ms: so large a `share` of all messages takes so long. Shares are relative to each other. */
 export type LatencyPart = { readonly share: number } & (
@@ -53,6 +54,8 @@ export interface Staleness {
   /** The chance that a read gives one of the last `k` versions. In closed form. */
   readonly withinVersions: (k: number) => number;
   /** The chance that a read sees a write that was acknowledged so many ms before. Simulated, as the next two are. */
+  readonly probabilityVisibleAfter: (ms: number) => number;
+  /** @deprecated Use `probabilityVisibleAfter`. */
   readonly seenAfter: (ms: number) => number;
   /** The latency, in ms, that this share of reads keeps within, 0..1. */
   readonly readMs: (share: number) => number;
@@ -62,7 +65,22 @@ export interface Staleness {
 
 /** See the top of `pbs.ts`. Throws `RangeError` or `TypeError` naming the option, and the reason of an aborted signal. */
 export function pbs(options: PbsOptions): Staleness {
-  const { n, r, w, latencies, runs = 100_000, seed = 0, onProgress, signal } = optionsOf(options);
+  return withOptions('pbs', options, OPTION_NAMES, estimate);
+}
+
+const OPTION_NAMES: OptionNames<PbsOptions> = {
+  n: true,
+  r: true,
+  w: true,
+  latencies: true,
+  runs: true,
+  seed: true,
+  onProgress: true,
+  signal: true,
+};
+
+function estimate(options: PbsOptions): Staleness {
+  const { n, r, w, latencies, runs = 100_000, seed = 0, onProgress, signal } = options;
   checkInteger('n', n, 1, 32);
   checkInteger('r', r, 1, n);
   checkInteger('w', w, 1, n);
@@ -78,15 +96,17 @@ export function pbs(options: PbsOptions): Staleness {
     onProgress?.({ done, runs });
     signal?.throwIfAborted();
   });
+  function probabilityVisibleAfter(ms: number): number {
+    checkNumber('ms', ms, 0);
+    return countUpTo(waits, ms) / runs;
+  }
   return {
     withinVersions(k) {
       checkInteger('k', k, 1, Number.MAX_SAFE_INTEGER);
       return 1 - missed ** k;
     },
-    seenAfter(ms) {
-      checkNumber('ms', ms, 0);
-      return countUpTo(waits, ms) / runs;
-    },
+    probabilityVisibleAfter,
+    seenAfter: probabilityVisibleAfter,
     readMs: (share) => quantile(reads, share),
     writeMs: (share) => quantile(writes, share),
   };

@@ -12,15 +12,18 @@ import { MAX_COPIES, MAX_KEY_BYTES } from './codec/limits.js';
  * - `linearizable`: reads and writes are as those of one copy, and need a majority of the key's home;
  * - `counter`, `set`, `map`: concurrent changes merge by themselves.
  */
-export type Rule = 'siblings' | 'newest' | 'linearizable' | MergingRule;
+export type ConflictPolicy = 'siblings' | 'last-write-wins' | 'newest' | 'linearizable' | CrdtType;
+
+/** A conflict policy in its canonical spelling, which is hashed into frames and into the storage identity. */
+export type Rule = Exclude<ConflictPolicy, 'last-write-wins'>;
 
 /** The rules of values that merge by themselves. */
-export type MergingRule = 'counter' | 'set' | 'map';
+export type CrdtType = 'counter' | 'set' | 'map';
 
 /** A range of keys that has a number of copies of its own. */
-export interface KeyRange {
+export interface PrefixConfig {
   /** Default `siblings`. */
-  readonly rule?: Rule;
+  readonly rule?: ConflictPolicy;
   /** How many nodes keep each of its keys, up to 32, or all while there are fewer. Default: the cluster's `n`. */
   readonly n?: number;
 }
@@ -29,7 +32,7 @@ export interface KeyRange {
 export type PlacedRange = readonly [prefix: string, rule: Rule, copies?: number];
 
 const MERGING: readonly Rule[] = ['counter', 'set', 'map'];
-const RULES: readonly Rule[] = ['siblings', 'newest', 'linearizable', ...MERGING];
+const RULES: readonly ConflictPolicy[] = ['siblings', 'last-write-wins', 'newest', 'linearizable', ...MERGING];
 
 export const ruleOf = (placement: Placement, key: string): Rule => rangeOf(placement, key)?.[1] ?? 'siblings';
 
@@ -42,7 +45,7 @@ function rangeOf({ ranges }: Placement, key: string): PlacedRange | null {
   return null;
 }
 
-export const isMerging = (rule: Rule): rule is MergingRule => MERGING.includes(rule);
+export const isMerging = (rule: Rule): rule is CrdtType => MERGING.includes(rule);
 
 /** The fewest and the most copies that any key has. */
 export function spanOfCopies(
@@ -56,37 +59,40 @@ export function spanOfCopies(
 }
 
 /** Refuses to begin a store with fewer nodes than the copies that were asked for by name. */
-export function checkNodesSuffice({ nodes, n, ranges = {} }: QuorumCluster): void {
+export function checkNodesSuffice({ nodes, n, prefixes = {} }: QuorumCluster): void {
   if (n !== undefined) checkCopies('n', n, nodes.length);
-  for (const [prefix, range] of Object.entries(ranges))
+  for (const [prefix, range] of Object.entries(prefixes))
     if (typeof range === 'object' && range.n !== undefined) checkCopies(`${optionOf(prefix)}.n`, range.n, nodes.length);
 }
 
 /** Fills in the defaults, and sorts the longest prefix first. Throws `RangeError` or `TypeError` naming the range. */
-export function rangesOf(ranges: Readonly<Record<string, Rule | KeyRange>>, copies: number): PlacedRange[] {
+export function rangesOf(
+  ranges: Readonly<Record<string, ConflictPolicy | PrefixConfig>>,
+  copies: number,
+): PlacedRange[] {
   if (typeof ranges !== 'object' || ranges === null || Array.isArray(ranges))
-    throw wrongType('ranges', 'rules by prefix', ranges);
+    throw wrongType('prefixes', 'rules by prefix', ranges);
   const placed = Object.entries(ranges).map(([prefix, range]) => checkRange(prefix, range, copies));
   return placed.sort(([a], [b]) => b.length - a.length || (a < b ? -1 : 1));
 }
 
-function checkRange(prefix: string, range: Rule | KeyRange, copies: number): PlacedRange {
-  if (prefix !== '') checkText('ranges', prefix, MAX_KEY_BYTES);
+function checkRange(prefix: string, range: ConflictPolicy | PrefixConfig, copies: number): PlacedRange {
+  if (prefix !== '') checkText('prefixes', prefix, MAX_KEY_BYTES);
   const option = optionOf(prefix);
   if (typeof range !== 'object' || range === null) return [prefix, checkRule(option, range)];
-  const { rule = 'siblings', n = copies, ...others } = range;
+  const { rule: policy = 'siblings', n = copies, ...others } = range;
   // Ranges are fixed for good, so a misspelt field could never be mended.
   if (Object.keys(others).length > 0) throw outOfRange(option, '{ rule?, n? }', Object.keys(others).join());
-  checkRule(`${option}.rule`, rule);
+  const rule = checkRule(`${option}.rule`, policy);
   checkCopies(`${option}.n`, n, MAX_COPIES);
   return n === copies ? [prefix, rule] : [prefix, rule, n];
 }
 
-const optionOf = (prefix: string): string => `ranges[${JSON.stringify(prefix)}]`;
+const optionOf = (prefix: string): string => `prefixes[${JSON.stringify(prefix)}]`;
 
-function checkRule(option: string, rule: Rule): Rule {
+function checkRule(option: string, rule: ConflictPolicy): Rule {
   if (!RULES.includes(rule)) throw outOfRange(option, RULES.join(', '), rule);
-  return rule;
+  return rule === 'last-write-wins' ? 'newest' : rule;
 }
 
 export function checkCopies(option: string, copies: number, most: number): void {

@@ -1,23 +1,23 @@
 import { inPieces, type Protocol } from '@dsys/core';
-import { checkCluster, type QuorumCluster } from './cluster.js';
+import { checkCluster, type QuorumCluster, resolveCluster } from './cluster.js';
 import { fingerprintMessage, fingerprintRecords } from './codec/fingerprints.js';
 import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import { recovering } from './recover.js';
-import type { QuorumWords } from './types.js';
+import type { QuorumTypes } from './types.js';
 
 /**
  * The store of one cluster, for whoever drives it: `@dsys/core`'s driver, a world of `@dsys/sim`, a hand. Throws `RangeError`
  * or `TypeError` for a bad cluster.
  */
-export function quorum(of: QuorumCluster): Protocol<QuorumWords> {
-  return quorumOf(of, SPELLING);
+export function quorum(of: QuorumCluster): Protocol<QuorumTypes> {
+  return resolveCluster('quorum', of, (cluster) => quorumOf(cluster, SPELLING));
 }
 
 /** The protocol as `QuorumNode` runs it: a node that has lost its disk refills it at once, in addition to periodic anti-entropy. */
-export const quorumWithRefill = (of: QuorumCluster): Protocol<QuorumWords> => quorumOf(of, SPELLING, true);
+export const quorumWithRefill = (of: QuorumCluster): Protocol<QuorumTypes> => quorumOf(of, SPELLING, true);
 
 /** The store as a release runs it that reads and writes these bytes. */
-export function quorumOf(of: QuorumCluster, spelling: Spelling, refills = false): Protocol<QuorumWords> {
+export function quorumOf(of: QuorumCluster, spelling: Spelling, refills = false): Protocol<QuorumTypes> {
   const placement = checkCluster(of);
   return {
     name: 'quorum',

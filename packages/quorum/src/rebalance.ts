@@ -14,12 +14,12 @@ import { homeOf } from './cluster.js';
 import { ticketOf } from './coordinator.js';
 import { durableOf, keep, latestOf, replyWhenDurable } from './disk.js';
 import { digestOf } from './merkle-tree.js';
-import type { Said } from './message.js';
+import type { MessageBody } from './message.js';
 import { compareTickets } from './record.js';
 import { mergeIn } from './replica.js';
 import type { Outputs, QuorumState } from './state.js';
 
-type Of<Type extends Said['type']> = Extract<Said, { type: Type }>;
+type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 
 /** A record: the node's own, or one that it keeps for another. */
 type Kept = readonly [home: NodeId, key: string];
@@ -79,7 +79,7 @@ export function goOnMoving(s: QuorumState, now: number, out: Outputs): void {
     const number = ++s.lastNumber;
     const message = messageOf(s, number, task);
     if (message === null) continue;
-    moving.sent.set(number, { ...task, at: now + s.settings.patienceMs });
+    moving.sent.set(number, { ...task, at: now + s.settings.requestTimeoutMs });
     out.push({ type: 'send', to: [task.to], message, lane: 'bulk' });
   }
   if (moving.sent.size > 0) return;
@@ -93,7 +93,7 @@ export function goOnMoving(s: QuorumState, now: number, out: Outputs): void {
   if (kept.length === 0) s.moving = null;
 }
 
-function messageOf(s: QuorumState, number: number, { records, isLacking }: Task): Said | null {
+function messageOf(s: QuorumState, number: number, { records, isLacking }: Task): MessageBody | null {
   const ticket = ticketOf(s, number);
   const there = records.flatMap(([home, key]) => {
     const record = durableOf(s, home, key);

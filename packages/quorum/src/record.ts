@@ -5,18 +5,18 @@ import { MAX_BESIDE_BYTES } from './codec/limits.js';
 import { mergeVersions, type Versions } from './version-vector.js';
 
 /** Names one request of one node, for good: a number repeats after a restart, and a boot on another disk. */
-export interface Ticket {
+export interface RequestId {
   readonly incarnation: number;
   readonly boot: number;
   readonly number: number;
 }
 
 /** Whether a node has given out the one ticket before the other. */
-export const compareTickets = (a: Ticket, b: Ticket): number =>
+export const compareTickets = (a: RequestId, b: RequestId): number =>
   a.incarnation - b.incarnation || a.boot - b.boot || a.number - b.number;
 
 /** The place of a write in the total order of a key's writes. */
-export interface Stamp extends Ticket {
+export interface Timestamp extends RequestId {
   /** The time in ms by the clock of the writer, or in a linearizable range one more than that of the newest write. */
   readonly count: number;
   readonly id: NodeId;
@@ -25,14 +25,14 @@ export interface Stamp extends Ticket {
 /** The write with the highest stamp. Its value is null where the key was deleted. */
 export interface Register {
   readonly type: 'register';
-  readonly stamp: Stamp;
+  readonly stamp: Timestamp;
   readonly value: Uint8Array | null;
 }
 
 /** A key's writes, by its rule: with siblings, or the latest alone. */
 export type KeyRecord = Versions | Register;
 
-export function compareStamps(a: Stamp, b: Stamp): number {
+export function compareStamps(a: Timestamp, b: Timestamp): number {
   if (a.count !== b.count) return a.count - b.count;
   if (a.id !== b.id) return a.id < b.id ? -1 : 1;
   return compareTickets(a, b);
@@ -74,10 +74,10 @@ export function valueBytesOf(record: KeyRecord): number {
 }
 
 /**
- * The largest record of a key: each of its replicas may leave `valueBytes` before they hear of each other, and as much again after a
+ * The largest record of a key: each of its replicas may leave `maxValueBytes` before they hear of each other, and as much again after a
  * disk was lost.
  */
-export const mostRecordBytes = (n: number, valueBytes: number): number => 2 * n * valueBytes + MAX_BESIDE_BYTES;
+export const mostRecordBytes = (n: number, maxValueBytes: number): number => 2 * n * maxValueBytes + MAX_BESIDE_BYTES;
 
 /** The bytes of all else in a record, and a few more: names and counts of its versions. */
 export function besideBytesOf(record: KeyRecord): number {

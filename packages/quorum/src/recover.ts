@@ -14,7 +14,7 @@ import { identityOf, type Placement, placementOf, type RingPlan } from './cluste
 import { SPELLING, type Spelling } from './codec/versioned-codec.js';
 import { from, QuorumCore } from './core.js';
 import { persistChanges, shelve } from './disk.js';
-import type { Memory } from './disk-record.js';
+import type { ReplicaHistory } from './disk-record.js';
 import { hasLostDisk, leaveBehind, reach } from './membership-change.js';
 import { type QuorumOptions, withDefaults } from './options.js';
 import { beginMoving } from './rebalance.js';
@@ -22,16 +22,16 @@ import { startRefill } from './refill.js';
 import { type Past, replaying } from './replay.js';
 import { firstRings, MOVING, NEW, type PlacedRings, REST } from './ring-transition.js';
 import type { Outputs, QuorumState } from './state.js';
-import type { QuorumWords } from './types.js';
+import type { QuorumTypes } from './types.js';
 
 /** The disk was begun with another N or other ranges; or with other nodes, and they have not changed since. */
-export class OtherRing extends Error {
+export class ClusterConfigMismatch extends Error {
   override readonly name: string = 'OtherRing';
   readonly code = 'other-ring';
 
   constructor({ cluster, id }: Identity) {
     super(
-      `Node ${id} has begun ${JSON.stringify(cluster)} with another ring: other nodes, another n, or other ranges. Start it with those that it had. Nodes are changed by changeNodes, and the others are fixed for good.`,
+      `Node ${id} has begun ${JSON.stringify(cluster)} with another ring: other nodes, another n, or other ranges. Start it with those that it had. Nodes are changed by changeMembers, and the others are fixed for good.`,
     );
   }
 }
@@ -44,22 +44,22 @@ export function* recovering(
   records: readonly StoredRecord[],
   spelling: Spelling = SPELLING,
   refills = false,
-): Recovering<QuorumWords> {
+): Recovering<QuorumTypes> {
   const settings = withDefaults(options);
   const past = yield* replaying(records, spelling);
   const founding = foundingFor(id, given, past);
   if (past.identity !== null) {
     const identity = identityOf(founding, id, settings.incarnation);
     if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
-    if (past.mark !== founding.rules) throw new OtherRing(identity);
+    if (past.mark !== founding.rules) throw new ClusterConfigMismatch(identity);
   }
   const isFounder = founding.ids.includes(id) && settings.incarnation === 1 && damage === null;
   const rings = ringsIn(past, founding, { id, isFounder, isWhole: damage === null });
   if (past.identity !== null && rings.now.version === 1 && rings.now.mark !== founding.mark)
-    throw new OtherRing(past.identity);
+    throw new ClusterConfigMismatch(past.identity);
   // A damaged log can only be left behind: the node begins anew, and the other replicas have its records.
   const hadMemory = damage === null ? past.memory : null;
-  const memory: Memory = hadMemory ?? { life: boot, losses: 0, hasForgotten: damage !== null };
+  const memory: ReplicaHistory = hadMemory ?? { life: boot, losses: 0, hasForgotten: damage !== null };
   const s: QuorumState = {
     id,
     boot,
@@ -120,9 +120,9 @@ export function* recovering(
   }
   return (now) => {
     s.askAt = now;
-    s.compareAt = now + settings.compareMs;
-    s.handOffAt = now + settings.handOffMs;
-    s.collectAt = now + settings.collectMs;
+    s.compareAt = now + settings.antiEntropyIntervalMs;
+    s.handOffAt = now + settings.handoffIntervalMs;
+    s.collectAt = now + settings.tombstoneGcIntervalMs;
     if (refills && hasLostDisk(s)) startRefill(s, now);
     const out: Outputs = [];
     if (memory.hasForgotten || settings.incarnation > 1)

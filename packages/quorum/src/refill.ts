@@ -12,12 +12,12 @@
 import type { NodeId } from '@dsys/transport';
 import { BRANCHES } from './anti-entropy.js';
 import { branchSums, FAN_OUT, leafSum } from './merkle-tree.js';
-import type { PlacedSum, Said } from './message.js';
+import type { MessageBody, TreeNodeHash } from './message.js';
 import { isServing, ringsAt } from './ring-transition.js';
 import type { Outputs, QuorumState } from './state.js';
 
 /** The unverified branches of one peer, each with the peer's hashes of the unverified leaves, or null until the peer has sent them. */
-type Unverified = Map<number, readonly PlacedSum[] | null>;
+type Unverified = Map<number, readonly TreeNodeHash[] | null>;
 
 /** The progress of a refill. */
 export interface Refill {
@@ -78,7 +78,7 @@ export function advanceRefill(s: QuorumState, now: number, out: Outputs): void {
 export function onPeerHashes(
   s: QuorumState,
   from: NodeId,
-  { branch, sums }: Extract<Said, { type: 'sums' }>,
+  { branch, sums }: Extract<MessageBody, { type: 'sums' }>,
   stage: number,
   now: number,
 ): void {
@@ -140,4 +140,4 @@ export function describeRefill(s: QuorumState): string {
 
 const peersOf = ({ id, placement }: QuorumState): NodeId[] => placement.ids.filter((peer) => peer !== id);
 
-const retryTime = ({ settings }: QuorumState, now: number): number => now + Math.ceil(settings.patienceMs / 8);
+const retryTime = ({ settings }: QuorumState, now: number): number => now + Math.ceil(settings.requestTimeoutMs / 8);

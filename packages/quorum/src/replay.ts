@@ -2,7 +2,7 @@ import { type Identity, inOneGo } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import type { RingPlan } from './cluster.js';
 import { SPELLING, type Spelling } from './codec/versioned-codec.js';
-import { type Collected, type Memory, NOTHING_COLLECTED, type QuorumRecord } from './disk-record.js';
+import { type GcState, NOTHING_COLLECTED, type QuorumRecord, type ReplicaHistory } from './disk-record.js';
 import type { Rings } from './ring-transition.js';
 
 type Kept = Extract<QuorumRecord, { type: 'keep' }>;
@@ -13,8 +13,8 @@ export interface Past {
   readonly identity: Identity | null;
   /** Stands for the copies and ranges with which it began. */
   readonly mark: bigint;
-  readonly memory: Memory | null;
-  readonly collected: Collected;
+  readonly memory: ReplicaHistory | null;
+  readonly collected: GcState;
   readonly rings: Rings<RingPlan> | null;
   /** The latest record of each key, by home and key. */
   readonly kept: ReadonlyMap<string, Kept>;
@@ -45,7 +45,7 @@ export function* replaying(
 ): Generator<undefined, Past> {
   let identity: Identity | null = null;
   let mark = 0n;
-  let memory: Memory | null = null;
+  let memory: ReplicaHistory | null = null;
   let collected = NOTHING_COLLECTED;
   let rings: Past['rings'] = null;
   const kept = new Map<string, Kept>();

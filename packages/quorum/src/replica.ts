@@ -4,14 +4,14 @@ import type { NodeId } from '@dsys/transport';
 import { MAX_BESIDE_BYTES, MAX_ENTRIES } from './codec/limits.js';
 import { isRemoval, withChange } from './crdt.js';
 import { durableOf, keep, latestOf, replyWhenDurable } from './disk.js';
-import type { Said } from './message.js';
+import type { MessageBody } from './message.js';
 import { isMerging, ruleOf } from './prefix-config.js';
-import { besideBytesOf, compareStamps, type KeyRecord, mergeRecords, type Ticket, valueBytesOf } from './record.js';
+import { besideBytesOf, compareStamps, type KeyRecord, mergeRecords, type RequestId, valueBytesOf } from './record.js';
 import { placeOf } from './ring-transition.js';
 import { nameOf, type Outputs, type QuorumState } from './state.js';
 import { countOf, joinSeen, type Versions, versionName, withWrite } from './version-vector.js';
 
-type Of<Type extends Said['type']> = Extract<Said, { type: Type }>;
+type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 
 export function onRead(s: QuorumState, from: NodeId, { ticket, key }: Of<'read'>, out: Outputs): void {
   if (!isTrusted(s, key)) return;
@@ -48,7 +48,7 @@ export function onUpdate(
     ? withChange(latest, rule, { by, change: value, floor })
     : withWrite(latest, { by, context, value, floor });
   const isShrinking = merges && isRemoval(value) && record !== null && hasRoom(s, s.id, latest, record);
-  if (record === null || !(isShrinking || isWithinLimits(s, record, merges ? MAX_ENTRIES : s.settings.siblings)))
+  if (record === null || !(isShrinking || isWithinLimits(s, record, merges ? MAX_ENTRIES : s.settings.maxSiblings)))
     return refuse(from, ticket, 'siblings', out);
   keep(s, { home: s.id, key, record });
   replyWhenDurable(
@@ -62,7 +62,7 @@ export function onUpdate(
 /** The other replicas may leave as much before they hear of each other: all of it together must fit a record. */
 const isWithinLimits = ({ settings }: QuorumState, record: Versions, siblings: number): boolean =>
   record.siblings.length <= siblings &&
-  valueBytesOf(record) <= settings.valueBytes &&
+  valueBytesOf(record) <= settings.maxValueBytes &&
   besideBytesOf(record) <= MAX_BESIDE_BYTES / 4;
 
 /** Keeps a record, and says so. */
@@ -109,9 +109,10 @@ export const isTrusted = ({ placement, settings, memory }: QuorumState, key: str
 /** Merging never makes a record that no frame or disk could take, see `mostRecordBytes`. */
 function hasRoom(s: QuorumState, home: NodeId, latest: KeyRecord | null, merged: KeyRecord): boolean {
   const { settings, placement } = s;
-  if (home !== s.id && latest === null && hintCountOf(s) >= settings.hints) return false;
+  if (home !== s.id && latest === null && hintCountOf(s) >= settings.maxHints) return false;
   return (
-    valueBytesOf(merged) <= 2 * placement.mostCopies * settings.valueBytes && besideBytesOf(merged) <= MAX_BESIDE_BYTES
+    valueBytesOf(merged) <= 2 * placement.mostCopies * settings.maxValueBytes &&
+    besideBytesOf(merged) <= MAX_BESIDE_BYTES
   );
 }
 
@@ -148,7 +149,7 @@ function maybeRename(
   if (isProven && !hasForgotten) out.push({ type: 'event', event: { type: 'forgot', reason: 'outdated' } });
 }
 
-function refuse(from: NodeId, ticket: Ticket | null, reason: 'full' | 'siblings', out: Outputs): void {
+function refuse(from: NodeId, ticket: RequestId | null, reason: 'full' | 'siblings', out: Outputs): void {
   if (ticket !== null) out.push({ type: 'send', to: [from], message: { type: 'refused', ticket, reason } });
 }
 

@@ -48,7 +48,7 @@ export interface Rings<Ring extends RingPlan> {
 export type PlacedRings = Rings<Placement>;
 
 /** Tells with which ring and at which step something was said. */
-export interface Place {
+export interface RingPosition {
   /** Six for each version of the ring, and the step. */
   readonly stage: number;
   /** The mark of the newest ring by which requests go. */
@@ -74,9 +74,9 @@ export function ringsAt({ now, next }: PlacedRings, stage: number): readonly Pla
 }
 
 /** Each message has it, and rings seldom change. */
-const PLACES: WeakMap<PlacedRings, Place> = /* @__PURE__ */ new WeakMap();
+const PLACES: WeakMap<PlacedRings, RingPosition> = /* @__PURE__ */ new WeakMap();
 
-export function placeOf(rings: PlacedRings): Place {
+export function placeOf(rings: PlacedRings): RingPosition {
   let place = PLACES.get(rings);
   if (place !== undefined) return place;
   const stage = stageOf(rings);
@@ -93,7 +93,7 @@ export const nodesOf = ({ now, next }: PlacedRings): readonly NodeId[] =>
 export const isServing = ({ rings }: QuorumState): boolean => rings.standing === 'member';
 
 /** Whether a node may act on what another one says, which was at this place. */
-export function isHeard({ rings, ringsWanted }: QuorumState, from: NodeId, { stage, mark }: Place): boolean {
+export function isHeard({ rings, ringsWanted }: QuorumState, from: NodeId, { stage, mark }: RingPosition): boolean {
   // Once a step is on its way to the disk, a record that comes from too far back would be written behind it.
   if (stage < stageOf(ringsWanted) - 1) return false;
   if (Math.abs(stage - stageOf(rings)) > 1 || ringsAt(rings, stage).at(-1)!.mark !== mark) return false;

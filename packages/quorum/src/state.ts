@@ -2,22 +2,24 @@ import type { Output, Random, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import type { Placement } from './cluster.js';
-import type { Collected, Memory } from './disk-record.js';
+import type { GcState, ReplicaHistory } from './disk-record.js';
 import { cloneTree, type Tree } from './merkle-tree.js';
-import type { CollectStep, KeyDigest, Said } from './message.js';
+import type { CollectStep, KeyDigest, MessageBody } from './message.js';
 import type { Settings } from './options.js';
 import type { Moving } from './rebalance.js';
-import type { KeyRecord, Ticket } from './record.js';
+import type { KeyRecord, RequestId } from './record.js';
 import type { Refill } from './refill.js';
-import type { Place, PlacedRings } from './ring-transition.js';
-import type { QuorumInput, QuorumWords } from './types.js';
+import type { PlacedRings, RingPosition } from './ring-transition.js';
+import type { QuorumInput, QuorumTypes } from './types.js';
 import { type Dot, versionName } from './version-vector.js';
 
 /**
  * The outputs of one step, before their messages get the place at which they are sent. The most frequent ones have room for it from the
  * start: an object that grows costs ten times as much.
  */
-export type Outputs = Output<Omit<QuorumWords, 'message'> & { message: Said & { readonly at?: Place } }>[];
+export type Outputs = Output<
+  Omit<QuorumTypes, 'message'> & { message: MessageBody & { readonly at?: RingPosition } }
+>[];
 
 /** A record that the disk is asked to hold, or with null to forget. `home` is the node whose copy it is. */
 export interface Change {
@@ -38,7 +40,9 @@ export interface Reply {
   /** The record that the reply speaks of; null for one that speaks of none. */
   readonly of: Pick<Change, 'home' | 'key'> | null;
   readonly to: NodeId;
-  readonly message: Extract<Said, { type: 'found' | 'stored' | 'collected' | 'lacks' }> & { readonly at?: Place };
+  readonly message: Extract<MessageBody, { type: 'found' | 'stored' | 'collected' | 'lacks' }> & {
+    readonly at?: RingPosition;
+  };
 }
 
 /** The nodes that have answered, each with its record. Three of them are found sooner in a list than in a map. */
@@ -76,7 +80,7 @@ export interface Collection {
   /** The keys for which all have agreed that were heard. */
   readonly keys: readonly KeyDigest[];
   /** By node, the last ticket that it had given out. */
-  readonly heard: ReadonlyMap<NodeId, Ticket>;
+  readonly heard: ReadonlyMap<NodeId, RequestId>;
   /** The node gives up then. */
   readonly at: number;
 }
@@ -123,11 +127,11 @@ export interface QuorumState {
   readonly hadBegun: boolean;
 
   /** The memory that the node goes by, and the one that the disk was last asked to hold. */
-  memory: Memory;
-  memoryAsked: Memory | null;
+  memory: ReplicaHistory;
+  memoryAsked: ReplicaHistory | null;
   /** The same for the traces of forgotten keys. */
-  collected: Collected;
-  collectedAsked: Collected;
+  collected: GcState;
+  collectedAsked: GcState;
   /** All durable records: the node's own under its id, and under the ids of others those that it keeps for them. */
   readonly shelves: Map<NodeId, Map<string, KeyRecord>>;
   readonly tree: Tree;

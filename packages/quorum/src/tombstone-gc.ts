@@ -18,14 +18,14 @@ import { homeOf } from './cluster.js';
 import { ticketOf } from './coordinator.js';
 import { durableOf, keep, latestOf, sendWhenKept } from './disk.js';
 import { digestOf } from './merkle-tree.js';
-import type { CollectStep, KeyDigest, Said } from './message.js';
+import type { CollectStep, KeyDigest, MessageBody } from './message.js';
 import { ruleOf } from './prefix-config.js';
-import { compareTickets, isDeleted, type Ticket } from './record.js';
+import { compareTickets, isDeleted, type RequestId } from './record.js';
 import { REST } from './ring-transition.js';
 import { nameOf, type Outputs, type QuorumState } from './state.js';
 import { countOf } from './version-vector.js';
 
-type Of<Type extends Said['type']> = Extract<Said, { type: Type }>;
+type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 
 /** Keys that are forgotten at a time, their bytes together, and the most that are looked at for them. */
 const KEYS = 256;
@@ -37,7 +37,7 @@ const STEPS: readonly CollectStep[] = ['have', 'stop', 'fence', 'drop'];
 export function maybeCollect(s: QuorumState, now: number, out: Outputs): void {
   if (s.collection !== null && now >= s.collection.at) s.collection = null;
   if (now < s.collectAt) return;
-  s.collectAt = now + s.settings.collectMs;
+  s.collectAt = now + s.settings.tombstoneGcIntervalMs;
   if (s.collection !== null) return;
   const keys = keysToForget(s);
   if (keys.length > 0) ask(s, 'have', keys, [], now, out);
@@ -68,7 +68,7 @@ function ask(
 ): void {
   const number = ++s.lastNumber;
   const isLast = step === 'drop';
-  s.collection = isLast ? null : { number, step, keys, heard: new Map(), at: now + s.settings.patienceMs };
+  s.collection = isLast ? null : { number, step, keys, heard: new Map(), at: now + s.settings.requestTimeoutMs };
   out.push({
     type: 'send',
     to: s.placement.ids,
@@ -112,13 +112,13 @@ export function onCollected(
   if (left.length === 0 || s.placement.ids.some((id) => !heard.has(id))) return;
   const next = STEPS[STEPS.indexOf(collection.step) + 1]!;
   // Where many keys were deleted, the next ones follow soon.
-  if (next === 'drop') s.collectAt = now + Math.ceil(s.settings.collectMs / 64);
+  if (next === 'drop') s.collectAt = now + Math.ceil(s.settings.tombstoneGcIntervalMs / 64);
   const fences = next === 'stop' ? [] : s.placement.ids.map((id) => ({ id, upTo: heard.get(id)! }));
   ask(s, next, left, fences, now, out);
 }
 
 /** Whether a message was sent before its sender has said that it has no older versions. */
-export const isBehindFence = ({ collected }: QuorumState, from: NodeId, sentAt: Ticket): boolean =>
+export const isBehindFence = ({ collected }: QuorumState, from: NodeId, sentAt: RequestId): boolean =>
   collected.fences.some(({ id, upTo }) => id === from && compareTickets(sentAt, upTo) <= 0);
 
 /** Whether this node has these versions of a deleted key on disk, and no others on their way; or is no replica of it. */

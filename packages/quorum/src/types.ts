@@ -62,7 +62,7 @@ export type QuorumInput =
     };
 
 /** The words of this protocol. */
-export type QuorumWords = {
+export type QuorumTypes = {
   options: QuorumOptions;
   message: QuorumMessage;
   writes: readonly QuorumRecord[];

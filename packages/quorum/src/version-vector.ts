@@ -11,7 +11,7 @@
  *     n1's old record comes to n2             a and b are seen, and stay away
  */
 import type { NodeId } from '@dsys/transport';
-import type { Memory } from './disk-record.js';
+import type { ReplicaHistory } from './disk-record.js';
 
 /** The `count`-th write of one key that this replica has taken. */
 export interface Dot {
@@ -39,7 +39,7 @@ export interface Versions {
 export const versionName = (
   id: NodeId,
   incarnation: number,
-  { life, losses }: Pick<Memory, 'life' | 'losses'>,
+  { life, losses }: Pick<ReplicaHistory, 'life' | 'losses'>,
 ): string => `${incarnation}.${life}.${losses}@${id}`;
 
 /** The name with another id in it. */

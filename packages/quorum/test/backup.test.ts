@@ -3,15 +3,15 @@ import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
 import { inNewStore } from '../src/backup.js';
-import { foundStore, QuorumNode } from '../src/driver/index.js';
-import { openStoreBackup, WrongStoreBackup } from '../src/index.js';
+import { QuorumNode, restoreStore } from '../src/driver/index.js';
+import { InvalidBackup, openStoreBackup } from '../src/index.js';
 import { mergeRecords, valuesOf } from '../src/record.js';
 import { withWrite } from '../src/version-vector.js';
 import frozen from './frozen-v1.json' with { type: 'json' };
 
 const RULES = {
   n: 3,
-  ranges: { 'time/': 'newest', 'lock/': 'linearizable', 'hits/': 'counter', 'tags/': 'set', 'map/': 'map' },
+  prefixes: { 'time/': 'newest', 'lock/': 'linearizable', 'hits/': 'counter', 'tags/': 'set', 'map/': 'map' },
 };
 const bytes = (text) => new TextEncoder().encode(text);
 const texts = (values) => values.map((value) => new TextDecoder().decode(value));
@@ -27,7 +27,7 @@ async function start(network, id, how, options) {
     ...RULES,
     id,
     transport: network.join(id),
-    patienceMs: 200,
+    requestTimeoutMs: 200,
     ...options,
     storage,
   });
@@ -49,10 +49,10 @@ test('a store that is made of a backup has all values of the old one, takes chan
   await b.delete('gone/1', { context: (await b.get('gone/1')).context });
   await a.put('time/1', bytes('now'));
   await a.put('lock/1', bytes('mine'));
-  await a.counterAt('hits/1').add(3);
-  await b.counterAt('hits/1').add(4);
-  await c.setAt('tags/1').add(bytes('red'));
-  await c.mapAt('map/1').set('name', bytes('Ada'));
+  await a.getCounter('hits/1').add(3);
+  await b.getCounter('hits/1').add(4);
+  await c.getSet('tags/1').add(bytes('red'));
+  await c.getMap('map/1').set('name', bytes('Ada'));
   await Promise.all(Array.from({ length: 500 }, (_, i) => a.put(`many/${i}`, new Uint8Array(500).fill(i))));
 
   const all = await backupOf([a, b, c]);
@@ -60,12 +60,12 @@ test('a store that is made of a backup has all values of the old one, takes chan
   expect(backup).toMatchObject({ cluster: 'old', nodes: ['n1', 'n2', 'n3'], from: ['n1', 'n2', 'n3'], keys: 506 });
 
   const storage = openMemory();
-  await foundStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
+  await restoreStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
   const network = memoryNetwork();
   const founder = { cluster: 'new', nodes: [{ id: 'n1' }] };
   const node = await start(network, 'n1', 'restart', { ...founder, storage });
   await Promise.all(['n2', 'n3'].map((id) => start(network, id, 'join', founder)));
-  expect(await node.changeNodes([{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }])).toEqual({ outcome: 'changed' });
+  expect(await node.changeMembers([{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }])).toEqual({ outcome: 'changed' });
 
   const [, other] = running.slice(-2);
   const cart = await other.get('cart/1', { r: 3 });
@@ -80,13 +80,13 @@ test('a store that is made of a backup has all values of the old one, takes chan
     const { context } = await each.get('cart/1');
     expect(await each.put('cart/1', bytes(each.id), { context })).toEqual({ outcome: 'stored' });
     expect(texts((await node.get('cart/1', { r: 3 })).values)).toEqual([each.id]);
-    await each.counterAt('hits/1').add(1);
+    await each.getCounter('hits/1').add(1);
   }
-  expect((await other.counterAt('hits/1').read()).count).toBe(9);
-  await other.setAt('tags/1').remove(bytes('red'));
-  await other.mapAt('map/1').set('age', bytes('36'));
-  expect((await node.setAt('tags/1').read()).elements).toEqual([]);
-  expect((await node.mapAt('map/1').read()).fields.size).toBe(2);
+  expect((await other.getCounter('hits/1').read()).count).toBe(9);
+  await other.getSet('tags/1').remove(bytes('red'));
+  await other.getMap('map/1').set('age', bytes('36'));
+  expect((await node.getSet('tags/1').read()).elements).toEqual([]);
+  expect((await node.getMap('map/1').read()).fields.size).toBe(2);
   await other.put('lock/1', bytes('yours'));
   expect(texts((await node.get('lock/1')).values)).toEqual(['yours']);
 });
@@ -114,13 +114,13 @@ test('a write of the new store has another stamp than an old one with the same t
   for (const key of keys) await old[1].put(key, bytes('old'), { timeMs: 7 });
   const storage = openMemory();
   const backup = await openStoreBackup(inChunks(await backupOf(old), 1_000));
-  await foundStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
+  await restoreStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
 
   const founder = { cluster: 'new', nodes: [{ id: 'n1' }], n: 1 };
   const others = memoryNetwork();
   const node = await start(others, 'n1', 'restart', { ...founder, storage });
   const other = await start(others, 'n2', 'join', founder);
-  expect(await node.changeNodes(nodes)).toEqual({ outcome: 'changed' });
+  expect(await node.changeMembers(nodes)).toEqual({ outcome: 'changed' });
   // The node n2 makes the same requests as in the old store, and for most of these keys it is no home.
   for (const key of keys) expect(await other.put(key, bytes('new'), { timeMs: 7 })).toEqual({ outcome: 'stored' });
   for (const key of keys) expect(texts((await other.get(key)).values), key).toEqual(['new']);
@@ -146,7 +146,7 @@ test('version 1 is frozen: a backup has the bytes that it had, and those give th
   const node = await start(memoryNetwork(), 'n1', 'bootstrap', {
     ...founder,
     n: 1,
-    ranges: { 'lock/': 'linearizable' },
+    prefixes: { 'lock/': 'linearizable' },
   });
   await node.put('cart/42', bytes('Zürich'));
   await node.put('lock/1', bytes('mine'));
@@ -162,11 +162,11 @@ test('bytes that are no whole backup are refused, wherever they are cut or damag
   const all = await backupOf([a]);
   const read = (of) => openStoreBackup(inChunks(of, 100));
   for (let length = 0; length < all.length; length++)
-    await expect(read(all.subarray(0, length)), `${length} bytes`).rejects.toThrow(WrongStoreBackup);
+    await expect(read(all.subarray(0, length)), `${length} bytes`).rejects.toThrow(InvalidBackup);
   for (let at = 0; at < all.length; at++) {
     const spoilt = Uint8Array.from(all);
     spoilt[at] ^= 1;
-    await expect(read(spoilt), `byte ${at}`).rejects.toThrow(WrongStoreBackup);
+    await expect(read(spoilt), `byte ${at}`).rejects.toThrow(InvalidBackup);
   }
   expect((await read(all)).keys).toBe(1);
   await expect(read(bytes('no backup at all'))).rejects.toMatchObject({ code: 'quorum-wrong-backup' });
@@ -177,14 +177,14 @@ test('the first node of a store that was made of a backup has the address and th
   const [a] = await threeNodes();
   const backup = await openStoreBackup(inChunks(await backupOf([a]), 100));
   const storage = openMemory();
-  await foundStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
+  await restoreStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
   const self = { id: 'n1', address: '10.0.0.1:7000', url: 'https://10.0.0.1' };
   const network = memoryNetwork();
   const node = await start(network, 'n1', 'restart', { cluster: 'new', nodes: [self], storage });
   // An operator adds nodes to those that the status names.
   expect(node.status().ring.members).toEqual([self]);
   const other = await start(network, 'n2', 'join', { cluster: 'new', nodes: [self] });
-  await node.changeNodes([...node.status().ring.members, { id: 'n2', address: '10.0.0.2:7000' }]);
+  await node.changeMembers([...node.status().ring.members, { id: 'n2', address: '10.0.0.2:7000' }]);
   expect(other.status().ring.members[0]).toEqual(self);
 });
 
@@ -193,7 +193,7 @@ test('a store is made of a backup on a log with small segments, too', async () =
   await Promise.all(Array.from({ length: 300 }, (_, i) => a.put(`k/${i}`, new Uint8Array(5_000), { w: 3 })));
   const backup = await openStoreBackup(inChunks(await backupOf([a]), 100_000));
   const storage = openMemory(new MemoryDisk({ maxRecordBytes: 1 << 18, maxAppendBytes: 1 << 19 }));
-  await foundStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
+  await restoreStore(storage, { cluster: 'new', member: { id: 'n1' } }, backup);
   const node = await start(memoryNetwork(), 'n1', 'restart', { cluster: 'new', nodes: [{ id: 'n1' }], storage });
   expect([...node.keys()]).toHaveLength(300);
 });
@@ -202,9 +202,11 @@ test('no store is made of a backup under its old name, or on a disk that is used
   const [a] = await threeNodes();
   const backup = await openStoreBackup(inChunks(await backupOf([a]), 100));
   const founder = { cluster: 'new', member: { id: 'n1' } };
-  await expect(foundStore(openMemory(), { ...founder, cluster: 'old' }, backup)).rejects.toThrow(/another than "old"/);
-  await expect(foundStore(openMemory(), founder, { records: [] })).rejects.toThrow(TypeError);
+  await expect(restoreStore(openMemory(), { ...founder, cluster: 'old' }, backup)).rejects.toThrow(
+    /another than "old"/,
+  );
+  await expect(restoreStore(openMemory(), founder, { records: [] })).rejects.toThrow(TypeError);
   const used = openMemory();
-  await foundStore(used, founder, backup);
-  await expect(foundStore(used, founder, backup)).rejects.toThrow(/storage must be empty/);
+  await restoreStore(used, founder, backup);
+  await expect(restoreStore(used, founder, backup)).rejects.toThrow(/storage must be empty/);
 });

@@ -18,7 +18,7 @@ describe('nothing is kept of a frame', () => {
     ['that stores siblings there', { ...MESSAGES.store, key: 'newest/x' }],
     ['that stores for a node that there is not', { ...MESSAGES.store, home: 'nobody' }],
   ])('%s', (_what, message) => {
-    const hand = new Hand({ ranges: { 'newest/': 'newest' } });
+    const hand = new Hand({ prefixes: { 'newest/': 'newest' } });
     hand.step('n2', { type: 'receive', from: 'n1', message });
     hand.settle();
     expect([...hand.state('n2').shelves]).toEqual([['n2', new Map()]]);
@@ -67,7 +67,7 @@ describe('the context of another store', () => {
   const OTHERS = [dot('1.1.0@n1', 900), dot('1.1.0@n2', Number.MAX_SAFE_INTEGER)];
 
   test('takes no node out of linearizable ranges', () => {
-    const hand = new Hand({ ranges: { 'account/': 'linearizable' } });
+    const hand = new Hand({ prefixes: { 'account/': 'linearizable' } });
     for (const id of ['n1', 'n2', 'n3']) expect(hand.write(id, 'x', id, { context: OTHERS, w: 3 })).toBe('stored');
     for (const id of ['n1', 'n2', 'n3']) expect(hand.events(id)).toEqual([]);
     expect(hand.write('n1', 'account/1', 'one')).toBe('stored');
@@ -126,7 +126,7 @@ test('a home that has no room for one record gets the others that are kept for i
 });
 
 test('one step that changes many large records asks for several writes, none of which is too large for a log', () => {
-  const hand = new Hand({}, { valueBytes: 1_000, compactAfterBytes: 2 ** 40, patienceMs: 100 });
+  const hand = new Hand({}, { maxValueBytes: 1_000, compactAfterBytes: 2 ** 40, requestTimeoutMs: 100 });
   const text = 'x'.repeat(1_000);
   hand.part('n1');
   for (let i = 0; i < 200; i++) hand.write('n2', `key ${i}`, text);
@@ -150,7 +150,7 @@ test('one step that changes many large records asks for several writes, none of 
 });
 
 test('a disk that is full after the first of them keeps what the node goes by, and no more', () => {
-  const hand = new Hand({}, { valueBytes: 1_000, compactAfterBytes: 64_000, patienceMs: 100 });
+  const hand = new Hand({}, { maxValueBytes: 1_000, compactAfterBytes: 64_000, requestTimeoutMs: 100 });
   const [keys, texts] = [Array.from({ length: 200 }, (_, i) => `key ${i}`), ['a', 'b'].map((text) => text.repeat(900))];
   for (const key of keys) hand.write('n2', key, texts[0], { w: 3 });
   hand.part('n1');
@@ -190,7 +190,7 @@ describe('a node in a service', () => {
     });
 
   test('goes on after a write of the last day that there is', async () => {
-    const node = await alone({ ranges: { '': 'newest' } });
+    const node = await alone({ prefixes: { '': 'newest' } });
     await expect(node.put('x', value, { timeMs: Number.MAX_SAFE_INTEGER })).rejects.toMatchObject({
       code: 'bad-option',
     });

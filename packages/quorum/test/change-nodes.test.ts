@@ -15,7 +15,7 @@ const network = () => {
   const inner = memoryNetwork();
   return async (id, how = 'bootstrap', disk = new MemoryDisk()) => {
     const parts = { cluster: 'carts', nodes: NODES, id, transport: inner.join(id), storage: openMemory(disk) };
-    const node = await QuorumNode[how]({ ...parts, patienceMs: 400 });
+    const node = await QuorumNode[how]({ ...parts, requestTimeoutMs: 400 });
     open.push(node);
     return node;
   };
@@ -34,11 +34,11 @@ test('a fourth node takes the place of the first while clients write, and nothin
   const left = new Promise((resolve) => a.on('left', resolve));
   const next = ['n2', 'n3', 'n4'].map((id) => ({ id }));
   let isOver = false;
-  const changed = b.changeNodes(next).finally(() => (isOver = true));
+  const changed = b.changeMembers(next).finally(() => (isOver = true));
   const acknowledged = [];
   for (let i = 0; !isOver || i < 50; i++)
     if ((await [b, c][i % 2].put(`key ${i % 50}`, text(`${i}`), { w: 1 })).outcome === 'stored') acknowledged.push(i);
-    else await b.room();
+    else await b.waitForCapacity();
   expect(await changed).toEqual({ outcome: 'changed' });
   expect(steps).toEqual(['2 known', '2 both', '2 moving', '2 moved', '2 new', '2 rest']);
   await left;
@@ -72,10 +72,10 @@ test.each([
   ['a node twice', [NODES[0], NODES[0]], {}, 'nodes must be each node once'],
   ['a lost node that is to stay', NODES, { lost: ['n2'] }, 'lost must be ids of other nodes'],
   ['lost nodes that are no list', NODES, { lost: 'n2' }, 'lost must be an array of ids'],
-  ['a word for true', NODES, { instead: 'yes' }, 'instead must be true or false'],
+  ['a word for true', NODES, { replacePending: 'yes' }, 'replacePending must be true or false'],
 ])('a clear error for %s', async (_what, nodes, options, message) => {
   const node = await network()('n1');
-  await expect(node.changeNodes(nodes, options)).rejects.toMatchObject({
+  await expect(node.changeMembers(nodes, options)).rejects.toMatchObject({
     code: 'bad-option',
     message: expect.stringContaining(message),
   });
@@ -88,6 +88,6 @@ test('a node joins others, and not itself', async () => {
 test('the same nodes are no change', async () => {
   const start = network();
   const [node] = await Promise.all(NODES.map(({ id }) => start(id)));
-  expect(await node.changeNodes([...NODES].reverse())).toEqual({ outcome: 'changed' });
+  expect(await node.changeMembers([...NODES].reverse())).toEqual({ outcome: 'changed' });
   expect(node.status().ring.version).toBe(1);
 });

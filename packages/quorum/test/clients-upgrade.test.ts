@@ -1,5 +1,5 @@
 /** Clients and nodes of two releases, of which one doesn't exist yet. */
-import { asFirst, inVersion, NEXT_VERSION } from '@dsys/codec/rehearsal';
+import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
 import { doorOf } from '@dsys/core/clients';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
@@ -11,10 +11,10 @@ import { QuorumNode } from '../src/driver/index.js';
 
 const NEXT = {
   highest: NEXT_VERSION,
-  encodeRequest: (request) => inVersion(request.version, WORDS.encodeRequest(request)),
-  decodeRequest: (bytes) => ({ ...WORDS.decodeRequest(asFirst(bytes)), version: bytes[0] }),
-  encodeAnswer: (answer, head) => inVersion(head.version, WORDS.encodeAnswer(answer, head)),
-  decodeAnswer: (bytes) => WORDS.decodeAnswer(asFirst(bytes)),
+  encodeRequest: (request) => toVersion(request.version, WORDS.encodeRequest(request)),
+  decodeRequest: (bytes) => ({ ...WORDS.decodeRequest(toVersion1(bytes)), version: bytes[0] }),
+  encodeAnswer: (answer, head) => toVersion(head.version, WORDS.encodeAnswer(answer, head)),
+  decodeAnswer: (bytes) => WORDS.decodeAnswer(toVersion1(bytes)),
 };
 
 /** A node behind a door of each release, and a client of one: each request is seen with the version in which it was asked. */

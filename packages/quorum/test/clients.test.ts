@@ -5,7 +5,7 @@ import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { forClients, openStore } from '../src/clients/index.js';
+import { clientAdapter, openStore } from '../src/clients/index.js';
 import {
   decodeAnswer,
   decodeRequest,
@@ -19,7 +19,7 @@ import frozen from './frozen-v1.json' with { type: 'json' };
 
 const bytes = (text) => new TextEncoder().encode(text);
 const textsOf = (values) => values.map((value) => new TextDecoder().decode(value)).sort();
-const ranges = { 'likes/': 'counter', 'cart/': 'set', 'profile/': 'map', 'account/': 'linearizable' };
+const prefixes = { 'likes/': 'counter', 'cart/': 'set', 'profile/': 'map', 'account/': 'linearizable' };
 
 async function withStore(run) {
   const network = memoryNetwork();
@@ -29,7 +29,7 @@ async function withStore(run) {
       QuorumNode.bootstrap({
         cluster: 'shop',
         nodes: ids.map((each) => ({ id: each })),
-        ranges,
+        prefixes,
         id,
         transport: network.join(id),
         storage: openMemory(),
@@ -45,7 +45,7 @@ async function withStore(run) {
 
 /** A line to the doors of nodes in this process, on which `intercept` may answer first. */
 function lineTo(nodes, intercept = () => null) {
-  const doors = new Map(nodes.map((node) => [node.id, doorOf(forClients(node))]));
+  const doors = new Map(nodes.map((node) => [node.id, doorOf(clientAdapter(node))]));
   const asked = [];
   return {
     asked,
@@ -68,7 +68,7 @@ const urls = { n1: '', n2: '', n3: '' };
 
 test('a client reads and writes over HTTP what a node reads and writes', () =>
   withStore(async (nodes) => {
-    const doors = await Promise.all(nodes.map((node) => listenForClients({ node: forClients(node) })));
+    const doors = await Promise.all(nodes.map((node) => listenForClients({ node: clientAdapter(node) })));
     const store = openStore({ nodes: Object.fromEntries(doors.map(({ url }, i) => [nodes[i].id, url])) });
     try {
       await store.put('x', bytes('one'));
@@ -79,12 +79,12 @@ test('a client reads and writes over HTTP what a node reads and writes', () =>
       expect(textsOf((await nodes[2].get('x')).values)).toEqual(['three']);
       await store.delete('x', { context: (await store.get('x')).context });
       expect((await store.get('x')).values).toEqual([]);
-      await store.counterAt('likes/1').add(7);
-      expect(await store.counterAt('likes/1').read()).toEqual({ outcome: 'found', count: 7 });
-      await store.setAt('cart/1').add(bytes('milk'));
-      await store.mapAt('profile/1').set('name', bytes('Ada'));
-      expect(textsOf((await nodes[0].setAt('cart/1').read()).elements)).toEqual(['milk']);
-      expect([...(await nodes[0].mapAt('profile/1').read()).fields.keys()]).toEqual(['name']);
+      await store.getCounter('likes/1').add(7);
+      expect(await store.getCounter('likes/1').read()).toEqual({ outcome: 'found', count: 7 });
+      await store.getSet('cart/1').add(bytes('milk'));
+      await store.getMap('profile/1').set('name', bytes('Ada'));
+      expect(textsOf((await nodes[0].getSet('cart/1').read()).elements)).toEqual(['milk']);
+      expect([...(await nodes[0].getMap('profile/1').read()).fields.keys()]).toEqual(['name']);
     } finally {
       store.close();
       for (const door of doors) await door.close();
@@ -108,8 +108,8 @@ test('a write that a node may have seen is not repeated, and a read is', () =>
       return { type: 'lost', reason: 'the reply got lost' };
     });
     const store = openStore({ nodes: urls, line });
-    expect(await store.counterAt('likes/1').add()).toEqual({ outcome: 'unknown' });
-    expect(await store.counterAt('likes/1').read()).toEqual({ outcome: 'found', count: 1 });
+    expect(await store.getCounter('likes/1').add()).toEqual({ outcome: 'unknown' });
+    expect(await store.getCounter('likes/1').read()).toEqual({ outcome: 'found', count: 1 });
     expect(line.asked).toEqual(['n1', 'n2']);
   }));
 
@@ -124,11 +124,11 @@ test('a client learns of nodes that have joined from those that prove who they a
   const store = openStore({ nodes: { n1: '' }, line, clock });
   try {
     await store.put('x', bytes('one'));
-    await all[0].changeNodes([{ id: 'n1' }, { id: 'n2', url: 'https://n2' }]);
+    await all[0].changeMembers([{ id: 'n1' }, { id: 'n2', url: 'https://n2' }]);
     clock.advance(60_000);
     await store.get('x');
     await turns();
-    await all[0].changeNodes([{ id: 'n2', url: 'https://n2' }]);
+    await all[0].changeMembers([{ id: 'n2', url: 'https://n2' }]);
     expect(textsOf((await store.get('x')).values)).toEqual(['one']);
     expect(line.asked.at(-1)).toBe('n2');
   } finally {
@@ -144,14 +144,14 @@ test('a client stays with the nodes that there are while others are yet to come'
   const line = { ...lineTo([node], (id) => (id === 'n2' ? { type: 'unsent' } : null)), isAuthenticated: true };
   const store = openStore({ nodes: { n1: '' }, line });
   try {
-    void node.changeNodes([{ id: 'n2', url: 'https://n2' }]);
+    void node.changeMembers([{ id: 'n2', url: 'https://n2' }]);
     await turns();
     expect(node.status().ring.next).toEqual(['n2']);
     await store.get('x');
     await turns();
     const reading = store.get('x');
     await turns();
-    store.close(); // or it would ask n2 alone until `tryMs` are over
+    store.close(); // or it would ask n2 alone until `timeoutMs` are over
     expect(await reading).toMatchObject({ outcome: 'found' });
   } finally {
     store.close();
@@ -192,11 +192,11 @@ test('requests that no node takes are refused with the reason', () =>
 
 test('a value that is too long for the door is refused, with the reason', () =>
   withStore(async ([node]) => {
-    const door = await listenForClients({ node: forClients(node), questionBytes: 1_000 });
+    const door = await listenForClients({ node: clientAdapter(node), questionBytes: 1_000 });
     const http = lineOverHttp();
     let asked = 0;
     const ask = (...question) => {
-      if (asked++ > 0) store.close(); // or it would be sent again until `tryMs` are over
+      if (asked++ > 0) store.close(); // or it would be sent again until `timeoutMs` are over
       return http.ask(...question);
     };
     const store = openStore({ nodes: { n1: door.url }, line: { isAuthenticated: false, ask } });
@@ -239,7 +239,7 @@ test.each([
   [{ nodes: { n1: 'shop.example' } }, 'nodes.n1 must be an http or https URL'],
   [{ nodes: { n1: 'http://[' } }, 'nodes.n1 must be an http or https URL'],
   [{ nodes: urls, line: {} }, 'line must be an object with ask'],
-  [{ nodes: urls, line: { ask: () => null }, tryMs: 0 }, 'tryMs must be more than 0 ms'],
+  [{ nodes: urls, line: { ask: () => null }, timeoutMs: 0 }, 'timeoutMs must be more than 0 ms'],
 ])('no client is opened with %j', (options, message) => {
   expect(() => openStore(options)).toThrow(message);
 });

@@ -48,7 +48,7 @@ describe('frames of others are refused, and the error says whose they are', () =
   test.each([
     ['another cluster', { cluster: 'thawed' }, 'decode-invalid-value cluster'],
     ['another n', { n: 2 }, 'decode-invalid-value mark'],
-    ['other ranges', { ranges: { 'a/': 'newest' } }, 'decode-invalid-value mark'],
+    ['other ranges', { prefixes: { 'a/': 'newest' } }, 'decode-invalid-value mark'],
     ['other nodes: the core looks at these', { nodes: [{ id: 'n4' }] }, null],
   ])('Q6: %s', (_whose, other, refusal) => {
     const bytes = quorum({ ...CLUSTER, ...other }).encodeMessage(MESSAGES.want);

@@ -125,7 +125,7 @@ test('Q5: a change of a set or a map replaces its own part alone, as far as its 
 });
 
 describe('in a service', () => {
-  const ranges = { 'likes/': 'counter', 'cart/': 'set', 'profile/': 'map' };
+  const prefixes = { 'likes/': 'counter', 'cart/': 'set', 'profile/': 'map' };
   const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id }));
   async function withThree(run) {
     const network = memoryNetwork();
@@ -134,7 +134,7 @@ describe('in a service', () => {
         QuorumNode.bootstrap({
           cluster: 'shop',
           nodes,
-          ranges,
+          prefixes,
           id,
           transport: network.join(id),
           storage: openMemory(),
@@ -152,16 +152,16 @@ describe('in a service', () => {
     withThree(async (all) => {
       await Promise.all(
         all.flatMap((node, i) => [
-          ...Array.from({ length: 20 }, () => node.counterAt('likes/1').add(i + 1)),
-          node.setAt('cart/1').add(bytes(`item ${i}`)),
-          node.mapAt('profile/1').set(`field ${i}`, bytes(`${i}`)),
+          ...Array.from({ length: 20 }, () => node.getCounter('likes/1').add(i + 1)),
+          node.getSet('cart/1').add(bytes(`item ${i}`)),
+          node.getMap('profile/1').set(`field ${i}`, bytes(`${i}`)),
         ]),
       );
       for (const node of all) {
-        expect(await node.counterAt('likes/1').read()).toEqual({ outcome: 'found', count: 120 });
-        const { elements } = await node.setAt('cart/1').read();
+        expect(await node.getCounter('likes/1').read()).toEqual({ outcome: 'found', count: 120 });
+        const { elements } = await node.getSet('cart/1').read();
         expect(elements.map(textOf).sort()).toEqual(['item 0', 'item 1', 'item 2']);
-        const { fields } = await node.mapAt('profile/1').read();
+        const { fields } = await node.getMap('profile/1').read();
         expect([...fields].map(([name, value]) => `${name}: ${textOf(value)}`).sort()).toEqual([
           'field 0: 0',
           'field 1: 1',
@@ -172,24 +172,24 @@ describe('in a service', () => {
 
   test('what one node has removed, no other has any more', () =>
     withThree(async ([a, b, c]) => {
-      await a.setAt('cart/1').add(bytes('milk'));
-      await b.setAt('cart/1').remove(bytes('milk'));
-      expect((await c.setAt('cart/1').read()).elements).toEqual([]);
-      await a.mapAt('profile/1').set('name', bytes('Ada'));
-      await c.mapAt('profile/1').remove('name');
-      expect((await b.mapAt('profile/1').read()).fields.size).toBe(0);
-      await a.counterAt('likes/1').add(5);
+      await a.getSet('cart/1').add(bytes('milk'));
+      await b.getSet('cart/1').remove(bytes('milk'));
+      expect((await c.getSet('cart/1').read()).elements).toEqual([]);
+      await a.getMap('profile/1').set('name', bytes('Ada'));
+      await c.getMap('profile/1').remove('name');
+      expect((await b.getMap('profile/1').read()).fields.size).toBe(0);
+      await a.getCounter('likes/1').add(5);
       await b.delete('likes/1');
-      expect((await c.counterAt('likes/1').read()).count).toBe(0);
+      expect((await c.getCounter('likes/1').read()).count).toBe(0);
     }));
 
   test.each([
-    ['a part of a whole value', (node) => node.counterAt('x'), 'key must be one of a range of counter'],
-    ['a counter as a set', (node) => node.setAt('likes/1'), 'key must be one of a range of set'],
+    ['a part of a whole value', (node) => node.getCounter('x'), 'key must be one of a range of counter'],
+    ['a counter as a set', (node) => node.getSet('likes/1'), 'key must be one of a range of set'],
     ['a counter as a whole', (node) => node.get('likes/1'), 'key must be one of a range of whole values'],
-    ['half an addition', (node) => node.counterAt('likes/1').add(0.5), 'amount must be an integer'],
-    ['an element that is none', (node) => node.setAt('cart/1').add('milk'), 'element must be a Uint8Array'],
-    ['a field without a name', (node) => node.mapAt('profile/1').set('', bytes('x')), 'name must be 1 to 1024 bytes'],
+    ['half an addition', (node) => node.getCounter('likes/1').add(0.5), 'amount must be an integer'],
+    ['an element that is none', (node) => node.getSet('cart/1').add('milk'), 'element must be a Uint8Array'],
+    ['a field without a name', (node) => node.getMap('profile/1').set('', bytes('x')), 'name must be 1 to 1024 bytes'],
   ])('%s is refused', (_what, ask, message) =>
     withThree(async ([node]) => {
       await expect((async () => ask(node))()).rejects.toMatchObject({
@@ -201,7 +201,7 @@ describe('in a service', () => {
 });
 
 test('a set takes 256 elements, and can be made smaller when two sides of a partition have made it larger', () => {
-  const hand = new Hand({ ranges: { '': 'set' } });
+  const hand = new Hand({ prefixes: { '': 'set' } });
   const fill = (id, count) => {
     const by = `1.1.0@${id}`;
     const siblings = Array.from({ length: count }, (_, i) => ({ by, count: i + 1, value: bytes(`${id} ${i}`) }));
@@ -242,7 +242,7 @@ test.each([
   ['an addition to a deleted counter', { before: null, after: 1, sum: 1 }],
 ])('%s counts with what a majority has, also by a node that lags', (_what, { before, after, sum }) => {
   const late = 'n3';
-  const hand = new Hand({ ranges: { likes: 'counter' } });
+  const hand = new Hand({ prefixes: { likes: 'counter' } });
   const change = (id, amount, w = 2) => {
     const value = amount === null ? null : putting(amountEntry(amount));
     const answer = hand.ask(id, { type: 'put', key: 'likes', value, context: [], timeMs: 0, w, standIns: false });
@@ -261,7 +261,7 @@ test.each([
 
 test('a set takes an element with stand-ins while two of its three homes are away, as a key with siblings does', () => {
   const nodes = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
-  const hand = new Hand({ nodes, ranges: { '': 'set' } });
+  const hand = new Hand({ nodes, prefixes: { '': 'set' } });
   const [first, ...away] = hand.home('cart');
   hand.part(...away);
   const add = (item, standIns) => {

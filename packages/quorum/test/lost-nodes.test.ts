@@ -149,7 +149,7 @@ test('an old home keeps its keys where it hears of the loss from a node that has
 });
 
 test('a stand-in keeps a write whose new homes are all given up', () => {
-  const hand = new Hand({ ranges: { '': { rule: 'newest', n: 1 } } }, { handOffMs: 60_000 });
+  const hand = new Hand({ prefixes: { '': { rule: 'newest', n: 1 } } }, { handoffIntervalMs: 60_000 });
   const { now } = hand.state('n1').rings;
   const next = ringAfter(now, [...now.members, { id: 'n4' }]);
   const key = KEYS.find((each) => homeOf(now, each)[0] === 'n3' && homeOf(next, each)[0] === 'n4');

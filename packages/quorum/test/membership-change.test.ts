@@ -25,7 +25,7 @@ function filled(options = {}, of = {}) {
 }
 
 test('a node that leaves sends clients on at once', () => {
-  const hand = new Hand({ nodes: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })), ranges: { 'likes/': 'counter' } });
+  const hand = new Hand({ nodes: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })), prefixes: { 'likes/': 'counter' } });
   hand.change('n1', ['n1', 'n2', 'n3']);
   hand.until(() => hand.state('n4').ringsWanted.standing === 'left');
   expect(hand.state('n4').rings.standing).toBe('member');

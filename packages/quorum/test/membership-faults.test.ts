@@ -3,7 +3,7 @@ import { doorOf } from '@dsys/core/clients';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
-import { forClients, openStore } from '../src/clients/index.js';
+import { clientAdapter, openStore } from '../src/clients/index.js';
 import { homeOf, ringAfter, standInsOf } from '../src/cluster.js';
 import { QuorumNode } from '../src/driver/index.js';
 import { quorum } from '../src/index.js';
@@ -16,7 +16,7 @@ const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
 
 describe('records that nobody should have any more', () => {
   test('a deleted value stays away, though a disk was full when its node had given it to the new homes', () => {
-    const hand = new Hand({ nodes: membersOf(...FIVE) }, { collectMs: 1_000 });
+    const hand = new Hand({ nodes: membersOf(...FIVE) }, { tombstoneGcIntervalMs: 1_000 });
     const [first, second, third] = hand.home('x');
     const [, keeper] = standInsOf(hand.state('n1').placement, 'x');
     hand.part(second, third);
@@ -48,7 +48,7 @@ describe('records that nobody should have any more', () => {
   });
 
   test('a deleted value stays away, though a copy for another node came late', () => {
-    const hand = new Hand({ nodes: membersOf(...FIVE) }, { collectMs: 1_000 });
+    const hand = new Hand({ nodes: membersOf(...FIVE) }, { tombstoneGcIntervalMs: 1_000 });
     const [first, second, third] = hand.home('x');
     const [, keeper] = standInsOf(hand.state('n1').placement, 'x');
     const remaining = FIVE.filter((id) => id !== third);
@@ -76,7 +76,7 @@ describe('records that nobody should have any more', () => {
   });
 
   test('a node that was given up brings nothing back, with its old disk, when its id is added again', () => {
-    const hand = new Hand({ nodes: membersOf(...FOUR) }, { collectMs: 1_000 });
+    const hand = new Hand({ nodes: membersOf(...FOUR) }, { tombstoneGcIntervalMs: 1_000 });
     const key = KEYS.find((each) => hand.home(each).includes('n4'));
     hand.write('n1', key, 'one', { w: 3 });
     const disk = hand.stop('n4');
@@ -152,7 +152,7 @@ describe('records that nobody should have any more', () => {
   });
 
   test('an old home drops its keys, though its disk was full when it should', () => {
-    const hand = new Hand({ nodes: membersOf(...FOUR) }, { compareMs: 500 });
+    const hand = new Hand({ nodes: membersOf(...FOUR) }, { antiEntropyIntervalMs: 500 });
     for (const key of KEYS) hand.write('n1', key, 'one', { w: 3 });
     weigh(hand, lighter);
     hand.until(() => hand.state('n2').ringsWanted.step === 0 && hand.state('n2').rings.step === 5);
@@ -183,7 +183,7 @@ describe('records that nobody should have any more', () => {
   });
 
   test('fences of nodes that left go', () => {
-    const hand = new Hand({ nodes: membersOf(...FOUR) }, { collectMs: 1_000 });
+    const hand = new Hand({ nodes: membersOf(...FOUR) }, { tombstoneGcIntervalMs: 1_000 });
     const deleteOne = (key) => {
       hand.write('n1', key, 'one', { w: 3 });
       hand.write('n1', key, null, { w: 3, context: hand.read('n1', key).seen });
@@ -534,7 +534,7 @@ describe('running nodes', () => {
         id,
         transport: network.join(id),
         storage: openMemory(disk),
-        patienceMs: 400,
+        requestTimeoutMs: 400,
         ...given,
         ...more,
       });
@@ -556,7 +556,7 @@ describe('running nodes', () => {
   test('a node joins a store that has fewer nodes than copies', async () => {
     const start = starter({ n: 3 });
     const [a] = await Promise.all(['n1', 'n2', 'n3'].map((id) => start(id)));
-    expect(await a.changeNodes(membersOf('n1', 'n2'))).toEqual({ outcome: 'changed' });
+    expect(await a.changeMembers(membersOf('n1', 'n2'))).toEqual({ outcome: 'changed' });
     const node = await start('n4', 'join', { nodes: membersOf('n1', 'n2') });
     expect(node.status().ring.standing).toBe('new');
   });
@@ -571,7 +571,7 @@ describe('running nodes', () => {
     await node.put('x', new Uint8Array(1), { w: 1 });
     const over = new AbortController();
     const asked = node
-      .changeNodes(membersOf('n1', 'n2'), { lost: [id], signal: over.signal })
+      .changeMembers(membersOf('n1', 'n2'), { lost: [id], signal: over.signal })
       .catch(({ code }) => code);
     await node.put('x', new Uint8Array(1), { w: 1 }).catch(() => {});
     over.abort();
@@ -586,9 +586,9 @@ describe('running nodes', () => {
     const start = starter();
     const [a, b, c] = await Promise.all(['n1', 'n2', 'n3'].map((id) => start(id)));
     const left = new Promise((resolve) => a.on('left', resolve));
-    await b.changeNodes(membersOf('n2', 'n3'));
+    await b.changeMembers(membersOf('n2', 'n3'));
     await left;
-    const doors = new Map([a, b, c].map((node) => [node.id, doorOf(forClients(node))]));
+    const doors = new Map([a, b, c].map((node) => [node.id, doorOf(clientAdapter(node))]));
     const line = {
       isAuthenticated: false,
       ask: async (id, _url, question, signal) => ({ type: 'reply', bytes: await doors.get(id)(question, { signal }) }),

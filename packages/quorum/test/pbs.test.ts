@@ -43,15 +43,15 @@ describe('the simulation gives the paper’s figures for R = W = 1', () => {
     ['YMMR', 0.893, 5.58, 10.83],
   ])('%s: the chance to see a write at once, and 99.9 %% of reads and writes', (name, chance, readMs, writeMs) => {
     const found = foundFor(name);
-    expect(Math.abs(found.seenAfter(0) - chance)).toBeLessThan(0.015);
+    expect(Math.abs(found.probabilityVisibleAfter(0) - chance)).toBeLessThan(0.015);
     expect(Math.abs(found.readMs(0.999) / readMs - 1)).toBeLessThan(0.04);
     expect(Math.abs(found.writeMs(0.999) / writeMs - 1)).toBeLessThan(0.04);
   });
 
   test('a disk’s writes are seen by 92.5 % of reads after 10 ms, and R + W > N sees each at once', () => {
     const disk = { n: 3, w: 1, latencies: FITS['LNKD-DISK'] };
-    expect(Math.abs(foundFor('LNKD-DISK').seenAfter(10) - 0.925)).toBeLessThan(0.015);
-    expect(pbs({ ...disk, r: 3, runs: 10_000 }).seenAfter(0)).toBe(1);
+    expect(Math.abs(foundFor('LNKD-DISK').probabilityVisibleAfter(10) - 0.925)).toBeLessThan(0.015);
+    expect(pbs({ ...disk, r: 3, runs: 10_000 }).probabilityVisibleAfter(0)).toBe(1);
   });
 });
 

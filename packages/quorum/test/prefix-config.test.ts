@@ -3,18 +3,18 @@ import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
 import { QuorumNode } from '../src/driver/index.js';
-import { OtherRing, quorum } from '../src/index.js';
+import { ClusterConfigMismatch, quorum } from '../src/index.js';
 import { Hand } from './harness.js';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const nodes = FIVE.map((id) => ({ id }));
-const ranges = { 'cache/': { n: 1 }, 'cache/hot/': 'newest', 'lock/': { rule: 'linearizable', n: 5 } };
+const prefixes = { 'cache/': { n: 1 }, 'cache/hot/': 'newest', 'lock/': { rule: 'linearizable', n: 5 } };
 const COPIES = { 'cache/a': 1, 'cache/hot/a': 3, 'lock/a': 5, a: 3 };
 const countsIn = (hand) =>
   Object.fromEntries(Object.keys(COPIES).map((key) => [key, hand.copies(key).filter((copy) => copy !== null).length]));
 
 function filled(of = {}) {
-  const hand = new Hand({ nodes, ranges, ...of });
+  const hand = new Hand({ nodes, prefixes, ...of });
   for (const key of Object.keys(COPIES)) expect(hand.write('n1', key, 'one', { w: 0 })).toBe('stored');
   return hand;
 }
@@ -53,11 +53,11 @@ test('a node does not leave where the only new home of a range with one copy is 
 test('a disk refuses other copies of a range, and takes the same ones in other words', () => {
   const hand = filled();
   const restartWith = (others) => {
-    hand.protocol = quorum({ ...hand.of, ranges: { ...ranges, ...others } });
+    hand.protocol = quorum({ ...hand.of, prefixes: { ...prefixes, ...others } });
     hand.restart('n1');
   };
   restartWith({ 'cache/': { rule: 'siblings', n: 1 }, 'cache/hot/': { rule: 'newest', n: 3 } });
-  expect(() => restartWith({ 'cache/': { n: 2 } })).toThrow(OtherRing);
+  expect(() => restartWith({ 'cache/': { n: 2 } })).toThrow(ClusterConfigMismatch);
 });
 
 const bootstrap = (more) =>
@@ -71,7 +71,7 @@ const bootstrap = (more) =>
   });
 
 test('R and W go up to the copies of the key’s range', async () => {
-  const node = await bootstrap({ ranges: { 'cache/': { n: 1 }, 'wide/': { n: 5 } } });
+  const node = await bootstrap({ prefixes: { 'cache/': { n: 1 }, 'wide/': { n: 5 } } });
   await expect(node.get('cache/a', { r: 2 })).rejects.toThrow('r must be 1..1');
   await expect(node.put('wide/a', Uint8Array.of(1), { w: 6 })).rejects.toThrow('w must be 1..5');
   await node.close();
@@ -85,5 +85,5 @@ test.each([
   [{ copies: 2 }, 'ranges["a"] must be { rule?, n? }'],
   [null, 'ranges["a"] must be siblings'],
 ])('the range %j is refused', async (range, message) => {
-  await expect(bootstrap({ ranges: { a: range } })).rejects.toThrow(message);
+  await expect(bootstrap({ prefixes: { a: range } })).rejects.toThrow(message);
 });

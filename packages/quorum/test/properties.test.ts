@@ -12,10 +12,10 @@ const subject = (more = {}, nodeCount = 3) => ({
   nodeCount,
   options: (nodes, id) => ({
     seed: nodes.indexOf(id),
-    patienceMs: 20,
-    compareMs: 400,
-    handOffMs: 60,
-    collectMs: 100,
+    requestTimeoutMs: 20,
+    antiEntropyIntervalMs: 400,
+    handoffIntervalMs: 60,
+    tombstoneGcIntervalMs: 100,
     compactAfterBytes: 500,
   }),
   input(random, ref) {
@@ -31,7 +31,7 @@ const subject = (more = {}, nodeCount = 3) => ({
 
 const SUBJECTS = {
   'three nodes with keys of every rule': subject({
-    ranges: { 'key 1': 'newest', 'key 2': 'linearizable', 'key 3': 'set' },
+    prefixes: { 'key 1': 'newest', 'key 2': 'linearizable', 'key 3': 'set' },
   }),
   'one node': subject({}, 1),
 };

@@ -84,9 +84,9 @@ describe('a clear error', () => {
     ['a value over the maximum', (node) => node.put('x', bytes('12345')), 'value must be at most 4 bytes'],
     ['a value that is none', (node) => node.put('x', null), 'value must be a Uint8Array'],
     ['a listener that is none', async (node) => node.on('forgot', null), 'listener must be a function'],
-    ['a time that is none', (node) => node.put('x', bytes('a'), { timeMs: -1 }), 'timeMs must be'],
+    ['a time that is none', (node) => node.put('x', bytes('a'), { timestampMs: -1 }), 'timestampMs must be'],
   ])('for %s', async (_what, ask, message) => {
-    const more = { ranges: { 'account/': 'linearizable' }, valueBytes: 4 };
+    const more = { prefixes: { 'account/': 'linearizable' }, maxValueBytes: 4 };
     const node = await begin(partsOf('n1', memoryNetwork(), new MemoryDisk(), more));
     await expect(ask(node)).rejects.toMatchObject({ code: 'bad-option', message: expect.stringContaining(message) });
   });
@@ -96,8 +96,8 @@ describe('a clear error', () => {
     ['a node that is not in the ring', { nodes: [{ id: 'n2' }] }, 'bad-option'],
     ['a node twice', { nodes: [...NODES, NODES[0]] }, 'bad-option'],
     ['a hole among the nodes', { nodes: NODES.concat(new Array(1)) }, 'bad-option'],
-    ['a rule that there is not', { ranges: { x: 'eventually' } }, 'bad-option'],
-    ['values that fit no frame', { valueBytes: 16 << 20 }, 'bad-option'],
+    ['a rule that there is not', { prefixes: { x: 'eventually' } }, 'bad-option'],
+    ['values that fit no frame', { maxValueBytes: 16 << 20 }, 'bad-option'],
   ])('for %s, and nothing is written', async (_what, more, code) => {
     const parts = partsOf('n1', memoryNetwork(), new MemoryDisk(), more);
     await expect(QuorumNode.bootstrap(parts)).rejects.toMatchObject({ code });

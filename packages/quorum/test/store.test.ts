@@ -37,7 +37,7 @@ describe('siblings', () => {
   });
 
   test('more siblings than a key may have, or more bytes, are refused, and nothing is lost', () => {
-    const hand = new Hand({}, { siblings: 2, valueBytes: 5 });
+    const hand = new Hand({}, { maxSiblings: 2, maxValueBytes: 5 });
     expect([hand.write('n1', 'x', 'a'), hand.write('n1', 'x', 'b'), hand.write('n1', 'x', 'c')]).toEqual([
       'stored',
       'stored',
@@ -61,7 +61,7 @@ describe('siblings', () => {
 });
 
 describe('the newest stays', () => {
-  const NEWEST = { ranges: { 'cache/': 'newest' } };
+  const NEWEST = { prefixes: { 'cache/': 'newest' } };
 
   test('the write with the later time wins, in whatever order they come', () => {
     const hand = new Hand(NEWEST);
@@ -126,7 +126,7 @@ describe('too few replicas', () => {
 });
 
 describe('a linearizable range', () => {
-  const ALL = { ranges: { '': 'linearizable' } };
+  const ALL = { prefixes: { '': 'linearizable' } };
 
   test('reads and writes need a majority, whatever R and W say', () => {
     const hand = new Hand(ALL);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };
-const QUICK = { collectMs: 1_000 };
+const QUICK = { tombstoneGcIntervalMs: 1_000 };
 
 /** Writes a key and deletes it, on all replicas. */
 function writeAndDelete(hand, id, key = 'x') {

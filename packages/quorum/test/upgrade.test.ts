@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { RUN } from '../sim/cluster.js';
 import { system } from '../sim/quorum-upgrades.system.js';
 import { readDisk } from '../src/index.js';
-import { needsNewer, twoReleases } from '../src/rehearsal.js';
+import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { Hand } from './harness.js';
 import { seedsOf } from './seeds.js';
 
-const { older, newer } = twoReleases({ cluster: 'hand', nodes: ['n1', 'n2', 'n3'].map((id) => ({ id })) });
+const { older, newer } = mockUpgrade({ cluster: 'hand', nodes: ['n1', 'n2', 'n3'].map((id) => ({ id })) });
 
 /** A store, and the versions of all messages that its nodes have sent since they were last looked at. */
 function storeOf() {

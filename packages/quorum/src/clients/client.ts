@@ -2,7 +2,7 @@
  * A client of a store on other machines. It asks the node that answered last, and another one where that is silent. A write that
  * may have come to a node is not repeated: it would stand beside itself, and a counter would count it twice.
  */
-import { isDecodeError, optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { isDecodeError, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import {
   type ClientCredentials,
   decodeReply,
@@ -24,8 +24,16 @@ import {
   type QuorumSet,
   setOf,
 } from '../driver/crdt-handles.js';
-import type { GetOptions, GetResult, PutOptions, PutResult } from '../driver/requests.js';
-import type { MergingRule } from '../prefix-config.js';
+import {
+  GET_OPTION_NAMES,
+  type GetOptions,
+  type GetResult,
+  type PutOptions,
+  type PutResult,
+  WRITE_OPTION_NAMES,
+} from '../driver/requests.js';
+import { withOptions } from '../option-names.js';
+import type { CrdtType } from '../prefix-config.js';
 import {
   type ClientWords,
   decodeNodes,
@@ -39,7 +47,7 @@ import {
 export interface StoreClientOptions {
   /**
    * Where clients reach some of the nodes: id to URL. Over `line` the URLs are not looked at. Over TLS the client learns of nodes that
-   * join, where `changeNodes` was given their `url`.
+   * join, where `changeMembers` was given their `url`.
    */
   readonly nodes: Readonly<Record<string, string>>;
   /** The client's certificate, for nodes that serve clients over mutual TLS. */
@@ -47,8 +55,12 @@ export interface StoreClientOptions {
   /** Another way to the nodes, such as `lineOver(requestReply(…))`. Default: HTTP to their URLs. */
   readonly line?: Line;
   /** How long the client tries a request, in ms. Default 10,000. */
+  readonly timeoutMs?: number;
+  /** @deprecated Use `timeoutMs`. */
   readonly tryMs?: number;
-  /** How long the client waits for one node, in ms: more than the nodes' own `patienceMs`. Default 4,000. */
+  /** How long the client waits for one node, in ms: more than the nodes' own `requestTimeoutMs`. Default 4,000. */
+  readonly attemptTimeoutMs?: number;
+  /** @deprecated Use `attemptTimeoutMs`. */
   readonly patienceMs?: number;
   /** Default: the runtime's. */
   readonly clock?: Clock;
@@ -65,14 +77,20 @@ export interface StoreClient {
   /** Reads a key: several values, where writes did not know of each other. */
   get(key: string, options?: GetOptions): Promise<GetResult>;
   /** `timeMs` is the time of the node that is asked. */
-  put(key: string, value: Uint8Array, options?: Omit<PutOptions, 'timeMs'>): Promise<PutResult>;
+  put(key: string, value: Uint8Array, options?: Omit<PutOptions, 'timestampMs' | 'timeMs'>): Promise<PutResult>;
   /** Deletes a key, as `put` would write it: with the context of a read, or nothing is deleted that others have written. */
-  delete(key: string, options?: Omit<PutOptions, 'timeMs'>): Promise<PutResult>;
+  delete(key: string, options?: Omit<PutOptions, 'timestampMs' | 'timeMs'>): Promise<PutResult>;
   /** The counter under this key, in a range of the rule `counter`. */
-  counterAt(key: string): QuorumCounter;
+  getCounter(key: string): QuorumCounter;
   /** The set under this key, in a range of the rule `set`. */
-  setAt(key: string): QuorumSet;
+  getSet(key: string): QuorumSet;
   /** The map under this key, in a range of the rule `map`. */
+  getMap(key: string): QuorumMap;
+  /** @deprecated Use {@link StoreClient.getCounter}. */
+  counterAt(key: string): QuorumCounter;
+  /** @deprecated Use {@link StoreClient.getSet}. */
+  setAt(key: string): QuorumSet;
+  /** @deprecated Use {@link StoreClient.getMap}. */
   mapAt(key: string): QuorumMap;
   /** Ends all requests. Writes under way may be answered `unknown`. */
   close(): void;
@@ -85,8 +103,19 @@ type Unanswered = { readonly outcome: 'unavailable' | 'unknown' };
 
 /** Opens a client. Nothing is sent before the first request. Throws `TypeError` or `RangeError` naming a bad option. */
 export function openStore(options: StoreClientOptions): StoreClient {
-  return openStoreIn(WORDS, options);
+  return withOptions('openStore', options, OPTION_NAMES, (resolved) => openStoreIn(WORDS, resolved));
 }
+
+const OPTION_NAMES: OptionNames<StoreClientOptions> = {
+  nodes: true,
+  tls: true,
+  line: true,
+  timeoutMs: true,
+  tryMs: 'timeoutMs',
+  attemptTimeoutMs: true,
+  patienceMs: 'attemptTimeoutMs',
+  clock: true,
+};
 
 /** The same in a release that reads and writes these words. */
 export function openStoreIn(words: ClientWords, options: StoreClientOptions): StoreClient {
@@ -94,11 +123,11 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
     nodes,
     tls,
     line = lineOverHttp(tls),
-    tryMs = 10_000,
-    patienceMs = 4_000,
+    timeoutMs = 10_000,
+    attemptTimeoutMs = 4_000,
     clock = systemClock(),
-  } = optionsOf(options);
-  for (const [option, value] of Object.entries({ tryMs, patienceMs }))
+  } = options;
+  for (const [option, value] of Object.entries({ timeoutMs, attemptTimeoutMs }))
     if (!(value > 0)) throw outOfRange(option, 'more than 0 ms', value);
   if (typeof line?.ask !== 'function') throw wrongType('line', 'an object with ask', line);
   if (typeof nodes !== 'object' || nodes === null) throw wrongType('nodes', 'an object of ids and URLs', nodes);
@@ -146,7 +175,7 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
     const [id, url] = places[favourite]!;
     const asking = new AbortController();
     const giveUp = () => asking.abort(new Error(`${id} gave no answer in time`));
-    const cancel = clock.wakeAfter(patienceMs, giveUp);
+    const cancel = clock.wakeAfter(attemptTimeoutMs, giveUp);
     over.addEventListener('abort', giveUp);
     try {
       if (over.aborted) return { type: 'unsent' };
@@ -167,7 +196,7 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
       throw wrongType('signal', 'an AbortSignal', signal);
     const ending = new AbortController();
     const end = () => ending.abort();
-    const cancel = clock.wakeAfter(tryMs, end);
+    const cancel = clock.wakeAfter(timeoutMs, end);
     requests.add(end);
     signal?.addEventListener('abort', end);
     if (signal?.aborted || closing.signal.aborted) end();
@@ -219,20 +248,25 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
       over.addEventListener('abort', done);
     });
 
-  const read = (key: string, rule: MergingRule | null, given: GetOptions = {}) => {
-    const { r, signal } = optionsOf(given);
-    return request({ type: 'read', key, rule, count: countOf('r', r) }, signal);
-  };
-  const write = (key: string, rule: MergingRule | null, value: Uint8Array | null, given: PutOptions = {}) => {
-    const { w, standIns = false, context = null, signal } = optionsOf(given);
-    if (typeof standIns !== 'boolean') throw wrongType('standIns', 'true or false', standIns);
-    if (context !== null && !(context instanceof Uint8Array)) throw wrongType('context', 'a Uint8Array', context);
-    return request(
-      { type: 'write', key, rule, count: countOf('w', w), standIns, value, context },
-      signal,
-    ) as Promise<PutResult>;
-  };
-  const partsOf = (key: string, rule: MergingRule): Parts => {
+  const read = (key: string, rule: CrdtType | null, given: GetOptions = {}) =>
+    withOptions('StoreClient.get', given, GET_OPTION_NAMES, ({ r, signal }) =>
+      request({ type: 'read', key, rule, count: countOf('r', r) }, signal),
+    );
+  const write = (
+    key: string,
+    rule: CrdtType | null,
+    value: Uint8Array | null,
+    given: Omit<PutOptions, 'timestampMs' | 'timeMs'> = {},
+  ) =>
+    withOptions('StoreClient.put', given, WRITE_OPTION_NAMES, ({ w, sloppyQuorum = false, context = null, signal }) => {
+      if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
+      if (context !== null && !(context instanceof Uint8Array)) throw wrongType('context', 'a Uint8Array', context);
+      return request(
+        { type: 'write', key, rule, count: countOf('w', w), standIns: sloppyQuorum, value, context },
+        signal,
+      ) as Promise<PutResult>;
+    });
+  const partsOf = (key: string, rule: CrdtType): Parts => {
     checkText('key', key, MAX_KEY_BYTES);
     return {
       read: async (given) => (await read(key, rule, given)) as Found,
@@ -240,6 +274,9 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
       wallNow: () => Math.floor(clock.wallNow?.() ?? Date.now()),
     };
   };
+  const getCounter = (key: string) => counterOf(partsOf(key, 'counter'));
+  const getSet = (key: string) => setOf(partsOf(key, 'set'));
+  const getMap = (key: string) => mapOf(partsOf(key, 'map'));
   return {
     get: async (key, given) => (await read(key, null, given)) as GetResult,
     async put(key, value, given) {
@@ -247,9 +284,12 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
       return write(key, null, value, given);
     },
     delete: async (key, given) => write(key, null, null, given),
-    counterAt: (key) => counterOf(partsOf(key, 'counter')),
-    setAt: (key) => setOf(partsOf(key, 'set')),
-    mapAt: (key) => mapOf(partsOf(key, 'map')),
+    getCounter,
+    getSet,
+    getMap,
+    counterAt: getCounter,
+    setAt: getSet,
+    mapAt: getMap,
     close() {
       closing.abort();
       for (const end of requests) end();

@@ -13,13 +13,13 @@ import {
 } from './wire-format.js';
 
 /** The node as `listenForClients` and `doorOf` of `@dsys/core/clients` let clients in. Throws `TypeError` for what is no node. */
-export function forClients(node: QuorumNode): NodeForClients {
+export function clientAdapter(node: QuorumNode): NodeForClients {
   return doorIn(WORDS, node);
 }
 
 /** The same in a release that reads and writes these words. */
 export function doorIn(words: ClientWords, node: QuorumNode): NodeForClients {
-  if (typeof node?.counterAt !== 'function') throw wrongType('node', 'a QuorumNode', node);
+  if (typeof node?.getCounter !== 'function') throw wrongType('node', 'a QuorumNode', node);
   return {
     async propose(command, { signal }) {
       const { state } = node['core'];
@@ -59,7 +59,7 @@ async function answerOf(
   const { value, context, standIns } = request;
   const options: PutOptions = {
     signal,
-    standIns,
+    sloppyQuorum: standIns,
     ...(count > 0 && { w: count }),
     ...(context !== null && { context }),
   };

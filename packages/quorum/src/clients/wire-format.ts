@@ -31,7 +31,7 @@ import {
 } from '@dsys/codec';
 import { readKey, writeKey } from '../codec/fields.js';
 import { MAX_KEY_BYTES, MAX_NODES, MAX_SIBLINGS, MAX_VALUE_BYTES, VERSION } from '../codec/limits.js';
-import type { MergingRule } from '../prefix-config.js';
+import type { CrdtType } from '../prefix-config.js';
 
 /** A client's request to one node. `count` is R or W, and 0 leaves it to the node. */
 export type StoreRequest = {
@@ -39,7 +39,7 @@ export type StoreRequest = {
   readonly version?: number;
   readonly key: string;
   /** Null for keys whose values don't merge by themselves. */
-  readonly rule: MergingRule | null;
+  readonly rule: CrdtType | null;
   readonly count: number;
 } & (
   | { readonly type: 'read' }

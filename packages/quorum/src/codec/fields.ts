@@ -37,7 +37,7 @@ import {
 import { MAX_ID_BYTES } from '@dsys/transport';
 import { MAX_WEIGHT, markOf, type QuorumMember, type RingPlan } from '../cluster.js';
 import type { Fence } from '../message.js';
-import type { KeyRecord, Ticket } from '../record.js';
+import type { KeyRecord, RequestId } from '../record.js';
 import { compareDots, type Dot, isSeen, type Sibling } from '../version-vector.js';
 import {
   MAX_COUNT,
@@ -50,13 +50,13 @@ import {
   MAX_VERSION,
 } from './limits.js';
 
-export const writeTicket: Write<Ticket> = (writer, { incarnation, boot, number }) => {
+export const writeTicket: Write<RequestId> = (writer, { incarnation, boot, number }) => {
   writeVarint(writer, incarnation);
   writeVarint(writer, boot);
   writeVarint(writer, number);
 };
 
-export const readTicket: Read<Ticket> = (reader) => ({
+export const readTicket: Read<RequestId> = (reader) => ({
   incarnation: readVarint(reader, 'incarnation'),
   boot: readVarint(reader, 'boot'),
   number: readVarint(reader, 'number'),

@@ -2,8 +2,8 @@
 import type { Rename } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import type { RingPlan } from '../cluster.js';
-import type { Collected } from '../disk-record.js';
-import type { QuorumMessage, Said } from '../message.js';
+import type { GcState } from '../disk-record.js';
+import type { MessageBody, QuorumMessage } from '../message.js';
 import type { KeyRecord } from '../record.js';
 import { replay } from '../replay.js';
 import type { Rings } from '../ring-transition.js';
@@ -14,9 +14,9 @@ const asItIs: Rename = (id) => id;
 
 /** The fingerprint of a message on its way. */
 export const fingerprintMessage = ({ at, version, reads, ...said }: QuorumMessage, rename: Rename = asItIs): string =>
-  `${at.stage} ${version ?? ''}/${reads ?? ''} ${shownSaid(said as Said, rename)}`;
+  `${at.stage} ${version ?? ''}/${reads ?? ''} ${shownSaid(said as MessageBody, rename)}`;
 
-export function shownSaid(message: Said, rename: Rename): string {
+export function shownSaid(message: MessageBody, rename: Rename): string {
   switch (message.type) {
     case 'update':
       return `update ${JSON.stringify([message.ticket, message.key])} ${message.value} ${shownDots(message.context, rename)} ${shownRecord(message.over, rename)}`;
@@ -72,7 +72,7 @@ export function shownRecord(record: KeyRecord | null, rename: Rename): string {
   return `${shownDots(record.seen, rename)} {${siblings.join(' ')}}`;
 }
 
-export const shownCollected = ({ floor, stampFloor, fences }: Collected, rename: Rename): string =>
+export const shownCollected = ({ floor, stampFloor, fences }: GcState, rename: Rename): string =>
   JSON.stringify([floor, stampFloor, fences.map(({ id, upTo }) => [rename(id), upTo])]);
 
 /** Two stores that differ in the names of nodes alone have the same text. */

@@ -51,8 +51,8 @@ import {
 } from '@dsys/codec';
 import type { Placement } from '../cluster.js';
 import { FAN_OUT } from '../merkle-tree.js';
-import type { KeyDigest, PlacedSum, QuorumMessage, Said } from '../message.js';
-import type { Place } from '../ring-transition.js';
+import type { KeyDigest, MessageBody, QuorumMessage, TreeNodeHash } from '../message.js';
+import type { RingPosition } from '../ring-transition.js';
 import {
   readCount,
   readDots,
@@ -114,9 +114,9 @@ export function encodeMessage(of: Whose, message: QuorumMessage): Uint8Array {
 }
 
 /** The last head of each place: to write it takes longer than all else of a short message. */
-const HEADS: WeakMap<Place, { readonly of: Whose; readonly head: Uint8Array }> = /* @__PURE__ */ new WeakMap();
+const HEADS: WeakMap<RingPosition, { readonly of: Whose; readonly head: Uint8Array }> = /* @__PURE__ */ new WeakMap();
 
-function headOf(of: Whose, at: Place): Uint8Array {
+function headOf(of: Whose, at: RingPosition): Uint8Array {
   const known = HEADS.get(at);
   if (known?.of === of) return known.head;
   const writer = new ByteWriter();
@@ -145,14 +145,17 @@ export function decodeMessage(of: Whose, bytes: Uint8Array): QuorumMessage {
   return reads === VERSION ? message : { ...message, reads };
 }
 
-const writePlace: Write<Place> = (writer, { stage, mark }) => {
+const writePlace: Write<RingPosition> = (writer, { stage, mark }) => {
   writeVarint(writer, stage);
   writeU64(writer, mark);
 };
 
-const readPlace: Read<Place> = (reader) => ({ stage: readVarint(reader, 'stage'), mark: readU64(reader, 'mark') });
+const readPlace: Read<RingPosition> = (reader) => ({
+  stage: readVarint(reader, 'stage'),
+  mark: readU64(reader, 'mark'),
+});
 
-function writeFields(writer: ByteWriter, message: Said): void {
+function writeFields(writer: ByteWriter, message: MessageBody): void {
   switch (message.type) {
     case 'read':
       writeTicket(writer, message.ticket);
@@ -217,7 +220,7 @@ function writeFields(writer: ByteWriter, message: Said): void {
   }
 }
 
-function readFields(reader: ByteReader, kind: number, at: Place): QuorumMessage {
+function readFields(reader: ByteReader, kind: number, at: RingPosition): QuorumMessage {
   const type = KINDS[kind - 1];
   const ticket = () => readNested(reader, 'ticket', readTicket);
   switch (type) {
@@ -323,12 +326,12 @@ const writeU48: Write<number> = (writer, value) => {
 
 const readU48: Read<number> = (reader, field) => readU32(reader, field) + readU16(reader, field) * 2 ** 32;
 
-const writePlacedSum: Write<PlacedSum> = (writer, { place, sum }) => {
+const writePlacedSum: Write<TreeNodeHash> = (writer, { place, sum }) => {
   writeU8(writer, place);
   writeU48(writer, sum);
 };
 
-const readPlacedSum: Read<PlacedSum> = (reader) => {
+const readPlacedSum: Read<TreeNodeHash> = (reader) => {
   const place = readU8(reader, 'place');
   const sum = readU48(reader, 'sum');
   if (sum === 0) throw reader.invalid('sum', 'no sum that is 0', sum);

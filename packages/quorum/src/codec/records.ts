@@ -31,7 +31,7 @@ import {
 } from '@dsys/codec';
 import { readIdentity, writeIdentity } from '@dsys/core';
 import type { RingPlan } from '../cluster.js';
-import type { Memory, QuorumRecord } from '../disk-record.js';
+import type { QuorumRecord, ReplicaHistory } from '../disk-record.js';
 import { REST, type Rings, STEPS } from '../ring-transition.js';
 import {
   readCount,
@@ -131,13 +131,13 @@ function readFields(reader: ByteReader, kind: number): QuorumRecord {
   }
 }
 
-const writeMemory: Write<Memory> = (writer, { life, losses, hasForgotten }) => {
+const writeMemory: Write<ReplicaHistory> = (writer, { life, losses, hasForgotten }) => {
   writeVarint(writer, life);
   writeVarint(writer, losses);
   writeBool(writer, hasForgotten);
 };
 
-const readMemory: Read<Memory> = (reader) => ({
+const readMemory: Read<ReplicaHistory> = (reader) => ({
   life: readVarint(reader, 'life'),
   losses: readVarint(reader, 'losses'),
   hasForgotten: readBool(reader, 'hasForgotten'),

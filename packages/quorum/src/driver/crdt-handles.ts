@@ -1,5 +1,5 @@
 /** Counters, sets and maps as a client sees them. */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkText } from '../check-text.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
 import { amountEntry, countIn, elementsIn, fieldEntry, fieldName, fieldsIn, putting, removing } from '../crdt.js';
@@ -7,7 +7,7 @@ import type { QuorumAnswer } from '../types.js';
 import type { GetOptions, GetResult, PutOptions, PutResult } from './requests.js';
 
 /** How a part of a value is changed: as `PutOptions` say. */
-export type ChangeOptions = Pick<PutOptions, 'w' | 'standIns' | 'signal'>;
+export type ChangeOptions = Pick<PutOptions, 'w' | 'sloppyQuorum' | 'standIns' | 'signal'>;
 /** How a value is read: as `GetOptions` say. */
 export type ReadOptions = GetOptions;
 /** The answer to a read, with what was found. */
@@ -98,9 +98,23 @@ async function readAs<What>(
 
 /** A change has neither a context nor a time of its own. */
 function only(options: ChangeOptions = {}): PutOptions {
-  const { w, standIns, signal } = optionsOf(options);
-  return { ...(w !== undefined && { w }), ...(standIns !== undefined && { standIns }), ...(signal && { signal }) };
+  resolveOptions('CRDT update', options, CHANGE_OPTION_NAMES);
+  // Both spellings are passed on, so that a validation error reports the one that the caller wrote.
+  const { w, sloppyQuorum, standIns, signal } = options;
+  return {
+    ...(w !== undefined && { w }),
+    ...(sloppyQuorum !== undefined && { sloppyQuorum }),
+    ...(standIns !== undefined && { standIns }),
+    ...(signal && { signal }),
+  };
 }
+
+const CHANGE_OPTION_NAMES: OptionNames<ChangeOptions> = {
+  w: true,
+  sloppyQuorum: true,
+  standIns: 'sloppyQuorum',
+  signal: true,
+};
 
 function checkBytes(option: string, bytes: Uint8Array): Uint8Array {
   if (!(bytes instanceof Uint8Array)) throw wrongType(option, 'a Uint8Array', bytes);

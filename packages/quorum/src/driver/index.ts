@@ -14,6 +14,7 @@ export type {
   ReadOptions,
   ReadResult,
 } from './crdt-handles.js';
+export { foundStore, type StoreFounder } from './deprecated.js';
 export {
   QuorumNode,
   type QuorumNodeEvents,
@@ -30,4 +31,4 @@ export type {
   PutResult,
   QuorumBackupResult,
 } from './requests.js';
-export { foundStore, type StoreFounder } from './restore.js';
+export { type RestoreTarget, restoreStore } from './restore.js';

@@ -1,4 +1,4 @@
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { CoreOf, StateMachine } from '@dsys/core';
 import {
   type AskOptions,
@@ -10,24 +10,26 @@ import {
   type Health,
   LogNode,
   type LogNodeOptions,
+  NODE_OPTION_NAMES,
 } from '@dsys/core/driver';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
 import { backUp } from '../backup.js';
 import { checkText } from '../check-text.js';
-import { checkCluster, type QuorumCluster, type QuorumMember, ringAfter } from '../cluster.js';
+import { CLUSTER_OPTION_NAMES, checkCluster, type QuorumCluster, type QuorumMember, ringAfter } from '../cluster.js';
 import { decodeContext, encodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
 import type { QuorumCore } from '../core.js';
-import { type QuorumOptions, withDefaults } from '../options.js';
-import { checkNodesSuffice, copiesOf, isMerging, type MergingRule, ruleOf } from '../prefix-config.js';
+import { withOptions } from '../option-names.js';
+import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../options.js';
+import { type CrdtType, checkNodesSuffice, copiesOf, isMerging, ruleOf } from '../prefix-config.js';
 import { quorumWithRefill } from '../protocol.js';
 import { isDeleted, mostRecordBytes } from '../record.js';
 import { describeRefill, isRefilling } from '../refill.js';
 import { hintCountOf } from '../replica.js';
 import { isServing, REST, type RingStep, STEPS } from '../ring-transition.js';
 import { nameOf, type QuorumState } from '../state.js';
-import type { QuorumEvent, QuorumWords } from '../types.js';
+import type { QuorumEvent, QuorumTypes } from '../types.js';
 import {
   counterOf,
   type Found,
@@ -38,29 +40,39 @@ import {
   type QuorumSet,
   setOf,
 } from './crdt-handles.js';
-import type {
-  ChangeNodesOptions,
-  ChangeNodesResult,
-  GetOptions,
-  GetResult,
-  PutOptions,
-  PutResult,
-  QuorumBackupResult,
+import {
+  type ChangeNodesOptions,
+  type ChangeNodesResult,
+  GET_OPTION_NAMES,
+  type GetOptions,
+  type GetResult,
+  type PutOptions,
+  type PutResult,
+  type QuorumBackupResult,
+  WRITE_OPTION_NAMES,
 } from './requests.js';
 
 /** The cluster, the same on all nodes; this node's id, transport and storage; and its settings. */
 export interface QuorumNodeOptions
   extends QuorumCluster,
     QuorumOptions,
-    Omit<LogNodeOptions<QuorumWords>, 'stateMachine' | 'commandBytes'> {}
+    Omit<LogNodeOptions<QuorumTypes>, 'stateMachine' | 'commandBytes'> {}
 
 /** The events of a node: those of the store, and those of the driver. */
-export interface QuorumNodeEvents extends Omit<DriverEvents<QuorumWords>, 'event'> {
+export interface QuorumNodeEvents extends Omit<DriverEvents<QuorumTypes>, 'event'> {
   /** The node has forgotten writes. It has a new name in versions, and doesn't count in linearizable ranges any more. */
+  readonly dataLoss: Omit<Extract<QuorumEvent, { type: 'forgot' }>, 'type'> & { readonly type: 'dataLoss' };
+  /** @deprecated Use `dataLoss`. */
   readonly forgot: Extract<QuorumEvent, { type: 'forgot' }>;
   /** The store's nodes change, and this node has taken a step. */
+  readonly ringChange: Omit<Extract<QuorumEvent, { type: 'ring' }>, 'type'> & { readonly type: 'ringChange' };
+  /** @deprecated Use `ringChange`. */
   readonly ring: Extract<QuorumEvent, { type: 'ring' }>;
-  /** Two rings are to follow, or two stores of one name have met. No data moves until an operator has chosen: see `changeNodes`. */
+  /** Two rings are to follow, or two stores of one name have met. No data moves until an operator has chosen: see `changeMembers`. */
+  readonly membershipConflict: Omit<Extract<QuorumEvent, { type: 'conflict' }>, 'type'> & {
+    readonly type: 'membershipConflict';
+  };
+  /** @deprecated Use `membershipConflict`. */
   readonly conflict: Extract<QuorumEvent, { type: 'conflict' }>;
   /** The node has left the store, and can be closed. It answers nobody any more. */
   readonly left: Extract<QuorumEvent, { type: 'left' }>;
@@ -71,7 +83,7 @@ export interface RingStatus {
   /** 1, and one more for each change. */
   readonly version: number;
   readonly nodes: readonly NodeId[];
-  /** The same with all that `changeNodes` needs of them. */
+  /** The same with all that `changeMembers` needs of them. */
   readonly members: readonly QuorumMember[];
   /** The nodes that are to follow; null where there is no change under way. */
   readonly next: readonly NodeId[] | null;
@@ -79,10 +91,14 @@ export interface RingStatus {
   readonly nextMembers: readonly QuorumMember[] | null;
   readonly step: RingStep;
   /** How many messages this node has still to send before the new homes have its keys. */
+  readonly pendingTransfers: number;
+  /** @deprecated Use `pendingTransfers`. */
   readonly toMove: number;
   /** The nodes of each ring that contradicts these. An operator must choose. */
   readonly conflicts: readonly (readonly NodeId[])[];
   /** Whether the node waits to join, is one of the store, or has left it. */
+  readonly membership: 'new' | 'member' | 'left';
+  /** @deprecated Use `membership`. */
   readonly standing: 'new' | 'member' | 'left';
 }
 
@@ -93,8 +109,12 @@ export interface QuorumStatus extends DriverStatus {
   readonly keys: number;
   readonly hints: number;
   /** The node's name in the versions that it gives out. */
+  readonly actorId: string;
+  /** @deprecated Use `actorId`. */
   readonly versionName: string;
   /** Whether the node counts in linearizable ranges. */
+  readonly countsForLinearizable: boolean;
+  /** @deprecated Use `countsForLinearizable`. */
   readonly isTrusted: boolean;
   readonly ring: RingStatus;
 }
@@ -106,8 +126,8 @@ export interface QuorumStatus extends DriverStatus {
  * disk and quietly began anew would count its writes from 1 again, and new ones would pass for old.
  */
 export class QuorumNode {
-  private readonly driver: Driver<QuorumWords>;
-  private readonly face: LogNode<QuorumWords, never, QuorumNodeEvents>;
+  private readonly driver: Driver<QuorumTypes>;
+  private readonly face: LogNode<QuorumTypes, never, QuorumNodeEvents>;
   private readonly clock: Clock | undefined;
 
   /**
@@ -120,7 +140,7 @@ export class QuorumNode {
   }
 
   /**
-   * Goes on from the disk. Rejects with `NotBegun` on an empty one, with `WrongDisk` or `OtherRing` on one of others, with `NewerDisk` on one
+   * Goes on from the disk. Rejects with `NotBegun` on an empty one, with `WrongDisk` or `ClusterConfigMismatch` on one of others, with `NewerDisk` on one
    * that a newer release has written, else as `bootstrap`.
    */
   static restart(options: QuorumNodeOptions): Promise<QuorumNode> {
@@ -129,7 +149,7 @@ export class QuorumNode {
 
   /**
    * Begins on an empty disk as a node that the store doesn't have yet. Give it the nodes that the store has, as `nodes` and as peers of
-   * its transport. It takes part once one of them is told to `changeNodes`. Its id must be one that the store never had; if its disk is lost, it
+   * its transport. It takes part once one of them is told to `changeMembers`. Its id must be one that the store never had; if its disk is lost, it
    * joins again with a higher `incarnation`. Rejects as `bootstrap`.
    */
   static join(options: QuorumNodeOptions): Promise<QuorumNode> {
@@ -137,39 +157,20 @@ export class QuorumNode {
   }
 
   private static async start(given: QuorumNodeOptions, how: 'bootstrap' | 'join' | 'restart'): Promise<QuorumNode> {
-    const protocol = quorumWithRefill(optionsOf(given));
-    const isFounder = given.nodes.some(({ id }) => id === given.id);
-    if (how === 'bootstrap' && !isFounder)
-      throw outOfRange('id', `a node of ${JSON.stringify(given.cluster)}`, given.id);
-    if (how === 'bootstrap') checkNodesSuffice(given);
-    if (how === 'join' && isFounder) throw outOfRange('nodes', 'those that the store has without this one', given.id);
-    const { incarnation, seed, patienceMs, compareMs, handOffMs, collectMs, siblings, hints, compactAfterBytes } =
-      given;
-    const options = withDefaults({
-      ...defined({
-        incarnation,
-        seed,
-        patienceMs,
-        compareMs,
-        handOffMs,
-        collectMs,
-        siblings,
-        hints,
-        compactAfterBytes,
-      }),
-      valueBytes: valueBytesFor(given),
-    });
-    const driver = await beginLog<QuorumWords>(
+    const { protocol, options } = withOptions('QuorumNode', given, OPTION_NAMES, (resolved) =>
+      configure(resolved, how),
+    );
+    const driver = await beginLog<QuorumTypes>(
       { ...given, stateMachine: NO_MACHINE },
       { how, protocol, options, hasBegun, face: 'QuorumNode' },
     );
     return new QuorumNode(driver, given.clock);
   }
 
-  private constructor(driver: Driver<QuorumWords>, clock: Clock | undefined) {
+  private constructor(driver: Driver<QuorumTypes>, clock: Clock | undefined) {
     this.driver = driver;
     this.clock = clock;
-    this.face = new LogNode({ driver, stateMachine: NO_MACHINE, events: ['forgot', 'ring', 'conflict', 'left'] });
+    this.face = new LogNode({ driver, stateMachine: NO_MACHINE, events: EVENT_NAMES });
   }
 
   /** As the transport and the cluster know it. */
@@ -205,18 +206,33 @@ export class QuorumNode {
   }
 
   /** The counter under this key, in a range of the rule `counter`. Throws `RangeError` for a key of another. */
-  counterAt(key: string): QuorumCounter {
+  getCounter(key: string): QuorumCounter {
     return counterOf(this.partsOf(key, 'counter'));
   }
 
-  /** The set under this key, in a range of the rule `set`. Throws as `counterAt`. */
-  setAt(key: string): QuorumSet {
+  /** The set under this key, in a range of the rule `set`. Throws as `getCounter`. */
+  getSet(key: string): QuorumSet {
     return setOf(this.partsOf(key, 'set'));
   }
 
-  /** The map under this key, in a range of the rule `map`. Throws as `counterAt`. */
-  mapAt(key: string): QuorumMap {
+  /** The map under this key, in a range of the rule `map`. Throws as `getCounter`. */
+  getMap(key: string): QuorumMap {
     return mapOf(this.partsOf(key, 'map'));
+  }
+
+  /** @deprecated Use {@link QuorumNode.getCounter}. */
+  counterAt(key: string): QuorumCounter {
+    return this.getCounter(key);
+  }
+
+  /** @deprecated Use {@link QuorumNode.getSet}. */
+  setAt(key: string): QuorumSet {
+    return this.getSet(key);
+  }
+
+  /** @deprecated Use {@link QuorumNode.getMap}. */
+  mapAt(key: string): QuorumMap {
+    return this.getMap(key);
   }
 
   /**
@@ -233,8 +249,16 @@ export class QuorumNode {
    * those that left. All nodes must be up for that, but for those in `lost`. A call that was answered `unknown` can be repeated.
    * Rejects with `RangeError` or `TypeError` naming a bad option, else as `get`.
    */
-  async changeNodes(nodes: readonly QuorumMember[], options: ChangeNodesOptions = {}): Promise<ChangeNodesResult> {
-    const { lost = [], instead = false } = optionsOf(options);
+  async changeMembers(nodes: readonly QuorumMember[], options: ChangeNodesOptions = {}): Promise<ChangeNodesResult> {
+    const { lost, instead } = withOptions(
+      'QuorumNode.changeMembers',
+      options,
+      CHANGE_OPTION_NAMES,
+      ({ lost = [], replacePending = false }) => {
+        if (typeof replacePending !== 'boolean') throw wrongType('replacePending', 'true or false', replacePending);
+        return { lost, instead: replacePending };
+      },
+    );
     const { members } = ringAfter(this.core.state.rings.now, nodes);
     if (!Array.isArray(lost)) throw wrongType('lost', 'an array of ids', lost);
     for (const id of lost) {
@@ -242,7 +266,6 @@ export class QuorumNode {
       if (id === this.id || members.some((member) => member.id === id))
         throw outOfRange('lost', 'ids of other nodes, which are to be in the store no more', id);
     }
-    if (typeof instead !== 'boolean') throw wrongType('instead', 'true or false', instead);
     const answer = await this.driver.ask(
       (ref) => ({ type: 'changeNodes', ref, nodes: members, lost, instead }),
       asked(options),
@@ -250,9 +273,14 @@ export class QuorumNode {
     return answer as ChangeNodesResult;
   }
 
+  /** @deprecated Use {@link QuorumNode.changeMembers}. */
+  changeNodes(nodes: readonly QuorumMember[], options: ChangeNodesOptions = {}): Promise<ChangeNodesResult> {
+    return this.changeMembers(nodes, options);
+  }
+
   /**
    * This node's part of a backup. The backup of a store has the parts of all its nodes, one behind the other, asked for at the same time:
-   * `openStoreBackup` reads it, and `foundStore` makes a new store of it.
+   * `openStoreBackup` reads it, and `restoreStore` makes a new store of it.
    */
   async backup(): Promise<QuorumBackupResult> {
     const { state } = this.core;
@@ -263,13 +291,17 @@ export class QuorumNode {
   /** Figures as of now. */
   status(): QuorumStatus {
     const { state } = this.core;
+    const actorId = nameOf(state);
+    const countsForLinearizable = state.settings.incarnation === 1 && !state.memory.hasForgotten;
     return {
       ...this.driver.status(),
       cluster: state.placement.cluster,
       keys: state.shelves.get(state.id)?.size ?? 0,
       hints: hintCountOf(state),
-      versionName: nameOf(state),
-      isTrusted: state.settings.incarnation === 1 && !state.memory.hasForgotten,
+      actorId,
+      versionName: actorId,
+      countsForLinearizable,
+      isTrusted: countsForLinearizable,
       ring: ringStatusOf(state),
     };
   }
@@ -289,16 +321,26 @@ export class QuorumNode {
   /** Calls `listener` at each event of this name, and returns the way to stop. Throws `TypeError` for a name that there is not. */
   on<K extends keyof QuorumNodeEvents>(name: K, listener: (event: QuorumNodeEvents[K]) => void): () => void {
     if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
-    return this.face.on(name, listener);
+    const output = CORE_EVENTS.get(name);
+    if (output === undefined) return this.face.on(name, listener);
+    return this.face.on(output, (event) => listener({ ...event, type: name } as QuorumNodeEvents[K]));
   }
 
   /** Resolves once the node takes more requests after it was `busy`, or has ended. */
-  room(): Promise<void> {
+  waitForCapacity(): Promise<void> {
     return this.driver.room();
+  }
+
+  /** @deprecated Use {@link QuorumNode.waitForCapacity}. */
+  room(): Promise<void> {
+    return this.waitForCapacity();
   }
 
   /** Ends the node, with its transport and storage. Calls that wait are answered `unknown`. `abandon` waits for no disk. */
   close(options: CloseOptions = {}): Promise<void> {
+    // The driver rejects a value that is not an options object.
+    if (typeof options === 'object' && options !== null && !Array.isArray(options))
+      resolveOptions('QuorumNode.close', options, { abandon: true });
     return this.driver.close(options);
   }
 
@@ -312,11 +354,11 @@ export class QuorumNode {
   }
 
   private async read(key: string, options: GetOptions): Promise<Found> {
-    const r = this.countOf('r', key, optionsOf(options).r);
+    const r = withOptions('QuorumNode.get', options, GET_OPTION_NAMES, ({ r }) => this.countOf('r', key, r));
     return (await this.driver.ask((ref) => ({ type: 'get', ref, key, r }), asked(options))) as Found;
   }
 
-  private partsOf(key: string, rule: MergingRule): Parts {
+  private partsOf(key: string, rule: CrdtType): Parts {
     this.checkKey(key, rule);
     return {
       read: (options = {}) => this.read(key, options),
@@ -326,7 +368,7 @@ export class QuorumNode {
   }
 
   /** Values that merge by themselves are read and changed by their parts. */
-  private checkKey(key: string, expected: MergingRule | null): void {
+  private checkKey(key: string, expected: CrdtType | null): void {
     checkText('key', key, MAX_KEY_BYTES);
     const rule = ruleOf(this.core.state.placement, key);
     if ((isMerging(rule) ? rule : null) !== expected)
@@ -334,15 +376,18 @@ export class QuorumNode {
   }
 
   private async write(key: string, value: Uint8Array | null, options: PutOptions): Promise<PutResult> {
-    const { valueBytes } = this.core.state.settings;
-    if (value !== null && value.length > valueBytes)
-      throw outOfRange('value', `at most ${valueBytes} bytes`, value.length);
-    const { context, standIns = false, timeMs = this.wallNow() } = optionsOf(options);
+    const { maxValueBytes } = this.core.state.settings;
+    if (value !== null && value.length > maxValueBytes)
+      throw outOfRange('value', `at most ${maxValueBytes} bytes`, value.length);
+    const { context, standIns, timeMs } = withOptions('QuorumNode.put', options, PUT_OPTION_NAMES, (resolved) => {
+      const { context, sloppyQuorum = false, timestampMs = this.wallNow() } = resolved;
+      if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
+      if (typeof timestampMs !== 'number') throw wrongType('timestampMs', 'a number', timestampMs);
+      if (!Number.isSafeInteger(timestampMs) || timestampMs < 0 || timestampMs > LAST_DATE_MS)
+        throw outOfRange('timestampMs', `milliseconds since 1970, at most ${LAST_DATE_MS}`, timestampMs);
+      return { context, standIns: sloppyQuorum, timeMs: timestampMs };
+    });
     const w = this.countOf('w', key, options.w);
-    if (typeof standIns !== 'boolean') throw wrongType('standIns', 'true or false', standIns);
-    if (typeof timeMs !== 'number') throw wrongType('timeMs', 'a number', timeMs);
-    if (!Number.isSafeInteger(timeMs) || timeMs < 0 || timeMs > LAST_DATE_MS)
-      throw outOfRange('timeMs', `ms since 1970, up to ${LAST_DATE_MS}`, timeMs);
     if (context !== undefined && !(context instanceof Uint8Array)) throw wrongType('context', 'a Uint8Array', context);
     const seen = context === undefined ? [] : decodeContext(key, context);
     const answer = await this.driver.ask(
@@ -370,6 +415,48 @@ export class QuorumNode {
   }
 }
 
+const OPTION_NAMES: OptionNames<QuorumNodeOptions> = {
+  ...NODE_OPTION_NAMES,
+  ...CLUSTER_OPTION_NAMES,
+  ...QUORUM_OPTION_NAMES,
+};
+const PUT_OPTION_NAMES: OptionNames<PutOptions> = { ...WRITE_OPTION_NAMES, timestampMs: true, timeMs: 'timestampMs' };
+const CHANGE_OPTION_NAMES: OptionNames<ChangeNodesOptions> = {
+  lost: true,
+  replacePending: true,
+  instead: 'replacePending',
+  signal: true,
+};
+
+/** Maps the name of a node event to the type of the core event behind it. */
+const CORE_EVENTS: ReadonlyMap<string, 'forgot' | 'ring' | 'conflict'> = /* @__PURE__ */ new Map([
+  ['dataLoss', 'forgot'],
+  ['ringChange', 'ring'],
+  ['membershipConflict', 'conflict'],
+] as const);
+
+/** Includes the node's own event names, so that the error for an unknown name lists them. */
+const EVENT_NAMES = [
+  'dataLoss',
+  'ringChange',
+  'membershipConflict',
+  'left',
+  'forgot',
+  'ring',
+  'conflict',
+] as QuorumEvent['type'][];
+
+/** Validates the options of a node, and returns its protocol and settings. */
+function configure(given: QuorumNodeOptions, how: 'bootstrap' | 'join' | 'restart') {
+  const protocol = quorumWithRefill(given);
+  const isListed = given.nodes.some(({ id }) => id === given.id);
+  if (how === 'bootstrap' && !isListed) throw outOfRange('id', `a node of ${JSON.stringify(given.cluster)}`, given.id);
+  if (how === 'bootstrap') checkNodesSuffice(given);
+  if (how === 'join' && isListed) throw outOfRange('nodes', 'the existing members, without the joining node', given.id);
+  const maxValueBytes = valueBytesFor(given);
+  return { protocol, options: { ...settingsOf(given), maxValueBytes } };
+}
+
 function notReadyReason(state: QuorumState): string | null {
   if (state.rings.standing === 'left') return 'the node has left the store';
   if (!isServing(state)) return 'the node waits to join the store';
@@ -383,10 +470,15 @@ const ringStatusOf = ({ rings, moving, conflicts }: QuorumState): RingStatus => 
   next: rings.next?.ids ?? null,
   nextMembers: rings.next?.members ?? null,
   step: STEPS[rings.step]!,
-  toMove: moving === null ? 0 : moving.tasks.length + moving.sent.size,
+  pendingTransfers: transfersOf(moving),
+  toMove: transfersOf(moving),
   conflicts: [...conflicts.values()],
+  membership: rings.standing,
   standing: rings.standing,
 });
+
+const transfersOf = (moving: QuorumState['moving']): number =>
+  moving === null ? 0 : moving.tasks.length + moving.sent.size;
 
 /** The last day of a `Date`. Stamps count on from there. */
 const LAST_DATE_MS = 8_640_000_000_000_000;
@@ -399,16 +491,20 @@ const HEAD_BYTES = 2_048;
  * and a record of the log all the same, and four of them one write: one that doesn't would end the node.
  */
 function valueBytesFor(given: QuorumNodeOptions): number {
-  const { valueBytes, transport, storage } = given;
+  const { maxValueBytes, transport, storage } = given;
   const n = checkCluster(given).mostCopies;
   const largest = Math.min(transport?.maxFrameBytes, storage?.maxRecordBytes, Math.floor(storage?.maxAppendBytes / 4));
   const most = Math.floor((largest - HEAD_BYTES - mostRecordBytes(1, 0)) / (2 * n));
-  if (Number.isNaN(most)) return valueBytes ?? 0; // the driver says what is missing
+  if (Number.isNaN(most)) return maxValueBytes ?? 0; // the driver says what is missing
   if (most < 1) throw outOfRange('transport and storage', 'frames and records of 128 KiB', `${largest} bytes`);
-  if (valueBytes === undefined) return Math.max(0, Math.min(most, withDefaults({}).valueBytes));
-  if (valueBytes > most)
-    throw outOfRange('valueBytes', `at most ${most}: 2n of them must fit a frame and a record of the log`, valueBytes);
-  return valueBytes;
+  if (maxValueBytes === undefined) return Math.max(0, Math.min(most, settingsOf({}).maxValueBytes));
+  if (maxValueBytes > most)
+    throw outOfRange(
+      'maxValueBytes',
+      `at most ${most}: 2n of them must fit a frame and a record of the log`,
+      maxValueBytes,
+    );
+  return maxValueBytes;
 }
 
 /** A store of keys is no log: there is nothing to apply. */
@@ -421,9 +517,6 @@ const NO_MACHINE: StateMachine = {
 };
 
 /** Whether the disk had the node's identity before this start. */
-const hasBegun = (core: CoreOf<QuorumWords>): boolean => (core as QuorumCore).state.hadBegun;
+const hasBegun = (core: CoreOf<QuorumTypes>): boolean => (core as QuorumCore).state.hadBegun;
 
 const asked = ({ signal }: AskOptions): AskOptions => (signal === undefined ? {} : { signal });
-
-const defined = <T extends object>(options: T): { [K in keyof T]: Exclude<T[K], undefined> } =>
-  Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as never;

@@ -1,4 +1,5 @@
 /** The requests of clients, and a node's answers. */
+import type { OptionNames } from '@dsys/codec';
 import type { AskOptions, Busy } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 
@@ -21,10 +22,25 @@ export interface PutOptions extends AskOptions {
    * Whether copies count that other nodes keep for replicas that are away. Then R + W > N promises nothing. Nobody stands in while
    * keys move to other nodes. Default false.
    */
+  readonly sloppyQuorum?: boolean;
+  /** @deprecated Use `sloppyQuorum`. */
   readonly standIns?: boolean;
   /** The time of the write, for keys of which the newest stays. Default: that of the node's wall clock. */
+  readonly timestampMs?: number;
+  /** @deprecated Use `timestampMs`. */
   readonly timeMs?: number;
 }
+
+export const GET_OPTION_NAMES: OptionNames<GetOptions> = { r: true, signal: true };
+
+/** The write options of a remote client, which cannot choose the timestamp. */
+export const WRITE_OPTION_NAMES: OptionNames<Omit<PutOptions, 'timestampMs' | 'timeMs'>> = {
+  w: true,
+  context: true,
+  sloppyQuorum: true,
+  standIns: 'sloppyQuorum',
+  signal: true,
+};
 
 /** The answer to a read. */
 export type GetResult =
@@ -59,6 +75,8 @@ export interface ChangeNodesOptions extends AskOptions {
    * Whether these nodes take the place of others that were to follow: to choose between two changes that contradict each other, or to give
    * one up. Impossible once all nodes know that change.
    */
+  readonly replacePending?: boolean;
+  /** @deprecated Use `replacePending`. */
   readonly instead?: boolean;
 }
 

@@ -1,5 +1,5 @@
 /** The disk of a new store's first node, made from a backup. */
-import { optionsOf, wrongType } from '@dsys/codec';
+import { resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
 import { inNewStore, type StoreBackup } from '../backup.js';
@@ -8,7 +8,7 @@ import { encodeRecords } from '../codec/records.js';
 import { firstRings } from '../ring-transition.js';
 
 /** A new store, and its only node. Others can join once it runs. */
-export interface StoreFounder {
+export interface RestoreTarget {
   /** Another name than that of the store that was backed up, so that nodes of the two never talk to each other. */
   readonly cluster: string;
   readonly member: QuorumMember;
@@ -16,12 +16,12 @@ export interface StoreFounder {
 
 /**
  * Writes a backup to an empty storage, as a store of its own. `QuorumNode.restart` goes on from there, with `nodes: [member]` and the `n`, `ranges`
- * and `valueBytes` of the old store. Rejects with `RangeError` for a storage that holds something and for the old name. After any failure nothing that
+ * and `maxValueBytes` of the old store. Rejects with `RangeError` for a storage that holds something and for the old name. After any failure nothing that
  * was written is of use: throw the storage away.
  */
-export async function foundStore(storage: Storage, founder: StoreFounder, backup: StoreBackup): Promise<void> {
+export async function restoreStore(storage: Storage, target: RestoreTarget, backup: StoreBackup): Promise<void> {
   if (!(backup?.records instanceof Map)) throw wrongType('backup', 'a StoreBackup', backup);
-  const { cluster, member } = optionsOf(founder);
+  const { cluster, member } = resolveOptions('restoreStore', target, { cluster: true, member: true });
   const placement = checkCluster({ cluster, nodes: [member] });
   checkNewDisk(storage, { cluster, old: backup.cluster });
   const { id } = placement.members[0]!;

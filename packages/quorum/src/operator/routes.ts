@@ -6,7 +6,7 @@
  *     GET  backup       the node's part of a backup             200
  *     POST nodes        { nodes, lost?, instead? }              200 when they are the store's nodes, and have their keys
  *
- * A refusal by the store is 409, 503 or 504, with `outcome` as `changeNodes` and `backup` have it.
+ * A refusal by the store is 409, 503 or 504, with `outcome` as `changeMembers` and `backup` have it.
  */
 import { wrongType } from '@dsys/codec';
 import type { Health } from '@dsys/core/driver';
@@ -27,6 +27,7 @@ import {
 } from '@dsys/core/operator';
 import type { QuorumMember } from '../cluster.js';
 import type { QuorumNode, QuorumStatus } from '../driver/quorum-node.js';
+import type { ChangeNodesOptions } from '../driver/requests.js';
 
 /** The answer to `GET status`: plain data, to which later releases may add. */
 export interface OperatorStatus
@@ -38,6 +39,8 @@ export interface OperatorStatus
     | 'boot'
     | 'keys'
     | 'hints'
+    | 'actorId'
+    | 'countsForLinearizable'
     | 'versionName'
     | 'isTrusted'
     | 'ring'
@@ -71,10 +74,10 @@ function routesOf(node: QuorumNode): Routes {
 }
 
 async function changeNodes(node: QuorumNode, question: Question): Promise<Reply> {
-  const { nodes, ...options } = await jsonOf(question);
+  const { nodes, lost, replacePending, instead } = await jsonOf(question);
   try {
-    const { signal } = question;
-    return outcomeReply(await node.changeNodes(nodes as readonly QuorumMember[], { ...options, signal }), ['changed']);
+    const options = { lost, replacePending, instead, signal: question.signal } as ChangeNodesOptions;
+    return outcomeReply(await node.changeMembers(nodes as readonly QuorumMember[], options), ['changed']);
   } catch (error) {
     if (error instanceof Error && (error as { code?: unknown }).code === 'bad-option')
       throw new BadRequest(400, error.message);
@@ -83,7 +86,7 @@ async function changeNodes(node: QuorumNode, question: Question): Promise<Reply>
 }
 
 function statusOf(node: QuorumNode): OperatorStatus {
-  const { id, cluster, state, boot, keys, hints, versionName, isTrusted, ring, outstanding, peers, troubles } =
+  const { id, cluster, state, boot, keys, hints, actorId, countsForLinearizable, ring, outstanding, peers, troubles } =
     node.status();
   return {
     kind: 'dsys-quorum-status',
@@ -94,8 +97,10 @@ function statusOf(node: QuorumNode): OperatorStatus {
     boot,
     keys,
     hints,
-    versionName,
-    isTrusted,
+    actorId,
+    versionName: actorId,
+    countsForLinearizable,
+    isTrusted: countsForLinearizable,
     ring,
     outstanding,
     peers,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { putting, removing } from '../../src/crdt.js';
 import { Hand } from '../harness.js';
 
-const QUICK = { collectMs: 1_000 };
+const QUICK = { tombstoneGcIntervalMs: 1_000 };
 const read = (hand, id) => hand.read(id, 'x', { r: 3 }).values;
 
 const isForgotten = (hand) => hand.copies('x').every((copy) => copy === null);
@@ -23,7 +23,10 @@ test('Q2: a deleted key is not forgotten while a replica is away that has its va
 });
 
 test('Q2: a deleted key is not forgotten while its value is kept for another node', () => {
-  const hand = new Hand({ nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) }, { ...QUICK, handOffMs: 50_000 });
+  const hand = new Hand(
+    { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) },
+    { ...QUICK, handoffIntervalMs: 50_000 },
+  );
   const [first, , away] = hand.home('x');
   hand.part(away);
   hand.put(first, 'x', 'one', { w: 3, standIns: true });
@@ -67,7 +70,7 @@ test('Q2: a message on its way does not bring a forgotten value back after a res
 
 test('Q2: a copy that a stand-in has offered twice does not bring a forgotten value back', () => {
   const nodes = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
-  const hand = new Hand({ nodes }, { ...QUICK, handOffMs: 10, compareMs: 50_000 });
+  const hand = new Hand({ nodes }, { ...QUICK, handoffIntervalMs: 10, antiEntropyIntervalMs: 50_000 });
   const [first, , away] = hand.home('x');
   const standIn = nodes.map(({ id }) => id).find((id) => !hand.home('x').includes(id));
   const wake = (id, ms) => {
@@ -102,7 +105,7 @@ test('Q2: a copy that a stand-in has offered twice does not bring a forgotten va
 
 test('Q2: a change on its way does not bring the elements back over which it was made', () => {
   const nodes = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
-  const hand = new Hand({ nodes, ranges: { '': 'set' } }, QUICK);
+  const hand = new Hand({ nodes, prefixes: { '': 'set' } }, QUICK);
   const [first] = hand.home('x');
   const outside = nodes.map(({ id }) => id).find((id) => !hand.home('x').includes(id));
   const put = (id, change) => hand.ask(id, { type: 'put', key: 'x', value: change, context: [], timeMs: 0, w: 3 });
@@ -139,7 +142,7 @@ test('Q1: what a node writes after it has forgotten a key is new to a replica th
 });
 
 test('Q2: the deletion of a linearizable key takes no later write with it, where a replica has not forgotten it', () => {
-  const hand = new Hand({ ranges: { '': 'linearizable' } }, QUICK);
+  const hand = new Hand({ prefixes: { '': 'linearizable' } }, QUICK);
   for (const text of ['one', 'two', null]) hand.write('n1', 'x', text);
   const { deliver } = hand;
   hand.deliver = function (which) {

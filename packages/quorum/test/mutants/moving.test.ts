@@ -72,7 +72,7 @@ test('Q1: a node takes no write of a key that it gets back, before it has its ow
 
 test('Q2: a deleted key is not forgotten while a node has its value that is to be a home', () => {
   const key = keyThat(FOUR, [...FOUR, 'n5'], 3, (before, after) => after.includes('n5') && before.includes('n1'));
-  const hand = new Hand({ nodes: asNodes(FOUR) }, { collectMs: 1_000, compareMs: 300 });
+  const hand = new Hand({ nodes: asNodes(FOUR) }, { tombstoneGcIntervalMs: 1_000, antiEntropyIntervalMs: 300 });
   hand.join('n5');
   hand.write('n1', key, 'one', { w: 3 });
   hand.change('n1', [...FOUR, 'n5']);

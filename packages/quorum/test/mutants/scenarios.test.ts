@@ -6,7 +6,7 @@ import { decode, Hand } from '../harness.js';
 import { MESSAGES } from '../samples.js';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };
-const LINEARIZABLE = { ranges: { '': 'linearizable' } };
+const LINEARIZABLE = { prefixes: { '': 'linearizable' } };
 
 test('Q1: what a node writes after it has lost its disk is new to all', () => {
   const hand = new Hand();
