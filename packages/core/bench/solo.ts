@@ -2,9 +2,9 @@
  * The least that runs: a log of one node that persists what is proposed, applies it once it is durable, and sends a
  * message back to whom it came from as long as it has hops left.
  */
-import type { Core, CoreOf, Input, Output, Protocol, Ref, Vocabulary } from '@dsys/core';
+import type { Core, CoreOf, Input, Output, Protocol, ProtocolTypes, Ref } from '@dsys/core';
 
-export interface SoloWords extends Vocabulary {
+export interface SoloWords extends ProtocolTypes {
   options: object;
   message: { readonly type: 'echo'; readonly hops: number };
   writes: readonly Uint8Array[];

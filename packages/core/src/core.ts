@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { Input } from './input.js';
 import type { Output } from './output.js';
-import type { Vocabulary } from './protocol-types.js';
+import type { ProtocolTypes } from './protocol-types.js';
 
 /**
  * A protocol as a value and a function:
@@ -33,6 +33,9 @@ export interface Core<In, Out> {
    * Decided entries that the core gives out only once the state machine has applied more, and their bytes. The driver counts them as lag:
    * its node is busy, and not ready, when there are too many. `null`, or no such method: there are none.
    */
+  applyBacklog?(): { readonly entries: number; readonly bytes: number } | null;
+
+  /** @deprecated Use `applyBacklog`. If a core has both methods, only this one is called. */
   heldBack?(): { readonly entries: number; readonly bytes: number } | null;
 
   /** The same state, to be changed apart. Cheap: entries and messages are immutable and shared. */
@@ -50,4 +53,4 @@ export interface Core<In, Out> {
 export type Rename = (id: NodeId) => NodeId;
 
 /** The core of a protocol with these words. */
-export type CoreOf<V extends Vocabulary> = Core<Input<V>, Output<V>>;
+export type CoreOf<V extends ProtocolTypes> = Core<Input<V>, Output<V>>;

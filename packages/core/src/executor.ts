@@ -22,11 +22,11 @@ import type { Input } from './input.js';
 import type { Output } from './output.js';
 import { PersistQueue } from './persist-queue.js';
 import type { Protocol } from './protocol.js';
-import type { Vocabulary } from './protocol-types.js';
+import type { ProtocolTypes } from './protocol-types.js';
 import { SnapshotPins } from './snapshot-pins.js';
 
 /** How a node is started. */
-export interface ExecutorOptions<V extends Vocabulary> {
+export interface ExecutorOptions<V extends ProtocolTypes> {
   readonly protocol: Protocol<V>;
   readonly core: CoreOf<V>;
   readonly host: Host<V>;
@@ -38,7 +38,7 @@ export interface ExecutorOptions<V extends Vocabulary> {
 }
 
 /** See the top of `executor.ts`. */
-export class Executor<V extends Vocabulary> {
+export class Executor<V extends ProtocolTypes> {
   readonly core: CoreOf<V>;
   private readonly protocol: Protocol<V>;
   private readonly host: Host<V>;
@@ -208,7 +208,7 @@ export class Executor<V extends Vocabulary> {
   /** Entries, and their bytes, that the state machine has not finished: those in its hands, and those that the core holds back, are among them. */
   get lag(): { readonly entries: number; readonly bytes: number } {
     const given = this.applies.lag();
-    const held = this.core.heldBack?.() ?? null;
+    const held = (this.core.heldBack ?? this.core.applyBacklog)?.call(this.core) ?? null;
     return held === null ? given : { entries: given.entries + held.entries, bytes: given.bytes + held.bytes };
   }
 

@@ -3,10 +3,10 @@ import type { ApplyWork } from './apply-queue.js';
 import type { Input, Ref } from './input.js';
 import type { Answer, Output, Peer, ReadSnapshot, WriteSnapshot } from './output.js';
 import type { Flush } from './persist-queue.js';
-import type { Vocabulary } from './protocol-types.js';
+import type { ProtocolTypes } from './protocol-types.js';
 
 /** The executor's calls to its driver. Each begins a piece of work and returns; none calls back. */
-export interface Host<V extends Vocabulary> {
+export interface Host<V extends ProtocolTypes> {
   /** Send this message to each of the nodes, encoded once. The executor never learns whether it arrives. */
   send(to: NodeId | readonly NodeId[], message: V['message'], lane: Lane): void;
   /** Append these records, then call `flushed`, `refused` or `failed`. */

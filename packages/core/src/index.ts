@@ -8,12 +8,18 @@
  */
 export type { ApplyWork } from './apply-queue.js';
 export type { Core, CoreOf, Rename } from './core.js';
+export { type BeginsRecovery, inOneGo, inPieces, OtherLog, type Vocabulary } from './deprecated.js';
 export { Executor, type ExecutorOptions } from './executor.js';
 export type { ExecutorLimits, Host } from './host.js';
 export { type Identity, isSameIdentity, readIdentity, WrongDisk, writeIdentity } from './identity.js';
-export { type BeginsRecovery, inOneGo, inPieces, type Recovering } from './incremental-recovery.js';
+export {
+  incrementalRecovery,
+  type Recovering,
+  type RecoveryGenerator,
+  runToCompletion,
+} from './incremental-recovery.js';
 export type { Command, CommonInput, Input, Ref } from './input.js';
-export { OtherLog } from './other-log.js';
+export { WrongProtocolLog } from './other-log.js';
 export type {
   Answer,
   Answered,
@@ -35,7 +41,7 @@ export type {
 } from './output.js';
 export type { Flush } from './persist-queue.js';
 export type { Protocol, Recovered, Recovery } from './protocol.js';
-export type { Vocabulary } from './protocol-types.js';
+export type { ProtocolTypes } from './protocol-types.js';
 export { below, between, chance, nextUint32, pick, type Random, seededRandom, shuffle, split, unit } from './random.js';
 export type { StateMachine } from './state-machine.js';
 export { type Misplaced, StorageOutOfOrder } from './storage-out-of-order.js';

@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { Position, SnapshotInfo } from '@dsys/wal';
 import type { Entry } from './output.js';
-import type { Vocabulary } from './protocol-types.js';
+import type { ProtocolTypes } from './protocol-types.js';
 
 /**
  * Ties an answer to its request. The driver gives refs out, counting from 1 in each boot; a core only hands them back.
@@ -14,7 +14,7 @@ export interface Command {
   readonly bytes: Uint8Array;
 }
 
-/** Everything that can happen to any core. Protocols add their own (`Vocabulary.input`). */
+/** Everything that can happen to any core. Protocols add their own (`ProtocolTypes.input`). */
 export type CommonInput<Message> =
   /** A message of a peer, decoded, and verified where the protocol signs. */
   | { readonly type: 'receive'; readonly from: NodeId; readonly message: Message }
@@ -66,4 +66,4 @@ export type CommonInput<Message> =
     };
 
 /** The inputs of a protocol with these words. */
-export type Input<V extends Vocabulary> = CommonInput<V['message']> | V['input'];
+export type Input<V extends ProtocolTypes> = CommonInput<V['message']> | V['input'];

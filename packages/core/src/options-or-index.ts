@@ -1,9 +1,19 @@
-import { optionsOf } from '@dsys/codec';
+import { type OptionNames, requireOptions, resolveOptions } from '@dsys/codec';
 
 /**
  * The options that follow an item, checked. An index in their place counts as no options, since
  * `machines.map(withSessions)` hands each index on.
  */
 export function optionsOrIndex<T extends object>(options: T): T {
-  return typeof options === 'number' ? ({} as T) : optionsOf(options);
+  return typeof options === 'number' ? ({} as T) : requireOptions(options);
+}
+
+/** Warns about each option that is not in `names`. Ignores a value that is not an options object: the caller validates it. */
+export function warnOfUnknownOptions<T extends object>(
+  caller: string,
+  options: T,
+  names: NoInfer<OptionNames<T>>,
+): void {
+  if (typeof options === 'object' && options !== null && !Array.isArray(options))
+    resolveOptions(caller, options, names);
 }

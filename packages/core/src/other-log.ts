@@ -2,7 +2,7 @@ import { DecodeError } from '@dsys/codec';
 import type { Position } from '@dsys/wal';
 
 /** A disk has records that this protocol doesn't write. Its code and fields are those of the `DecodeError`. */
-export class OtherLog extends DecodeError {
+export class WrongProtocolLog extends DecodeError {
   override readonly name: string = 'OtherLog';
 
   /** `writer` says whose log it should be: 'a Raft node'. */

@@ -1,7 +1,7 @@
 import type { Lane, NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import type { Ref } from './input.js';
-import type { Vocabulary } from './protocol-types.js';
+import type { ProtocolTypes } from './protocol-types.js';
 
 /** A decided command, at its place in the order. Immutable; protocols add fields of their own (a term, a slot's ballot). */
 export interface Entry {
@@ -135,10 +135,10 @@ export interface Unknown {
 }
 
 /** Every answer of a protocol with these words. */
-export type Answer<V extends Vocabulary> = Applied | Unknown | V['answer'];
+export type Answer<V extends ProtocolTypes> = Applied | Unknown | V['answer'];
 
 /** Everything a core of a protocol with these words can ask of the world. */
-export type Output<V extends Vocabulary> =
+export type Output<V extends ProtocolTypes> =
   | Send<V['message']>
   | Persist<V['writes']>
   | Apply

@@ -7,7 +7,7 @@
  *       answer: NotLeader | Superseded; event: RoleChanged; input: Read | ChangeMembers; entry: RaftEntry;
  *     }
  */
-export interface Vocabulary {
+export interface ProtocolTypes {
   /** The options from which a core is made: plain data. */
   options: object;
   /** The messages between nodes. */

@@ -2,7 +2,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Position, StoredRecord } from '@dsys/wal';
 import type { CoreOf, Rename } from './core.js';
 import type { Output } from './output.js';
-import type { Vocabulary } from './protocol-types.js';
+import type { ProtocolTypes } from './protocol-types.js';
 
 /** The past of a node, as its core learns it beside the records. */
 export interface Recovery {
@@ -29,7 +29,7 @@ export interface Recovery {
 }
 
 /** A core that has come back, and its first outputs: perhaps an `install` of its latest snapshot. */
-export interface Recovered<V extends Vocabulary> {
+export interface Recovered<V extends ProtocolTypes> {
   readonly core: CoreOf<V>;
   readonly outputs: Output<V>[];
 }
@@ -38,7 +38,7 @@ export interface Recovered<V extends Vocabulary> {
  * A protocol as its driver sees it, in a service and in the simulator alike: bytes out, bytes in, and how a core comes
  * back. All functions are pure.
  */
-export interface Protocol<V extends Vocabulary> {
+export interface Protocol<V extends ProtocolTypes> {
   /** The protocol's name in traces and metrics, such as `raft`. */
   readonly name: string;
   /** The core of a node with this past. On an empty disk `records` is empty. */

@@ -3,18 +3,18 @@ import { createServer, request } from 'node:http';
 import { connect } from 'node:net';
 import { codecLaws } from '@dsys/codec/testing';
 import {
-  decodeQuestion,
+  createClientHandler,
   decodeReply,
-  doorOf,
-  encodeQuestion,
+  decodeRequest,
   encodeReply,
-  lineOver,
+  encodeRequest,
   listenForClients,
   type NodeAnswer,
   type NodeForClients,
   openClient,
-  type Question,
   type Reply,
+  rpcTransport,
+  type WireRequest,
 } from '@dsys/core/clients';
 import { ManualClock } from '@dsys/core/driver';
 import { encodeResult, type SessionOptions, type SynchronousMachine, sessionMachine } from '@dsys/core/sessions';
@@ -91,7 +91,7 @@ async function serve(cluster: Cluster, ids = ['n1', 'n2', 'n3']): Promise<Record
 
 /** On a real clock it is patient: a busy machine may take seconds for one answer. */
 const client = (options: Parameters<typeof openClient>[0]) => {
-  const patient = options.clock === undefined && { tryMs: 300_000, patienceMs: 300_000 };
+  const patient = options.clock === undefined && { timeoutMs: 300_000, attemptTimeoutMs: 300_000 };
   const made = openClient({ ...patient, ...options });
   opened.push(made);
   return made;
@@ -100,8 +100,10 @@ const client = (options: Parameters<typeof openClient>[0]) => {
 /** A client of the same nodes without a network, on a clock that runs as fast as is looked at it. */
 function quick(cluster: Cluster, options: Partial<Parameters<typeof openClient>[0]> = {}) {
   const ids = ['n1', 'n2', 'n3'];
-  const doors = new Map(ids.map((id) => [id, doorOf(cluster.node(id), { query: () => bytes(cluster.words.join()) })]));
-  const line = lineOver({
+  const doors = new Map(
+    ids.map((id) => [id, createClientHandler(cluster.node(id), { query: () => bytes(cluster.words.join()) })]),
+  );
+  const transport = rpcTransport({
     request: (to, body, { signal }) =>
       Promise.race([
         doors.get(to)!(body, { signal }),
@@ -109,7 +111,7 @@ function quick(cluster: Cluster, options: Partial<Parameters<typeof openClient>[
       ]),
   });
   const clock = new ManualClock();
-  const one = client({ nodes: Object.fromEntries(ids.map((id) => [id, ''])), line, clock, ...options });
+  const one = client({ nodes: Object.fromEntries(ids.map((id) => [id, ''])), transport, clock, ...options });
   const during = async <T>(work: Promise<T>): Promise<T> => {
     let isDone = false;
     const done = work.finally(() => (isDone = true));
@@ -265,7 +267,7 @@ describe('a client', () => {
   test('opens one session for all that waited while no node led', async () => {
     const cluster = new Cluster();
     cluster.leader = null;
-    const { one, clock, during } = quick(cluster, { tryMs: 1000 });
+    const { one, clock, during } = quick(cluster, { timeoutMs: 1000 });
     const early = one.propose(bytes('early'));
     await during(new Promise<void>((resolve) => clock.wakeAfter(500, resolve)));
     const late = Array.from({ length: 20 }, (_, i) => one.propose(bytes(`${i}`)));
@@ -304,7 +306,7 @@ describe('a client', () => {
     await once(proxy, 'listening');
     opened.push(proxy);
     const { port } = proxy.address() as { port: number };
-    const one = client({ nodes: { n1: `http://127.0.0.1:${port}/` }, tryMs: 60_000 });
+    const one = client({ nodes: { n1: `http://127.0.0.1:${port}/` }, timeoutMs: 60_000 });
     expect(await one.propose(bytes('a'))).toEqual({ outcome: 'unknown', reason: 'enough' });
     expect(cluster.words).toEqual(['a']);
   });
@@ -319,7 +321,7 @@ describe('a client', () => {
         if (!isFirst) throw new TypeError('fetch failed', { cause });
         return new Response(encodeReply({ type: 'answered', bytes: encodeResult({ outcome: 'opened', session: 1 }) }));
       });
-      const { one, during } = quick(new Cluster(), { line: undefined, nodes: { n1: 'http://n1/' } });
+      const { one, during } = quick(new Cluster(), { transport: undefined, nodes: { n1: 'http://n1/' } });
       vi.unstubAllGlobals();
       expect((await during(one.propose(bytes('a')))).outcome).toBe(outcome);
     }
@@ -335,7 +337,7 @@ describe('a client', () => {
   test('refuses bad options by name', () => {
     expect(() => openClient({ nodes: {} })).toThrow('nodes must be one node or more');
     expect(() => openClient({ nodes: { n1: 7 as never } })).toThrow('nodes.n1 must be a URL');
-    expect(() => openClient({ nodes: { n1: 'x' }, tryMs: 0 })).toThrow('tryMs');
+    expect(() => openClient({ nodes: { n1: 'x' }, timeoutMs: 0 })).toThrow('timeoutMs');
     expect(() => openClient({ nodes: { n1: '127.0.0.1:8001' } })).toThrow('nodes.n1 must be a URL');
     expect(() => openClient({ nodes: { n1: 'localhost:8001' } })).toThrow('nodes.n1 must be a URL');
     expect(() => openClient({ nodes: { n1: 'http://[' } })).toThrow('nodes.n1 must be a URL');
@@ -343,7 +345,7 @@ describe('a client', () => {
 });
 
 describe('questions and replies', () => {
-  const questions: Question[] = [
+  const questions: WireRequest[] = [
     { type: 'propose', bytes: bytes('x') },
     { type: 'read', bytes: bytes('a longer one') },
   ];
@@ -355,7 +357,7 @@ describe('questions and replies', () => {
     { type: 'unknown' },
     { type: 'refused', reason: 'too-large' },
   ];
-  for (const law of codecLaws({ encode: encodeQuestion, decode: decodeQuestion, samples: questions, openEnded: true }))
+  for (const law of codecLaws({ encode: encodeRequest, decode: decodeRequest, samples: questions, openEnded: true }))
     test(`questions: ${law.name}`, law.check);
   for (const law of codecLaws({ encode: encodeReply, decode: decodeReply, samples: replies, openEnded: true }))
     test(`replies: ${law.name}`, law.check);
@@ -363,7 +365,7 @@ describe('questions and replies', () => {
   test('have bytes that stay', () => {
     const hex = (frame: Uint8Array): string => Buffer.from(frame).toString('hex');
     expect([
-      ...questions.map((each) => hex(encodeQuestion(each))),
+      ...questions.map((each) => hex(encodeRequest(each))),
       ...replies.map((each) => hex(encodeReply(each))),
     ]).toEqual([
       '010178',
@@ -415,14 +417,17 @@ describe('the door', () => {
   });
 
   test('of a node without queries says so', async () => {
-    const reply = await doorOf(new Cluster().node('n1'))(encodeQuestion({ type: 'read', bytes: bytes('x') }), {
-      signal: new AbortController().signal,
-    });
+    const reply = await createClientHandler(new Cluster().node('n1'))(
+      encodeRequest({ type: 'read', bytes: bytes('x') }),
+      {
+        signal: new AbortController().signal,
+      },
+    );
     expect(decodeReply(reply)).toEqual({ type: 'refused', reason: 'this node answers no queries' });
   });
 
   test('refuses what is too long, and what is no question', async () => {
-    const listener = await listenForClients({ node: new Cluster().node('n1'), questionBytes: 10 });
+    const listener = await listenForClients({ node: new Cluster().node('n1'), maxRequestBytes: 10 });
     opened.push(listener);
     expect(await post(listener.url, octets, new Uint8Array(13))).toEqual({
       status: 413,
@@ -479,7 +484,7 @@ describe('the door', () => {
     const pem = { cert: 'x', key: 'x' };
     for (const ca of [undefined, '', []])
       await expect(listenForClients({ node, tls: { ...pem, ca: ca as never } })).rejects.toThrow('tls.ca must be PEM');
-    for (const limit of ['questionBytes', 'maxOpen'])
+    for (const limit of ['maxRequestBytes', 'maxOpen'])
       await expect(listenForClients({ node, [limit]: Number.NaN })).rejects.toThrow(`${limit} must be`);
     for (const listen of ['[::]:0', '[::ffff:127.0.0.1]:0', '0:0', '127.0.0.1.example:0'])
       await expect(listenForClients({ node, listen })).rejects.toThrow('without tls or authorize');
@@ -488,11 +493,11 @@ describe('the door', () => {
   test('tells a client to come later in words that it can’t take for those of a proxy', async () => {
     const node: NodeForClients = { ...new Cluster().node('n1'), propose: () => new Promise(() => undefined) };
     const listener = await listenForClients({ node, maxOpen: 1, query: () => bytes('') });
-    const ask = (type: Question['type'], signal?: AbortSignal) =>
+    const ask = (type: WireRequest['type'], signal?: AbortSignal) =>
       fetch(listener.url, {
         method: 'POST',
         headers: octets,
-        body: encodeQuestion({ type, bytes: bytes('x') }),
+        body: encodeRequest({ type, bytes: bytes('x') }),
         signal,
       });
     const first = new AbortController();

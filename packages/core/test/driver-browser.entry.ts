@@ -1,10 +1,10 @@
 /** What the browser runs: two nodes that beat by their timers, over the memory network, and one that also keeps a log. */
-import type { CoreOf, Input, Output, Protocol, Vocabulary } from '@dsys/core';
+import type { CoreOf, Input, Output, Protocol, ProtocolTypes } from '@dsys/core';
 import { Driver } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 
-interface Words extends Vocabulary {
+interface Words extends ProtocolTypes {
   options: { readonly peer: string };
   message: number;
   writes: readonly Uint8Array[];

@@ -61,7 +61,7 @@ describe('the state machine', () => {
       ready: false,
       reasons: [{ code: 'lagging', detail: 'the state machine is 3 entries, 6 bytes behind' }],
     });
-    const room = one.driver.room();
+    const room = one.driver.waitForCapacity();
     one.notebook.release();
     await one.clock.settle();
     await room;

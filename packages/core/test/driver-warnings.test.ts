@@ -1,9 +1,9 @@
 /** What the transport can't mend is told; and a peer with two addresses is tried at both. */
-import type { Transport, Trouble } from '@dsys/transport';
+import type { Transport, TransportWarning } from '@dsys/transport';
 import { expect, test } from 'vitest';
 import { type Stage, stage } from './puppet.js';
 
-const lost = (peer: string, address: string): Trouble => ({
+const lost = (peer: string, address: string): TransportWarning => ({
   kind: 'unreachable',
   peer,
   address,
@@ -12,13 +12,13 @@ const lost = (peer: string, address: string): Trouble => ({
 });
 
 /** A transport that was told `new:1` for b and d, of whom the log has `old:1`; a hand says what troubles there are. */
-async function troubled(...before: readonly Trouble[]) {
+async function troubled(...before: readonly TransportWarning[]) {
   const first = await stage();
   first.driver.tell({ type: 'do', outputs: [{ type: 'persist', id: 1, writes: ['begun'] }] });
   await first.clock.settle();
   await first.driver.close();
   let troubles = [...before];
-  let tell: (trouble: Trouble) => void = () => undefined;
+  let tell: (trouble: TransportWarning) => void = () => undefined;
   const dialled: string[] = [];
   const transport = Object.assign(Object.create(first.network.join('x')) as Transport, {
     self: 'a',
@@ -40,7 +40,7 @@ async function troubled(...before: readonly Trouble[]) {
       puppet.first = [{ type: 'peers', peers }];
     },
   });
-  const begin = (trouble: Trouble): void => {
+  const begin = (trouble: TransportWarning): void => {
     troubles.push(trouble);
     tell(trouble);
   };
@@ -48,7 +48,7 @@ async function troubled(...before: readonly Trouble[]) {
 }
 
 test('a trouble is an event, a line of the log and a warning, and no reason to send requests elsewhere', async () => {
-  const certificate: Trouble = { kind: 'certificate', peer: 'a', expiresAt: 5, detail: 'It runs out' };
+  const certificate: TransportWarning = { kind: 'certificate', peer: 'a', expiresAt: 5, detail: 'It runs out' };
   const { driver, clock, lines, begin, end } = await troubled(certificate);
   const heard: string[] = [];
   driver.on('trouble', ({ kind, peer }) => heard.push(`${kind} ${peer}`));

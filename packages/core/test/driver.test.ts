@@ -383,7 +383,7 @@ describe('proposals', () => {
     expect(await driver.ask((ref) => ({ type: 'read', ref }))).toEqual({ outcome: 'busy' });
     expect(driver.health()).toMatchObject({ live: true, ready: false, reasons: [{ code: 'overloaded' }] });
     let hasRoom = false;
-    const room = driver.room().then(() => (hasRoom = true));
+    const room = driver.waitForCapacity().then(() => (hasRoom = true));
     await clock.settle();
     expect(hasRoom).toBe(false);
     storage.unhang();
@@ -408,7 +408,7 @@ describe('proposals', () => {
   test('find room once the protocol has some too', async () => {
     const { puppet, clock, driver } = await stage();
     let [isFree, hasRoom] = [false, false];
-    void driver.room(() => isFree).then(() => (hasRoom = true));
+    void driver.waitForCapacity(() => isFree).then(() => (hasRoom = true));
     await clock.settle();
     expect(hasRoom).toBe(false);
     puppet.play = () => {

@@ -1,4 +1,4 @@
-import { inPieces, type Protocol } from '@dsys/core';
+import { incrementalRecovery, type Protocol } from '@dsys/core';
 import { type Clock, ManualClock } from '@dsys/core/driver';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
@@ -18,7 +18,7 @@ function slow() {
       return () => undefined;
     },
   };
-  const recover = inPieces<PuppetWords>(function* (options, recovery, records) {
+  const recover = incrementalRecovery<PuppetWords>(function* (options, recovery, records) {
     for (let piece = 1; piece <= 10; piece++) {
       did.push(`${piece}`);
       at += 4;

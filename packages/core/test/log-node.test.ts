@@ -1,5 +1,12 @@
 /** The face over the smallest log: one node that only remembers. `tests/fixed-leader` has a whole protocol under it. */
-import { AlreadyBegun, type Beginning, beginLog, LogNode, ManualClock, NotBegun } from '@dsys/core/driver';
+import {
+  AlreadyInitialized,
+  LogNode,
+  ManualClock,
+  NotInitialized,
+  type StartOptions,
+  startLogDriver,
+} from '@dsys/core/driver';
 import { ClientSession, withSessions } from '@dsys/core/sessions';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
@@ -13,12 +20,18 @@ const stateMachine = {
   async restore() {},
 };
 
-async function begin(how: Beginning<KeeperWords>['how'], disk: MemoryDisk, given: object = {}) {
+async function begin(how: StartOptions<KeeperWords>['how'], disk: MemoryDisk, given: object = {}) {
   const clock = new ManualClock();
   const parts = { id: 'n1', transport: memoryNetwork().join('n1'), storage: openMemory(disk), clock, stateMachine };
-  const hasBegun: Beginning<KeeperWords>['hasBegun'] = (core) => !core.fingerprint(0).startsWith('[0,');
-  const beginning = { how, protocol: keeper, options: { fault: 'none' }, face: 'KeeperNode', hasBegun } as const;
-  const driver = await beginLog<KeeperWords>({ ...parts, ...given }, beginning).catch(async (error: unknown) => {
+  const isInitialized: StartOptions<KeeperWords>['isInitialized'] = (core) => !core.fingerprint(0).startsWith('[0,');
+  const beginning = {
+    how,
+    protocol: keeper,
+    options: { fault: 'none' },
+    className: 'KeeperNode',
+    isInitialized,
+  } as const;
+  const driver = await startLogDriver<KeeperWords>({ ...parts, ...given }, beginning).catch(async (error: unknown) => {
     await parts.storage.close(); // a refused disk stays the caller's
     throw error;
   });
@@ -27,7 +40,7 @@ async function begin(how: Beginning<KeeperWords>['how'], disk: MemoryDisk, given
 
 test('a disk is begun on once, and only gone on from where a node has begun', async () => {
   const disk = new MemoryDisk();
-  await expect(begin('restart', disk)).rejects.toThrow(NotBegun);
+  await expect(begin('restart', disk)).rejects.toThrow(NotInitialized);
   const { node, clock } = await begin('bootstrap', disk);
   const applied = node.propose(bytes('a'));
   await clock.settle();
@@ -35,7 +48,7 @@ test('a disk is begun on once, and only gone on from where a node has begun', as
   await node.close();
   for (const how of ['bootstrap', 'join'] as const) {
     const refused = await begin(how, disk).catch((error: unknown) => error);
-    expect(refused).toBeInstanceOf(AlreadyBegun);
+    expect(refused).toBeInstanceOf(AlreadyInitialized);
     expect(refused).toMatchObject({ code: 'already-begun', message: expect.stringContaining('KeeperNode.restart') });
   }
   await (await begin('restart', disk)).node.close();

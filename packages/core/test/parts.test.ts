@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { readParts, sealPart } from '../src/snapshots/index.js';
+import { encodeBackupPart, readParts } from '../src/snapshots/index.js';
 
 const FORMAT = { kind: 'test', version: 1, wrong: (what) => new Error(what) };
 
@@ -8,7 +8,7 @@ afterEach(() => vi.restoreAllMocks());
 test('a backup that comes in one chunk is copied a few times, and not once for each of its pieces', async () => {
   const pieces = [];
   const records = Array.from({ length: 100 }, (_, i) => new Uint8Array(50_000).fill(i));
-  for await (const piece of sealPart(FORMAT, records)) pieces.push(piece);
+  for await (const piece of encodeBackupPart(FORMAT, records)) pieces.push(piece);
   const all = Buffer.concat(pieces);
   let copied = 0;
   const { set } = Uint8Array.prototype;

@@ -1,5 +1,5 @@
 import { DecodeError } from '@dsys/codec';
-import type { CoreOf, Input, Output, Protocol, Recovery, Ref, StateMachine, Vocabulary } from '@dsys/core';
+import type { CoreOf, Input, Output, Protocol, ProtocolTypes, Recovery, Ref, StateMachine } from '@dsys/core';
 import {
   Driver,
   type DriverOptions,
@@ -13,7 +13,7 @@ import { type MemoryNetwork, memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, type MemoryStorage, openMemory, type StoredRecord } from '@dsys/wal';
 
 /** The words of a core that a test plays: messages and writes are text. */
-export interface PuppetWords extends Vocabulary {
+export interface PuppetWords extends ProtocolTypes {
   options: { readonly play: Play };
   message: string;
   writes: readonly string[];

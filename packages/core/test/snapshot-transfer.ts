@@ -15,7 +15,7 @@ export class Feeding {
   readonly digest: (() => chunks.Digest) | undefined;
 
   readonly sender: chunks.Sender & { snapshot: chunks.SnapshotHead; disk: MemorySnapshots } & chunks.Digester;
-  readonly peer: chunks.Fed = { sending: null, matchIndex: 0 };
+  readonly peer: chunks.PeerProgress = { sending: null, matchIndex: 0 };
   readonly receiver: chunks.Receiver = { receiving: null };
   readonly disk: MemorySnapshots = new MemorySnapshots();
   /** What the receiver has come to have, and how many chunks it took. */
@@ -70,10 +70,10 @@ export class Feeding {
     if ('snapshot' in message) {
       const { snapshot } = message;
       const options = { name: () => `received-${++this.names}`, ...(this.digest && { digest: this.digest }) };
-      this.perform((out) => this.answer(snapshot, chunks.takeChunk(this.receiver, message, options, out)));
+      this.perform((out) => this.answer(snapshot, chunks.receiveChunk(this.receiver, message, options, out)));
     } else
       this.perform((out) => {
-        if (chunks.goOnSending(this.sender, this.peer, message, OPTIONS, this.now, out)) this.peer.sending = null;
+        if (chunks.continueSending(this.sender, this.peer, message, OPTIONS, this.now, out)) this.peer.sending = null;
       });
   }
 
@@ -103,7 +103,7 @@ export class Feeding {
     const { sender, peer } = this;
     if (sender.digesting !== null)
       return this.perform((out) => {
-        sender.snapshot = chunks.goOnDigesting(sender, read, 64, out) ?? sender.snapshot;
+        sender.snapshot = chunks.continueDigest(sender, read, 64, out) ?? sender.snapshot;
       });
     const sent = chunks.chunkRead(sender, [['n2', peer]], read, this.now);
     if (sent !== null) this.wire.push({ term: 2, snapshot: sent.point, ...read });

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test, vi } from 'vitest';
-import { type Keeper, removeOutdated, sha256, snapshotTaken, takeSnapshot } from '../src/snapshots/index.js';
+import { removeOutdated, type SnapshotState, sha256, snapshotTaken, takeSnapshot } from '../src/snapshots/index.js';
 import { Feeding, RETRY_MS } from './snapshot-transfer.js';
 
 const BYTES = Uint8Array.from({ length: 1_000 }, (_, i) => i * 7);
@@ -114,7 +114,7 @@ describe('a snapshot of a liar', () => {
 
 test('a snapshot that was taken gives way to a newer one, and stays while a peer is fed from it (R37)', () => {
   const outputs: unknown[] = [];
-  const keeper: Keeper = { snapshot: null, outdated: [], taking: null };
+  const keeper: SnapshotState = { snapshot: null, outdated: [], taking: null };
   const take = (name: string, index: number): string => {
     takeSnapshot(keeper, { name, index, term: 1 }, outputs);
     return snapshotTaken(keeper, { name, info: { name, bytes: 1, checksum: name, damaged: false } }, outputs);

@@ -6,17 +6,17 @@
  *                          ▲                          │ elsewhere, later, lost, silent
  *                          └──── the same bytes ◄──── pause, next node
  */
-import { isDecodeError, optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { isDecodeError, type OptionNames, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 import { checkSignal } from '../driver/admission.js';
 import { type Clock, systemClock } from '../driver/clock.js';
-import { optionsOrIndex } from '../options-or-index.js';
+import { optionsOrIndex, warnOfUnknownOptions } from '../options-or-index.js';
 import { ClientSession } from '../sessions/client-session.js';
 import { encodeCommand } from '../sessions/commands.js';
 import { decodeResult, type SessionResult } from '../sessions/results.js';
-import { type ClientCredentials, fetchLine, tlsLine } from './http.js';
+import { type ClientCredentials, fetchTransport, tlsTransport } from './http.js';
 import { Nodes } from './nodes.js';
-import type { Heard, Line } from './transport.js';
-import { decodeReply, encodeQuestion, type Question, type Reply } from './wire-format.js';
+import { type AttemptResult, type ClientTransport, customTransport, type Line } from './transport.js';
+import { decodeReply, encodeRequest, type Reply, type WireRequest } from './wire-format.js';
 
 /** How a client is opened. */
 export interface ClientOptions {
@@ -24,18 +24,24 @@ export interface ClientOptions {
   readonly nodes: Readonly<Record<string, string>>;
   /** The client's certificate, for nodes that serve clients over mutual TLS. */
   readonly tls?: ClientCredentials;
-  /** Another way to the nodes: `lineOver(requestReply(…))`. Default: HTTP to their URLs. */
-  readonly line?: Line;
+  /** Another way to the nodes: `rpcTransport(requestReply(…))`. Default: HTTP to their URLs. */
+  readonly transport?: ClientTransport | Line;
   /** How long the client tries a request, in milliseconds. Default 10,000. */
-  readonly tryMs?: number;
+  readonly timeoutMs?: number;
   /** How long the client waits for one node before it asks another, in milliseconds. Default 2,000. */
-  readonly patienceMs?: number;
+  readonly attemptTimeoutMs?: number;
   /** Default: the runtime's. */
   readonly clock?: Clock;
+  /** @deprecated Use `transport`. */
+  readonly line?: Line;
+  /** @deprecated Use `timeoutMs`. */
+  readonly tryMs?: number;
+  /** @deprecated Use `attemptTimeoutMs`. */
+  readonly patienceMs?: number;
 }
 
 /** The outcome of a command. */
-export type Proposed =
+export type ProposeResult =
   /** The command was applied once; `answer` is the state machine's result. */
   | { readonly outcome: 'applied'; readonly answer: Uint8Array }
   /** The command was not applied, and never will be. */
@@ -44,7 +50,7 @@ export type Proposed =
   | { readonly outcome: 'unknown'; readonly reason: string };
 
 /** The outcome of a query. A query changes nothing, so it can be asked again. */
-export type Read =
+export type QueryResult =
   | { readonly outcome: 'answered'; readonly answer: Uint8Array }
   | { readonly outcome: 'failed'; readonly reason: string };
 
@@ -71,7 +77,7 @@ interface Command {
   readonly bytes: Uint8Array;
 }
 
-type Failed = Extract<Proposed, { outcome: 'failed' }>;
+type Failed = Extract<ProposeResult, { outcome: 'failed' }>;
 
 /** The nodes have not applied the command, and another number or another session may help. */
 interface Renumber {
@@ -80,7 +86,7 @@ interface Renumber {
 }
 
 /** A node's reply to one attempt, or why there was none. */
-type Attempt = Reply | Exclude<Heard, { type: 'reply' }>;
+type Attempt = Reply | Exclude<AttemptResult, { type: 'reply' }>;
 
 /** Most commands of a session that wait for an answer. By default the nodes remember a few more answers than this. */
 const WINDOW = 1000;
@@ -91,44 +97,68 @@ const WINDOW = 1000;
  */
 const FIRST_SEQUENCES = 2 ** 48;
 
+const OPTION_NAMES: OptionNames<ClientOptions> = {
+  nodes: true,
+  tls: true,
+  transport: true,
+  timeoutMs: true,
+  attemptTimeoutMs: true,
+  clock: true,
+  line: 'transport',
+  tryMs: 'timeoutMs',
+  patienceMs: 'attemptTimeoutMs',
+};
+
 /** Opens a client. Nothing is sent before the first request. Throws `TypeError` or `RangeError` naming a bad option. */
 export function openClient(options: ClientOptions): Client {
-  return new Client(optionsOf(options));
+  return new Client(requireOptions(options));
 }
 
 /** Use `openClient`. */
 export class Client {
   private readonly nodes: Nodes;
-  private readonly line: Line;
+  private readonly transport: ClientTransport;
   private readonly clock: Clock;
-  private readonly tryMs: number;
-  private readonly patienceMs: number;
+  private readonly timeoutMs: number;
+  private readonly attemptTimeoutMs: number;
   private session: Opening | null = null;
   /** Why the last attempt to open a session failed. */
-  private trouble = '';
+  private openFailure = '';
   /** Requests that wait for room in the session. */
   private readonly waiting = new Set<() => void>();
   /** Ends each request that is under way. */
   private readonly requests = new Set<() => void>();
   private isClosed = false;
 
-  constructor({ nodes, tls, line, tryMs = 10_000, patienceMs = 2_000, clock = systemClock() }: ClientOptions) {
-    for (const [option, value] of Object.entries({ tryMs, patienceMs }))
-      if (!(value > 0)) throw outOfRange(option, 'more than 0 ms', value);
-    if ((line ?? null) !== null && typeof line?.ask !== 'function') throw wrongType('line', 'an object with ask', line);
+  constructor(options: ClientOptions) {
+    const resolved = resolveOptions('openClient', options, OPTION_NAMES, {
+      suggestions: { endpoints: 'nodes', urls: 'nodes' },
+    });
+    const { nodes, tls, timeoutMs = 10_000, attemptTimeoutMs = 2_000, clock = systemClock() } = resolved;
+    for (const [name, alias, value] of [
+      ['timeoutMs', 'tryMs', timeoutMs],
+      ['attemptTimeoutMs', 'patienceMs', attemptTimeoutMs],
+    ] as const)
+      if (!(value > 0))
+        throw Object.assign(outOfRange(name, 'more than 0 ms', value), {
+          option: options[alias] === undefined ? name : alias,
+        });
+    const custom = customTransport(options);
     if (typeof clock?.wakeAfter !== 'function') throw wrongType('clock', 'a clock', clock);
-    this.line = line ?? (tls === undefined ? fetchLine() : tlsLine(tls));
-    this.nodes = new Nodes(nodes, this.line.isAuthenticated);
-    if (line === undefined) checkUrls(nodes, tls === undefined ? /^https?:\/\/[^/]/i : /^https:\/\/[^/]/i);
-    this.tryMs = tryMs;
-    this.patienceMs = patienceMs;
+    this.transport = custom ?? (tls === undefined ? fetchTransport() : tlsTransport(tls));
+    this.nodes = new Nodes(nodes, this.transport.isAuthenticated);
+    if (resolved.transport === undefined)
+      checkUrls(nodes, tls === undefined ? /^https?:\/\/[^/]/i : /^https:\/\/[^/]/i);
+    this.timeoutMs = timeoutMs;
+    this.attemptTimeoutMs = attemptTimeoutMs;
     this.clock = clock;
   }
 
   /** Has this command applied once. Needs `withSessions` round the nodes' state machines. */
-  async propose(payload: Uint8Array, options: RequestOptions = {}): Promise<Proposed> {
+  async propose(payload: Uint8Array, options: RequestOptions = {}): Promise<ProposeResult> {
     if (!(payload instanceof Uint8Array)) throw wrongType('payload', 'a Uint8Array', payload);
     const { signal } = optionsOrIndex(options);
+    warnOfUnknownOptions('Client', options, { signal: true });
     checkSignal(signal ?? undefined);
     return this.request(signal, async (over) => {
       for (let tries = 0; ; tries++) {
@@ -146,9 +176,10 @@ export class Client {
   }
 
   /** Asks the state machine a query. The answer reflects every command that was applied before. */
-  async read(query: Uint8Array, options: RequestOptions = {}): Promise<Read> {
+  async read(query: Uint8Array, options: RequestOptions = {}): Promise<QueryResult> {
     if (!(query instanceof Uint8Array)) throw wrongType('query', 'a Uint8Array', query);
     const { signal } = optionsOrIndex(options);
+    warnOfUnknownOptions('Client', options, { signal: true });
     checkSignal(signal ?? undefined);
     return this.request(signal, async (over) => {
       for (let tries = 0; ; tries++) {
@@ -164,15 +195,15 @@ export class Client {
   close(): void {
     this.isClosed = true;
     for (const end of this.requests) end();
-    this.line.close?.();
+    this.transport.close?.();
   }
 
-  /** Runs one request. `over` aborts with the caller's signal, when the client is closed, and after `tryMs`. */
+  /** Runs one request. `over` aborts with the caller's signal, when the client is closed, and after `timeoutMs`. */
   private async request<T>(signal: AbortSignal | undefined, run: (over: AbortSignal) => Promise<T>): Promise<T> {
     const ending = new AbortController();
     // The caller's own reason may be anything, and lines expect an error.
     const end = (): void => ending.abort(new Error(GIVEN_UP));
-    const cancel = this.clock.wakeAfter(this.tryMs, () => ending.abort(new Error('no node answered in time')));
+    const cancel = this.clock.wakeAfter(this.timeoutMs, () => ending.abort(new Error('no node answered in time')));
     this.requests.add(end);
     signal?.addEventListener('abort', end);
     if (signal?.aborted || this.isClosed) end();
@@ -186,7 +217,7 @@ export class Client {
   }
 
   /** Proposes the same bytes until their outcome is known, or time is up. */
-  private async repeat(command: Uint8Array, over: AbortSignal): Promise<Proposed | Renumber> {
+  private async repeat(command: Uint8Array, over: AbortSignal): Promise<ProposeResult | Renumber> {
     let mayHaveHappened = false;
     for (let tries = 0; ; tries++) {
       const attempt = await this.attempt({ type: 'propose', bytes: command }, over);
@@ -226,7 +257,7 @@ export class Client {
         await unless(over, new Promise<void>((resolve) => this.waiting.add((wake = resolve))));
         this.waiting.delete(wake);
       }
-      return { outcome: 'failed', reason: this.trouble || GIVEN_UP };
+      return { outcome: 'failed', reason: this.openFailure || GIVEN_UP };
     } finally {
       this.wakeNext();
     }
@@ -254,20 +285,20 @@ export class Client {
         const result = resultIn(attempt.bytes);
         if (result.outcome !== 'opened')
           throw new Error(`a session was to be opened, and the answer was ${result.outcome}`);
-        this.trouble = '';
+        this.openFailure = '';
         const firstSequence = 1 + Math.floor(Math.random() * FIRST_SEQUENCES);
         return { session: new ClientSession(result.session, { firstSequence }), lastSequence: firstSequence - 1 };
       }
-      this.trouble = reasonOf(attempt);
+      this.openFailure = reasonOf(attempt);
       if (attempt.type === 'refused') return { outcome: 'failed', reason: attempt.reason };
       if (!(await this.maybeAgain(tries, over))) return null;
     }
   }
 
   /** Asks the node that led last, once, and learns from its answer which is next. */
-  private async attempt(question: Question, over: AbortSignal): Promise<Attempt> {
+  private async attempt(question: WireRequest, over: AbortSignal): Promise<Attempt> {
     const { id, url } = this.nodes.next();
-    const heard = await this.ask(id, url, encodeQuestion(question), over);
+    const heard = await this.ask(id, url, encodeRequest(question), over);
     if (heard.type !== 'reply') {
       this.nodes.failed(id);
       return heard;
@@ -284,14 +315,16 @@ export class Client {
     return reply;
   }
 
-  private async ask(id: string, url: string, question: Uint8Array, over: AbortSignal): Promise<Heard> {
+  private async ask(id: string, url: string, question: Uint8Array, over: AbortSignal): Promise<AttemptResult> {
     if (over.aborted) return { type: 'unsent', reason: GIVEN_UP };
     const asking = new AbortController();
     const giveUp = (): void => asking.abort(over.reason);
-    const cancel = this.clock.wakeAfter(this.patienceMs, () => asking.abort(new Error(`${id} gave no answer in time`)));
+    const cancel = this.clock.wakeAfter(this.attemptTimeoutMs, () =>
+      asking.abort(new Error(`${id} gave no answer in time`)),
+    );
     over.addEventListener('abort', giveUp);
     try {
-      return await this.line.ask(id, url, question, asking.signal);
+      return await this.transport.request(id, url, question, asking.signal);
     } finally {
       cancel();
       over.removeEventListener('abort', giveUp);

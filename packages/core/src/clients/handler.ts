@@ -2,9 +2,9 @@
  * A node's door for clients: a question in bytes comes in, a reply in bytes goes out. Any carrier will do:
  * `listenForClients` brings them over HTTP, `requestReply` of `@dsys/transport` over WebSockets and message ports.
  */
-import { isDecodeError, outOfRange, wrongType } from '@dsys/codec';
+import { isDecodeError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { optionsOrIndex } from '../options-or-index.js';
-import { decodeQuestion, encodeReply, HEAD_BYTES, type Question, type Reply } from './wire-format.js';
+import { decodeRequest, encodeReply, HEAD_BYTES, type Reply, type WireRequest } from './wire-format.js';
 
 /** The part of a node that serves clients. `RaftNode` has it, and so has every other node that keeps a log. */
 export interface NodeForClients {
@@ -24,7 +24,7 @@ export interface NodeAnswer {
 }
 
 /** How a door answers questions, and how large they may be. */
-export interface DoorOptions {
+export interface ClientHandlerOptions {
   /** Answers a query from the node's own state machine, at once: with an `await` in it the answer may be older than the read. */
   readonly query?: (query: Uint8Array) => Uint8Array;
   /**
@@ -33,28 +33,49 @@ export interface DoorOptions {
    */
   readonly urlOf?: (id: string) => string | null;
   /** Largest command or query, in bytes. Default 1 MiB. */
+  readonly maxRequestBytes?: number;
+  /** @deprecated Use `maxRequestBytes`. */
   readonly questionBytes?: number;
 }
 
+/** The option names that `createClientHandler` and `listenForClients` share. */
+export const HANDLER_OPTION_NAMES = {
+  query: true,
+  urlOf: true,
+  maxRequestBytes: true,
+  questionBytes: 'maxRequestBytes',
+} as const;
+
 /** Answers one question. Never rejects, unless `query` or `urlOf` throws. */
-export type Door = (question: Uint8Array, context: { readonly signal: AbortSignal }) => Promise<Uint8Array>;
+export type ClientHandler = (question: Uint8Array, context: { readonly signal: AbortSignal }) => Promise<Uint8Array>;
 
 /** Makes the door of this node. */
-export function doorOf(node: NodeForClients, options: DoorOptions = {}): Door {
+export function createClientHandler(node: NodeForClients, options: ClientHandlerOptions = {}): ClientHandler {
+  const given = optionsOrIndex(options);
+  return handlerOf(node, resolveOptions('createClientHandler', given, HANDLER_OPTION_NAMES), given);
+}
+
+/** Creates the handler from options whose names are resolved. `original` holds the names that the user wrote, for errors. */
+export function handlerOf(
+  node: NodeForClients,
+  given: ClientHandlerOptions,
+  original: ClientHandlerOptions,
+): ClientHandler {
   if (typeof node?.propose !== 'function' || typeof node.read !== 'function')
     throw wrongType('node', 'a node with propose and read', node);
-  const given = optionsOrIndex(options);
-  const { questionBytes = 1 << 20 } = given;
-  if (!Number.isSafeInteger(questionBytes) || questionBytes < 1)
-    throw outOfRange('questionBytes', 'an integer from 1', questionBytes);
+  const { maxRequestBytes = 1 << 20 } = given;
+  if (!Number.isSafeInteger(maxRequestBytes) || maxRequestBytes < 1)
+    throw Object.assign(outOfRange('maxRequestBytes', 'an integer from 1', maxRequestBytes), {
+      option: original.questionBytes === undefined ? 'maxRequestBytes' : 'questionBytes',
+    });
   for (const [option, callback] of Object.entries({ query: given.query, urlOf: given.urlOf }))
     if ((callback ?? null) !== null && typeof callback !== 'function') throw wrongType(option, 'a function', callback);
   return async (frame, { signal }) => {
-    const most = questionBytes + HEAD_BYTES;
-    if (frame.length > most) return encodeReply(refused(`a question has at most ${questionBytes} bytes`));
-    let question: Question;
+    const most = maxRequestBytes + HEAD_BYTES;
+    if (frame.length > most) return encodeReply(refused(`a question has at most ${maxRequestBytes} bytes`));
+    let question: WireRequest;
     try {
-      question = decodeQuestion(frame);
+      question = decodeRequest(frame);
     } catch (error) {
       if (!isDecodeError(error)) throw error;
       return encodeReply(refused(error.message));
@@ -65,8 +86,8 @@ export function doorOf(node: NodeForClients, options: DoorOptions = {}): Door {
 
 async function answer(
   node: NodeForClients,
-  { type, bytes }: Question,
-  { query, urlOf }: DoorOptions,
+  { type, bytes }: WireRequest,
+  { query, urlOf }: ClientHandlerOptions,
   signal: AbortSignal,
 ): Promise<Reply> {
   if (type === 'read' && query === undefined) return refused('this node answers no queries');

@@ -4,9 +4,9 @@
  *
  *     connection ──► certificate, or authorize(request) ──► POST, octet-stream, bounded ──► door ──► 200 and the reply
  */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { readAtMost } from './body.js';
-import { type DoorOptions, doorOf, type NodeForClients } from './handler.js';
+import { type ClientHandlerOptions, HANDLER_OPTION_NAMES, handlerOf, type NodeForClients } from './handler.js';
 import { type ClientCredentials, CONTENT_TYPE, checkCredentials, nodeModule } from './http.js';
 import { encodeReply, HEAD_BYTES } from './wire-format.js';
 
@@ -18,7 +18,7 @@ export interface ClientRequest {
 }
 
 /** How a node listens for clients. */
-export interface ListenOptions extends DoorOptions {
+export interface ListenOptions extends ClientHandlerOptions {
   readonly node: NodeForClients;
   /** `host:port`; port 0 takes a free one. Default `127.0.0.1:0`. */
   readonly listen?: string;
@@ -54,7 +54,16 @@ const TEXT = { 'content-type': 'text/plain; charset=utf-8' };
  * Node's error where the address can't be had. Needs Node.
  */
 export async function listenForClients(options: ListenOptions): Promise<ClientListener> {
-  const { node, listen = '127.0.0.1:0', tls, authorize, maxOpen = 1024, questionBytes = 1 << 20 } = optionsOf(options);
+  const names = {
+    ...HANDLER_OPTION_NAMES,
+    node: true,
+    listen: true,
+    tls: true,
+    authorize: true,
+    maxOpen: true,
+  } as const;
+  const given = resolveOptions('listenForClients', options, names, { suggestions: { port: 'listen', host: 'listen' } });
+  const { node, listen = '127.0.0.1:0', tls, authorize, maxOpen = 1024, maxRequestBytes = 1 << 20 } = given;
   const { host, port } = parse(listen);
   const isOpenToOthers = tls === undefined && authorize === undefined;
   if (isOpenToOthers && !isLoopback(host))
@@ -66,7 +75,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   if (authorize !== undefined && typeof authorize !== 'function') throw wrongType('authorize', 'a function', authorize);
   if (tls !== undefined) checkCredentials(tls);
   if (!Number.isSafeInteger(maxOpen) || maxOpen < 1) throw outOfRange('maxOpen', 'an integer from 1', maxOpen);
-  const door = doorOf(node, options);
+  const handler = handlerOf(node, given, options);
   /** TCP connections. Under TLS some of them never get so far as to ask. */
   const sockets = new Set<Socket>();
   let open = 0;
@@ -96,8 +105,8 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     const { headers, socket } = request;
     if (authorize !== undefined && !(await authorize({ headers, address: socket.remoteAddress ?? '' })))
       return say(403, 'not let in');
-    const most = questionBytes + HEAD_BYTES;
-    const tooLong = `a question has at most ${questionBytes} bytes`;
+    const most = maxRequestBytes + HEAD_BYTES;
+    const tooLong = `a question has at most ${maxRequestBytes} bytes`;
     if (Number(headers['content-length'] ?? 0) > most) return say(413, tooLong);
     const reply = (bytes: Uint8Array): void =>
       void response.writeHead(200, { 'content-type': CONTENT_TYPE, 'content-length': `${bytes.length}` }).end(bytes);
@@ -113,7 +122,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
       if (left.signal.aborted) return;
       isAnswering = true;
       answering++;
-      reply(await door(question, { signal: left.signal }));
+      reply(await handler(question, { signal: left.signal }));
     } finally {
       open--;
     }

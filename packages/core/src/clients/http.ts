@@ -4,7 +4,7 @@
  */
 import { wrongType } from '@dsys/codec';
 import { readAtMost } from './body.js';
-import type { Heard, Line } from './transport.js';
+import type { AttemptResult, ClientTransport } from './transport.js';
 import { encodeReply } from './wire-format.js';
 
 /** A certificate with its key, and the authorities that its owner trusts: PEM, as text or bytes. */
@@ -39,10 +39,10 @@ type Fetch = (
  * A line over HTTP, for a client of another kind than `openClient` makes. With `tls` it shows a certificate, which needs Node.
  * Throws `TypeError` for credentials that are none.
  */
-export function lineOverHttp(tls?: ClientCredentials): Line {
-  if (tls === undefined) return fetchLine();
+export function httpTransport(tls?: ClientCredentials): ClientTransport {
+  if (tls === undefined) return fetchTransport();
   checkCredentials(tls);
-  return tlsLine(tls);
+  return tlsTransport(tls);
 }
 
 export function checkCredentials(tls: ClientCredentials): void {
@@ -51,11 +51,11 @@ export function checkCredentials(tls: ClientCredentials): void {
 }
 
 /** A line over `fetch`. */
-export function fetchLine(): Line {
+export function fetchTransport(): ClientTransport {
   const { fetch } = globalThis as unknown as { readonly fetch: Fetch };
   return {
     isAuthenticated: false,
-    async ask(_id, url, body, signal) {
+    async request(_id, url, body, signal) {
       const headers = { 'content-type': CONTENT_TYPE };
       try {
         const response = await fetch(url, { method: 'POST', headers, body, signal, redirect: 'error' });
@@ -68,12 +68,12 @@ export function fetchLine(): Line {
 }
 
 /** A line over TLS that shows the client's certificate. Needs Node, or a runtime that has its `node:https`. */
-export function tlsLine({ cert, key, ca }: ClientCredentials): Line {
+export function tlsTransport({ cert, key, ca }: ClientCredentials): ClientTransport {
   const { Agent, request } = nodeModule<Https>('node:https');
   const agent = new Agent({ keepAlive: true, cert, key, ca, minVersion: 'TLSv1.3' });
   return {
     isAuthenticated: true,
-    ask: (id, url, body, signal) =>
+    request: (id, url, body, signal) =>
       new Promise((resolve) => {
         const fail = (error: unknown): void => resolve(missed(error));
         const headers = { 'content-type': CONTENT_TYPE, 'content-length': `${body.length}` };
@@ -88,7 +88,7 @@ export function tlsLine({ cert, key, ca }: ClientCredentials): Line {
   };
 }
 
-function heard(status: number, bytes: Uint8Array): Heard {
+function heard(status: number, bytes: Uint8Array): AttemptResult {
   if (status === 200) return { type: 'reply', bytes };
   const reason = `HTTP ${status} ${new TextDecoder().decode(bytes.subarray(0, 200)).trim()}`;
   // A question that is too long is so for every node, and however often it is sent.
@@ -98,7 +98,7 @@ function heard(status: number, bytes: Uint8Array): Heard {
 }
 
 /** Only a connection that was never opened proves that the node has not seen the question. */
-function missed(error: unknown): Heard {
+function missed(error: unknown): AttemptResult {
   const { cause } = error as { readonly cause?: unknown };
   const { code, syscall = '' } = { ...(cause as Failure | undefined), ...(error as Failure) };
   const reason = [error, cause].flatMap((each) => (each instanceof Error ? [each.message] : [])).join(': ');

@@ -10,12 +10,39 @@ export {
   type Client,
   type ClientOptions,
   openClient,
-  type Proposed,
-  type Read,
+  type ProposeResult,
+  type QueryResult,
   type RequestOptions,
 } from './client.js';
-export { type Door, type DoorOptions, doorOf, type NodeAnswer, type NodeForClients } from './handler.js';
-export { type ClientCredentials, lineOverHttp } from './http.js';
+export {
+  type Calls,
+  type Door,
+  type DoorOptions,
+  decodeQuestion,
+  doorOf,
+  encodeQuestion,
+  type Heard,
+  lineOver,
+  lineOverHttp,
+  type Proposed,
+  type Question,
+  type Read,
+} from './deprecated.js';
+export {
+  type ClientHandler,
+  type ClientHandlerOptions,
+  createClientHandler,
+  type NodeAnswer,
+  type NodeForClients,
+} from './handler.js';
+export { type ClientCredentials, httpTransport } from './http.js';
 export { type ClientListener, type ClientRequest, type ListenOptions, listenForClients } from './http-server.js';
-export { type Calls, type Heard, type Line, lineOver } from './transport.js';
-export { decodeQuestion, decodeReply, encodeQuestion, encodeReply, type Question, type Reply } from './wire-format.js';
+export {
+  type AttemptResult,
+  type ClientTransport,
+  customTransport,
+  type Line,
+  type RpcClient,
+  rpcTransport,
+} from './transport.js';
+export { decodeReply, decodeRequest, encodeReply, encodeRequest, type Reply, type WireRequest } from './wire-format.js';

@@ -27,7 +27,7 @@ import {
 } from '@dsys/codec';
 
 /** A client's question to one node. */
-export interface Question {
+export interface WireRequest {
   /** `read` changes nothing; its bytes are a query that the node's service understands. */
   readonly type: 'propose' | 'read';
   readonly bytes: Uint8Array;
@@ -53,12 +53,12 @@ export const HEAD_BYTES = 2;
 const writerFor = /* @__PURE__ */ writers();
 
 /** A client's question as the payload of its frame. */
-export function encodeQuestion({ type, bytes }: Question): Uint8Array {
+export function encodeRequest({ type, bytes }: WireRequest): Uint8Array {
   return encodeBytes(QUESTIONS.indexOf(type) + 1, bytes);
 }
 
-/** Throws `DecodeError` for all that `encodeQuestion` doesn't give. */
-export function decodeQuestion(frame: Uint8Array): Question {
+/** Throws `DecodeError` for all that `encodeRequest` doesn't give. */
+export function decodeRequest(frame: Uint8Array): WireRequest {
   const reader = open(frame);
   const type = QUESTIONS[readU8(reader, 'kind') - 1];
   if (type === undefined) throw reader.invalid('kind', '1..2', frame[1]);

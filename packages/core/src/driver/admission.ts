@@ -4,7 +4,7 @@ import type { Outstanding } from './outstanding.js';
 
 /**
  * The node is at its limits: too many requests wait, or the state machine is too far behind. Nothing was proposed. Try
- * again later, or wait for `room()`.
+ * again later, or wait for `waitForCapacity()`.
  */
 export interface Busy {
   readonly outcome: 'busy';
@@ -14,13 +14,13 @@ export interface Busy {
 export const BUSY: Busy = { outcome: 'busy' };
 
 /** How something is asked. */
-export interface AskOptions {
+export interface CallOptions {
   /** An abort answers `unknown`: the request may take effect all the same. */
   readonly signal?: AbortSignal;
 }
 
 /** How an input of the protocol is asked. */
-export interface InputOptions extends AskOptions {
+export interface InputOptions extends CallOptions {
   /** The size of what it holds in memory until it is answered: it counts towards `limits.outstandingBytes`. Default 0. */
   readonly bytes?: number;
 }
@@ -71,7 +71,7 @@ export class Admission {
   }
 
   /** Resolves once half of each limit is free, and `isFree` says the same of the protocol's own limits. */
-  room(isFree: () => boolean): Promise<void> {
+  waitForCapacity(isFree: () => boolean): Promise<void> {
     if (this.hasRoom && isFree()) return Promise.resolve();
     return new Promise((resolve) => this.waiters.push({ resolve, isFree }));
   }
@@ -82,7 +82,7 @@ export class Admission {
     if (this.waiters.length > 0 && this.hasRoom) this.wake(({ isFree }) => isFree());
   }
 
-  /** The node has ended: all calls of `room` resolve. */
+  /** The node has ended: all calls of `waitForCapacity` resolve. */
   wakeAll(): void {
     this.wake(() => true);
   }

@@ -2,12 +2,12 @@
 import type { SnapshotInfo, SnapshotStore } from '@dsys/wal';
 import type { ApplyWork } from '../apply-queue.js';
 import type { Entry } from '../output.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import type { StateMachine } from '../state-machine.js';
 import { type Completion, completion } from './loop.js';
 
 /** The state machine, and the callbacks for its results. */
-export interface StateWorkOptions<V extends Vocabulary> {
+export interface StateWorkOptions<V extends ProtocolTypes> {
   readonly stateMachine: StateMachine;
   readonly snapshots: SnapshotStore;
   readonly post: (completion: Completion<V>) => void;
@@ -21,7 +21,7 @@ export interface StateWorkOptions<V extends Vocabulary> {
 }
 
 /** See the top of `apply-worker.ts`. */
-export class StateWork<V extends Vocabulary> {
+export class StateWork<V extends ProtocolTypes> {
   private readonly options: StateWorkOptions<V>;
   private readonly streams = new Set<Promise<void>>();
   private working: Promise<unknown> = Promise.resolve();

@@ -4,7 +4,7 @@ import type { NodeId } from '@dsys/transport';
  * Signs and verifies the frames of a protocol that needs it: `seal` comes behind the encoder, `open` before the
  * decoder. A frame that `open` refuses is never decoded, and no core ever sees it.
  */
-export interface Guard {
+export interface FrameAuthenticator {
   /**
    * Returns the bytes to decode, or null for a frame that is not what it claims. While a promise is open, later frames
    * of this peer wait.

@@ -2,17 +2,17 @@
  * A backup is a snapshot with everything that was decided when it was asked for. So it comes from the same machinery as any other
  * snapshot, and costs as much. Any node that answers reads can make it, which spares the leader.
  */
-import { optionsOf, wrongType } from '@dsys/codec';
+import { requireOptions, wrongType } from '@dsys/codec';
 import type { SnapshotStore } from '@dsys/wal';
 import type { SnapshotHead } from '../snapshots/snapshot-head.js';
-import type { AskOptions } from './admission.js';
+import type { CallOptions } from './admission.js';
 import type { ReadResult } from './log-node.js';
 
 /** The parts of a node that a backup needs. */
 export interface BackupParts<S extends SnapshotHead> {
   readonly node: {
     /** Resolves once the state machine has applied all that was chosen when this was asked. */
-    read(options: AskOptions): Promise<ReadResult>;
+    read(options: CallOptions): Promise<ReadResult>;
     /** Asks for a snapshot of what is applied. An event says what came of it. */
     takeSnapshot(): void;
     /** Hears of snapshots. The function that it returns ends that. */
@@ -46,9 +46,9 @@ export type LogBackup<S extends SnapshotHead> =
 /** Asks for everything that is decided now, and for a snapshot that has it. */
 export async function backUpLog<S extends SnapshotHead>(
   parts: BackupParts<S>,
-  options: AskOptions,
+  options: CallOptions,
 ): Promise<LogBackup<S>> {
-  const { node, newest, snapshots, headOf, ended } = optionsOf(parts);
+  const { node, newest, snapshots, headOf, ended } = requireOptions(parts);
   if (typeof node?.read !== 'function') throw wrongType('parts.node', 'a node that keeps a log', node);
   const read = await node.read(options);
   const { signal } = options;

@@ -1,19 +1,19 @@
 import { outOfRange, wrongType } from '@dsys/codec';
-import type { NodeId, Trouble } from '@dsys/transport';
+import type { NodeId, TransportWarning } from '@dsys/transport';
 import type { CloseOptions, Storage } from '@dsys/wal';
 import type { CoreOf } from '../core.js';
 import { Executor } from '../executor.js';
 import type { Host } from '../host.js';
-import { piecesOf } from '../incremental-recovery.js';
+import { recoveryGeneratorOf } from '../incremental-recovery.js';
 import type { Ref } from '../input.js';
 import { optionsOrIndex } from '../options-or-index.js';
 import type { Answer } from '../output.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import {
   Admission,
-  type AskOptions,
   BUSY,
   type Busy,
+  type CallOptions,
   checkedInput,
   checkSignal,
   type InputOptions,
@@ -39,7 +39,7 @@ import { Sender } from './sender.js';
 import { Ending } from './shutdown.js';
 import { SnapshotChunks } from './snapshot-chunks.js';
 import type { DriverStatus } from './status.js';
-import { TroubleWatch } from './transport-warnings.js';
+import { WarningWatcher } from './transport-warnings.js';
 import { GivingWay } from './yield.js';
 
 /**
@@ -51,7 +51,7 @@ import { GivingWay } from './yield.js';
  *
  * The `Executor` holds all rules of order; the driver decides when to call it. `Driver.start` gives a running driver.
  */
-export class Driver<V extends Vocabulary> {
+export class Driver<V extends ProtocolTypes> {
   readonly id: NodeId;
   /** Resolves when the node steps nothing any more: it was closed, or a part of it failed. */
   readonly ended: Promise<void>;
@@ -67,7 +67,7 @@ export class Driver<V extends Vocabulary> {
   private readonly work: StateWork<V>;
   private readonly ending: Ending;
   private readonly peers: Peers;
-  private readonly troubles: TroubleWatch;
+  private readonly warnings: WarningWatcher;
   private readonly host: Host<V>;
   private executor: Executor<V> | null = null;
   private stopReceiving: () => void = () => undefined;
@@ -80,7 +80,7 @@ export class Driver<V extends Vocabulary> {
    * the error of the storage or of `recover`, or with the signal's reason. Transport and storage are then as they were
    * handed in, and the caller must close them.
    */
-  static async start<V extends Vocabulary>(given: DriverOptions<V>): Promise<Driver<V>> {
+  static async start<V extends ProtocolTypes>(given: DriverOptions<V>): Promise<Driver<V>> {
     checkOptions(given);
     given.signal?.throwIfAborted();
     const clock = given.clock ?? systemClock();
@@ -160,8 +160,8 @@ export class Driver<V extends Vocabulary> {
       },
     });
     this.peers = new Peers(transport, observer.ofPeers);
-    const onTrouble = (trouble: Trouble) => observer.trouble(trouble);
-    this.troubles = new TroubleWatch({ transport, clock, peers: this.peers, onTrouble });
+    const onWarning = (warning: TransportWarning) => observer.warning(warning);
+    this.warnings = new WarningWatcher({ transport, clock, peers: this.peers, onWarning });
     const { flushes, work, outstanding, peers } = this;
     this.host = hostOf({ id, peers, sender, flushes, work, chunks, outstanding, observer });
     this.ending = new Ending({
@@ -181,7 +181,7 @@ export class Driver<V extends Vocabulary> {
    * load can be shed. Rejects with a `RangeError` for a command above `limits.commandBytes`, with `NodeClosed` or
    * `NodeFailed` when the node has ended before.
    */
-  propose(command: Uint8Array, options: AskOptions = {}): Promise<Answer<V> | Busy> {
+  propose(command: Uint8Array, options: CallOptions = {}): Promise<Answer<V> | Busy> {
     // An `async` function would cost each command a second promise, and its answer two microtasks.
     try {
       return this.letIn(command, options);
@@ -190,7 +190,7 @@ export class Driver<V extends Vocabulary> {
     }
   }
 
-  private letIn(command: Uint8Array, options: AskOptions): Promise<Answer<V> | Busy> {
+  private letIn(command: Uint8Array, options: CallOptions): Promise<Answer<V> | Busy> {
     this.refuseUnlessRunning();
     if (!(command instanceof Uint8Array)) throw wrongType('command', 'a Uint8Array', command);
     const { commandBytes } = this.limits;
@@ -238,9 +238,14 @@ export class Driver<V extends Vocabulary> {
    * Resolves once half of every limit that makes `propose` busy is free, or when the node has ended. A protocol with
    * limits of its own says by `isFree` whether half of them is free; it is asked at the end of each turn.
    */
-  room(isFree: () => boolean = () => true): Promise<void> {
+  waitForCapacity(isFree: () => boolean = () => true): Promise<void> {
     if (typeof isFree !== 'function') throw wrongType('isFree', 'a function', isFree);
-    return this.state === 'running' ? this.admission.room(isFree) : Promise.resolve();
+    return this.state === 'running' ? this.admission.waitForCapacity(isFree) : Promise.resolve();
+  }
+
+  /** @deprecated Use {@link Driver.waitForCapacity}. */
+  room(isFree?: () => boolean): Promise<void> {
+    return this.waitForCapacity(isFree);
   }
 
   /**
@@ -259,6 +264,7 @@ export class Driver<V extends Vocabulary> {
   /** Figures as of now. */
   status(): DriverStatus {
     const deadline = this.state === 'running' ? this.executor!.deadline() : null;
+    const warnings = this.warnings.list();
     return {
       id: this.id,
       state: this.state,
@@ -269,7 +275,8 @@ export class Driver<V extends Vocabulary> {
       flushingMs: this.flushes.flushingMs,
       waitingFrames: this.gate.waitingFrames,
       peers: this.peers.list(),
-      troubles: this.troubles.list(),
+      warnings,
+      troubles: warnings,
       counts: this.observer.counts,
       storage: this.storage.status(),
     };
@@ -286,7 +293,7 @@ export class Driver<V extends Vocabulary> {
       isLagging: this.admission.isLagging,
       isOverloaded: this.admission.isOverloaded,
       isTransportClosed: this.isTransportClosed,
-      troubles: this.troubles.list(),
+      warnings: this.warnings.list(),
       limits: this.limits,
     });
   }
@@ -325,7 +332,7 @@ export class Driver<V extends Vocabulary> {
       observer.log('error', 'durable records are lost, and peers have to fill them in', { first, last, reason });
     }
     const recovery = recoveryOf(id, storage, stateMachine, loaded);
-    const recovered = await givingWay.finish(piecesOf(protocol)(options, recovery, loaded.records));
+    const recovered = await givingWay.finish(recoveryGeneratorOf(protocol)(options, recovery, loaded.records));
     const now = loop.now();
     const { core, outputs } = recovered(now);
     // On an empty disk the protocol has its peers from the options, which are as new as the transport's.
@@ -338,7 +345,7 @@ export class Driver<V extends Vocabulary> {
       this.gate.arrive(from, frame);
     });
     loop.begin(this.executor, outputs, now, protocol.afterStandstill?.(options) ?? null);
-    this.troubles.begin();
+    this.warnings.begin();
     observer.log('info', 'the node has started', { boot: storage.boot, records: loaded.records.length });
   }
 
@@ -351,7 +358,7 @@ export class Driver<V extends Vocabulary> {
     }
     this.state = 'failed';
     this.executor?.failed(String(cause));
-    const inputs: readonly TimedInput<Vocabulary>[] = this.loop.inputs();
+    const inputs: readonly TimedInput<ProtocolTypes>[] = this.loop.inputs();
     const failure = new NodeFailed({ node: this.id, part, cause, inputs });
     this.failure = failure;
     this.halt();
@@ -367,7 +374,7 @@ export class Driver<V extends Vocabulary> {
   private halt(): void {
     this.observer.tellEarly();
     this.stopReceiving();
-    this.troubles.stop();
+    this.warnings.stop();
     this.gate.close();
     this.loop.stop();
     this.work.stop();

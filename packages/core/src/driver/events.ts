@@ -1,12 +1,12 @@
 import { wrongType } from '@dsys/codec';
-import type { NodeId, Trouble } from '@dsys/transport';
-import type { Vocabulary } from '../protocol-types.js';
+import type { NodeId, TransportWarning } from '@dsys/transport';
+import type { ProtocolTypes } from '../protocol-types.js';
 import type { NodeFailed } from './failure.js';
 import type { FrameFault } from './frames.js';
 import { callSafely } from './observe.js';
 
 /** The events of a driver, by name. */
-export interface DriverEvents<V extends Vocabulary> {
+export interface DriverEvents<V extends ProtocolTypes> {
   /** An event of the protocol. Events from its recovery are told at the beginning of the first turn. */
   readonly event: V['event'];
   /** A frame was dropped: `full` when too many wait, `unverified` or `malformed` when it was bad. */
@@ -15,7 +15,9 @@ export interface DriverEvents<V extends Vocabulary> {
    * The transport has found a fault that an operator should mend, or another reason for a known one. `health()` lists
    * the faults that last.
    */
-  readonly trouble: Trouble;
+  readonly warning: TransportWarning;
+  /** @deprecated Use `warning`. */
+  readonly trouble: TransportWarning;
   /** The disk had no room for a flush, or has room again. */
   readonly disk: { readonly state: 'full' | 'ok' };
   /** The node has stopped. With no listener the error is thrown, so that nobody overlooks it. */
@@ -24,15 +26,16 @@ export interface DriverEvents<V extends Vocabulary> {
   readonly closing: { readonly abandon: boolean };
 }
 
-type Listeners<V extends Vocabulary> = {
+type Listeners<V extends ProtocolTypes> = {
   [K in keyof DriverEvents<V>]: Set<{ readonly call: (event: DriverEvents<V>[K]) => void }>;
 };
 
 /** The listeners of each event. */
-export class Listening<V extends Vocabulary> {
+export class Listening<V extends ProtocolTypes> {
   private readonly listeners: Listeners<V> = {
     event: new Set(),
     rejected: new Set(),
+    warning: new Set(),
     trouble: new Set(),
     disk: new Set(),
     failed: new Set(),

@@ -1,12 +1,12 @@
 import type { NodeId } from '@dsys/transport';
 import type { Input } from '../input.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 
 /** The part of a node that failed. */
 export type FailedPart = 'core' | 'state-machine' | 'storage' | 'transport';
 
 /** An input and the time at which it was stepped. */
-export interface TimedInput<V extends Vocabulary> {
+export interface TimedInput<V extends ProtocolTypes> {
   readonly now: number;
   readonly input: Input<V>;
 }
@@ -16,7 +16,7 @@ export interface Failure {
   readonly node: NodeId;
   readonly part: FailedPart;
   readonly cause: unknown;
-  readonly inputs: readonly TimedInput<Vocabulary>[];
+  readonly inputs: readonly TimedInput<ProtocolTypes>[];
 }
 
 const WHAT_TO_DO: Record<FailedPart, string> = {
@@ -43,7 +43,7 @@ export class NodeFailed extends Error {
   readonly code = 'node-failed';
   readonly node: NodeId;
   readonly part: FailedPart;
-  readonly inputs: readonly TimedInput<Vocabulary>[];
+  readonly inputs: readonly TimedInput<ProtocolTypes>[];
 
   constructor({ node, part, cause, inputs }: Failure) {
     const said = cause instanceof Error ? cause.message : String(cause);
@@ -64,13 +64,13 @@ export class NodeClosed extends Error {
   }
 }
 
-type Applied = Extract<Input<Vocabulary>, { readonly type: 'applied' }>;
+type Applied = Extract<Input<ProtocolTypes>, { readonly type: 'applied' }>;
 
 /**
  * The last inputs of a node. Costs two writes an input. Only the newest `applied` keeps its results: the results of 64
  * batches would outlive the collector's young generation, and a replicated log makes them all the time.
  */
-export class LastInputs<V extends Vocabulary> {
+export class LastInputs<V extends ProtocolTypes> {
   private readonly inputs: (Input<V> | undefined)[];
   private readonly times: number[];
   private count = 0;

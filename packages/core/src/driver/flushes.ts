@@ -1,11 +1,11 @@
 import type { Appended, Storage } from '@dsys/wal';
 import type { Flush } from '../persist-queue.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import { codeOf } from './load.js';
 import { type Completion, completion } from './loop.js';
 
 /** The storage, and the callbacks for the results of flushes. */
-export interface FlushesOptions<V extends Vocabulary> {
+export interface FlushesOptions<V extends ProtocolTypes> {
   readonly storage: Storage;
   readonly now: () => number;
   readonly post: (completion: Completion<V>) => void;
@@ -17,7 +17,7 @@ export interface FlushesOptions<V extends Vocabulary> {
 }
 
 /** Carries flushes to the storage, one at a time, as the executor asks for them. */
-export class Flushes<V extends Vocabulary> {
+export class Flushes<V extends ProtocolTypes> {
   private readonly options: FlushesOptions<V>;
   private since: number | null = null;
 

@@ -11,7 +11,7 @@
  */
 import { isDecodeError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Guard } from './authenticator.js';
+import type { FrameAuthenticator } from './authenticator.js';
 
 /** Why a frame that arrived was dropped. */
 export type FrameFault = 'full' | 'unverified' | 'malformed';
@@ -19,7 +19,7 @@ export type FrameFault = 'full' | 'unverified' | 'malformed';
 /** The decoder, the limits and the callbacks of a gate. */
 export interface FrameGateOptions<Message> {
   readonly decode: (bytes: Uint8Array) => Message;
-  readonly guard: Guard | null;
+  readonly guard: FrameAuthenticator | null;
   readonly maxFrames: number;
   readonly maxBytes: number;
   readonly onMessage: (from: NodeId, message: Message) => void;
@@ -65,7 +65,7 @@ export class FrameGate<Message> {
     if (this.isClosed) return;
     if (!this.hasRoom(from, frame.length)) return onFault(from, 'full', null);
     if (guard === null) return this.decode(from, frame, frame.length);
-    let opened: ReturnType<Guard['open']>;
+    let opened: ReturnType<FrameAuthenticator['open']>;
     try {
       opened = guard.open(from, frame);
     } catch (error) {

@@ -1,4 +1,4 @@
-import type { Trouble } from '@dsys/transport';
+import type { TransportWarning } from '@dsys/transport';
 import type { StorageStatus } from '@dsys/wal';
 import type { Lag } from './admission.js';
 import type { CheckedLimits } from './limits.js';
@@ -30,7 +30,7 @@ export interface HealthReason {
 
 /** Something that the transport knows and can't mend. The node works all the same, so it is no reason to send requests elsewhere. */
 export interface HealthWarning {
-  readonly code: Trouble['kind'];
+  readonly code: TransportWarning['kind'];
   readonly detail: string;
 }
 
@@ -55,7 +55,7 @@ export interface Vitals {
   readonly isLagging: boolean;
   readonly isOverloaded: boolean;
   readonly isTransportClosed: boolean;
-  readonly troubles: readonly Trouble[];
+  readonly warnings: readonly TransportWarning[];
   readonly limits: CheckedLimits;
 }
 
@@ -80,6 +80,6 @@ export function healthOf(vitals: Vitals): Health {
     live: !reasons.some(({ code }) => DEADLY.includes(code)),
     ready: reasons.length === 0,
     reasons,
-    warnings: vitals.troubles.map(({ kind, detail: found }) => ({ code: kind, detail: found })),
+    warnings: vitals.warnings.map(({ kind, detail: found }) => ({ code: kind, detail: found })),
   };
 }

@@ -1,6 +1,6 @@
 import type { NodeId } from '@dsys/transport';
 import type { Host } from '../host.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import type { StateWork } from './apply-worker.js';
 import type { Flushes } from './flushes.js';
 import type { Observer } from './observer.js';
@@ -10,7 +10,7 @@ import type { Sender } from './sender.js';
 import type { SnapshotChunks } from './snapshot-chunks.js';
 
 /** The parts that carry out an executor's calls. */
-export interface HostParts<V extends Vocabulary> {
+export interface HostParts<V extends ProtocolTypes> {
   readonly id: NodeId;
   readonly peers: Peers;
   readonly sender: Sender<V['message']>;
@@ -22,7 +22,7 @@ export interface HostParts<V extends Vocabulary> {
 }
 
 /** The world, as the executor sees it. */
-export function hostOf<V extends Vocabulary>(parts: HostParts<V>): Host<V> {
+export function hostOf<V extends ProtocolTypes>(parts: HostParts<V>): Host<V> {
   const { id, peers, sender, flushes, work, chunks, outstanding, observer } = parts;
   return {
     send: (to, message, lane) => sender.send(to, message, lane),

@@ -9,10 +9,11 @@
  * @module
  */
 export type { StateMachine } from '../state-machine.js';
-export type { AskOptions, Busy, InputOptions, Lag } from './admission.js';
-export type { Guard } from './authenticator.js';
+export type { Busy, CallOptions, InputOptions, Lag } from './admission.js';
+export type { FrameAuthenticator } from './authenticator.js';
 export { type BackupParts, backUpLog, type LogBackup } from './backup.js';
 export { type Clock, systemClock } from './clock.js';
+export { AlreadyBegun, type AskOptions, type Beginning, beginLog, type Guard, NotBegun } from './deprecated.js';
 export { Driver } from './driver.js';
 export type { DriverEvents } from './events.js';
 export { type FailedPart, type Failure, NodeClosed, NodeFailed, type TimedInput } from './failure.js';
@@ -41,5 +42,11 @@ export type {
 export type { Log, LogField, LogLevel, Trace, TraceStep } from './observe.js';
 export { CALL_OPTION_NAMES, LOG_NODE_OPTION_NAMES, NODE_OPTION_NAMES } from './option-names.js';
 export type { DriverOptions } from './options.js';
-export { AlreadyBegun, type Beginning, beginLog, type LogNodeOptions, NotBegun } from './startup.js';
+export {
+  AlreadyInitialized,
+  type LogNodeOptions,
+  NotInitialized,
+  type StartOptions,
+  startLogDriver,
+} from './startup.js';
 export type { DriverStatus } from './status.js';

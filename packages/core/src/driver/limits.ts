@@ -1,6 +1,7 @@
 import { outOfRange } from '@dsys/codec';
 import type { Transport } from '@dsys/transport';
 import type { ExecutorLimits } from '../host.js';
+import { warnOfUnknownOptions } from '../options-or-index.js';
 
 /** Limits of a node's memory and patience. */
 export interface DriverLimits extends ExecutorLimits {
@@ -62,6 +63,21 @@ export function checkedLimits(
   storage: StorageLimits,
   { maxFrameBytes }: Pick<Transport, 'maxFrameBytes'>,
 ): CheckedLimits {
+  warnOfUnknownOptions('limits', limits, {
+    flushBytes: true,
+    applyEntries: true,
+    applyBytes: true,
+    commandBytes: true,
+    outstanding: true,
+    outstandingBytes: true,
+    lagEntries: true,
+    lagBytes: true,
+    inboxFrames: true,
+    inboxBytes: true,
+    slowFlushMs: true,
+    hungFlushMs: true,
+    lastInputs: true,
+  });
   const largestCommand = Math.min(storage.maxRecordBytes, maxFrameBytes);
   const checked: Record<keyof CheckedLimits, number> = {
     ...DEFAULTS,

@@ -7,9 +7,9 @@
  *
  *     export class PaxosNode extends LogNode<PaxosWords> {
  *       static async restart(options: PaxosNodeOptions): Promise<PaxosNode> {
- *         const driver = await beginLog(options, {
- *           how: 'restart', face: 'PaxosNode', protocol: multiPaxos(options), options,
- *           hasBegun: (core) => (core as PaxosCore).state.identity !== null,
+ *         const driver = await startLogDriver(options, {
+ *           how: 'restart', className: 'PaxosNode', protocol: multiPaxos(options), options,
+ *           isInitialized: (core) => (core as PaxosCore).state.identity !== null,
  *         });
  *         return new PaxosNode({ driver, stateMachine: options.stateMachine, events: ['role', 'snapshot'] });
  *       }
@@ -23,23 +23,25 @@
  * - The input `{ type: 'takeSnapshot' }` takes one, if anything was applied since the last.
  * - Entries carry a `timeMs` that never falls, if clients are to have sessions.
  */
-import { optionsOf, wrongType } from '@dsys/codec';
+import { requireOptions, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
 import type { Ref } from '../input.js';
+import { warnOfUnknownOptions } from '../options-or-index.js';
 import type { Applied } from '../output.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import { ClientSession } from '../sessions/client-session.js';
 import { encodeCommand } from '../sessions/commands.js';
 import { answerOf, commandOf, openedSession, refuseUnreadable } from '../sessions/proposal.js';
 import { hasSessions } from '../sessions/with-sessions.js';
 import type { StateMachine } from '../state-machine.js';
-import type { AskOptions, Busy } from './admission.js';
+import type { Busy, CallOptions } from './admission.js';
 import type { Driver } from './driver.js';
 import type { DriverEvents } from './events.js';
+import { CALL_OPTION_NAMES } from './option-names.js';
 
 /** How something is proposed. */
-export interface ProposeOptions extends AskOptions {
+export interface ProposeOptions extends CallOptions {
   /**
    * Under a session a command is applied once, however often it is proposed. `command` is then the `bytes` that
    * `session.command(payload)` gave, the same at each attempt and on each node. The session is told when they are
@@ -57,7 +59,7 @@ export type ProposeResult<No> =
   | { readonly outcome: 'applied'; readonly index: number; readonly answer: Uint8Array }
   /** The command may have been applied, may be yet, or never. Only under a session is it safe to ask again. */
   | { readonly outcome: 'unknown' }
-  /** Too much waits. Ask again later, or wait for `room()`. */
+  /** Too much waits. Ask again later, or wait for `waitForCapacity()`. */
   | Busy
   /** The command is larger than some node can take. */
   | { readonly outcome: 'too-large'; readonly commandBytes: number }
@@ -87,13 +89,16 @@ export type OpenResult<No> =
     >;
 
 /** The events of a node: the protocol's by their types, and those of the driver. */
-export type LogNodeEvents<V extends Vocabulary> = Omit<DriverEvents<V>, 'event'> & {
+export type LogNodeEvents<V extends ProtocolTypes> = Omit<
+  DriverEvents<V>,
+  'event' | Extract<V['event']['type'], 'warning'>
+> & {
   readonly [Type in V['event']['type']]: Extract<V['event'], { readonly type: Type }>;
 };
 
 /** The parts of a node's face. */
-export interface LogNodeParts<V extends Vocabulary> {
-  /** A running driver, from `beginLog`. */
+export interface LogNodeParts<V extends ProtocolTypes> {
+  /** A running driver, from `startLogDriver`. */
   readonly driver: Driver<V>;
   /** The driver's state machine. */
   readonly stateMachine: StateMachine;
@@ -104,7 +109,7 @@ export interface LogNodeParts<V extends Vocabulary> {
 }
 
 /** Base of `RaftNode` and its like: use those. `No` are the protocol's refusals of a proposal, `Events` the names and values of `on`. */
-export class LogNode<V extends Vocabulary, No = V['answer'], Events extends object = LogNodeEvents<V>> {
+export class LogNode<V extends ProtocolTypes, No = V['answer'], Events extends object = LogNodeEvents<V>> {
   protected readonly driver: Driver<V>;
   private readonly takesSessions: boolean;
   private readonly events: readonly string[];
@@ -112,7 +117,8 @@ export class LogNode<V extends Vocabulary, No = V['answer'], Events extends obje
 
   /** Throws `TypeError` where the driver is missing. */
   constructor(parts: LogNodeParts<V>) {
-    const { driver, stateMachine, events, hasRoom = () => true } = optionsOf(parts);
+    const { driver, stateMachine, events, hasRoom = () => true } = requireOptions(parts);
+    warnOfUnknownOptions('LogNode', parts, { driver: true, stateMachine: true, events: true, hasRoom: true });
     if (typeof driver?.propose !== 'function') throw wrongType('driver', 'a Driver', driver);
     this.driver = driver;
     this.takesSessions = hasSessions(stateMachine);
@@ -130,6 +136,7 @@ export class LogNode<V extends Vocabulary, No = V['answer'], Events extends obje
    * Rejects only on misuse, and with `NodeClosed` or `NodeFailed` when the node has ended before. An abort is `unknown`.
    */
   async propose(command: Uint8Array, options: ProposeOptions = {}): Promise<ProposeResult<No>> {
+    warnOfUnknownOptions('propose', options, { signal: true, session: true });
     const session = options?.session; // the driver refuses null
     if (session !== undefined) this.refuseWithoutSessions();
     else if (this.takesSessions) refuseUnreadable(command);
@@ -148,12 +155,14 @@ export class LogNode<V extends Vocabulary, No = V['answer'], Events extends obje
    * Resolves with `readable` once the state machine of this node has everything that was decided before the call. A
    * read from it then, without an `await` between, is linearizable.
    */
-  async read(options: AskOptions = {}): Promise<ReadResult> {
+  async read(options: CallOptions = {}): Promise<ReadResult> {
+    warnOfUnknownOptions('read', options, CALL_OPTION_NAMES);
     return (await this.driver.ask((ref: Ref) => ({ type: 'read', ref }), options)) as ReadResult;
   }
 
   /** Opens a session for one client, by an entry of the log. Throws `TypeError` where the state machine is not `withSessions`. */
-  async openSession(options: AskOptions = {}): Promise<OpenResult<No>> {
+  async openSession(options: CallOptions = {}): Promise<OpenResult<No>> {
+    warnOfUnknownOptions('openSession', options, CALL_OPTION_NAMES);
     this.refuseWithoutSessions();
     const answer = await this.driver.propose(encodeCommand({ type: 'open' }), options);
     if (answer.outcome !== 'applied') return answer as OpenResult<No>;
@@ -167,8 +176,13 @@ export class LogNode<V extends Vocabulary, No = V['answer'], Events extends obje
   }
 
   /** Resolves once half of every limit that makes `propose` busy is free, or when the node has ended. */
+  waitForCapacity(): Promise<void> {
+    return this.driver.waitForCapacity(this.hasRoom);
+  }
+
+  /** @deprecated Use {@link LogNode.waitForCapacity}. */
   room(): Promise<void> {
-    return this.driver.room(this.hasRoom);
+    return this.waitForCapacity();
   }
 
   /**
@@ -212,4 +226,4 @@ export class LogNode<V extends Vocabulary, No = V['answer'], Events extends obje
   }
 }
 
-const DRIVER_EVENTS = ['failed', 'closing', 'disk', 'rejected', 'trouble'] as const;
+const DRIVER_EVENTS = ['failed', 'closing', 'disk', 'rejected', 'warning', 'trouble'] as const;

@@ -12,14 +12,14 @@ import type { Executor } from '../executor.js';
 import type { Command, Input } from '../input.js';
 import type { Output } from '../output.js';
 import { RECORD_OVERHEAD_BYTES } from '../persist-queue.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import type { Clock } from './clock.js';
 import { LastInputs, type TimedInput } from './failure.js';
 import { Standstill } from './suspend-detector.js';
 import { Wake } from './wake.js';
 
 /** A completed piece of work: the input that the core will get, and the call that tells the executor. */
-export interface Completion<V extends Vocabulary> {
+export interface Completion<V extends ProtocolTypes> {
   readonly completes: Input<V> | null;
   readonly tell: (executor: Executor<V>, now: number) => void;
 }
@@ -28,13 +28,13 @@ export interface Completion<V extends Vocabulary> {
  * A completion. `tell` is handed over and not written into the object: `tsx` and bundlers that keep names define one for
  * each function in an object, at each flush (1 % of a busy node's time, measured).
  */
-export const completion = <V extends Vocabulary>(
+export const completion = <V extends ProtocolTypes>(
   completes: Completion<V>['completes'],
   tell: Completion<V>['tell'],
 ): Completion<V> => ({ completes, tell });
 
 /** The clock, the limits and the callbacks of a loop. */
-export interface LoopOptions<V extends Vocabulary> {
+export interface LoopOptions<V extends ProtocolTypes> {
   readonly clock: Clock;
   readonly lastInputs: number;
   /** Most bytes of one `propose`, counted as a flush is: a core may ask for all of it in one persist, which has to fit an append. */
@@ -55,7 +55,7 @@ export interface LoopOptions<V extends Vocabulary> {
 const ROUNDS = 8;
 
 /** See the top of `loop.ts`. */
-export class Loop<V extends Vocabulary> {
+export class Loop<V extends ProtocolTypes> {
   private readonly options: LoopOptions<V>;
   private readonly wake: Wake;
   private readonly last: LastInputs<V>;

@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { Input } from '../input.js';
 import type { Output } from '../output.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 
 /** How much a line of the log matters: `warn` deserves a look, `error` one now. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
@@ -17,7 +17,7 @@ export type LogField = string | number | boolean | null;
 export type Log = (level: LogLevel, message: string, fields: Readonly<Record<string, LogField>>) => void;
 
 /** One step of the core, as plain data that may be kept: nothing in it changes any more. */
-export interface TraceStep<V extends Vocabulary> {
+export interface TraceStep<V extends ProtocolTypes> {
   readonly node: NodeId;
   /** Counts the node's starts. */
   readonly boot: number;
@@ -28,7 +28,7 @@ export interface TraceStep<V extends Vocabulary> {
 }
 
 /** Takes each step before its outputs are performed. */
-export type Trace<V extends Vocabulary> = (step: TraceStep<V>) => void;
+export type Trace<V extends ProtocolTypes> = (step: TraceStep<V>) => void;
 
 /**
  * Calls a function of the user's. An error in it disturbs nothing here, and is thrown again in a microtask of its own.

@@ -1,7 +1,7 @@
-import type { NodeId, SendResult, Trouble } from '@dsys/transport';
+import type { NodeId, SendResult, TransportWarning } from '@dsys/transport';
 import type { Input } from '../input.js';
 import type { Output } from '../output.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import { Listening } from './events.js';
 import { type FrameFault, faultDetail } from './frames.js';
 import { Counts, countOne, type Gauges, Metrics } from './metrics.js';
@@ -16,7 +16,7 @@ import type { PeersHooks } from './peers.js';
 const LINE_MS = 1000;
 
 /** Reports on a node: events, log, metrics, trace. None of them has an effect on the node. */
-export class Observer<V extends Vocabulary> {
+export class Observer<V extends ProtocolTypes> {
   readonly counts: Counts = new Counts();
   readonly listening: Listening<V> = new Listening();
   private readonly given: DriverOptions<V>;
@@ -107,10 +107,13 @@ export class Observer<V extends Vocabulary> {
     if (entries > 0) this.metrics?.applied(tookMs);
   }
 
-  trouble(trouble: Trouble): void {
-    const { kind, peer, detail } = trouble;
+  warning(warning: TransportWarning): void {
+    const { kind, peer, detail } = warning;
     this.log('warn', 'the transport has a trouble that it can not mend', { kind, peer, detail });
-    this.tell(() => this.listening.tell('trouble', trouble));
+    this.tell(() => {
+      this.listening.tell('warning', warning);
+      this.listening.tell('trouble', warning);
+    });
   }
 
   snapshotFailed(name: string, error: unknown): void {

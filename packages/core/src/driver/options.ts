@@ -1,18 +1,20 @@
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import type { NodeId, Transport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
+import { warnOfUnknownOptions } from '../options-or-index.js';
 import type { Protocol } from '../protocol.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import type { StateMachine } from '../state-machine.js';
 import { checkSignal } from './admission.js';
-import type { Guard } from './authenticator.js';
+import type { FrameAuthenticator } from './authenticator.js';
 import type { Clock } from './clock.js';
 import type { DriverLimits } from './limits.js';
 import type { Meter } from './metrics.js';
 import type { Log, Trace } from './observe.js';
+import { NODE_OPTION_NAMES } from './option-names.js';
 
 /** The parts of a node, and its options. Transport and storage belong to the driver from `start` on: it closes them. */
-export interface DriverOptions<V extends Vocabulary> {
+export interface DriverOptions<V extends ProtocolTypes> {
   readonly protocol: Protocol<V>;
   /** The protocol's own options. */
   readonly options: V['options'];
@@ -24,7 +26,7 @@ export interface DriverOptions<V extends Vocabulary> {
   /** A core that applies entries needs one; its node ends otherwise. Default: none. */
   readonly stateMachine?: StateMachine;
   /** Signs and verifies frames, for a protocol that needs it. Default: none. */
-  readonly guard?: Guard;
+  readonly guard?: FrameAuthenticator;
   /** Default: the runtime's. */
   readonly clock?: Clock;
   readonly log?: Log;
@@ -37,8 +39,15 @@ export interface DriverOptions<V extends Vocabulary> {
 }
 
 /** Refuses options that can't work. Throws `TypeError` or `RangeError` naming the option. */
-export function checkOptions<V extends Vocabulary>(given: DriverOptions<V>): void {
-  const { id, transport, storage, stateMachine, protocol, guard, clock, metrics, log, trace } = optionsOf(given);
+export function checkOptions<V extends ProtocolTypes>(given: DriverOptions<V>): void {
+  const { id, transport, storage, stateMachine, protocol, guard, clock, metrics, log, trace } = requireOptions(given);
+  warnOfUnknownOptions('Driver.start', given, {
+    ...NODE_OPTION_NAMES,
+    protocol: true,
+    options: true,
+    stateMachine: true,
+    guard: true,
+  });
   const needs: readonly (readonly [string, unknown, readonly string[]])[] = [
     ['protocol', protocol, ['recover', 'encodeMessage', 'decodeMessage', 'encodeRecords']],
     ['transport', transport, ['send', 'receive', 'close']],

@@ -1,12 +1,12 @@
 import { assert } from '@dsys/codec';
 import type { Ref } from '../input.js';
 import type { Answer, Unknown } from '../output.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 
 /** The request may have taken effect, may do so yet, or never. */
 export const UNKNOWN: Unknown = { outcome: 'unknown' };
 
-interface Waiter<V extends Vocabulary> {
+interface Waiter<V extends ProtocolTypes> {
   /** `null` once the caller has given up; the core still owes an answer. */
   resolve: ((answer: Answer<V>) => void) | null;
   readonly bytes: number;
@@ -18,7 +18,7 @@ interface Waiter<V extends Vocabulary> {
 export type OnAnswered = (outcome: string, tookMs: number) => void;
 
 /** The callers that wait for an answer, by ref. Each is answered once, whatever becomes of the node. */
-export class Outstanding<V extends Vocabulary> {
+export class Outstanding<V extends ProtocolTypes> {
   private readonly waiters = new Map<Ref, Waiter<V>>();
   private readonly now: () => number;
   private readonly onAnswered: OnAnswered;

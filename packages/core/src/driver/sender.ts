@@ -1,5 +1,5 @@
 import type { Lane, NodeId, SendResult, Transport } from '@dsys/transport';
-import type { Guard } from './authenticator.js';
+import type { FrameAuthenticator } from './authenticator.js';
 import type { Counts } from './metrics.js';
 
 /** The parts and callbacks that a sender needs. */
@@ -9,7 +9,7 @@ export interface SenderOptions<Message> {
   /** Takes a frame that this node sends to itself, which no transport carries. */
   readonly toSelf: (frame: Uint8Array) => void;
   readonly encode: (message: Message) => Uint8Array;
-  readonly guard: Guard | null;
+  readonly guard: FrameAuthenticator | null;
   readonly counts: Counts;
   /**
    * Called when the transport refuses a frame for a reason that time does not mend. A full queue is a drop like any

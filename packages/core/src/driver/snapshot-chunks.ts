@@ -2,12 +2,12 @@
 import { joinBytes } from '@dsys/codec';
 import type { SnapshotInfo, SnapshotStore, SnapshotWriter } from '@dsys/wal';
 import type { ReadSnapshot, WriteSnapshot } from '../output.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import { codeOf } from './load.js';
 import { type Completion, completion } from './loop.js';
 
 /** The store of snapshots, and the callbacks for results. */
-export interface SnapshotChunksOptions<V extends Vocabulary> {
+export interface SnapshotChunksOptions<V extends ProtocolTypes> {
   readonly snapshots: SnapshotStore;
   readonly post: (completion: Completion<V>) => void;
   readonly onFailed: (name: string, error: unknown) => void;
@@ -25,7 +25,7 @@ interface OpenRead {
 const MOST_READS = 8;
 
 /** See the top of `snapshot-chunks.ts`. */
-export class SnapshotChunks<V extends Vocabulary> {
+export class SnapshotChunks<V extends ProtocolTypes> {
   private readonly options: SnapshotChunksOptions<V>;
   /** Streams that wait for their next chunk to be asked for, the oldest first. */
   private reads: OpenRead[] = [];

@@ -1,4 +1,4 @@
-import type { NodeId, Trouble } from '@dsys/transport';
+import type { NodeId, TransportWarning } from '@dsys/transport';
 import type { StorageStatus } from '@dsys/wal';
 import type { Peer } from '../output.js';
 import type { Lag } from './admission.js';
@@ -22,7 +22,9 @@ export interface DriverStatus {
   /** The other nodes that the protocol has named, and where this node dials them: perhaps not where the log has them. */
   readonly peers: readonly Peer[];
   /** Faults that the transport has found and an operator must mend. */
-  readonly troubles: readonly Trouble[];
+  readonly warnings: readonly TransportWarning[];
+  /** @deprecated Use `warnings`. */
+  readonly troubles: readonly TransportWarning[];
   /** Totals since the start; they go on counting. */
   readonly counts: Readonly<Counts>;
   readonly storage: StorageStatus;

@@ -1,13 +1,13 @@
-import type { NodeId, Transport, Trouble, WatchedTransport } from '@dsys/transport';
+import type { NodeId, Transport, TransportWarning, WatchedTransport } from '@dsys/transport';
 import type { Clock } from './clock.js';
 import type { Peers } from './peers.js';
 
 /** The parts that a watch connects. */
-export interface TroubleWatchOptions {
+export interface WarningWatcherOptions {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly peers: Peers;
-  readonly onTrouble: (trouble: Trouble) => void;
+  readonly onWarning: (warning: TransportWarning) => void;
 }
 
 /**
@@ -17,30 +17,33 @@ export interface TroubleWatchOptions {
 const OTHER_ADDRESS_MS = 30_000;
 
 /** Hears the troubles of the transport, and tries the other address of a peer that has two. */
-export class TroubleWatch {
-  private readonly options: TroubleWatchOptions;
+export class WarningWatcher {
+  private readonly options: WarningWatcherOptions;
   private stopListening: () => void = () => undefined;
   private disarm: (() => void) | null = null;
   /** Peers whose other address has its turn now. */
   private readonly trying = new Set<NodeId>();
 
-  constructor(options: TroubleWatchOptions) {
+  constructor(options: WarningWatcherOptions) {
     this.options = options;
   }
 
   /** Hears troubles from now on, and those that last already. A transport that reports none is left alone. */
   begin(): void {
     const { transport } = this.options;
-    if (transport.troubles === undefined) return;
+    if (transport.troubles === undefined && transport.warnings === undefined) return;
+    // A custom transport emits the event that matches the name of its method. Built-in transports support both names.
+    const event = transport.troubles === undefined ? 'warning' : 'trouble';
     const { on } = transport as Partial<WatchedTransport>;
     this.stopListening =
-      on?.call(transport, 'trouble', (trouble) => this.hear(trouble as Trouble)) ?? this.stopListening;
-    for (const trouble of transport.troubles()) this.hear(trouble);
+      on?.call(transport, event, (warning) => this.handle(warning as TransportWarning)) ?? this.stopListening;
+    for (const warning of this.list()) this.handle(warning);
   }
 
   /** The troubles that last. */
-  list(): readonly Trouble[] {
-    return this.options.transport.troubles?.() ?? [];
+  list(): readonly TransportWarning[] {
+    const { transport } = this.options;
+    return transport.troubles?.() ?? transport.warnings?.() ?? [];
   }
 
   /** Nothing is heard, and no timer is left. */
@@ -50,9 +53,9 @@ export class TroubleWatch {
     this.disarm = null;
   }
 
-  private hear(trouble: Trouble): void {
-    this.options.onTrouble(trouble);
-    if (trouble.kind === 'unreachable' && !this.trying.has(trouble.peer)) this.tryOthers([trouble.peer]);
+  private handle(warning: TransportWarning): void {
+    this.options.onWarning(warning);
+    if (warning.kind === 'unreachable' && !this.trying.has(warning.peer)) this.tryOthers([warning.peer]);
   }
 
   private tryOthers(unreachable: readonly NodeId[]): void {

@@ -7,9 +7,12 @@
  *
  * @module
  */
+
+export { type Question } from './deprecated.js';
 export { type AdminOptions, withAllowedHosts } from './host-check.js';
 export { type IncomingRequest, listenerFor, type OutgoingReply } from './listener.js';
 export {
+  type AdminRequest,
   BadRequest,
   backupReply,
   jsonOf,
@@ -17,7 +20,6 @@ export {
   outcomeReply,
   type ProbedNode,
   probes,
-  type Question,
   type Reply,
   type Route,
   type Routes,

@@ -9,10 +9,10 @@
  *
  * A protocol writes the routes, and says by a status whether the cluster did what was asked: see `outcomeReply`.
  */
-import { joinBytes, optionsOf, wrongType } from '@dsys/codec';
+import { joinBytes, requireOptions, wrongType } from '@dsys/codec';
 
 /** A request, from any server. */
-export interface Question {
+export interface AdminRequest {
   readonly method: string;
   /** Without the query. */
   readonly path: string;
@@ -30,7 +30,7 @@ export interface Reply {
 }
 
 /** Answers one question. A `BadRequest` that it throws is sent as such, and any other error as 503. */
-export type Route = (question: Question) => Reply | Promise<Reply>;
+export type Route = (question: AdminRequest) => Reply | Promise<Reply>;
 
 /** Routes by the last part of the path, then by method. */
 export type Routes = Readonly<Record<string, Readonly<Record<string, Route>>>>;
@@ -58,7 +58,7 @@ export function checkRoutes(routes: Routes): void {
  *
  * @param rejectedHost - The request's host if it failed the host check, and otherwise null.
  */
-export async function replyTo(routes: Routes, question: Question, rejectedHost: string | null): Promise<Reply> {
+export async function replyTo(routes: Routes, question: AdminRequest, rejectedHost: string | null): Promise<Reply> {
   const name = question.path.split('/').findLast((part) => part !== '') ?? '';
   // Probes are exempt because they change nothing, and health checkers send host names of their own.
   const isProbe = question.method === 'GET' && (name === 'live' || name === 'ready');
@@ -107,8 +107,8 @@ const MAX_BODY_BYTES = 2 << 20;
  * The body as an object of JSON, at most 2 MiB. Throws `BadRequest` for any other. The request must declare that type:
  * in a browser on this machine, a page of another site can send text to localhost unasked, but not JSON.
  */
-export async function jsonOf(question: Pick<Question, 'contentType' | 'body'>): Promise<Record<string, unknown>> {
-  const { contentType, body } = optionsOf(question);
+export async function jsonOf(question: Pick<AdminRequest, 'contentType' | 'body'>): Promise<Record<string, unknown>> {
+  const { contentType, body } = requireOptions(question);
   if (!/^application\/json\s*(?:;|$)/i.test(contentType ?? ''))
     throw new BadRequest(415, 'the body must be JSON, and content-type say so: application/json');
   const decoder = new TextDecoder('utf-8', { fatal: true });
@@ -144,7 +144,7 @@ export function jsonReply(status: number, value: object): Reply {
  * 409 for every other no of the cluster.
  */
 export function outcomeReply(result: { readonly outcome: string }, done: readonly string[]): Reply {
-  const { outcome } = optionsOf(result);
+  const { outcome } = requireOptions(result);
   if (!Array.isArray(done)) throw wrongType('done', 'an array of outcomes', done);
   const status = done.includes(outcome) ? 200 : outcome === 'busy' ? 503 : outcome === 'unknown' ? 504 : 409;
   return jsonReply(status, result);
@@ -156,7 +156,7 @@ export function backupReply(result: {
   readonly bytes?: AsyncIterable<Uint8Array>;
   readonly byteLength?: number;
 }): Reply {
-  const { bytes, byteLength } = optionsOf(result);
+  const { bytes, byteLength } = requireOptions(result);
   if (bytes === undefined) return outcomeReply(result, []);
   const headers = {
     'content-type': 'application/octet-stream',

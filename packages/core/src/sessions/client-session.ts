@@ -1,4 +1,5 @@
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
+import { warnOfUnknownOptions } from '../options-or-index.js';
 import { encodeCommand } from './commands.js';
 
 /** How a client counts its commands. */
@@ -26,7 +27,8 @@ export class ClientSession {
 
   constructor(session: number, options: ClientSessionOptions = {}) {
     if (!Number.isSafeInteger(session) || session < 1) throw outOfRange('session', 'an integer from 1', session);
-    const { firstSequence = 1 } = optionsOf(options);
+    const { firstSequence = 1 } = requireOptions(options);
+    warnOfUnknownOptions('ClientSession', options, { firstSequence: true });
     if (!Number.isSafeInteger(firstSequence) || firstSequence < 1 || firstSequence > 2 ** 52)
       throw outOfRange('firstSequence', '1..2^52', firstSequence);
     this.session = session;

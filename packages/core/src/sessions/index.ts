@@ -10,7 +10,8 @@
  */
 export { ClientSession, type ClientSessionOptions } from './client-session.js';
 export { decodeCommand, encodeCommand, type SessionCommand } from './commands.js';
+export { joinTable, splitTable } from './deprecated.js';
 export { decodeResult, encodeResult, type SessionResult } from './results.js';
 export { type SessionMachine, type SynchronousMachine, sessionMachine } from './session-machine.js';
-export { joinTable, splitTable } from './snapshot-prefix.js';
+export { prependSessionTable, readSessionTable } from './snapshot-prefix.js';
 export { hasSessions, type SessionOptions, withSessions } from './with-sessions.js';

@@ -32,7 +32,7 @@ export function tableBytes(head: Uint8Array): number {
 const PIECE_BYTES = 64 * 1024;
 
 /** The snapshot of a state machine, with this table in front. The state machine captures its state in the first `next()`. */
-export function joinTable(table: Uint8Array, snapshot: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+export function prependSessionTable(table: Uint8Array, snapshot: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   if (!(table instanceof Uint8Array)) throw wrongType('table', 'a Uint8Array', table);
   checkChunks(snapshot);
   return joined(frameTable(table), snapshot);
@@ -53,10 +53,10 @@ async function* joined(table: Uint8Array, machine: AsyncIterable<Uint8Array>): A
 }
 
 /**
- * Reads the table off the front of a snapshot by `joinTable`; `rest` has the state machine's own chunks, to be read once. Rejects
+ * Reads the table off the front of a snapshot by `prependSessionTable`; `rest` has the state machine's own chunks, to be read once. Rejects
  * with a `DecodeError` where there is no table.
  */
-export async function splitTable(
+export async function readSessionTable(
   stream: AsyncIterable<Uint8Array>,
 ): Promise<{ readonly table: Uint8Array; readonly rest: AsyncIterable<Uint8Array> }> {
   checkChunks(stream);

@@ -9,11 +9,11 @@
  * The answers are part of the state: they are in every snapshot, in front of the state machine's own bytes.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex } from '../options-or-index.js';
+import { optionsOrIndex, warnOfUnknownOptions } from '../options-or-index.js';
 import type { Entry } from '../output.js';
 import type { StateMachine } from '../state-machine.js';
 import { judgeAll, resultsOf } from './batch.js';
-import { joinTable, splitTable } from './snapshot-prefix.js';
+import { prependSessionTable, readSessionTable } from './snapshot-prefix.js';
 import { type SessionSettings, SessionTable } from './table.js';
 
 /**
@@ -62,9 +62,9 @@ export function withSessions(stateMachine: StateMachine, options: SessionOptions
       const applied = batch.toApply.length === 0 ? [] : stateMachine.apply(batch.toApply);
       return 'then' in applied ? applied.then((results) => resultsOf(batch, results)) : resultsOf(batch, applied);
     },
-    snapshot: () => joinTable(table.encode(), stateMachine.snapshot()),
+    snapshot: () => prependSessionTable(table.encode(), stateMachine.snapshot()),
     async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-      const { table: bytes, rest } = await splitTable(chunks);
+      const { table: bytes, rest } = await readSessionTable(chunks);
       const restored = SessionTable.decode(bytes, table.settings);
       await stateMachine.restore(rest);
       table = restored;
@@ -82,6 +82,7 @@ export const hasSessions = (stateMachine: StateMachine): boolean => HAS_SESSIONS
 /** Fills in the defaults. */
 export function sessionSettings(options: SessionOptions): SessionSettings {
   const given = optionsOrIndex(options);
+  warnOfUnknownOptions('sessions', given, { expireAfterMs: true, maxSessions: true, maxUnanswered: true });
   const of = (name: keyof SessionSettings, byDefault: number, max: number): number => {
     const value = given[name] ?? byDefault;
     if (Number.isSafeInteger(value) && value >= 1 && value <= max) return value;

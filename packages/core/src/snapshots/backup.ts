@@ -10,10 +10,10 @@ import {
   ByteWriter,
   joinBytes,
   openEnvelope,
-  optionsOf,
   peekEnvelope,
   readBytesCopy,
   readList,
+  requireOptions,
   sealEnvelope,
   writeBytes,
   writeList,
@@ -50,7 +50,7 @@ export function sealBackupHead(
   format: Pick<BackupFormat<never>, 'kind' | 'version' | 'maxHeadBytes'>,
   records: readonly Uint8Array[],
 ): Uint8Array<ArrayBuffer> {
-  const { kind, version, maxHeadBytes } = optionsOf(format);
+  const { kind, version, maxHeadBytes } = requireOptions(format);
   const writer = new ByteWriter();
   writeList(writer, records, (to, record) => writeBytes(to, record, maxHeadBytes));
   return sealEnvelope({ kind, version }, writer.finish());
@@ -63,7 +63,7 @@ export async function openBackupFile<Head extends { readonly snapshot: SnapshotH
 ): Promise<BackupFile<Head>> {
   if (typeof chunks?.[Symbol.asyncIterator] !== 'function')
     throw wrongType('chunks', 'an async iterable of Uint8Arrays', chunks);
-  const { kind, maxHeadBytes, wrong } = optionsOf(format);
+  const { kind, maxHeadBytes, wrong } = requireOptions(format);
   const source = chunks[Symbol.asyncIterator]();
   try {
     const start = await atLeast(16, new Uint8Array(0), source, wrong);
@@ -80,7 +80,7 @@ export async function openBackupFile<Head extends { readonly snapshot: SnapshotH
 }
 
 /** Makes the error for a file that is no whole backup. */
-export type Wrong = BackupFormat<never>['wrong'];
+export type ErrorFactory = BackupFormat<never>['wrong'];
 
 /**
  * The bytes in `held`, and behind them as many chunks as it takes; `held` itself where that is enough. Rejects with `wrong` where they end
@@ -90,7 +90,7 @@ export async function atLeast(
   byteCount: number,
   held: Uint8Array,
   source: AsyncIterator<Uint8Array>,
-  wrong: Wrong,
+  wrong: ErrorFactory,
 ): Promise<Uint8Array> {
   if (held.length >= byteCount) return held;
   const parts = [held];
@@ -129,7 +129,7 @@ async function* checked(
   rest: Uint8Array,
   source: AsyncIterator<Uint8Array>,
   { bytes, checksum }: SnapshotHead,
-  wrong: Wrong,
+  wrong: ErrorFactory,
 ): AsyncGenerator<Uint8Array> {
   const digest = new SnapshotDigest();
   const ignore = () => undefined;

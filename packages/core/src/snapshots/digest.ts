@@ -2,8 +2,8 @@
  * SHA-256 beside the disk's XXH64, which finds accidents: other bytes with the same XXH64 are easily made on purpose.
  * Where the sender may lie (PBFT §4.3), a snapshot is known by a digest that enough nodes have vouched for:
  *
- *     taken ─► startDigesting, goOnDigesting: the node reads its own snapshot ─► `digest` is agreed on ─► others fetch it by that
- *     takeChunk(…, { digest: sha256 }) ─► every chunk is counted in ─► compared at the end
+ *     taken ─► startDigesting, continueDigest: the node reads its own snapshot ─► `digest` is agreed on ─► others fetch it by that
+ *     receiveChunk(…, { digest: sha256 }) ─► every chunk is counted in ─► compared at the end
  *
  * The digest is that of all the bytes in one: `sha256sum` gives the same.
  */
@@ -73,7 +73,7 @@ export function startDigesting<S extends SnapshotHead>(
  * A chunk was read. Gives the snapshot with its digest once the chunk was the last one. Where `digesting` is null and nothing is given, the
  * snapshot can't be read to its end, and another must be taken.
  */
-export function goOnDigesting<S extends SnapshotHead>(
+export function continueDigest<S extends SnapshotHead>(
   digester: Digester<S>,
   read: { readonly name: string; readonly offset: number; readonly bytes: Uint8Array | null; readonly isLast: boolean },
   chunkBytes: number,

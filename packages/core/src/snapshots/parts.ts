@@ -11,18 +11,18 @@ import {
   ByteWriter,
   isDecodeError,
   openEnvelope,
-  optionsOf,
   peekEnvelope,
   readBytes,
   readList,
   readVarint,
+  requireOptions,
   sealEnvelope,
   writeBytes,
   writeList,
   writeVarint,
   wrongType,
 } from '@dsys/codec';
-import { atLeast, type Wrong } from './backup.js';
+import { atLeast, type ErrorFactory } from './backup.js';
 
 /** The files of a protocol. */
 export interface PartsFormat {
@@ -30,18 +30,18 @@ export interface PartsFormat {
   readonly kind: string;
   readonly version: number;
   /** The error for a file that is no whole backup. */
-  readonly wrong: Wrong;
+  readonly wrong: ErrorFactory;
 }
 
 /** An envelope ends with the record that reaches this. */
 const PIECE_BYTES = 64 * 1024;
 
 /** One node's part, in pieces as they are asked for. */
-export async function* sealPart(
+export async function* encodeBackupPart(
   format: Pick<PartsFormat, 'kind' | 'version'>,
   records: Iterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
-  const { kind, version } = optionsOf(format);
+  const { kind, version } = requireOptions(format);
   let before = 0;
   let piece: Uint8Array[] = [];
   let bytes = 0;
@@ -74,7 +74,7 @@ export async function readParts(
 ): Promise<void> {
   if (typeof chunks?.[Symbol.asyncIterator] !== 'function')
     throw wrongType('chunks', 'an async iterable of Uint8Arrays', chunks);
-  const { wrong } = optionsOf(format);
+  const { wrong } = requireOptions(format);
   let place = 0;
   let isWhole = false;
   for await (const sealed of envelopesIn(chunks[Symbol.asyncIterator](), format))

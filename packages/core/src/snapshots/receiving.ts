@@ -52,7 +52,7 @@ export interface ReceivingOptions {
  * Writes the chunk if it is the next one. Otherwise gives the offset at which the sender must go on, or null where nothing is to be
  * said: the chunk is late, or the one before is still being written, and `chunkWritten` will tell.
  */
-export function takeChunk<S extends SnapshotHead>(
+export function receiveChunk<S extends SnapshotHead>(
   receiver: Receiver<S>,
   { term, snapshot, offset, bytes, isLast }: Chunk<S>,
   { name, digest }: ReceivingOptions,
@@ -63,7 +63,7 @@ export function takeChunk<S extends SnapshotHead>(
   if (receiving === null || !isSameSnapshot(receiving.point, snapshot)) {
     // One leader sends newer snapshots later, so an older one is a late chunk. A later leader may have an older snapshot.
     if (receiving !== null && term === receiving.term && snapshot.index < receiving.point.index) return null;
-    giveUpReceiving(receiver, out);
+    abortReceiving(receiver, out);
     receiving = { point: snapshot, term, name: name(), offset: 0, isWriting: false, isLast: false };
     if (digest !== undefined) receiving = { ...receiving, digest: digest() };
     receiver.receiving = receiving;
@@ -115,7 +115,7 @@ function isWhole({ point, digest }: Receiving, info: SnapshotInfo | null): boole
 }
 
 /** Gives up the snapshot that is on its way, and removes its part on this disk. */
-export function giveUpReceiving(receiver: Receiver, out: SnapshotOutputs): void {
+export function abortReceiving(receiver: Receiver, out: SnapshotOutputs): void {
   if (receiver.receiving === null) return;
   out.push({ type: 'removeSnapshot', name: receiver.receiving.name });
   receiver.receiving = null;

@@ -9,11 +9,11 @@
  * Numbers such as R37 are pitfalls of Raft: `docs/raft-mutation-report.md` lists them.
  */
 import type { SnapshotInfo } from '@dsys/wal';
-import type { Fed } from './sending.js';
+import type { PeerProgress } from './sending.js';
 import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
 
 /** The protocol's state of its own snapshots. */
-export interface Keeper<S extends SnapshotHead = SnapshotHead> {
+export interface SnapshotState<S extends SnapshotHead = SnapshotHead> {
   /** The newest snapshot; the log begins at or before its end. */
   snapshot: S | null;
   /** Snapshots that are to be removed: once the record of their successor is durable, and no peer is fed from them. */
@@ -31,8 +31,8 @@ export const snapshotName = (what: 'taken' | 'received', index: number, boot: nu
 
 /** Asks the state machine for a snapshot, at the point where it has everything up to `point.index`. */
 export function takeSnapshot<S extends SnapshotHead>(
-  keeper: Keeper<S>,
-  point: NonNullable<Keeper<S>['taking']>,
+  keeper: SnapshotState<S>,
+  point: NonNullable<SnapshotState<S>['taking']>,
   out: SnapshotOutputs,
 ): void {
   const { name, index } = point;
@@ -45,7 +45,7 @@ export function takeSnapshot<S extends SnapshotHead>(
  * one: the log may be trimmed, and a record must name it.
  */
 export function snapshotTaken<S extends SnapshotHead>(
-  keeper: Keeper<S>,
+  keeper: SnapshotState<S>,
   { name, info }: { readonly name: string; readonly info: SnapshotInfo | null },
   out: SnapshotOutputs,
 ): 'taken' | 'failed' | 'overtaken' {
@@ -61,7 +61,7 @@ export function snapshotTaken<S extends SnapshotHead>(
   return 'taken';
 }
 
-/** The calls of a log that `coverLog` needs. */
+/** The calls of a log that `compactLog` needs. */
 export interface CoverableLog<S extends SnapshotHead = SnapshotHead> {
   /** Whether it has, or had, an entry of this index and term. */
   matches(index: number, term: number): boolean;
@@ -76,8 +76,8 @@ export interface CoverableLog<S extends SnapshotHead = SnapshotHead> {
  * at that end. Otherwise they are of another history and go too, or log and snapshot would contradict each other for
  * ever (Raft Figure 13, 6 and 7; R34). Returns whether they stay: if not, none of their writes may be counted any more.
  */
-export function coverLog<S extends SnapshotHead>(
-  keeper: Keeper<S>,
+export function compactLog<S extends SnapshotHead>(
+  keeper: SnapshotState<S>,
   log: CoverableLog<NoInfer<S>>,
   snapshot: S,
 ): boolean {
@@ -89,7 +89,7 @@ export function coverLog<S extends SnapshotHead>(
   return isSuffixKept;
 }
 
-function replaceSnapshot<S extends SnapshotHead>(keeper: Keeper<S>, snapshot: S): void {
+function replaceSnapshot<S extends SnapshotHead>(keeper: SnapshotState<S>, snapshot: S): void {
   if (keeper.snapshot !== null) keeper.outdated = [...keeper.outdated, keeper.snapshot.name];
   keeper.snapshot = snapshot;
 }
@@ -98,14 +98,14 @@ function replaceSnapshot<S extends SnapshotHead>(keeper: Keeper<S>, snapshot: S)
  * Removes the snapshots before the newest, but for those that a peer is being fed from. Call it only once the record
  * that names the newest is durable.
  */
-export function removeOutdated(keeper: Keeper, peers: Iterable<Fed>, out: SnapshotOutputs): void {
+export function removeOutdated(keeper: SnapshotState, peers: Iterable<PeerProgress>, out: SnapshotOutputs): void {
   const fed = new Set<string>();
   for (const { sending } of peers) if (sending !== null) fed.add(sending.point.name);
   for (const name of keeper.outdated) if (!fed.has(name)) out.push({ type: 'removeSnapshot', name });
   keeper.outdated = keeper.outdated.filter((name) => fed.has(name));
 }
 
-/** The call of a log that `keptBehind` needs. */
+/** The call of a log that `retentionIndex` needs. */
 export interface TrimmableLog {
   /** The lowest index such that the entries behind it, up to `upTo`, have at most so many bytes. */
   keepFrom(upTo: number, bytes: number): number;
@@ -125,10 +125,10 @@ export interface KeepOptions {
  * snapshot has. With less, a peer that is fed would need the next snapshot by the end of this one, and so on for ever
  * (R37).
  */
-export function keptBehind(
+export function retentionIndex(
   log: TrimmableLog,
   { index, bytes }: SnapshotHead,
-  peers: Iterable<Fed>,
+  peers: Iterable<PeerProgress>,
   { keepBytes, snapshotAfterBytes }: KeepOptions,
 ): number {
   const most = log.keepFrom(index, Math.max(keepBytes, snapshotAfterBytes ?? keepBytes) + bytes);

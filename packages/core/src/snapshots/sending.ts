@@ -18,7 +18,7 @@ export interface Sending<S extends SnapshotHead = SnapshotHead> {
 }
 
 /** The protocol's state of each peer. */
-export interface Fed<S extends SnapshotHead = SnapshotHead> {
+export interface PeerProgress<S extends SnapshotHead = SnapshotHead> {
   sending: Sending<S> | null;
   /** Up to here the peer has the log on its disk. */
   readonly matchIndex: number;
@@ -49,7 +49,7 @@ const STALLED_RETRIES = 20;
  */
 export function startSending<S extends SnapshotHead>(
   sender: Sender,
-  peer: Fed<S>,
+  peer: PeerProgress<S>,
   newest: S | null,
   options: SendingOptions,
   now: number,
@@ -65,7 +65,7 @@ export function startSending<S extends SnapshotHead>(
  */
 export function retrySending<S extends SnapshotHead>(
   sender: Sender,
-  peer: Fed<S>,
+  peer: PeerProgress<S>,
   newest: S | null,
   options: SendingOptions,
   now: number,
@@ -98,7 +98,7 @@ function readChunk(
  */
 export function chunkRead<S extends SnapshotHead>(
   sender: Sender,
-  peers: Iterable<readonly [NodeId, Fed<S>]>,
+  peers: Iterable<readonly [NodeId, PeerProgress<S>]>,
   read: { readonly name: string; readonly offset: number; readonly bytes: Uint8Array | null; readonly isLast: boolean },
   now: number,
 ): { readonly point: S; readonly to: readonly NodeId[] } | null {
@@ -127,9 +127,9 @@ export function chunkRead<S extends SnapshotHead>(
  * The peer has answered with the offset at which it goes on, or null once it has the whole. Returns whether it has:
  * then the transfer is over.
  */
-export function goOnSending<S extends SnapshotHead>(
+export function continueSending<S extends SnapshotHead>(
   sender: Sender,
-  peer: Fed<S>,
+  peer: PeerProgress<S>,
   answer: { readonly index: number; readonly term: number; readonly offset: number | null },
   options: SendingOptions,
   now: number,

@@ -1,6 +1,6 @@
 import { outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex } from '../options-or-index.js';
-import type { Vocabulary } from '../protocol-types.js';
+import { optionsOrIndex, warnOfUnknownOptions } from '../options-or-index.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import { ProtocolLawBroken } from './law-broken.js';
 import { LAWS } from './properties.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
@@ -26,13 +26,14 @@ export interface ProtocolCaseOptions {
  * depends on another; a world that breaks another law ends there, and that law's case says so. Throws `RangeError` for
  * bad options.
  */
-export function protocolCases<V extends Vocabulary>(
+export function protocolCases<V extends ProtocolTypes>(
   subject: ProtocolUnderTest<V>,
   options: ProtocolCaseOptions = {},
 ): ProtocolCase[] {
   if (typeof subject?.protocol?.recover !== 'function')
     throw wrongType('subject', 'an object with a protocol', subject);
   const { seed = 1, seeds = 10 } = optionsOrIndex(options);
+  warnOfUnknownOptions('protocolCases', options, { seed: true, seeds: true });
   const { nodeCount = 3 } = subject;
   if (!(Number.isInteger(nodeCount) && nodeCount >= 1 && nodeCount <= 7))
     throw outOfRange('nodeCount', 'an integer 1..7', nodeCount);

@@ -9,6 +9,7 @@
  * @module
  */
 export { type ProtocolCase, type ProtocolCaseOptions, protocolCases } from './cases.js';
-export { coreBehind, type Interception, intercept } from './intercept.js';
+export { coreBehind } from './deprecated.js';
+export { type Interception, intercept, unwrapCore } from './intercept.js';
 export { ProtocolLawBroken } from './law-broken.js';
 export type { ProtocolUnderTest } from './protocol-under-test.js';

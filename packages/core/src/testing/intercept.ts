@@ -1,12 +1,13 @@
-import { optionsOf, wrongType } from '@dsys/codec';
+import { requireOptions, wrongType } from '@dsys/codec';
 import type { CoreOf, Rename } from '../core.js';
 import type { Input } from '../input.js';
+import { warnOfUnknownOptions } from '../options-or-index.js';
 import type { Output } from '../output.js';
 import type { Protocol } from '../protocol.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 
 /** Functions that are called in place of a core's methods, with the core itself. The core does all that is left out. */
-export interface Interception<V extends Vocabulary, C extends CoreOf<V> = CoreOf<V>> {
+export interface Interception<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V>> {
   /** In place of `step`. */
   step?(core: C, input: Input<V>, now: number): Output<V>[];
   /** In place of `deadline`. */
@@ -18,7 +19,7 @@ export interface Interception<V extends Vocabulary, C extends CoreOf<V> = CoreOf
 }
 
 /** A core with something between it and the world. */
-export class Intercepted<V extends Vocabulary, C extends CoreOf<V> = CoreOf<V>> implements CoreOf<V> {
+export class Intercepted<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V>> implements CoreOf<V> {
   readonly inner: C;
   private readonly by: Interception<V, C>;
 
@@ -50,12 +51,12 @@ export class Intercepted<V extends Vocabulary, C extends CoreOf<V> = CoreOf<V>> 
  *
  *     intercept(protocol, { step: (core, input, now) => core.step(input, now).flatMap((output) => [output, output]) })
  */
-export function intercept<V extends Vocabulary, C extends CoreOf<V> = CoreOf<V>>(
+export function intercept<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V>>(
   protocol: Protocol<V>,
   by: Interception<V, C>,
 ): Protocol<V> {
   if (typeof protocol?.recover !== 'function') throw wrongType('protocol', 'a Protocol', protocol);
-  optionsOf(by);
+  warnOfUnknownOptions('intercept', requireOptions(by), { step: true, deadline: true, clone: true, fingerprint: true });
   return {
     ...protocol,
     recover(...past) {
@@ -66,7 +67,7 @@ export function intercept<V extends Vocabulary, C extends CoreOf<V> = CoreOf<V>>
 }
 
 /** The core behind an interception, or the core itself where nothing is between. */
-export function coreBehind<V extends Vocabulary>(core: CoreOf<V>): CoreOf<V> {
+export function unwrapCore<V extends ProtocolTypes>(core: CoreOf<V>): CoreOf<V> {
   if (typeof core?.step !== 'function') throw wrongType('core', 'a Core', core);
   return core instanceof Intercepted ? core.inner : core;
 }

@@ -1,6 +1,6 @@
 import { codecLaws } from '@dsys/codec/testing';
 import type { CoreOf } from '../core.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import { withoutWorld } from './forbid-io.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { freeze, notPlain, shown } from './shown.js';
@@ -11,14 +11,14 @@ import { Broken, type Watch } from './watch.js';
 export interface Law {
   readonly id: string;
   readonly name: string;
-  check<V extends Vocabulary>(subject: ProtocolUnderTest<V>, seed: number): Trial<V>[];
+  check<V extends ProtocolTypes>(subject: ProtocolUnderTest<V>, seed: number): Trial<V>[];
 }
 
 /** A law that needs one trial, and a watch on it. */
 function watched(
   id: string,
   name: string,
-  watch: <V extends Vocabulary>(subject: ProtocolUnderTest<V>, broken: (what: string) => never) => Watch<V>,
+  watch: <V extends ProtocolTypes>(subject: ProtocolUnderTest<V>, broken: (what: string) => never) => Watch<V>,
 ): Law {
   const broken = (what: string): never => {
     throw new Broken(id, what);
@@ -34,7 +34,7 @@ function difference(a: string, b: string): string {
   return `…${a.slice(from, at + 60)}… against …${b.slice(from, at + 60)}…`;
 }
 
-const named = <V extends Vocabulary>(core: CoreOf<V>, now: number): string =>
+const named = <V extends ProtocolTypes>(core: CoreOf<V>, now: number): string =>
   core.fingerprint(now, (id) => `<${[...id].reverse().join('')}>`);
 
 export const LAWS: readonly Law[] = [

@@ -1,11 +1,11 @@
 import type { NodeId } from '@dsys/transport';
 import type { Input, Ref } from '../input.js';
 import type { Protocol } from '../protocol.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import type { Random } from '../random.js';
 
 /** A protocol, and the facts that a world needs to run it. */
-export interface ProtocolUnderTest<V extends Vocabulary> {
+export interface ProtocolUnderTest<V extends ProtocolTypes> {
   readonly protocol: Protocol<V>;
   /** The options of node `id` in a cluster of these nodes. Patience of some tens of milliseconds fits the world's pace. */
   options(nodes: readonly NodeId[], id: NodeId): V['options'];

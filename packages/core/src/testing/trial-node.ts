@@ -6,7 +6,7 @@ import type { Host } from '../host.js';
 import type { Input, Ref } from '../input.js';
 import type { Answer, Output, ReadSnapshot, WriteSnapshot } from '../output.js';
 import type { Flush } from '../persist-queue.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import { below, chance, nextUint32, type Random } from '../random.js';
 import { Intercepted } from './intercept.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
@@ -14,7 +14,7 @@ import { shown } from './shown.js';
 import { Broken, type Surroundings } from './watch.js';
 
 /** One node of a trial: a disk, snapshots and, while it runs, an executor and a state machine that is a list. */
-export class TrialNode<V extends Vocabulary> implements Host<V> {
+export class TrialNode<V extends ProtocolTypes> implements Host<V> {
   readonly id: NodeId;
   readonly disk: MemoryDisk = new MemoryDisk();
   executor: Executor<V> | null = null;

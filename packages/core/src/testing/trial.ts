@@ -5,7 +5,7 @@
  */
 import { InvariantViolation } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import { below, between, chance, pick, type Random, seededRandom, split } from '../random.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { shown } from './shown.js';
@@ -27,7 +27,7 @@ const CALM_MS = 400;
 const MOST_TIMEOUTS = 16;
 
 /** See the top of `trial.ts`. */
-export class Trial<V extends Vocabulary> implements Surroundings<V> {
+export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
   readonly subject: ProtocolUnderTest<V>;
   readonly watch: Watch<V>;
   readonly nodes: readonly TrialNode<V>[];

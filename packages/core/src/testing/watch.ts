@@ -5,14 +5,14 @@ import type { CoreOf } from '../core.js';
 import type { Input } from '../input.js';
 import type { Output } from '../output.js';
 import type { Recovered, Recovery } from '../protocol.js';
-import type { Vocabulary } from '../protocol-types.js';
+import type { ProtocolTypes } from '../protocol-types.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 
 /**
  * The hooks of a law. `step` and `recover` stand between the world and a core: they must do that work, and may look at
  * it.
  */
-export interface Watch<V extends Vocabulary> {
+export interface Watch<V extends ProtocolTypes> {
   step?(core: CoreOf<V>, input: Input<V>, now: number): Output<V>[];
   /** `recover` may be tried in another boot, at another time. */
   recover?(
@@ -38,7 +38,7 @@ export class Broken extends Error {
 }
 
 /** The world as its nodes see it. */
-export interface Surroundings<V extends Vocabulary> {
+export interface Surroundings<V extends ProtocolTypes> {
   readonly subject: ProtocolUnderTest<V>;
   readonly watch: Watch<V>;
   readonly ids: readonly NodeId[];

@@ -1,0 +1,22 @@
+/** Deprecated names of `@dsys/core`. */
+import { incrementalRecovery, type RecoveryGenerator, runToCompletion } from './incremental-recovery.js';
+import { WrongProtocolLog } from './other-log.js';
+import type { ProtocolTypes } from './protocol-types.js';
+
+/** @deprecated Use {@link ProtocolTypes}. */
+export type Vocabulary = ProtocolTypes;
+
+/** @deprecated Use {@link incrementalRecovery}. */
+export const inPieces: typeof incrementalRecovery = incrementalRecovery;
+
+/** @deprecated Use {@link runToCompletion}. */
+export const inOneGo: typeof runToCompletion = runToCompletion;
+
+/** @deprecated Use {@link RecoveryGenerator}. */
+export type BeginsRecovery<V extends ProtocolTypes> = RecoveryGenerator<V>;
+
+/** @deprecated Use {@link WrongProtocolLog}. */
+export const OtherLog: typeof WrongProtocolLog = WrongProtocolLog;
+
+/** @deprecated Use {@link WrongProtocolLog}. */
+export type OtherLog = WrongProtocolLog;
