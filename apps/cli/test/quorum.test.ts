@@ -172,7 +172,7 @@ test.each([
   [['replace', 'n4', 'n5=n5:7000'], 'n2, n3, n5'],
   [['replace', 'n2', 'n5=n5:7000'], 'n1, n3, n5'],
 ])(
-  '%j with --instead, while n4 is to take the place of n1 and never comes, leaves %s',
+  '%j with --replace-pending, while n4 is to take the place of n1 and never comes, leaves %s',
   async ([command, ...more], then) => {
     await start('n5', 'join');
     const [, { node }] = running as [unknown, { node: QuorumNode }];
@@ -180,7 +180,7 @@ test.each([
     void node.changeNodes(['n2', 'n3', 'n4'].map((id) => ({ id, address: `${id}:7000` })));
     await Promise.all(areKnown);
     urls.delete('n1'); // A node that leaves may answer unknown.
-    const { out, code } = await quorum(command!, ...more, '--instead', '--yes');
+    const { out, code } = await quorum(command!, ...more, '--replace-pending', '--yes');
     expect([out, code]).toEqual([expect.stringContaining(`then  ${then}\n`), 0]);
   },
 );

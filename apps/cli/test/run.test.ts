@@ -24,7 +24,14 @@ const trace = [
 const broken = event(161_000, 'n2', 'broken', { text: 'one is elected: there are two' });
 const run = { version: 1, system: 'votes', seed: 7, actions: [], trace: [...trace, broken] };
 
-describe('dsys run', () => {
+describe('dsys trace', () => {
+  test('the deprecated name dsys run gives the same output and is hidden from --help', async () => {
+    const stdin = JSON.stringify(run);
+    const current = await dsys(['trace', '-'], { stdin });
+    expect(current.out).toContain('one is elected');
+    expect(await dsys(['run', '-'], { stdin })).toMatchObject({ code: current.code, out: current.out });
+    expect((await dsys(['--help'])).out).not.toMatch(/^ {2}run\b/m);
+  });
   test('shows a saved run as text, and says by its code that something is broken', async () => {
     const { code, out } = await dsys(['run', file('run.json', JSON.stringify(run))]);
     expect(code).toBe(1);

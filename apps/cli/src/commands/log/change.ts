@@ -21,7 +21,7 @@ interface ChangeOptions extends OperatorOptions {
 
 interface AddOptions extends ChangeOptions {
   readonly learner?: true;
-  readonly disk?: number;
+  readonly incarnation?: number;
 }
 
 const jsonHelp = ({ kind }: LogFamily): string =>
@@ -38,9 +38,10 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
   operands: [['<members...>', 'ID=ADDRESS, the address at which the other nodes reach it']],
   options: [
     new Option('--learner', 'add them as learners: copies that never vote'),
-    integerOption('--disk <number>', 'the incarnation that the nodes were started with, if not the first', 1, 2 ** 31),
+    integerOption('--incarnation <number>', 'incarnation that the nodes were started with (default: 1)', 1, 2 ** 31),
     ...optionsToAsk(family.name),
   ],
+  deprecatedFlags: { '--disk': '--incarnation' },
   json: jsonHelp(family),
   examples: [
     [`dsys ${family.name} add n4=10.0.0.4:7000 --url http://localhost:9101`, 'a fourth voter'],
@@ -52,7 +53,7 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
   run: (context, options, specs) =>
     change(context, family, options, (members) =>
       members.add(
-        specs.map((spec) => memberOf(spec, options.disk ?? 1)),
+        specs.map((spec) => memberOf(spec, options.incarnation ?? 1)),
         options.learner ? 'learners' : 'voters',
       ),
     ),
@@ -162,7 +163,7 @@ function againText(family: LogFamily, from: Members, target: Members): string {
   if (anew === undefined) return sameAgain;
   const { id, address, incarnation } = anew;
   const asWhat = target.learners.includes(anew) ? ' --learner' : '';
-  return `go on with dsys ${family.name} add ${id}=${address} --disk ${incarnation}${asWhat}`;
+  return `go on with dsys ${family.name} add ${id}=${address} --incarnation ${incarnation}${asWhat}`;
 }
 
 interface Plan {

@@ -8,7 +8,7 @@ import { count } from '../../shared/table.js';
 import { latestOf, membersOf, operatorsOf } from './store.js';
 
 interface BackupOptions extends OperatorOptions {
-  readonly without?: readonly string[];
+  readonly skipNodes?: readonly string[];
 }
 
 /** `dsys quorum backup`: writes all keys of a store into a file. */
@@ -21,24 +21,25 @@ export const backupCommand: CommandSpec<BackupOptions> = {
     'file is never overwritten.',
   operands: [['<file>', 'the file to write']],
   options: [
-    listOption('--without <ids>', 'nodes that are down: the backup lacks what they alone have'),
+    listOption('--skip-nodes <ids>', 'nodes that are down; data that only they hold is not backed up'),
     ...optionsToAsk('quorum'),
   ],
+  deprecatedFlags: { '--without': '--skip-nodes' },
   json: 'one JSON object: kind "dsys-quorum-backup"',
   examples: [
     ['dsys quorum backup monday.backup --url http://localhost:9101,http://localhost:9102', 'back the store up'],
   ],
-  async run(context, { json = false, without = [], ...options }, [file]) {
+  async run(context, { json = false, skipNodes = [], ...options }, [file]) {
     const operators = operatorsOf(context, options);
     await refuseExisting(file!);
     const { status: latest } = await latestOf(operators);
     const nodes = new Map(membersOf(await operators.survey()).map(({ url, status }) => [status.id, url]));
     const missing = latest.ring.nodes.filter((id) => !nodes.has(id));
-    const unsaid = missing.filter((id) => !without.includes(id));
+    const unsaid = missing.filter((id) => !skipNodes.includes(id));
     if (unsaid.length > 0)
       throw inputError(
         `no answer of ${unsaid.map((id) => showText(id)).join(', ')}, and the backup would lack what is only there`,
-        'Name all nodes with --url. Name those that are down with --without.',
+        'Name all nodes with --url. Name those that are down with --skip-nodes.',
       );
     const backup = await saveBackups(context, operators, { nodes, file: file!, read: openStoreBackup });
     const { cluster, keys, from } = backup;

@@ -13,7 +13,7 @@ import { memberOf } from '../log/target.js';
 import { type Changed, latestOf, operatorsOf } from './store.js';
 
 interface ChangeOptions extends OperatorOptions {
-  readonly instead?: true;
+  readonly replacePending?: true;
   readonly yes?: true;
   readonly json?: true;
 }
@@ -28,8 +28,8 @@ interface LossOptions extends ChangeOptions {
   readonly lost?: true;
 }
 
-const insteadOption = (): Option =>
-  new Option('--instead', 'in place of another change that is under way, or contradicts this one');
+const replacePendingOption = (): Option =>
+  new Option('--replace-pending', 'replace a pending or conflicting membership change');
 const lostOption = (): Option =>
   new Option('--lost', 'the node is gone for good: nobody waits for it, and it can’t come back');
 const json = 'one JSON object: kind "dsys-quorum-change", with "outcome" and "nodes"';
@@ -46,9 +46,10 @@ export const addNodesCommand: CommandSpec<NodeOptions> = {
     new Option('--zone <name>', 'the zone of the new nodes, where the others have one'),
     new Option('--weight <number>', 'their share of the keys, relative to others (default: 1)'),
     new Option('--client-url <url>', 'where clients reach the new node'),
-    insteadOption(),
+    replacePendingOption(),
     ...optionsToAsk('quorum'),
   ],
+  deprecatedFlags: { '--instead': '--replace-pending' },
   json,
   examples: [['dsys quorum add n4=10.0.0.4:7000 --url http://localhost:9101', 'a fourth node']],
   run: (context, options, specs) =>
@@ -68,7 +69,8 @@ export const removeNodesCommand: CommandSpec<LossOptions> = {
     'Asks first, since an id that was removed can’t come back. The command ends when the others have all keys; from then on the nodes ' +
     'may be switched off. With --lost nobody waits for them, and writes that they alone have are lost.',
   operands: [['<ids...>', 'the nodes to remove']],
-  options: [lostOption(), insteadOption(), yesOption(), ...optionsToAsk('quorum')],
+  options: [lostOption(), replacePendingOption(), yesOption(), ...optionsToAsk('quorum')],
+  deprecatedFlags: { '--instead': '--replace-pending' },
   json,
   examples: [
     ['dsys quorum remove n1 --url http://localhost:9102', 'before n1 is switched off'],
@@ -79,11 +81,11 @@ export const removeNodesCommand: CommandSpec<LossOptions> = {
       context,
       options,
       (members, next, step) => {
-        const isInstead = options.instead && step === 'known';
+        const replacesPending = options.replacePending && step === 'known';
         // A change that is given up removes no node. Its other new nodes still join where the command names one of them.
         const joining = next.filter(({ id }) => !has(members, id));
         const stay = ids.some((id) => has(joining, id)) ? [...members, ...joining] : [];
-        return { nodes: without(members, isInstead ? stay : next, ids), lost: options.lost ? ids : [] };
+        return { nodes: without(members, replacesPending ? stay : next, ids), lost: options.lost ? ids : [] };
       },
       `Remove ${ids.map((id) => showText(id)).join(', ')}?`,
     ),
@@ -100,7 +102,8 @@ export const replaceNodeCommand: CommandSpec<LossOptions> = {
     ['<id>', 'the node to replace'],
     ['<node>', 'the new one: ID=ADDRESS'],
   ],
-  options: [lostOption(), insteadOption(), yesOption(), ...optionsToAsk('quorum')],
+  options: [lostOption(), replacePendingOption(), yesOption(), ...optionsToAsk('quorum')],
+  deprecatedFlags: { '--instead': '--replace-pending' },
   json,
   examples: [['dsys quorum replace n3 n4=10.0.0.4:7000 --url http://localhost:9101', 'a new machine for an old one']],
   run: (context, options, [id, spec]) =>
@@ -108,8 +111,8 @@ export const replaceNodeCommand: CommandSpec<LossOptions> = {
       context,
       options,
       (members, next, step) => {
-        const isInstead = options.instead && step === 'known' && has(members, id!);
-        const others = without(members, isInstead ? [] : next, [id!]);
+        const replacesPending = options.replacePending && step === 'known' && has(members, id!);
+        const others = without(members, replacesPending ? [] : next, [id!]);
         const { zone, weight } = [...members, ...next].find((member) => member.id === id)!;
         const place = { ...(zone !== undefined && { zone }), ...(weight !== undefined && { weight: `${weight}` }) };
         return { nodes: [...others, newNode(members, spec!, place)], lost: options.lost ? [id!] : [] };
@@ -145,7 +148,7 @@ async function change(
   if (question !== undefined && !(await confirm(context, question, options.yes ?? false))) return EXIT.finding;
   let answer: Changed;
   try {
-    const body = { ...wish, ...(options.instead && { instead: true }) };
+    const body = { ...wish, ...(options.replacePending && { instead: true }) };
     answer = await operators.ask(url, 'nodes', body, { isSlow: true });
   } catch (error) {
     context.throwIfStopped();
@@ -167,7 +170,7 @@ function refusalText({ outcome, message }: Changed): string {
     case 'bad-request':
       return `refused: ${message}`;
     case 'other-change':
-      return 'another change is under way: see dsys quorum ring. Wait for it, or repeat the command with --instead';
+      return 'another change is under way: see dsys quorum ring. Wait for it, or repeat the command with --replace-pending';
     case 'unavailable':
       return 'the node has left the store, or waits to join it: name another one with --url';
     case 'busy':

@@ -37,7 +37,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
       await context.write(table(context, columns, found.map(rowOf)));
       if (conflict !== undefined) {
         const others = conflict.map((id) => showText(id)).join(', ');
-        const said = `Two operators have asked for different nodes: also for ${others}. Nothing moves until one of the commands is repeated with --instead.`;
+        const said = `Two operators have asked for different nodes: also for ${others}. Nothing moves until one of the commands is repeated with --replace-pending.`;
         await context.write(`\n${context.wrapped(said)}`);
       }
     }

@@ -22,13 +22,13 @@ const MAX_BYTES = 256 * 2 ** 20;
 const MOST_DRAWN = 1_500;
 const WIDTH = 1_100;
 
-/** `dsys run`: shows runs of `@dsys/sim`. */
+/** `dsys trace`: shows runs of `@dsys/sim`. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {
   makeCommand(family, runCommand, context, outcome);
 }
 
 const runCommand: CommandSpec<Options> = {
-  name: 'run',
+  name: 'trace',
   summary: 'show the events of a saved simulation run',
   description:
     'Reads a run that was saved with its trace, or a trace alone (the output of traceOf of @dsys/sim, as JSON or an event a ' +
@@ -47,9 +47,9 @@ const runCommand: CommandSpec<Options> = {
   ],
   json: 'one JSON object: kind "dsys-run", with its events',
   examples: [
-    ['dsys run .sim/raft-4711.json', 'what happened, event by event'],
-    ['dsys run .sim/raft-4711.json --html run.html', 'the same as a picture to be opened or sent'],
-    ['dsys run trace.ndjson --last 40 --clocks', 'the end of the run, with vector clocks'],
+    ['dsys trace .sim/raft-4711.json', 'what happened, event by event'],
+    ['dsys trace .sim/raft-4711.json --html run.html', 'the same as a picture to be opened or sent'],
+    ['dsys trace trace.ndjson --last 40 --clocks', 'the end of the run, with vector clocks'],
   ],
   async run(context, { html, clocks = false, last, json = false }, [path]) {
     await checkOutput(html, [path]);
