@@ -12,7 +12,7 @@ const PAGES = [
   'guide/which-one.html',
   'guide/hash-ring.html',
   'guide/sketches.html',
-  'guide/carriers.html',
+  'guide/transports.html',
   'guide/how-a-protocol-runs.html',
   'guide/raft.html',
   'guide/paxos.html',
