@@ -14,7 +14,7 @@ import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config
  * DSYS_PART chooses some of the long ones, and `npm run test:long` sets it by its flags:
  *
  *     more         *.more.long.ts       seconds each: what `npm test` has no time for, and CI runs
- *     museums      museum*.long.ts      faults put back one by one
+ *     mutants      museum*.long.ts      faults put back one by one
  *     others       neither of them
  */
 export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
@@ -22,7 +22,7 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
   const built = process.env['npm_lifecycle_event'] === 'test:built';
   const [kind, results] = long ? ['long', 'long'] : built ? ['built', 'test-built'] : ['test', 'test'];
   const part = long ? process.env['DSYS_PART'] : undefined;
-  const parts = { museums: 'test/mutants*.long.ts', more: 'test/**/*.more.long.ts' };
+  const parts = { mutants: 'test/mutants*.long.ts', more: 'test/**/*.more.long.ts' };
   return defineConfig({
     // One root for all, since it is part of the name under which a compiled module is kept: see `fsModuleCache`. A watcher
     // would look at all that is below it.
@@ -31,7 +31,7 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
     ssr: { resolve: { conditions: ['@dsys/source'] } },
     test: {
       dir: process.cwd(),
-      include: [part === 'museums' || part === 'more' ? parts[part] : `test/**/*.${kind}.ts`],
+      include: [part === 'mutants' || part === 'more' ? parts[part] : `test/**/*.${kind}.ts`],
       exclude: [...configDefaults.exclude, ...(part === 'others' ? Object.values(parts) : [])],
       passWithNoTests: long,
       reporters: ['default', 'json'],

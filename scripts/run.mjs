@@ -32,12 +32,12 @@ const COMMANDS = {
     // From sources, so that nothing need be built.
     () => run('tsx', ['--conditions=@dsys/source', join(root, 'scripts', 'sim.ts'), 'sim', ...rest]),
   ],
-  museum: [
+  mutants: [
     'faults put back into a protocol, and how long seeds take to find each (-- NAME; -- --help)',
-    () => run('tsx', ['--conditions=@dsys/source', join(root, 'scripts', 'sim.ts'), 'museum', ...rest]),
+    () => run('tsx', ['--conditions=@dsys/source', join(root, 'scripts', 'sim.ts'), 'mutants', ...rest]),
   ],
   'test:long': [
-    'more seeds, more keys, crash loops; minutes (-- NAME … for some packages; --more, --museums, --others for a part)',
+    'more seeds, more keys, crash loops; minutes (-- NAME … for some packages; --extended, --mutants or --soak for a part)',
     () => long('1'),
   ],
   soak: ['the same at full length; an hour or more', () => long('20')],
@@ -47,7 +47,18 @@ const COMMANDS = {
 };
 
 /** Commands whose own script answers `--help`; for the others the line above is all there is to say. */
-const EXPLAIN_THEMSELVES = new Set(['check', 'bench', 'sim', 'museum', 'new']);
+const EXPLAIN_THEMSELVES = new Set(['check', 'bench', 'sim', 'mutants', 'new']);
+
+/** Flags of `test:long` and the part that each selects. */
+const LONG_PARTS = new Map([
+  ['--extended', 'more'],
+  ['--mutants', 'mutants'],
+  ['--soak', 'others'],
+  ['--more', 'more'], // deprecated
+  ['--museums', 'mutants'], // deprecated
+  ['--others', 'others'], // deprecated
+  ['--without-museums', 'others'], // deprecated
+]);
 
 const [command = 'help', ...rest] = process.argv.slice(2);
 refuseOldNode();
@@ -77,8 +88,7 @@ async function test() {
 async function long(scale) {
   env.DSYS_SCALE = scale;
   // `vitest.base.ts` says which files are which.
-  const named = ['more', 'museums', 'others'].find((name) => rest.includes(`--${name}`));
-  const part = rest.includes('--without-museums') ? 'others' : named; // The earlier name of that part.
+  const part = rest.map((flag) => LONG_PARTS.get(flag)).find(Boolean);
   if (part) env.DSYS_PART = part;
   const began = Date.now();
   clearResults('long');

@@ -2,7 +2,7 @@
  * `npm run check`: everything that can be known without running the tests.
  *
  *     npm run check                   all of it
- *     npm run check -- tidy api       some of it
+ *     npm run check -- conventions api       some of it
  *     npm run check -- --list         what there is
  *     npm run -s check -- --json      the findings as one JSON document, progress on stderr
  *
@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { api } from './api/api.js';
 import { build } from './build.js';
 import type { Check, Finding } from './check.js';
-import { tidy } from './conventions/conventions.js';
+import { conventions } from './conventions/conventions.js';
 import { docs } from './docs.js';
 import { packages } from './packages.js';
 import { inParallel } from './program.js';
@@ -21,7 +21,7 @@ import { snippets } from './snippets/snippets.js';
 import { style } from './style.js';
 
 /** Quick ones first: a newcomer's typo shows in the first seconds. */
-const CHECKS: readonly Check[] = [tidy, style, api, sizes, snippets, packages, docs];
+const CHECKS: readonly Check[] = [conventions, style, api, sizes, snippets, packages, docs];
 
 /** Two at a time: most of them wait for another program, and the smallest machine we care for has two cores. */
 const WIDTH = 2;
@@ -51,12 +51,13 @@ export async function check(argv: readonly string[], io: CheckIo): Promise<numbe
     for (const check of CHECKS) io.log(`  ${check.name.padEnd(10)} ${check.holds}`);
     return 0;
   }
-  const unknown = positionals.filter((name) => !CHECKS.some((check) => check.name === name));
+  const names = positionals.map((name) => (name === 'tidy' ? 'conventions' : name)); // `tidy` is a deprecated name.
+  const unknown = names.filter((name) => !CHECKS.some((check) => check.name === name));
   if (unknown.length > 0) {
     io.error(`There is no check ${unknown.join(', ')}; there are ${CHECKS.map((check) => check.name).join(', ')}.`);
     return 2;
   }
-  const wanted = CHECKS.filter((check) => positionals.length === 0 || positionals.includes(check.name));
+  const wanted = CHECKS.filter((check) => names.length === 0 || names.includes(check.name));
   const say = (line: string): void => io[values.json ? 'error' : 'log'](`• ${line}`);
 
   const began = performance.now();

@@ -1,11 +1,11 @@
 /**
  * Who may import whom at run time: the arrows of the house, and the only place where they are written down for
- * machines. `npm run check -- tidy` holds manifests and imports against this table, file by file. A new arrow is a
+ * machines. `npm run check -- conventions` holds manifests and imports against this table, file by file. A new arrow is a
  * decision: add it here together with a record in `docs/decisions/`.
  */
 
 /** Library → the other libraries that its `src` may import. */
-export const ARROWS: Readonly<Record<string, readonly string[]>> = {
+export const ALLOWED_DEPENDENCIES: Readonly<Record<string, readonly string[]>> = {
   hash: [],
   codec: ['hash'],
   // The two halves: data structures …
@@ -31,8 +31,8 @@ export const ARROWS: Readonly<Record<string, readonly string[]>> = {
 export const SCOPE = '@dsys/';
 
 /** Folders of a library's `src`, and names of its entry points, that may see clocks, sockets, files and processes. */
-export const WORLDLY_FOLDERS: readonly string[] = ['driver'];
-export const WORLDLY_ENTRIES: readonly string[] = [
+export const IO_FOLDERS: readonly string[] = ['driver'];
+export const IO_ENTRIES: readonly string[] = [
   'tcp',
   'nats',
   'websocket',
@@ -46,16 +46,14 @@ export const WORLDLY_ENTRIES: readonly string[] = [
 export const NODE_ENTRIES: readonly string[] = ['tcp', 'nats', 'file'];
 
 /** Whether this file of a library's `src` (path below `src/`) may touch the world. */
-export function isWorldly(fileInSrc: string): boolean {
+export function mayDoIo(fileInSrc: string): boolean {
   const parts = fileInSrc.split('/');
   const first = parts[0]!.replace(/\.[cm]?ts$/, '');
-  return (
-    WORLDLY_ENTRIES.includes(first) || first === 'driver' || parts.slice(0, -1).some((p) => WORLDLY_FOLDERS.includes(p))
-  );
+  return IO_ENTRIES.includes(first) || first === 'driver' || parts.slice(0, -1).some((p) => IO_FOLDERS.includes(p));
 }
 
 /** Whether importing this specifier of another library (`@dsys/core/driver`) brings in the world. */
-export function isWorldlySpecifier(specifier: string): boolean {
+export function isIoSpecifier(specifier: string): boolean {
   const subpath = specifier.split('/').slice(2);
-  return subpath.length > 0 && isWorldly(subpath.join('/'));
+  return subpath.length > 0 && mayDoIo(subpath.join('/'));
 }

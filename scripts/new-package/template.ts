@@ -1,4 +1,4 @@
-/** The files of a new package. They build, pass their test and every check as they are; then they are yours. */
+/** The files of a new package. They build and pass all tests and checks without changes. */
 
 /** Path below the package → content. */
 export function packageFiles(name: string, description: string): Record<string, string> {
@@ -20,7 +20,7 @@ export function packageFiles(name: string, description: string): Record<string, 
   };
 }
 
-const FIRST_IDEA = `/** How many of the bytes are zero. It stands here until the first idea of the package does. O(n). */
+const FIRST_IDEA = `/** Returns the number of zero bytes. This is a placeholder: replace it with the package's first function. */
 export function firstIdea(bytes: Uint8Array): number {
   let count = 0;
   for (let i = 0; i < bytes.length; i++) if (bytes[i] === 0) count++;
@@ -67,9 +67,13 @@ function readme(name: string, description: string): string {
 
 ${description}
 
+## Install
+
 \`\`\`sh
 npm install @dsys/${name}
 \`\`\`
+
+## Quick start
 
 \`\`\`ts
 import { firstIdea } from '@dsys/${name}';
@@ -78,14 +82,15 @@ console.log(firstIdea(new Uint8Array([0, 1, 0]))); // → 2
 \`\`\`
 
 ${[
-  heading('Guarantees', 'What holds, under which assumptions, and which test proves it.'),
-  heading('What you must do', 'What no library can do for its user.'),
-  heading('Calls and options', 'Type, default, unit, cost.'),
-  heading('Bytes', 'The format of what is stored or sent: a promise, with a version.'),
-  heading('Benchmark', 'Figures with command and machine; `npm run bench -- ' + name + '`.'),
-  heading('Where is X?', 'What people look for under another name, or elsewhere.'),
-  heading('Limits', 'What it does not do, and what holds on macOS, Windows, Bun and Deno.'),
-  heading('Sources', 'Papers with their sections.'),
+  heading('How it works', 'The algorithm, in the standard terms of the field.'),
+  heading('Guarantees', 'What holds, and under which assumptions.'),
+  heading('API', 'The main classes and functions.'),
+  heading('Configuration', 'One option per row, with its default and unit.'),
+  heading('Limits', 'Size limits, unsupported uses and tested platforms.'),
+  heading('Performance', 'Results of `npm run bench -- ' + name + '`, with the method and hardware.'),
+  heading('Testing', 'The tests that check each guarantee.'),
+  heading('Wire and storage formats', 'Each format and its version.'),
+  heading('References', 'The papers that the package implements.'),
 ].join('\n')}`;
 }
 

@@ -2,23 +2,24 @@
 import type { Check, Finding } from '../check.js';
 import { type Repository, readRepository } from '../workspace.js';
 import { noClockTimerOrRandom } from './determinism.js';
-import { arrowsInImports } from './imports.js';
-import { noWordsOfMachines } from './machine-paths.js';
+import { dependenciesInImports } from './imports.js';
+import { noMachinePaths } from './machine-paths.js';
 import {
-  arrowsInManifests,
   changesetsMakeSense,
   dependenciesHaveReasons,
+  dependenciesInManifests,
   manifestsAreComplete,
   onlookersSeeAll,
 } from './manifests.js';
-import { faultsFindTheirPlace } from './mutants.js';
+import { mutantsApply } from './mutants.js';
 import { sentencesWithoutSubject } from './sentences.js';
 import { sourcesHaveShape } from './shape.js';
+import { standardTerminology } from './terminology.js';
 import { testsAllRun } from './tests.js';
 
 const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]>)[] = [
-  arrowsInManifests,
-  arrowsInImports,
+  dependenciesInManifests,
+  dependenciesInImports,
   dependenciesHaveReasons,
   manifestsAreComplete,
   onlookersSeeAll,
@@ -26,12 +27,13 @@ const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]
   noClockTimerOrRandom,
   sourcesHaveShape,
   testsAllRun,
-  faultsFindTheirPlace,
-  noWordsOfMachines,
+  mutantsApply,
+  noMachinePaths,
+  standardTerminology,
 ];
 
-export const tidy: Check = {
-  name: 'tidy',
+export const conventions: Check = {
+  name: 'conventions',
   holds:
     'Packages import only whom they may, cores touch no world, every test runs, every planted fault finds its place, manifests are complete.',
   needsBuild: false,

@@ -5,7 +5,7 @@
  */
 import ts from 'typescript';
 import type { Finding } from '../check.js';
-import { isWorldly } from '../dependencies.js';
+import { mayDoIo } from '../dependencies.js';
 import { placeOf, type Repository } from '../workspace.js';
 
 const HAND_IT_IN = 'take it as an argument or an option; drivers own the clock, the timers and the randomness';
@@ -33,7 +33,7 @@ export function noClockTimerOrRandom(repository: Repository): Finding[] {
     if (member.kind !== 'library') continue;
     const prefix = `${member.folder}/src/`;
     for (const file of repository.files) {
-      if (!file.startsWith(prefix) || !/\.[cm]?ts$/.test(file) || isWorldly(file.slice(prefix.length))) continue;
+      if (!file.startsWith(prefix) || !/\.[cm]?ts$/.test(file) || mayDoIo(file.slice(prefix.length))) continue;
       const source = repository.source(file);
       for (const { name, why, position } of worldlyNames(source)) {
         findings.push({ at: placeOf(source, position), what: `${name} ${why}`, todo: HAND_IT_IN });

@@ -3,7 +3,7 @@ import { builtinModules } from 'node:module';
 import { posix } from 'node:path';
 import ts from 'typescript';
 import type { Finding } from '../check.js';
-import { ARROWS, isWorldly, isWorldlySpecifier, SCOPE } from '../dependencies.js';
+import { ALLOWED_DEPENDENCIES, isIoSpecifier, mayDoIo, SCOPE } from '../dependencies.js';
 import { type Member, placeOf, type Repository, runtimeDependencies } from '../workspace.js';
 
 export interface Import {
@@ -36,7 +36,7 @@ export function importsOf(source: ts.SourceFile): Import[] {
 const BUILTINS = new Set(builtinModules);
 
 /** Every import of every TypeScript file of a workspace. */
-export function arrowsInImports(repository: Repository): Finding[] {
+export function dependenciesInImports(repository: Repository): Finding[] {
   const findings: Finding[] = [];
   for (const member of repository.members) {
     const prefix = `${member.folder}/`;
@@ -92,13 +92,13 @@ function* staysInside(specifier: string, file: string, member: Member): Generato
 
 function* allowedInSource(specifier: string, fileInSrc: string, member: Member): Generator<Complaint> {
   const { manifest } = member;
-  const worldly = isWorldly(fileInSrc);
+  const worldly = mayDoIo(fileInSrc);
   const self = manifest.name;
   if (specifier.startsWith('.')) {
     const target = posix.join(posix.dirname(fileInSrc), specifier);
     if (target.startsWith('..'))
       yield [`imports '${specifier}' from outside src`, 'move it into src: only src and dist are published'];
-    else if (!worldly && isWorldly(target) && posix.basename(fileInSrc) !== 'index.ts') {
+    else if (!worldly && mayDoIo(target) && posix.basename(fileInSrc) !== 'index.ts') {
       yield [
         `is pure, and imports '${specifier}', which touches the world`,
         'turn the arrow round: let the driver import this file and hand the effect in',
@@ -124,7 +124,7 @@ function* allowedInSource(specifier: string, fileInSrc: string, member: Member):
     return;
   }
   if (name.startsWith(SCOPE)) {
-    const allowed = ARROWS[self.slice(SCOPE.length)] ?? [];
+    const allowed = ALLOWED_DEPENDENCIES[self.slice(SCOPE.length)] ?? [];
     if (!allowed.includes(name.slice(SCOPE.length))) {
       const todo = `use only ${allowed.join(', ') || 'no other package'}; or change scripts/check/dependencies.ts with a decision record`;
       yield [`imports '${specifier}', which the arrows do not allow`, todo];
@@ -133,7 +133,7 @@ function* allowedInSource(specifier: string, fileInSrc: string, member: Member):
     if (/\/testing(\/|$)/.test(specifier) && !fileInSrc.startsWith('testing')) {
       yield [`imports '${specifier}' in code that ships`, 'only tests and other /testing entry points use test kits'];
     }
-    if (!worldly && isWorldlySpecifier(specifier)) {
+    if (!worldly && isIoSpecifier(specifier)) {
       yield [
         `is pure, and imports '${specifier}'`,
         'move this file into a driver/ folder, or import the pure entry point',

@@ -34,7 +34,7 @@ const BINARY = /\.(?:png|jpe?g|gif|ico|woff2?|wasm|bin|gz|zst|tgz|pdf|parquet)$/
 const GROUND_TRUTH = /(?:^|\/)(?:vectors|fixtures)\//;
 const LARGEST = 2 << 20;
 
-export function noWordsOfMachines(repository: Repository): Finding[] {
+export function noMachinePaths(repository: Repository): Finding[] {
   const findings: Finding[] = [];
   for (const file of repository.files) {
     if (BINARY.test(file) || GROUND_TRUTH.test(file)) continue;

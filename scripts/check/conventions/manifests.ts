@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Finding } from '../check.js';
-import { ARROWS, SCOPE } from '../dependencies.js';
+import { ALLOWED_DEPENDENCIES, SCOPE } from '../dependencies.js';
 import { type Exports, type Member, published, type Repository, runtimeDependencies } from '../workspace.js';
 
 /** `@dsys/codec/testing` → `codec`. */
@@ -11,7 +11,7 @@ function libraryOf(specifier: string): string {
 }
 
 /** Dependencies between our own packages point where the table says. */
-export function arrowsInManifests(repository: Repository): Finding[] {
+export function dependenciesInManifests(repository: Repository): Finding[] {
   const findings: Finding[] = [];
   for (const { folder, kind, manifest } of repository.members) {
     const at = `${folder}/package.json`;
@@ -24,7 +24,7 @@ export function arrowsInManifests(repository: Repository): Finding[] {
           todo: `call it ${SCOPE}${folder.slice(9)}, like its folder`,
         });
       }
-      const allowed = ARROWS[name];
+      const allowed = ALLOWED_DEPENDENCIES[name];
       if (allowed === undefined) {
         const todo = `add a row "${name}" to scripts/check/dependencies.ts, with what it may import`;
         findings.push({ at, what: `${manifest.name} is not in the table of arrows`, todo });

@@ -4,7 +4,7 @@ import ts from 'typescript';
 import type { Finding } from '../check.js';
 import { placeOf, type Repository } from '../workspace.js';
 
-const VAGUE = new Set(['utils', 'util', 'types', 'helpers', 'helper', 'common', 'misc']);
+const VAGUE = new Set(['utils', 'util', 'helpers', 'helper', 'common', 'misc']);
 
 export function sourcesHaveShape(repository: Repository): Finding[] {
   const findings: Finding[] = [];

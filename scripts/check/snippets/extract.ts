@@ -65,6 +65,20 @@ export function extract(file: string, page: string): { snippets: Snippet[]; misu
   return { snippets, misuses };
 }
 
+/** Returns the programs in the `@example` blocks of a source file. They are compiled but not run. */
+export function extractExamples(file: string, source: string): { snippets: Snippet[]; misuses: Misuse[] } {
+  // Everything else becomes an empty line, so that findings keep the line numbers of the source file.
+  let inExample = false;
+  const lines = source.split(/\r?\n/).map((line) => {
+    const text = /^\s*\*(?: (.*))?$/.exec(line);
+    if (text === null) inExample = false;
+    else if (text[1]?.startsWith('@')) inExample = text[1].startsWith('@example');
+    return inExample ? (text?.[1] ?? '') : '';
+  });
+  const { snippets, misuses } = extract(file, lines.join('\n'));
+  return { snippets: snippets.map((snippet) => ({ ...snippet, language: 'ts', run: false })), misuses };
+}
+
 interface Fence {
   readonly info: string;
   readonly line: number;

@@ -7,11 +7,11 @@ import { basename, dirname, join } from 'node:path';
 import type { Check, Finding } from '../check.js';
 import { inParallel, program } from '../program.js';
 import { published, readMembers, readRepository, runtimeDependencies } from '../workspace.js';
-import { brokenPromises, extract, type Snippet } from './extract.js';
+import { brokenPromises, extract, extractExamples, type Snippet } from './extract.js';
 
 export const snippets: Check = {
   name: 'snippets',
-  holds: 'Every program in a README or a guide compiles, runs, and prints what it says it prints.',
+  holds: 'Programs in READMEs and guides compile, run and print the stated output. TSDoc examples compile.',
   needsBuild: true,
   async run(root, note) {
     const found = collect(root);
@@ -52,7 +52,11 @@ function isPage(file: string): boolean {
 function collect(root: string): { snippets: Snippet[]; misused: Finding[]; pages: number } {
   const repository = readRepository(root);
   const pages = repository.files.filter(isPage);
-  const extracted = pages.map((file) => extract(file, repository.text(file)));
+  const sources = repository.files.filter((file) => /^packages\/[^/]+\/src\/.+\.ts$/.test(file));
+  const extracted = [
+    ...pages.map((file) => extract(file, repository.text(file))),
+    ...sources.map((file) => extractExamples(file, repository.text(file))),
+  ];
   const todo = 'write ```ts fragment: reason, or ```ts compiled: reason, or make it a program';
   const misused = extracted
     .flatMap((e) => e.misuses)

@@ -1,4 +1,4 @@
-/** `npm run museum`, as a function of its world. */
+/** `npm run mutants`, as a function of its world. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
@@ -24,7 +24,7 @@ interface Given {
 const WANTED = 0.95;
 
 /** Runs it with these arguments. The exit code; never throws for what the caller did wrong. */
-export async function museum(argv: readonly string[], io: Io): Promise<number> {
+export async function mutantsCommand(argv: readonly string[], io: Io): Promise<number> {
   const program = programFor(io);
   try {
     await program.parseAsync(argv, { from: 'user' });
@@ -32,7 +32,7 @@ export async function museum(argv: readonly string[], io: Io): Promise<number> {
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.held : EXIT.badInput;
     if (!(error instanceof BadInput)) throw error;
-    io.stderr.write(`museum: ${error.message}\n`);
+    io.stderr.write(`mutants: ${error.message}\n`);
     return EXIT.badInput;
   }
 }
@@ -94,7 +94,7 @@ function rowOf(rows: readonly Row[], id: string): Row {
 }
 
 function programFor({ stdout, stderr }: Io): Command {
-  return new Command('npm run museum --')
+  return new Command('npm run mutants --')
     .description('Puts each fault of a package’s museum back, and sees how long blind seeds take to find it.')
     .argument('<name>', 'the package: one with test/mutants.ts and systems in sim/')
     .option('--only <ids>', 'these faults alone: R2,R17a')
@@ -112,8 +112,8 @@ function programFor({ stdout, stderr }: Io): Command {
 Exit codes: 0 nothing breaks without a fault and at least 95 % of those that a schedule can show fell, 1 not so, 3 bad input,
 130 interrupted: what was done by then is written.
 
-  npm run museum -- raft --only R3,R17 --seconds 20
-  npm run museum -- raft --out docs/raft-mutation-report.md
-  npm run museum -- raft --out docs/raft-mutation-report.md --survivors      goes on from there`,
+  npm run mutants -- raft --only R3,R17 --seconds 20
+  npm run mutants -- raft --out docs/raft-mutation-report.md
+  npm run mutants -- raft --out docs/raft-mutation-report.md --survivors      goes on from there`,
     );
 }

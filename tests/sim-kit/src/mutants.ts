@@ -45,7 +45,7 @@ export interface Kill {
 export async function readRows(root: string, name: string): Promise<readonly Row[]> {
   const file = join(root, 'packages', name, 'test', 'mutants-command.ts');
   if (!existsSync(file)) throw new BadInput(`packages/${name} has no test/mutants.ts`);
-  const folder = mkdtempSync(join(tmpdir(), 'dsys-museum-'));
+  const folder = mkdtempSync(join(tmpdir(), 'dsys-mutants-'));
   const outfile = join(folder, 'rows.mjs');
   try {
     await build({ entryPoints: [file], bundle: true, outfile, format: 'esm', platform: 'node', logLevel: 'silent' });

@@ -82,7 +82,7 @@ export function page(name: string, lines: readonly Line[], { seeds, events, foun
   const { fell, survived, unshowable, missed } = sharesOf(lines);
   const share = ((100 * fell) / Math.max(1, fell + survived)).toFixed(0);
   const table = lines.map(({ row, seconds, what }) => cells([row.id, row.sentence, voicesOf(row), seconds, what]));
-  return `# The museum of ${name}
+  return `# Mutation report for ${name}
 
 This page shows how well the tests of ${name} notice mistakes. Each line of the table is one mistake that was put into the source on
 purpose, the kind of test that is written against it, and how long random simulation ran until something broke.
@@ -94,7 +94,7 @@ the mistake. Each mistake runs on the clusters of its family, one seed of each i
 seeds without the fault, and with it in none. Of ${unshowable} more no schedule can show anything: why is in their lines. Without any fault
 ${seeds} seeds, ${events.toLocaleString('en')} events, broke ${found === null ? 'nothing' : 'something'}.
 
-Written by \`npm run museum -- ${name} --out docs/${name}-museum.md\`.
+Written by \`npm run mutants -- ${name} --out docs/${name}-mutation-report.md\`.
 
 ${cells(['fault', 'is', 'test', 'seeds', 'what they broke'])}${cells(['---', '---', '---', '--:', '---'])}${table.join('')}`;
 }

@@ -5,7 +5,7 @@ import { parseRun, type Run, type TraceEvent } from '@dsys/sim';
 import { BadInput } from './bad-input.js';
 import type { Io } from './io.js';
 
-/** Saves it with what happened in it, which `dsys run` draws; the file's name from the root. */
+/** Saves it with what happened in it, which `dsys trace` draws; the file's name from the root. */
 export function saveRun(io: Io, name: string, run: Run, trace: readonly TraceEvent[]): string {
   const file = `.sim/${name}-${run.seed}.json`;
   mkdirSync(join(io.root, '.sim'), { recursive: true });

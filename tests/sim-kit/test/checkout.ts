@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { type Io, main, museum } from '../src/index.js';
+import { type Io, main, mutantsCommand } from '../src/index.js';
 
 /** What a call of the command came to. */
 export interface Called {
@@ -34,9 +34,9 @@ export class Checkout {
     return this.simUntil(new AbortController().signal, ...argv);
   }
 
-  /** `npm run museum -- …` in it. */
-  museum(...argv: readonly string[]): Promise<Called> {
-    return this.call(museum, new AbortController().signal, argv);
+  /** `npm run mutants -- …` in it. */
+  mutants(...argv: readonly string[]): Promise<Called> {
+    return this.call(mutantsCommand, new AbortController().signal, argv);
   }
 
   /** `npm run sim -- …`, interrupted when the signal fires. */

@@ -36,7 +36,7 @@ interface Kill {
 
 describe('the museum', () => {
   more('says in which seed a fault falls, and which survives; too few that fall is a failure', async () => {
-    const { code, stdout } = await checkout.museum('lock', '--only', 'L1,L2,L3', '--seconds', '4', '--json');
+    const { code, stdout } = await checkout.mutants('lock', '--only', 'L1,L2,L3', '--seconds', '4', '--json');
     const { control, kills } = JSON.parse(stdout) as { control: Kill; kills: Kill[] };
     expect(kills.map(({ id, found }) => [id, found === null])).toEqual([
       ['L1', false],
@@ -48,7 +48,7 @@ describe('the museum', () => {
   });
 
   more('is a page, with the voice of each test and a word for what no schedule shows', async () => {
-    const { code } = await checkout.museum('lock', '--only', 'L1,L3', '--seconds', '4', '--out', 'page.md');
+    const { code } = await checkout.mutants('lock', '--only', 'L1,L3', '--seconds', '4', '--out', 'page.md');
     expect(code).toBe(0);
     const text = readFileSync(join(checkout.root, 'page.md'), 'utf8');
     expect(text).toMatch(/\*\*1 of 1\*\* that a schedule can show, and that were tried, fell to blind seeds \(100 %\)/);
@@ -59,7 +59,7 @@ describe('the museum', () => {
   });
 
   more('notices what happens in many seeds, and with the fault in none of them', async () => {
-    const { stdout } = await checkout.museum('lock', '--only', 'L5', '--seconds', '2', '--json');
+    const { stdout } = await checkout.mutants('lock', '--only', 'L5', '--seconds', '2', '--json');
     const { kills } = JSON.parse(stdout) as { kills: Kill[] };
     expect(kills[0]!.found!.what).toBe('never once is it so that somebody writes');
   });
@@ -68,7 +68,7 @@ describe('the museum', () => {
     const line = '| L1 | Nobody looks at the token. | paper, test | 0.7 s | found before |';
     checkout.write('known.md', `${line}\n| L2 | It has another name. | paper, test | survived | 9 s |\n`);
     const argv = ['lock', '--only', 'L1,L2', '--seconds', '1', '--out', 'known.md', '--survivors'];
-    const { code } = await checkout.museum(...argv);
+    const { code } = await checkout.mutants(...argv);
     expect(code).toBe(1);
     const text = readFileSync(join(checkout.root, 'known.md'), 'utf8');
     expect(text).toContain(line);
@@ -85,7 +85,7 @@ describe('the museum', () => {
     [['lock', '--survivors'], /--survivors goes on from a page: name it with --out/],
     [['lock', '--seconds', '0'], /--seconds must be a whole number from 1, got "0"/],
   ])('%j is bad input, and says what to mend', async (argv, message) => {
-    const { code, stdout, stderr } = await checkout.museum(...argv);
+    const { code, stdout, stderr } = await checkout.mutants(...argv);
     expect(stderr).toMatch(message);
     expect({ code, stdout }).toEqual({ code: 3, stdout: '' });
   });

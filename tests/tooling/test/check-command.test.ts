@@ -31,7 +31,7 @@ describe('npm run check', () => {
   test('lists what there is, each with what it holds', async () => {
     const ended = await check('--list');
     expect(ended.status).toBe(0);
-    for (const name of ['style', 'tidy', 'snippets', 'api', 'packages', 'sizes', 'docs']) {
+    for (const name of ['style', 'conventions', 'snippets', 'api', 'packages', 'sizes', 'docs']) {
       expect(ended.stdout).toMatch(new RegExp(`^ {2}${name} +[A-Z].*\\.$`, 'm'));
     }
   });
@@ -39,17 +39,17 @@ describe('npm run check', () => {
   test('refuses a name that is none', async () => {
     const ended = await check('tide');
     expect(ended.status).toBe(2);
-    expect(ended.stderr).toContain('There is no check tide; there are tidy,');
+    expect(ended.stderr).toContain('There is no check tide; there are conventions,');
   });
 
   test('gives its findings as JSON, and a status that agrees with them', async () => {
-    const ended = await check('tidy', '--json');
-    const [tidy] = JSON.parse(ended.stdout) as [
+    const ended = await check('conventions', '--json');
+    const [conventions] = JSON.parse(ended.stdout) as [
       { check: string; findings: readonly { at: string; what: string; todo: string }[] },
     ];
-    expect(tidy.check).toBe('tidy');
-    expect(tidy.findings.length).toBeGreaterThan(0);
+    expect(conventions.check).toBe('conventions');
+    expect(conventions.findings.length).toBeGreaterThan(0);
     expect(ended.status).toBe(1);
-    for (const finding of tidy.findings) expect(finding.todo).not.toBe('');
+    for (const finding of conventions.findings) expect(finding.todo).not.toBe('');
   });
 });

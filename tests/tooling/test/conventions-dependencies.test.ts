@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { arrowsInImports } from '../../../scripts/check/conventions/imports.js';
-import { arrowsInManifests } from '../../../scripts/check/conventions/manifests.js';
-import { ARROWS } from '../../../scripts/check/dependencies.js';
+import { dependenciesInImports } from '../../../scripts/check/conventions/imports.js';
+import { dependenciesInManifests } from '../../../scripts/check/conventions/manifests.js';
+import { ALLOWED_DEPENDENCIES } from '../../../scripts/check/dependencies.js';
 import { library, repository, said } from './fixture.js';
 
 const codec = library('codec');
@@ -14,7 +14,7 @@ function importing(name: string, file: string, line: string): string[] {
     '@dsys/raft': 'workspace:^',
     '@dsys/core': 'workspace:^',
   };
-  return said(arrowsInImports(repository(library(name, { [file]: `${line}\n` }, { dependencies }))));
+  return said(dependenciesInImports(repository(library(name, { [file]: `${line}\n` }, { dependencies }))));
 }
 
 describe('the table of arrows', () => {
@@ -22,34 +22,34 @@ describe('the table of arrows', () => {
     const done = new Set<string>();
     const visit = (name: string, path: readonly string[]): void => {
       expect(path).not.toContain(name);
-      expect(ARROWS).toHaveProperty(name);
+      expect(ALLOWED_DEPENDENCIES).toHaveProperty(name);
       if (done.has(name)) return;
       done.add(name);
-      for (const other of ARROWS[name]!) visit(other, [...path, name]);
+      for (const other of ALLOWED_DEPENDENCIES[name]!) visit(other, [...path, name]);
     };
-    for (const name of Object.keys(ARROWS)) visit(name, []);
+    for (const name of Object.keys(ALLOWED_DEPENDENCIES)) visit(name, []);
   });
 
   test('keeps data structures and protocols apart: they meet in quorum', () => {
     for (const protocol of ['transport', 'core', 'raft', 'paxos', 'pbft', 'generals', 'sim', 'check', 'theorems']) {
       for (const structure of ['hashring', 'bloom', 'cms', 'hll']) {
-        expect(ARROWS[protocol]).not.toContain(structure);
-        expect(ARROWS[structure]).not.toContain(protocol);
+        expect(ALLOWED_DEPENDENCIES[protocol]).not.toContain(structure);
+        expect(ALLOWED_DEPENDENCIES[structure]).not.toContain(protocol);
       }
     }
-    expect(ARROWS['quorum']).toContain('hashring');
+    expect(ALLOWED_DEPENDENCIES['quorum']).toContain('hashring');
   });
 });
 
 describe('manifests', () => {
   test('an arrow of the table passes', () => {
     const files = { ...codec, ...library('hashring', {}, { dependencies: { '@dsys/codec': 'workspace:^' } }) };
-    expect(arrowsInManifests(repository(files))).toEqual([]);
+    expect(dependenciesInManifests(repository(files))).toEqual([]);
   });
 
   test('an arrow against the table is found', () => {
     const files = { ...library('hash', {}, { dependencies: { '@dsys/codec': 'workspace:^' } }), ...codec };
-    const [finding] = arrowsInManifests(repository(files));
+    const [finding] = dependenciesInManifests(repository(files));
     expect(finding).toMatchObject({
       at: 'packages/hash/package.json',
       what: 'depends on @dsys/codec, which the arrows do not allow',
@@ -59,17 +59,17 @@ describe('manifests', () => {
 
   test('an arrow by way of peerDependencies is found too', () => {
     const files = { ...library('hash', {}, { peerDependencies: { '@dsys/codec': 'workspace:^' } }), ...codec };
-    expect(said(arrowsInManifests(repository(files)))[0]).toContain('depends on @dsys/codec');
+    expect(said(dependenciesInManifests(repository(files)))[0]).toContain('depends on @dsys/codec');
   });
 
   test('a library that the table does not know asks for a row', () => {
-    const [finding] = arrowsInManifests(repository(library('novel')));
+    const [finding] = dependenciesInManifests(repository(library('novel')));
     expect(finding!.todo).toBe('add a row "novel" to scripts/check/dependencies.ts, with what it may import');
   });
 
   test('a range instead of workspace: is found', () => {
     const files = { ...codec, ...library('hashring', {}, { devDependencies: { '@dsys/codec': '^0.1.0' } }) };
-    expect(said(arrowsInManifests(repository(files)))).toEqual([
+    expect(said(dependenciesInManifests(repository(files)))).toEqual([
       'packages/hashring/package.json: takes @dsys/codec as "^0.1.0"',
     ]);
   });
@@ -79,7 +79,7 @@ describe('manifests', () => {
       ...library('codec', {}, { devDependencies: { '@dsys/hashring': 'workspace:^' } }),
       ...library('hashring', {}, { dependencies: { '@dsys/codec': 'workspace:^' } }),
     };
-    const [finding] = arrowsInManifests(repository(files));
+    const [finding] = dependenciesInManifests(repository(files));
     expect(finding!.what).toBe('dependencies go round: @dsys/codec → @dsys/hashring → @dsys/codec');
     expect(finding!.todo).toContain('tests/');
   });

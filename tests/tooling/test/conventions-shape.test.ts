@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { noWordsOfMachines } from '../../../scripts/check/conventions/machine-paths.js';
-import { faultsFindTheirPlace } from '../../../scripts/check/conventions/mutants.js';
+import { noMachinePaths } from '../../../scripts/check/conventions/machine-paths.js';
+import { mutantsApply } from '../../../scripts/check/conventions/mutants.js';
 import { sentencesWithoutSubject } from '../../../scripts/check/conventions/sentences.js';
 import { sourcesHaveShape } from '../../../scripts/check/conventions/shape.js';
 import { testsAllRun } from '../../../scripts/check/conventions/tests.js';
@@ -78,8 +78,8 @@ test('a planted fault that has lost its place, or is none, is found', async () =
     { id: 'moved', find: 'two', replace: 'three' },
     { id: 'same', find: 'export', replace: 'export' },
   ].map((fault) => ({ ...fault, file: 'src/one.ts' }));
-  const museum = `export const mutants = ${JSON.stringify(faults)};\n`;
-  expect(said(await faultsFindTheirPlace(repository(library('hash', { 'test/mutants.ts': museum }))))).toEqual([
+  const list = `export const mutants = ${JSON.stringify(faults)};\n`;
+  expect(said(await mutantsApply(repository(library('hash', { 'test/mutants.ts': list }))))).toEqual([
     'packages/hash/test/mutants.ts (moved): its text is 0 times in src/one.ts',
     'packages/hash/test/mutants.ts (same): it changes nothing',
   ]);
@@ -110,7 +110,7 @@ describe('tests', () => {
 
 describe('words of machines', () => {
   const slash = '/';
-  const find = (file: string, text: string) => said(noWordsOfMachines(repository({ [file]: text })));
+  const find = (file: string, text: string) => said(noMachinePaths(repository({ [file]: text })));
 
   test('home folders are found', () => {
     expect(find('a.ts', `// fine\nconst p = '${slash}home/ann/dsys';\n`)).toEqual(["a.ts:2: somebody's home folder"]);
@@ -121,7 +121,7 @@ describe('words of machines', () => {
   test('the path of the checkout is found, wherever it is', () => {
     const root = folder({ 'a.md': 'x' });
     const files = { ...readRepository(root), files: ['b.md'], text: () => `see ${root}/a.md` };
-    expect(said(noWordsOfMachines(files))).toEqual(['b.md:1: the path of this checkout']);
+    expect(said(noMachinePaths(files))).toEqual(['b.md:1: the path of this checkout']);
   });
 
   test('a fixed temporary path in code is found; in a text it is an example', () => {

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { tidy } from '../../../scripts/check/conventions/conventions.js';
+import { conventions } from '../../../scripts/check/conventions/conventions.js';
 import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
 import { extract } from '../../../scripts/check/snippets/extract.js';
 import { newPackage } from '../../../scripts/new-package/write.js';
@@ -78,8 +78,8 @@ describe('a generated package', () => {
     expect(ended.status, ended.output).toBe(0);
   });
 
-  test('is tidy, and waited for by the workspace that tries every tarball', async () => {
-    const findings = said(await tidy.run(root, () => {}));
+  test('is conventions, and waited for by the workspace that tries every tarball', async () => {
+    const findings = said(await conventions.run(root, () => {}));
     // The check that runs here has our own table of arrows; the copy that has the new row is only a file to it.
     const ours = ['packages/novel/package.json: @dsys/novel is not in the table of arrows'];
     expect(findings.filter((finding) => finding.includes('novel'))).toEqual(ours);

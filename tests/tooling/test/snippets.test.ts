@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { brokenPromises, extract, promises } from '../../../scripts/check/snippets/extract.js';
+import { brokenPromises, extract, extractExamples, promises } from '../../../scripts/check/snippets/extract.js';
 import { snippets } from '../../../scripts/check/snippets/snippets.js';
 import { folder, said } from './fixture.js';
 
@@ -171,4 +171,17 @@ describe('the check', () => {
       'packages/hash/README.md: shows no program',
     ]);
   });
+});
+
+test('only fences under @example are extracted from a source file, with their line numbers', () => {
+  const comment = [`${fence}ts`, 'ignored;', fence, '@example', `${fence}ts`, 'a;', '', '  b;', fence, '@category X'];
+  const source = ['/**', ...comment.map((line) => ` * ${line}`.trimEnd()), ' */', 'export const x = 1;'].join('\n');
+  const lines = [
+    { text: 'a;', line: 7 },
+    { text: '', line: 8 },
+    { text: '  b;', line: 9 },
+  ];
+  expect(extractExamples('x.ts', source).snippets).toEqual([
+    { file: 'x.ts', line: 6, language: 'ts', run: false, lines },
+  ]);
 });
