@@ -4,44 +4,67 @@ import { outOfRange, RingError, resolveOptions } from './errors.js';
 import type { RingNode } from './node.js';
 import type { Ring } from './ring.js';
 
+/** Options for {@link bounded}. */
 export interface BoundedOptions {
-  /** How much a node's load may exceed its fair share: 0.25 means 25 %. Above 0, at most 1,000. */
+  /** Fraction by which a node's load may exceed its fair share: 0.25 means 25 %. Above 0 and at most 1,000. */
   readonly epsilon: number;
 }
 
-/** One request under way. */
+/** A request in flight. It counts toward its node's load until it is released. */
 export interface Lease<N extends RingNode = RingNode> {
+  /** The node that should handle the request. */
   readonly node: N;
-  /** Gives the place back; calling it again does nothing. */
+  /** Ends the request and reduces the node's load. Further calls have no effect. */
   release(): void;
 }
 
-/** Sends a key to its owner, or, if that is full, to the next node on the ring with room. */
+/**
+ * A load balancer that assigns a key to its owner or, if the owner is at capacity, to the next node with spare
+ * capacity.
+ */
 export interface BoundedLoads<N extends RingNode = RingNode> {
+  /** The current ring. */
   readonly ring: Ring<N>;
+  /** Fraction by which a node's load may exceed its fair share. */
   readonly epsilon: number;
   /** The number of open leases on nodes that are up. */
   readonly inFlight: number;
-  /** Returns a lease for this key. Throws `RingError` no-node-up when every node is down, and otherwise never. */
+  /**
+   * Assigns a request to a node. Release the lease when the request completes.
+   *
+   * @throws RingError `no-node-up` if every node is down.
+   */
   acquire(key: Key): Lease<N>;
-  /** Takes no new keys for the node until `setUp`. Its open leases stay. Throws `RingError` unknown-node. */
+  /**
+   * Stops assigning requests to a node until `setUp` is called. Its open leases remain valid.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   */
   setDown(id: string): void;
-  /** Lets the node take keys again. Throws `RingError` unknown-node. */
+  /**
+   * Resumes assigning requests to a node.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   */
   setUp(id: string): void;
-  /** Whether the node takes keys. Throws `RingError` unknown-node. */
+  /**
+   * Returns whether a node accepts requests.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   */
   isUp(id: string): boolean;
   /** The number of open leases on this node. */
   loadOf(id: string): number;
-  /** How many leases the node may come to hold by the next `acquire`; 0 when it is down. */
+  /** Returns the maximum load that the next `acquire` allows on this node, or 0 if the node is down. */
   capacityOf(id: string): number;
   /**
-   * Switches to another ring. Nodes that stay keep their loads, and stay down if they were. Leases on removed nodes are
-   * forgotten when they are released.
+   * Switches to another ring. Remaining nodes keep their load and their up or down state. Leases on removed nodes no
+   * longer count toward any load.
    */
   follow(ring: Ring<N>): void;
 }
 
-/** A node, as long as a lease or the ring refers to it. */
+/** The load and state of a node. It lives as long as a lease or the ring refers to it. */
 interface Place {
   load: number;
   up: boolean;
@@ -51,15 +74,32 @@ interface Place {
 }
 
 /**
- * Consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam, SODA 2018). With m requests under way, the
- * new one among them, a node of weight w among nodes of weight W comes to hold at most
+ * Creates a load balancer that uses consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, SODA
+ * 2018).
  *
- *     capacity = ⌈(1 + ε) · m · w / W⌉          ε = 0.25, m = 10, 4 nodes alike: ⌈3.125⌉ = 4
+ * With m requests in flight, including the new one, a node of weight w accepts the request only within this capacity,
+ * where W is the total weight of the nodes that are up:
  *
- * The capacities of the nodes that are up add up to (1 + ε) · m at least, and there are only m - 1 requests already, so
- * some node has room. (Rounding can't spoil this: the sum may fall short of m by anything below 1.) Differs from the
- * paper, in which balls move when the bound falls: a request under way stays where it is, so after releases a node may
- * hold more than the bound of the smaller m, until it has given some back; it gets nothing new meanwhile.
+ *     capacity = ⌈(1 + ε) · m · w / W⌉          ε = 0.25, m = 10, 4 equal nodes: ⌈3.125⌉ = 4
+ *
+ * The capacities add up to at least (1 + ε) · m and only m - 1 requests are assigned, so some node always has spare
+ * capacity. Floating-point errors do not matter, because any sum above m - 1 is enough.
+ *
+ * Unlike in the paper, a request is never reassigned when the bound decreases. After other requests complete, a node
+ * may exceed the new bound. It then receives no requests until it is below the bound.
+ *
+ * @example
+ * ```ts
+ * import { bounded, Ring } from '@dsys/hashring';
+ *
+ * const balancer = bounded(Ring.of(['a', 'b', 'c']), { epsilon: 0.25 });
+ * const lease = balancer.acquire('user:42');
+ * try {
+ *   console.log(`send the request to ${lease.node}`);
+ * } finally {
+ *   lease.release();
+ * }
+ * ```
  */
 export function bounded<N extends RingNode>(ring: Ring<N>, options: BoundedOptions): BoundedLoads<N> {
   const { epsilon } = resolveOptions('bounded', options, { epsilon: true });
@@ -70,9 +110,9 @@ export function bounded<N extends RingNode>(ring: Ring<N>, options: BoundedOptio
 class Loads<N extends RingNode> implements BoundedLoads<N> {
   readonly epsilon: number;
   #ring: Ring<N>;
-  /** The places, by the index of the node. */
+  /** Per-node state, by node index. */
   #places: readonly Place[] = [];
-  /** Weight of the nodes that can be reached and are up, and the leases on them. */
+  /** Total weight of the nodes that are up and reachable, and the number of leases on them. */
   #weight = 0;
   #inFlight = 0;
 
@@ -91,7 +131,8 @@ class Loads<N extends RingNode> implements BoundedLoads<N> {
   }
 
   acquire(key: Key): Lease<N> {
-    if (this.#weight === 0) throw new RingError('no-node-up', 'every node is down: setUp one, or follow another ring');
+    if (this.#weight === 0)
+      throw new RingError('no-node-up', 'every node is down; call setUp for a node, or call follow with another ring');
     const { nodes } = this.#ring;
     const walk = this.#ring.walk(key);
     for (let steps = walk.length; steps > 0; steps--) {
@@ -99,7 +140,9 @@ class Loads<N extends RingNode> implements BoundedLoads<N> {
       const place = this.#places[index]!;
       if (place.load < this.#capacity(place)) return this.#lease(nodes[index]!, place);
     }
-    throw new InvariantViolation('the capacities of the nodes that are up exceed the requests under way');
+    throw new InvariantViolation(
+      'the total capacity of the nodes that are up must exceed the number of requests in flight',
+    );
   }
 
   setDown(id: string): void {

@@ -5,35 +5,41 @@ import type { Roster } from './roster.js';
 import { type Placed, sweep } from './sweep.js';
 
 /**
- * Several changes made at once: first removals, then weights, then additions, so that one change may replace a node.
+ * An atomic membership change. Removals are applied first, then weights, then additions, so one change can replace a
+ * node.
  */
 export interface RingChange<N extends RingNode = RingNode> {
-  /** Ids of nodes that leave. */
+  /** IDs of the nodes to remove. */
   readonly remove?: Iterable<string> | undefined;
-  /** New weights by id. */
+  /** New weights, by node ID. */
   readonly reweight?: Readonly<Record<string, number>> | undefined;
+  /** Nodes to add. */
   readonly add?: Iterable<N> | undefined;
 }
 
-/** The moves of a change that was not made. Shares are exact, and of the whole key space. */
+/** The predicted effect of a membership change. Shares are exact fractions of the key space. */
 export interface RingPreview {
   /** Share of the keys that would change owner. */
   readonly moved: number;
-  /** One entry for each node before or after, by id in the order of UTF-8. */
+  /** One entry per node in either ring, sorted by the UTF-8 bytes of the ID. */
   readonly nodes: readonly NodeMovement[];
-  /** max over mean as in `ownership()`, before and after. */
+  /** Load imbalance before the change, as defined by {@link Ownership.maxOverMean}. */
   readonly maxOverMeanBefore: number;
+  /** Load imbalance after the change. */
   readonly maxOverMeanAfter: number;
 }
 
-/** The share of one node before and after a change, exact and of the whole key space. */
+/** The effect of a change on one node. Shares are exact fractions of the key space. */
 export interface NodeMovement {
+  /** The node's ID. */
   readonly id: string;
-  /** Share owned before; 0 for a new node. */
+  /** Share owned before the change; 0 for an added node. */
   readonly before: number;
-  /** Share owned after; 0 for a node that leaves. */
+  /** Share owned after the change; 0 for a removed node. */
   readonly after: number;
+  /** Share received from other nodes. */
   readonly gained: number;
+  /** Share transferred to other nodes. */
   readonly lost: number;
 }
 
@@ -42,6 +48,7 @@ interface Side extends Placed {
   readonly size: number;
 }
 
+/** Computes how ownership differs between two rings. */
 export function previewOf(before: Side, after: Side): RingPreview {
   const movements = new Map<string, { id: string; before: number; after: number; gained: number; lost: number }>();
   const movementOf = (id: string) => {

@@ -11,18 +11,24 @@ import { preferenceList } from './preference.js';
 import { Roster } from './roster.js';
 import { Walk } from './walk.js';
 
-/** Options of a ring. */
+/** Options for creating a ring. */
 export interface RingOptions {
   /**
-   * Points of a node of weight 1: 1 to 65,536, default 512. With more points, shares are more even, but the ring takes
-   * longer to build. The README has the curve.
+   * Number of virtual nodes per unit of weight, 1 to 65,536. More virtual nodes balance the load better, but cost
+   * memory and build time. Other dialects can have a different range and default.
+   *
+   * @defaultValue 512
    */
   readonly pointsPerNode?: number | undefined;
-  /** The rules of the ring. The default is our own dialect. Others are in `@dsys/hashring/compat`. */
+  /**
+   * Placement rules (compatibility mode). `@dsys/hashring/compat` provides the rules of other clients.
+   *
+   * @defaultValue The built-in `dsys` dialect.
+   */
   readonly dialect?: RingDialect | undefined;
 }
 
-/** The parts of a ring. */
+/** The constructor arguments of a ring. */
 export interface RingParts<N extends RingNode> {
   readonly roster: Roster<N>;
   readonly table: PointTable;
@@ -39,9 +45,24 @@ const CAPABILITIES = {
   ranges: true,
 } as const;
 
-/** The calls of `Ring` that place keys and change nodes, for bundles in which every kilobyte counts. */
+/**
+ * A consistent hash ring that supports only lookups and membership changes, for small bundles. `@dsys/hashring/lean`
+ * exports it as `Ring`.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring/lean';
+ *
+ * const owner = Ring.of(['a', 'b', 'c']).owner('user:42');
+ * ```
+ */
 export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Removable<N>, Weighted<N> {
-  /** As `Ring.of`. */
+  /**
+   * Creates a ring from node IDs or node objects.
+   *
+   * @throws RingError `empty-ring`, `duplicate-node` or `no-points`.
+   * @throws RangeError or TypeError if a node or an option is invalid.
+   */
   static of(nodes: Iterable<string>, options?: RingOptions): CoreRing<string>;
   static of<N extends RingNodeObject>(nodes: Iterable<N>, options?: RingOptions): CoreRing<N>;
   static of<N extends RingNode>(nodes: Iterable<N>, options?: RingOptions): CoreRing<N>;
@@ -49,12 +70,15 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
     return new CoreRing(partsOf(nodes, options));
   }
 
-  /** The nodes of the ring, by id in the order of UTF-8 (as listed, when the dialect depends on that order). */
+  /** The nodes, sorted by the UTF-8 bytes of their IDs, or in the listed order if the dialect depends on it. */
   readonly nodes: readonly N[];
-  /** Id, weight in force and zone of each node, in the order of `nodes`. */
+  /** The ID, current weight and zone of each node, in the order of `nodes`. */
   readonly members: readonly Member[];
+  /** The placement rules. */
   readonly dialect: RingDialect;
+  /** Number of virtual nodes per unit of weight. */
   readonly pointsPerNode: number;
+  /** The features that this strategy supports. */
   readonly capabilities: typeof CAPABILITIES = CAPABILITIES;
   /** @internal */
   readonly table: PointTable;
@@ -76,14 +100,12 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
     return this.nodes.length;
   }
 
-  /** Points of all nodes together. */
+  /** The total number of virtual nodes. */
   get pointCount(): number {
     return this.table.count;
   }
 
-  /**
-   * Returns the node that this key belongs to. It takes constant time: a hash, a look into an index, and a step or two.
-   */
+  /** Returns the node that owns a key, in expected constant time. */
   owner(key: Key): N {
     return this.nodes[this.ownerIndex(key)]!;
   }
@@ -91,16 +113,16 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
   /** Returns the index of the owner in `nodes`. */
   ownerIndex(key: Key): number {
     const { table, dialect } = this;
-    // Our own rules are written out here. In a process that also has rings of other dialects, the call through the
-    // dialect takes a quarter longer.
+    // The default dialect is inlined. If the process also uses other dialects, the indirect call is 25 % slower.
     if (dialect === defaultDialect) return table.owners[table.atOrAbove(xxh32(key, RING_SEED))]!;
     if (dialect.search === 'at-or-above' && !table.lows) return table.owners[table.atOrAbove(dialect.position(key))]!;
     return this.walk(key).nextNode();
   }
 
   /**
-   * Returns the owners of many keys. They are written into `out` if it is given (its length is set), else into a new
-   * array.
+   * Returns the owner of each key.
+   *
+   * @param out - Array to reuse for the result. It is resized to the number of keys.
    */
   ownerMany(keys: readonly Key[], out: N[] = []): N[] {
     checkLists(keys, out);
@@ -110,50 +132,73 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
   }
 
   /**
-   * Returns the preference list of a key: distinct nodes, the owner first. See `OwnersOptions`. Throws `RangeError`
-   * unless n is an integer of 1 or more. Cost: a few steps for each node on the list.
+   * Returns the nodes that should store a key: its owner, followed by the next distinct nodes clockwise (the key's
+   * preference list).
+   *
+   * @param options - `n` is the replication factor. Set `spread: 'zone'` to pick nodes from different zones first.
+   * @returns Up to `n` nodes, owner first.
+   * @throws RangeError if `n` is not a positive integer.
+   * @example
+   * ```ts
+   * import { Ring } from '@dsys/hashring';
+   *
+   * const [primary, backup] = Ring.of(['a', 'b', 'c']).owners('user:42', { n: 2 });
+   * ```
    */
   owners(key: Key, options: OwnersOptions<N>): N[] {
     return preferenceList(this.roster, this.walk(key), options).map((index) => this.nodes[index]!);
   }
 
-  /** Whether a node of this id is on the ring. */
+  /** Returns whether the ring has a node with this ID. */
   has(id: string): boolean {
     return this.roster.indexOf(id) >= 0;
   }
 
-  /** The node of this id, or undefined. */
+  /** Returns the node with this ID, or undefined. */
   get(id: string): N | undefined {
     return this.nodes[this.roster.indexOf(id)];
   }
 
-  /** The weight in force. Throws `RingError` unknown-node. */
+  /**
+   * Returns a node's current weight.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   */
   weightOf(id: string): number {
     return this.members[this.roster.at(id)]!.weight;
   }
 
   /**
-   * Returns a ring with one more node. Throws `RingError` duplicate-node. Cost: the node's hashes, and one pass over
-   * the points.
+   * Returns a new ring with the node added. This hashes the new node's points and makes one pass over the existing
+   * points.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
    */
   with<M extends RingNode>(node: M): CoreRing<N | M> {
     return this.apply({ add: [node] });
   }
 
-  /** Returns a ring without this node. Throws `RingError` unknown-node, or empty-ring when it is the last one. */
+  /**
+   * Returns a new ring with the node removed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
+   */
   without(id: string): CoreRing<N> {
     return this.apply<N>({ remove: [id] });
   }
 
   /**
-   * Returns a ring in which this node has another weight. The node object stays the same, so its own `weight` field no
-   * longer counts. `weightOf` returns the weight in force. Throws `RingError` unknown-node, `RangeError`.
+   * Returns a new ring with the node's weight changed. The node object is not modified, so read the current weight with
+   * `weightOf`.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   * @throws RangeError if the weight is invalid.
    */
   reweight(id: string, weight: number): CoreRing<N> {
     return this.apply<N>({ reweight: { [id]: weight } });
   }
 
-  /** Returns a ring with all these changes. If one of them fails, it throws and makes none. */
+  /** Returns a new ring with all of the changes applied. Throws if any of them is invalid. */
   apply<M extends RingNode = N>(change: RingChange<M>): CoreRing<N | M> {
     return new CoreRing(this.changed(change));
   }
@@ -168,7 +213,7 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
   protected changed<M extends RingNode>(change: RingChange<M>): RingParts<N | M> {
     const { dialect, pointsPerNode } = this;
     const { roster, renumbered, fresh } = this.roster.changed(change);
-    // If a node's points depend on the other nodes, all points must be made anew.
+    // If a node's points depend on the other nodes, all points must be recomputed.
     const table = dialect.independent
       ? tableWith(roster, dialect, pointsPerNode, fresh, this.table, renumbered)
       : tableWith(roster, dialect, pointsPerNode);
@@ -176,12 +221,12 @@ export class CoreRing<N extends RingNode = RingNode> implements Ranked<N>, Remov
   }
 }
 
-/** Checks everything, then makes the points. */
+/** Validates the nodes and options, then computes the points. */
 export function partsOf<N extends RingNode>(nodes: Iterable<N>, options: RingOptions = {}): RingParts<N> {
   const { dialect = defaultDialect } = requireOptions(options);
   // A caller may have passed `twemproxy` instead of `twemproxy()`, or the name of a dialect.
   if (typeof dialect?.pointsPerNode !== 'object')
-    throw wrongType('dialect', 'a dialect, such as twemproxy() gives', dialect);
+    throw wrongType('dialect', 'a dialect object, such as the result of twemproxy()', dialect);
   const { min, max } = dialect.pointsPerNode;
   const { pointsPerNode = dialect.pointsPerNode.default } = options;
   if (!(Number.isInteger(pointsPerNode) && pointsPerNode >= min && pointsPerNode <= max))
@@ -190,7 +235,9 @@ export function partsOf<N extends RingNode>(nodes: Iterable<N>, options: RingOpt
   return { roster, table: tableWith(roster, dialect, pointsPerNode), dialect, pointsPerNode };
 }
 
-/** Checks the weights of the nodes at `fresh`, makes their points, and merges them into `table` if there is one. */
+/**
+ * Validates the weights of the nodes indexed by `fresh`, computes their points, and merges them into `table` if given.
+ */
 function tableWith(
   { members }: Roster<RingNode>,
   dialect: RingDialect,

@@ -13,55 +13,63 @@ export type { Key } from '@dsys/hash';
 export type Search = 'at-or-above' | 'above' | 'nearest';
 
 /**
- * The node that comes first among points at one position: the one with the lower id (in UTF-8 bytes), the one listed
- * first, or the one listed last. Only `id` makes a ring independent of the order in which its nodes are listed.
+ * The tie-breaking rule for points at the same position: the lower ID wins (by UTF-8 bytes), or the node listed first,
+ * or the node listed last. Only `id` makes a ring independent of the order of its node list.
  */
 export type Ties = 'id' | 'first' | 'last';
 
-/** The range of a dialect's option. `min` = `max` means that there is no choice. */
+/** The inclusive range of a dialect's option. If `min` equals `max`, the value is fixed. */
 export interface Bounds {
+  /** Smallest allowed value. */
   readonly min: number;
+  /** Largest allowed value. */
   readonly max: number;
 }
 
 /**
- * The rules by which a ring places keys and nodes, as a plain value: everything in which one client's ring differs from
- * another's. `name` stands for all of them in stored bytes and fingerprints, parameters included
- * ("haproxy(crc32,avalanche)"): two dialects of one name must place every key alike, for ever.
+ * A compatibility mode: the rules for placing keys and nodes, which differ between clients.
+ *
+ * `name` identifies the rules in serialized rings and fingerprints, and must include any parameters, as in
+ * `haproxy(crc32,avalanche)`. Dialects with the same name must always place every key identically.
  */
 export interface RingDialect {
-  /** 1 to 255 bytes of UTF-8. */
+  /** Unique name of the rules, 1 to 255 bytes of UTF-8. */
   readonly name: string;
-  /** Width of a position. With 64, `points` gives pairs, `positionLow` is there, and the search is at-or-above. */
+  /**
+   * Width of a position. A 64-bit dialect returns pairs from `points`, defines `positionLow`, and uses `at-or-above`
+   * search.
+   */
   readonly bits: 32 | 64;
+  /** Rule for finding the point that owns a position. */
   readonly search: Search;
+  /** Rule for ordering points at the same position. */
   readonly ties: Ties;
   /**
-   * Whether a node's points depend only on this node, so that a node can be added without making the points of others
-   * anew.
+   * Whether a node's points depend only on that node, so that adding a node does not require recomputing the others.
    */
   readonly independent: boolean;
   /**
-   * Points of a node of weight 1, if the dialect leaves the choice. Otherwise `min`, `max` and `default` are equal, and
-   * mean nothing.
+   * Allowed number of virtual nodes per unit of weight. If the dialect does not use this option, `min`, `max` and
+   * `default` are equal and their value is ignored.
    */
   readonly pointsPerNode: Bounds & { readonly default: number };
-  /** Weights that the dialect knows, within the limits of every ring (above 0, at most 1,000,000). */
+  /** Allowed weights, within the general limits (above 0 and at most 1,000,000). */
   readonly weight: Bounds & { readonly integer: boolean };
-  /** Position of a key: a u32; with 64 bits, the upper half. */
+  /** Returns a key's position as a u32. In a 64-bit dialect, this is the upper half. */
   position(key: Key): number;
-  /** The lower half of a position with 64 bits. */
+  /** Returns the lower half of a key's 64-bit position. */
   positionLow?(key: Key): number;
   /**
-   * The points of each node, in the order of `members`; the k-th is virtual node k. Some nodes may have no points, but
-   * not all. With 64 bits each point is a pair, upper half first. May throw `TypeError` or `RangeError` (`outOfRange`,
-   * `wrongType`) on ids it can't read.
+   * Returns the points of each node, in the order of `members`. Entry k is virtual node k. At least one node must have
+   * a point. In a 64-bit dialect each point is a pair, upper half first.
+   *
+   * @throws TypeError or RangeError if an ID cannot be parsed.
    */
   points(members: readonly Member[], pointsPerNode: number): readonly Uint32Array[];
 }
 
 /**
- * The seed of all hashes here, "dsys" in ASCII. With it, rings hash differently from sketches, which may count the keys
- * of a single shard.
+ * The hash seed of the built-in strategies: "dsys" in ASCII. It keeps placement independent of the hashes used by
+ * sketches, which may see only the keys of one shard.
  */
 export const RING_SEED = 0x64737973;

@@ -7,14 +7,19 @@ import { type NodeOrder, preferenceList } from './preference.js';
 import type { Roster } from './roster.js';
 import { sweep } from './sweep.js';
 
-/** Options of `diff`. */
+/** Options for {@link diff}. */
 export interface DiffOptions {
   /**
-   * The number of nodes that hold each key, default 1. The ranges then have sets of this size, or of all nodes if there
-   * are fewer.
+   * Replication factor. Each range lists this many nodes, or all nodes if the ring has fewer.
+   *
+   * @defaultValue 1
    */
   readonly replicas?: number | undefined;
-  /** How to spread replicas, as in `owners`. */
+  /**
+   * Set to `'zone'` to spread replicas across zones, as in {@link OwnersOptions.spread}.
+   *
+   * @defaultValue Zones are ignored.
+   */
   readonly spread?: 'zone' | undefined;
 }
 
@@ -22,7 +27,7 @@ export interface DiffOptions {
 export interface PlanSide {
   /** The ring's dialect. */
   readonly dialect: RingDialect;
-  /** The ring's fingerprint, by which the plan names it. */
+  /** The ring's fingerprint, which identifies it in the plan. */
   readonly fingerprint: string;
   /** @internal */
   readonly table: PointTable;
@@ -31,9 +36,19 @@ export interface PlanSide {
 }
 
 /**
- * Makes the migration plan between two rings of one dialect, with all positions that change hands. It leaves out ranges
- * whose nodes stay the same, even in another order. Throws `RingError` different-dialects, `RangeError`. Cost: one pass
- * over the points of both rings.
+ * Computes the migration plan for rebalancing from one ring to another, in one pass over their points. The plan lists
+ * every range whose set of replicas changes; a change of order alone is not listed.
+ *
+ * @throws RingError `different-dialects` if the rings use different dialects.
+ * @throws RangeError if `replicas` is not a positive integer.
+ * @example
+ * ```ts
+ * import { diff, Ring } from '@dsys/hashring';
+ *
+ * const before = Ring.of(['a', 'b', 'c']);
+ * const plan = diff(before, before.with('d'), { replicas: 2 });
+ * for (const { from, to, share } of plan.matrix) console.log(`copy ${share} of the keys from ${from} to ${to}`);
+ * ```
  */
 export function diff(before: PlanSide, after: PlanSide, options: DiffOptions = {}): MigrationPlan {
   const { replicas = 1, spread } = resolveOptions(
@@ -47,7 +62,7 @@ export function diff(before: PlanSide, after: PlanSide, options: DiffOptions = {
   if (before.dialect.name !== after.dialect.name)
     throw new RingError(
       'different-dialects',
-      `a plan needs two rings that hash keys alike, got the dialects ${before.dialect.name} and ${after.dialect.name}`,
+      `both rings must use the same dialect, got ${before.dialect.name} and ${after.dialect.name}`,
     );
   if (!(Number.isInteger(replicas) && replicas >= 1)) throw outOfRange('replicas', 'an integer of 1 or more', replicas);
   const list = { n: replicas, spread };

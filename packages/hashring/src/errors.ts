@@ -3,7 +3,8 @@ import { mustBe } from '@dsys/codec';
 export { type BadOption, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
 /**
- * The reason of a `RingError`. Codes are stable. Compare `error.code`, since two installed copies break `instanceof`.
+ * The stable code of a {@link RingError}. Compare `error.code` instead of using `instanceof`, which fails if two copies
+ * of the package are installed.
  */
 export type RingErrorCode =
   /** No node is left, or none was given. */
@@ -12,22 +13,36 @@ export type RingErrorCode =
   | 'duplicate-node'
   /** No node has this id. */
   | 'unknown-node'
-  /** With these weights no node has a point, since some dialects round down to 0. */
+  /** No node has a point, because the dialect rounded every point count down to 0. */
   | 'no-points'
-  /** The JSON is not the output of `toJSON`. The message names the field. (For bytes there is `DecodeError`.) */
+  /** The JSON is invalid. The message names the field. Invalid bytes throw a `DecodeError` instead. */
   | 'bad-json'
   /** Stored bytes or JSON name a dialect that was not passed in. */
   | 'unknown-dialect'
   /** The two rings can't be compared, since they hash keys differently. */
   | 'different-dialects'
-  /** `revive` gave a node of another id than the stored one. */
+  /** `revive` returned a node whose ID differs from the stored ID. */
   | 'different-node'
   /** Every node is marked down. */
   | 'no-node-up';
 
-/** The ring can't do this. It is unchanged. */
+/**
+ * Thrown when an operation on a ring is invalid. The ring is unchanged.
+ *
+ * @example
+ * ```ts
+ * import { Ring, type RingError } from '@dsys/hashring';
+ *
+ * try {
+ *   Ring.of(['a', 'b']).without('c');
+ * } catch (error) {
+ *   console.log((error as RingError).code); // unknown-node
+ * }
+ * ```
+ */
 export class RingError extends Error {
   override readonly name: string = 'RingError';
+  /** Identifies the kind of error. */
   readonly code: RingErrorCode;
 
   constructor(code: RingErrorCode, message: string) {

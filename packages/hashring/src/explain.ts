@@ -5,33 +5,38 @@ import type { PointTable } from './points.js';
 import type { Roster } from './roster.js';
 import type { Walk } from './walk.js';
 
-/** One point of a ring. */
+/** A point (virtual node) on a ring. */
 export interface RingPoint<N extends RingNode = RingNode> {
   /** The position, 0..2^32 - 1. In a 64-bit dialect it is the upper half. */
   readonly position: number;
+  /** The node that the point belongs to. */
   readonly node: N;
+  /** The node's ID. */
   readonly id: string;
-  /** The index of this point among those of its node, from 0. If several share the position, it is the first. */
+  /** Zero-based index among the node's points. If several of them share the position, this is the lowest index. */
   readonly virtualNode: number;
 }
 
-/** The explanation of a key's place. */
+/** Describes why a key is assigned to its owner. */
 export interface Explanation<N extends RingNode = RingNode> {
+  /** The key that was looked up. */
   readonly key: Key;
+  /** Name of the ring's dialect. */
   readonly dialect: string;
   /** The key's position, 0..2^32 - 1. */
   readonly position: number;
   /** The point that owns this position. */
   readonly point: RingPoint<N>;
   /**
-   * Steps from the key's position to the point, mod 2^32; the shorter way round when the dialect takes the nearest
-   * point.
+   * Distance from the key's position to the point, modulo 2^32. With `nearest` search, this is the shorter of the two
+   * directions.
    */
   readonly distance: number;
-  /** Whether the search passed the end of the ring and went on from its beginning. */
+  /** Whether the search wrapped around the end of the ring. */
   readonly wrapped: boolean;
+  /** The node that owns the key. */
   readonly owner: N;
-  /** The points of the next distinct nodes, in the order in which they get the key when nodes fail. */
+  /** The points of the next distinct nodes, in failover order. */
   readonly next: readonly RingPoint<N>[];
 }
 
@@ -42,7 +47,7 @@ interface Explained<N extends RingNode> {
   readonly pointsPerNode: number;
 }
 
-/** Reads `next` + 1 distinct nodes off a walk that begins at the key. */
+/** Builds an explanation from the first `next` + 1 distinct nodes of a walk that starts at the key. */
 export function explanationOf<N extends RingNode>(
   ring: Explained<N>,
   key: Key,
@@ -84,8 +89,8 @@ export function pointsInOrder<N extends RingNode>(ring: Explained<N>): RingPoint
 }
 
 /**
- * Names points by their index. The number of a virtual node is not stored, so the dialect makes the node's points
- * again, once for each node.
+ * Returns a function that describes the point at a table index. Virtual node numbers are not stored, so it recomputes
+ * each node's points once.
  */
 function pointNamer<N extends RingNode>({
   table,

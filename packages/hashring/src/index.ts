@@ -1,7 +1,7 @@
 /**
- * Consistent hashing. Every process finds the same node for a key, and few keys move when nodes come and go.
+ * Consistent hashing: every process assigns a key to the same node, and few keys move when nodes are added or removed.
  *
- * Start with `Ring.of(nodes).owner(key)`. The rules of other clients (ketama, nginx, HAProxy, Envoy …) are in
+ * Start with {@link Ring}. Compatibility modes for other clients (ketama, nginx, HAProxy, Envoy and more) are in
  * `@dsys/hashring/compat`.
  */
 export { type BoundedLoads, type BoundedOptions, bounded, type Lease } from './bounded.js';

@@ -3,21 +3,30 @@ import { productHigh } from './lanes.js';
 import { type Hash64, lanesOf, Numbered, type NumberedNode, numberedNodes } from './numbered.js';
 
 /**
- * JumpBackHash (Ertl, 2024, arXiv:2403.18682): a bucket 0..buckets - 1, moving as few keys as jump hash, in time that
- * does not grow.
+ * Maps a 64-bit hash to a bucket from 0 to `buckets` - 1 with JumpBackHash (Ertl, 2024, arXiv:2403.18682). It moves as
+ * few keys as jump hash, but takes expected constant time. The generator is SplitMix64, as in hash4j's
+ * `jumpBackHashSplitMix64()`, so the input need not be well mixed.
  *
- * Jump hash follows the jumps of a key upwards until they pass the end. JumpBackHash goes down from the end to the last
- * jump. Buckets lie in ranges [2^i, 2^(i+1)). A key has a jump in a range with probability ½, so one random word has a
- * coin for each range:
+ * Jump hash follows a key's jumps upward until they pass the last bucket. JumpBackHash searches downward for the last
+ * jump. A key has a jump in the range [2^i, 2^(i+1)) with probability ½, so one random word provides a coin flip for
+ * each range:
  *
  *     buckets    0   1   2 3   4 5 6 7   8 ···· 15
  *     range          0   1     2         3
- *     coin           1   0     1         0             11 buckets: no jump in 8..10, then one among 4..7, drawn evenly
+ *     coin           1   0     1         0             11 buckets: no jump in 8..10, so pick uniformly from 4..7
  *
- * In the highest range with a jump, positions are drawn downwards until one is below `buckets`. That is the bucket. If
- * the position falls below the range, the range has no jump among the existing buckets, and the next lower coin counts.
- * Here the generator is SplitMix64, as in hash4j's `jumpBackHashSplitMix64()`; any hash will do. Throws `RangeError`
- * unless `buckets` is an integer 1..2^31 - 1, `TypeError` for an invalid hash.
+ * In the highest range with a jump, positions are drawn until one is below `buckets`. If that position is within the
+ * range, it is the result. Otherwise the search continues with the next lower range.
+ *
+ * @throws RangeError if `buckets` is not an integer from 1 to 2^31 - 1.
+ * @throws TypeError if the hash is invalid.
+ * @example
+ * ```ts
+ * import { xxh64 } from '@dsys/hash';
+ * import { jumpBackHashSplitMix64 } from '@dsys/hashring';
+ *
+ * const shard = jumpBackHashSplitMix64(xxh64('user:42'), 16);
+ * ```
  */
 export function jumpBackHashSplitMix64(hash: Hash64 | bigint, buckets: number): number {
   const lanes = lanesOf(hash);
@@ -28,8 +37,16 @@ export function jumpBackHashSplitMix64(hash: Hash64 | bigint, buckets: number): 
 }
 
 /**
- * JumpBackHash with the generator XorshiftL7R9, as in hash4j's `jumpBackHashXorshiftL7R9()`: it is faster, but needs a
- * good hash, since the hash itself is the first random word.
+ * JumpBackHash with the XorshiftL7R9 generator, as in hash4j's `jumpBackHashXorshiftL7R9()`. It is faster than
+ * {@link jumpBackHashSplitMix64}, but needs a well-mixed hash, which it uses as the first random word.
+ *
+ * @example
+ * ```ts
+ * import { xxh64 } from '@dsys/hash';
+ * import { jumpBackHashXorshiftL7R9 } from '@dsys/hashring';
+ *
+ * const shard = jumpBackHashXorshiftL7R9(xxh64('user:42'), 16);
+ * ```
  */
 export function jumpBackHashXorshiftL7R9(hash: Hash64 | bigint, buckets: number): number {
   const lanes = lanesOf(hash);
@@ -39,8 +56,8 @@ export function jumpBackHashXorshiftL7R9(hash: Hash64 | bigint, buckets: number)
 }
 
 /**
- * The latest random word, and the state of SplitMix64 behind it. All searches share them, since no foreign code runs
- * during a search.
+ * The latest random word and the SplitMix64 state. Sharing them between calls is safe because no user code runs during
+ * a search.
  */
 let low = 0;
 let high = 0;
@@ -52,7 +69,7 @@ function lastJump(buckets: number, next: () => void): number {
   if (buckets === 1) return 0;
   const first = [low, high] as const;
   let coins = (low ^ high) & (0xffffffff >>> Math.clz32(buckets - 1));
-  // The two lanes of the first word are used in turn. The number of remaining coins tells which is next.
+  // The two lanes of the first word alternate. The parity of the remaining coins selects the next one.
   let lane = parity(coins);
   while (coins !== 0) {
     const begin = 1 << (31 - Math.clz32(coins));
@@ -102,9 +119,23 @@ function xorshiftL7R9(): void {
   high ^= high >>> 9;
 }
 
-/** JumpBackHash over a list of nodes, like `Jump`, but in a time that doesn't grow with their number. */
+/**
+ * JumpBackHash over a list of nodes. It works like {@link Jump}, but lookups take expected constant time.
+ *
+ * @example
+ * ```ts
+ * import { JumpBack } from '@dsys/hashring';
+ *
+ * const shard = JumpBack.of(['shard-0', 'shard-1', 'shard-2']).owner('user:42');
+ * ```
+ */
 export class JumpBack<N extends NumberedNode = NumberedNode> extends Numbered<N> {
-  /** Throws `RingError` empty-ring or duplicate-node, `TypeError` when a node has a weight. */
+  /**
+   * Creates a placement from an ordered list of nodes.
+   *
+   * @throws RingError `empty-ring` or `duplicate-node`.
+   * @throws TypeError if a node has a weight.
+   */
   static of(nodes: Iterable<string>): JumpBack<string>;
   static of<N extends NumberedNode>(nodes: Iterable<N>): JumpBack<N>;
   static of<N extends NumberedNode>(nodes: Iterable<N>): JumpBack<N> {
@@ -120,12 +151,20 @@ export class JumpBack<N extends NumberedNode = NumberedNode> extends Numbered<N>
     return jumpBackHashSplitMix64(hash, buckets);
   }
 
-  /** Returns a list with one more node at the end. Throws `RingError` duplicate-node. */
+  /**
+   * Returns a new placement with the node appended.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
+   */
   with<M extends NumberedNode>(node: M): JumpBack<N | M> {
     return new JumpBack(numberedNodes<N | M>([...this.nodes, node]));
   }
 
-  /** Returns a list without the last node. Throws `RingError` empty-ring when it is the only one. */
+  /**
+   * Returns a new placement without the last node.
+   *
+   * @throws RingError `empty-ring` if it is the only node.
+   */
   withoutLast(): JumpBack<N> {
     return new JumpBack(numberedNodes(this.nodes.slice(0, -1)));
   }

@@ -2,18 +2,29 @@ import { outOfRange } from './errors.js';
 import { productHigh } from './lanes.js';
 import { type Hash64, lanesOf, Numbered, type NumberedNode, numberedNodes } from './numbered.js';
 
-/** Most buckets: 2^31 - 1, as for a Java int. */
+/** Maximum number of buckets: the largest Java int. */
 const MAX_BUCKETS = 2 ** 31 - 1;
 
 /**
- * Jump consistent hash (Lamping, Veach, 2014): a bucket 0..buckets - 1. Going from n to n + 1 buckets, one key in n + 1
- * jumps, to the new one; the numbers at which this key jumps come from a generator that the key seeds. So the search
- * looks only at those, about ln(buckets) of them.
+ * Maps a 64-bit hash to a bucket from 0 to `buckets` - 1 with jump consistent hash (Lamping and Veach, 2014).
+ *
+ * When the number of buckets grows from n to n + 1, one key in n + 1 jumps to the new bucket. A generator seeded with
+ * the hash yields the bucket counts at which the key jumps, so a lookup takes about ln(buckets) steps.
  *
  *     buckets    1   2   3   4   5   6   7   8          this key: 0 0 0 3 3 3 6 6
  *
- * Agrees with Guava's `Hashing.consistentHash(long, int)`, which rounds once where the paper's code rounds twice.
- * Throws `RangeError` unless `buckets` is an integer 1..2^31 - 1, `TypeError` for an invalid hash.
+ * The result matches Guava's `Hashing.consistentHash(long, int)`, which rounds once where the paper's code rounds
+ * twice.
+ *
+ * @throws RangeError if `buckets` is not an integer from 1 to 2^31 - 1.
+ * @throws TypeError if the hash is invalid.
+ * @example
+ * ```ts
+ * import { xxh64 } from '@dsys/hash';
+ * import { jumpHash } from '@dsys/hashring';
+ *
+ * const shard = jumpHash(xxh64('user:42'), 16);
+ * ```
  */
 export function jumpHash(hash: Hash64 | bigint, buckets: number): number {
   checkBuckets(buckets);
@@ -39,12 +50,24 @@ export function checkBuckets(buckets: number): void {
 }
 
 /**
- * Jump consistent hashing over a list of nodes. It needs only the memory of the list, and shares are as even as the
- * hash. Only the last node can be removed, so use it for numbered shards and not for servers that may fail. The time
- * grows with the logarithm of the number of nodes.
+ * Jump consistent hashing over a list of nodes. It needs no lookup table, balances as uniformly as the hash, and takes
+ * logarithmic time. Only the last node can be removed, so use it for numbered shards and not for servers that may fail.
+ *
+ * @example
+ * ```ts
+ * import { Jump } from '@dsys/hashring';
+ *
+ * const shards = Jump.of(['shard-0', 'shard-1']);
+ * const shard = shards.with('shard-2').owner('user:42');
+ * ```
  */
 export class Jump<N extends NumberedNode = NumberedNode> extends Numbered<N> {
-  /** Throws `RingError` empty-ring or duplicate-node, `TypeError` when a node has a weight. */
+  /**
+   * Creates a placement from an ordered list of nodes.
+   *
+   * @throws RingError `empty-ring` or `duplicate-node`.
+   * @throws TypeError if a node has a weight.
+   */
   static of(nodes: Iterable<string>): Jump<string>;
   static of<N extends NumberedNode>(nodes: Iterable<N>): Jump<N>;
   static of<N extends NumberedNode>(nodes: Iterable<N>): Jump<N> {
@@ -60,12 +83,20 @@ export class Jump<N extends NumberedNode = NumberedNode> extends Numbered<N> {
     return jumpHash(hash, buckets);
   }
 
-  /** Returns a list with one more node at the end. Throws `RingError` duplicate-node. */
+  /**
+   * Returns a new placement with the node appended.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
+   */
   with<M extends NumberedNode>(node: M): Jump<N | M> {
     return new Jump(numberedNodes<N | M>([...this.nodes, node]));
   }
 
-  /** Returns a list without the last node. Throws `RingError` empty-ring when it is the only one. */
+  /**
+   * Returns a new placement without the last node.
+   *
+   * @throws RingError `empty-ring` if it is the only node.
+   */
   withoutLast(): Jump<N> {
     return new Jump(numberedNodes(this.nodes.slice(0, -1)));
   }

@@ -1,6 +1,5 @@
 /**
- * A ring without the methods to inspect it, store it or plan a migration. It takes half the size in a bundle, and
- * places keys on the same nodes.
+ * A smaller `Ring` without inspection, serialization or migration plans. It places keys on the same nodes as the full version.
  *
  *     import { Ring } from '@dsys/hashring/lean';
  */

@@ -1,8 +1,8 @@
 import { assert } from '@dsys/codec';
 
 /**
- * A node's preferences when the table is filled. It prefers entry `(offset + j · skip) mod tableSize` for j = 0, 1, 2
- * …, and chooses as often as its weight allows.
+ * A node's parameters for filling the table. Its j-th preference is entry `(offset + j · skip) mod tableSize`, and its
+ * weight determines how often it chooses.
  */
 export interface Turn {
   /** 0..tableSize - 1. */
@@ -14,13 +14,15 @@ export interface Turn {
 }
 
 /**
- * The lookup table of Maglev (Eisenbud et al., NSDI 2016, §3.4, pseudocode 1): nodes take turns, each takes the first
- * entry on its list that is still free, until none is. Since `tableSize` is prime, every list is a permutation of the
- * entries. A node of weight w among heaviest weights v has its turn in the rounds r in which it has had fewer than r ·
- * w / v turns, so that entries follow weights (the paper leaves the way to do this open).
+ * Builds the Maglev lookup table (Eisenbud et al., NSDI 2016, §3.4, pseudocode 1). Nodes take turns claiming their most
+ * preferred free entry until the table is full. `tableSize` is prime, so each preference list is a permutation of the
+ * entries.
+ *
+ * The paper does not specify how to apply weights. Here, with v as the largest weight, a node of weight w takes a turn
+ * in round r if it has had fewer than r · w / v turns.
  */
 export function filledTable(turns: readonly Turn[], tableSize: number): Uint32Array {
-  assert(turns.length > 0 && turns.length <= tableSize, 'every node can have an entry');
+  assert(turns.length > 0 && turns.length <= tableSize, 'the table must have at least one entry per node');
   const heaviest = turns.reduce((most, { weight }) => Math.max(most, weight), 0);
   const table = new Uint32Array(tableSize).fill(FREE);
   const next = Uint32Array.from(turns, ({ offset }) => offset);

@@ -9,11 +9,13 @@ import { checkLists } from './placement.js';
 import { preferenceList } from './preference.js';
 import { Roster } from './roster.js';
 
-/** Options of `Maglev`. */
+/** Options for {@link Maglev}. */
 export interface MaglevOptions {
   /**
-   * Entries of the lookup table: a prime 3..5,000,011, at least the number of nodes. With 100 times as many entries as
-   * nodes, shares are equal to within a percent. Default 65,537.
+   * Size of the lookup table: a prime from 3 to 5,000,011, and at least the number of nodes. With 100 entries per node,
+   * shares are equal to within 1 %.
+   *
+   * @defaultValue 65,537
    */
   readonly tableSize?: number | undefined;
 }
@@ -29,19 +31,28 @@ const CAPABILITIES = {
 } as const;
 
 /**
- * Maglev hashing (Eisenbud et al., NSDI 2016, §3.4): the nodes fill a table in turns, each by its own list of
- * preferences, and a key looks into one entry of it.
+ * Maglev hashing (Eisenbud et al., NSDI 2016, §3.4). Nodes take turns filling a lookup table, and a key's hash selects
+ * one entry.
  *
  *     table of 7 entries     b a b c a c a          hash(key) mod 7 = 3: c
  *
- * Shares differ by hardly more than an entry. In return, a change rebuilds the table, and also moves a few keys between
- * other nodes. A larger table moves fewer (one node more than 10, mean of ten sets of names: 11.6 % of all keys at
- * 1,009 entries, 9.16 % at 65,537, where 9.09 % must).
+ * Shares differ by about one entry. In exchange, every membership change rebuilds the table and also moves a few keys
+ * between unchanged nodes. A larger table moves fewer: adding an eleventh node moves 11.6 % of the keys with 1,009
+ * entries and 9.16 % with 65,537, against a minimum of 9.09 % (mean of ten sets of node names).
+ *
+ * @example
+ * ```ts
+ * import { Maglev } from '@dsys/hashring';
+ *
+ * const backend = Maglev.of(['10.0.0.1', '10.0.0.2', '10.0.0.3']).owner('203.0.113.9:51234');
+ * ```
  */
 export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removable<N>, Weighted<N> {
   /**
-   * Throws `RingError` empty-ring or duplicate-node, and `RangeError` or `TypeError` that name the option. Cost: some
-   * milliseconds.
+   * Builds the lookup table for the given nodes, which takes a few milliseconds.
+   *
+   * @throws RingError `empty-ring` or `duplicate-node`.
+   * @throws RangeError or TypeError if a node or an option is invalid.
    */
   static of(nodes: Iterable<string>, options?: MaglevOptions): Maglev<string>;
   static of<N extends RingNodeObject>(nodes: Iterable<N>, options?: MaglevOptions): Maglev<N>;
@@ -53,9 +64,11 @@ export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removab
     return new Maglev(Roster.of(nodes), tableSize);
   }
 
-  /** The nodes by id, in the order of UTF-8. */
+  /** The nodes, sorted by the UTF-8 bytes of their IDs. */
   readonly nodes: readonly N[];
+  /** Number of entries in the lookup table. */
   readonly tableSize: number;
+  /** The features that this strategy supports. */
   readonly capabilities: typeof CAPABILITIES = CAPABILITIES;
   readonly #roster: Roster<N>;
   readonly #table: Uint32Array;
@@ -79,16 +92,17 @@ export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removab
     return this.nodes.length;
   }
 
-  /** Id, weight in force and zone of each node, in the order of `nodes`. */
+  /** The ID, current weight and zone of each node, in the order of `nodes`. */
   get members(): readonly Member[] {
     return this.#roster.members;
   }
 
-  /** Returns the node that this key belongs to. It takes constant time: a hash and a look into the table. */
+  /** Returns the node that owns a key, in constant time. */
   owner(key: Key): N {
     return this.nodes[this.#table[xxh32(key, RING_SEED) % this.tableSize]!]!;
   }
 
+  /** Returns the owner of each key, reusing `out` if given. */
   ownerMany(keys: readonly Key[], out: N[] = []): N[] {
     checkLists(keys, out);
     out.length = keys.length;
@@ -122,22 +136,39 @@ export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removab
     );
   }
 
-  /** Throws `RingError` unknown-node. */
+  /**
+   * Returns a node's current weight.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   */
   weightOf(id: string): number {
     return this.members[this.#roster.at(id)]!.weight;
   }
 
-  /** Throws `RingError` duplicate-node. */
+  /**
+   * Returns a new table with the node added.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
+   */
   with<M extends RingNode>(node: M): Maglev<N | M> {
     return new Maglev(this.#roster.changed({ add: [node] }).roster, this.tableSize);
   }
 
-  /** Throws `RingError` unknown-node, or empty-ring when it is the last one. */
+  /**
+   * Returns a new table with the node removed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
+   */
   without(id: string): Maglev<N> {
     return new Maglev(this.#roster.changed<N>({ remove: [id] }).roster, this.tableSize);
   }
 
-  /** Returns a table in which this node has another weight. Throws `RingError` unknown-node, `RangeError`. */
+  /**
+   * Returns a new table with the node's weight changed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   * @throws RangeError if the weight is invalid.
+   */
   reweight(id: string, weight: number): Maglev<N> {
     return new Maglev(this.#roster.changed<N>({ reweight: { [id]: weight } }).roster, this.tableSize);
   }

@@ -7,30 +7,44 @@ import type { OwnersOptions } from './placement.js';
 import type { MigrationPlan } from './plan.js';
 import { Ring } from './ring.js';
 
-/** The event that listeners get after a change. */
+/** The payload of a {@link RingManager}'s `change` event. */
 export interface RingChanged<N extends RingNode = RingNode> {
-  /** The epoch that began with this change. */
+  /** The epoch of the new ring. */
   readonly epoch: number;
+  /** The ring before the change. */
   readonly before: Ring<N>;
+  /** The ring after the change. */
   readonly after: Ring<N>;
-  /** Computes the migration plan from the ring before. */
+  /** Computes the migration plan from `before` to `after`. */
   plan(options?: DiffOptions): MigrationPlan;
 }
 
 type Listener<N extends RingNode> = (change: RingChanged<N>) => void;
 
 /**
- * A ring that changes. The manager replaces the whole ring at once, so readers see either the old ring or the new one.
- * If a change fails (a bad weight, an unknown id), ring and epoch stay as they were, and listeners get no event.
+ * Holds the current ring and notifies listeners of membership changes.
+ *
+ * The ring is replaced atomically, so readers see either the old ring or the new one. An invalid change throws, leaves
+ * the ring and epoch unchanged, and emits no event.
+ *
+ * @example
+ * ```ts
+ * import { Ring, RingManager } from '@dsys/hashring';
+ *
+ * const manager = new RingManager(Ring.of(['a', 'b']));
+ * manager.on('change', (change) => console.log(change.epoch, change.plan().moved));
+ * manager.add('c');
+ * ```
  */
 export class RingManager<N extends RingNode = RingNode> {
   #ring: Ring<N>;
   #epoch = 0;
   readonly #listeners = new Set<{ readonly call: Listener<N> }>();
-  /** Changes whose events are still to be sent. There is more than one when a listener itself makes a change. */
+  /** Pending events. There are several if a listener makes another change. */
   readonly #untold: RingChanged<N>[] = [];
   #telling = false;
 
+  /** Starts with the given ring at epoch 0. */
   constructor(ring: Ring<N>) {
     this.#ring = ring;
   }
@@ -40,32 +54,45 @@ export class RingManager<N extends RingNode = RingNode> {
     return this.#ring;
   }
 
-  /** Counts changes, from 0. */
+  /** The number of changes so far. */
   get epoch(): number {
     return this.#epoch;
   }
 
-  /** As `ring.owner`. */
+  /** Returns the key's owner on the current ring. */
   owner(key: Key): N {
     return this.#ring.owner(key);
   }
 
-  /** As `ring.owners`. */
+  /** Returns the key's preference list on the current ring. */
   owners(key: Key, options: OwnersOptions<N>): N[] {
     return this.#ring.owners(key, options);
   }
 
-  /** Adds a node and returns the new ring. This and the next methods throw as those of `Ring` do. */
+  /**
+   * Adds a node and returns the new ring.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
+   */
   add(node: N): Ring<N> {
     return this.apply({ add: [node] });
   }
 
-  /** Removes this node. Throws `RingError` unknown-node, or empty-ring when it is the last one. */
+  /**
+   * Removes a node and returns the new ring.
+   *
+   * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
+   */
   remove(id: string): Ring<N> {
     return this.apply({ remove: [id] });
   }
 
-  /** Gives this node another weight. Throws `RingError` unknown-node, `RangeError`. */
+  /**
+   * Changes a node's weight and returns the new ring.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   * @throws RangeError if the weight is invalid.
+   */
   reweight(id: string, weight: number): Ring<N> {
     return this.apply({ reweight: { [id]: weight } });
   }
@@ -75,21 +102,22 @@ export class RingManager<N extends RingNode = RingNode> {
     return this.#swap(this.#ring.apply(change));
   }
 
-  /** Replaces all nodes by these, with the same dialect and points per node. */
+  /** Replaces all nodes, keeping the dialect and `pointsPerNode`. */
   replaceAll(nodes: Iterable<N>): Ring<N> {
     const { dialect, pointsPerNode } = this.#ring;
     return this.#swap(Ring.of(nodes, { dialect, pointsPerNode }));
   }
 
-  /** Computes the moves of a change without making it. */
+  /** Reports how many keys a change would move, without applying it. */
   preview(change: RingChange<N>): RingPreview {
     return this.#ring.preview(change);
   }
 
   /**
-   * Calls `listener` after each change, in the order of epochs, also when a listener makes the change. Returns a
-   * function that removes the listener. If a listener throws, the others are still called. The call that made the
-   * change then throws the same error, but the change stands.
+   * Calls `listener` after each change, in epoch order, even if a listener makes a change. If a listener throws, the
+   * others are still called and the change remains in effect; the call that made the change then rethrows the error.
+   *
+   * @returns A function that removes the listener.
    */
   on(event: 'change', listener: (change: RingChanged<N>) => void): () => void {
     if (event !== 'change') throw wrongType('event', "'change'", event);
@@ -123,6 +151,6 @@ export class RingManager<N extends RingNode = RingNode> {
     }
     this.#telling = false;
     if (errors.length === 1) throw errors[0];
-    if (errors.length > 1) throw new AggregateError(errors, `${errors.length} listeners of a ring failed`);
+    if (errors.length > 1) throw new AggregateError(errors, `${errors.length} ring change listeners threw an error`);
   }
 }

@@ -1,9 +1,10 @@
 /**
- * -ln u for u in (0, 1), from +, -, × and ÷ alone, which IEEE 754 rounds alike everywhere. `Math.log` may differ in its last bit from one engine to the
- * next (ECMAScript leaves it to the implementation), and one bit is enough to send a key to another node.
+ * Computes -ln u for u in (0, 1) using only +, -, × and ÷, which IEEE 754 rounds identically everywhere. The last bit
+ * of `Math.log` is implementation-defined, and one bit is enough to assign a key to a different node.
  *
- * u = f · 2^-e with f in [√½, √2), and ln f = 2 · artanh((f - 1) / (f + 1)) = 2 · (s + s³/3 + s⁵/5 + …), where |s| <= 3
- * - 2√2 < 0.1716: the first term left out is below 2^-60 of the first (Abramowitz, Stegun, §4.1.27).
+ * Write u = f · 2^-e with f in [√½, √2). Then ln f = 2 · artanh(s) = 2 · (s + s³/3 + s⁵/5 + …) with s = (f - 1) / (f +
+ * 1). Since |s| <= 3 - 2√2 < 0.1716, the first omitted term is below 2^-60 of the leading term (Abramowitz and Stegun,
+ * §4.1.27).
  */
 export function minusLog(u: number): number {
   let f = u;

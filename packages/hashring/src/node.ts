@@ -1,13 +1,21 @@
 import { outOfRange, wrongType } from './errors.js';
 
-/** A node given as an object. It needs an id, and may have any other fields of yours. */
+/** A node given as an object. It can have any additional fields. */
 export interface RingNodeObject {
-  /** The node's name, which alone decides the places of its points. Well-formed text of 1 to 1,024 bytes in UTF-8. */
+  /**
+   * Unique name, which determines the positions of the node's points. A well-formed string of 1 to 1,024 UTF-8 bytes.
+   */
   readonly id: string;
-  /** Share relative to the other nodes, above 0 and at most 1,000,000; 1 when absent. Fractions are fine by default. */
+  /**
+   * Capacity relative to the other nodes, above 0 and at most 1,000,000. The default dialect allows fractions.
+   *
+   * @defaultValue 1
+   */
   readonly weight?: number | undefined;
   /**
-   * A group of nodes that may fail together: a rack, a zone, a region. Nodes without one share the unnamed zone `''`.
+   * Failure domain, such as a rack, zone or region. All nodes without a zone share one.
+   *
+   * @defaultValue `''`
    */
   readonly zone?: string | undefined;
 }
@@ -17,22 +25,23 @@ export type RingNode = string | RingNodeObject;
 
 /** A node of a ring, as plain data. */
 export interface Member {
+  /** The node's ID. */
   readonly id: string;
-  /** The weight in force, also after `reweight`. */
+  /** The current weight, including the effect of `reweight`. */
   readonly weight: number;
-  /** `''` when the node named none. */
+  /** The node's zone, or `''` if it has none. */
   readonly zone: string;
 }
 
-/** Longest id or zone, in bytes of UTF-8. */
+/** Maximum length of an ID or zone, in UTF-8 bytes. */
 export const MAX_ID_BYTES = 1024;
-/** Greatest weight of a node. */
+/** Maximum weight of a node. */
 export const MAX_WEIGHT = 1_000_000;
 
 /** The id of a node in either form. */
 export const idOf = (node: RingNode): string => (typeof node === 'string' ? node : node.id);
 
-/** Reads and checks a node: `TypeError` or `RangeError` names the field that is wrong. */
+/** Validates and normalizes a node. Throws a `TypeError` or `RangeError` that names the invalid field. */
 export function memberOf(node: RingNode): Member {
   const { id, weight = 1, zone = '' } = typeof node === 'string' ? { id: node } : (node ?? {});
   return { id: checkedName('id', id, 1), weight: checkedWeight(weight), zone: checkedName('zone', zone, 0) };

@@ -30,17 +30,18 @@ export function numberedNodes<N extends NumberedNode>(nodes: Iterable<N>): reado
   const checked = Roster.of(nodes, false).nodes;
   for (const node of checked as readonly RingNode[]) {
     if (typeof node !== 'string' && node.weight !== undefined)
-      throw wrongType('weight', 'absent, since this strategy has none', node.weight);
+      throw wrongType('weight', 'omitted, because this strategy does not support weights', node.weight);
   }
   return checked;
 }
 
 const CAN = { weights: false, owners: false, removal: 'last', minimal: true, ranges: false } as const;
 
-/** The common part of the strategies that number their nodes. Each adds only its way from a hash to a number. */
+/** Base class of the strategies that number their nodes. Subclasses define the mapping from a hash to a bucket. */
 export abstract class Numbered<N extends NumberedNode> implements Placement<N> {
   /** The nodes in their listed order, which decides where keys go. */
   readonly nodes: readonly N[];
+  /** The features that this strategy supports. */
   readonly capabilities: typeof CAN & { readonly strategy: string };
   readonly #hash: Uint32Array = new Uint32Array(2);
 
@@ -58,12 +59,13 @@ export abstract class Numbered<N extends NumberedNode> implements Placement<N> {
     return this.nodes.length;
   }
 
-  /** Returns the node that this key belongs to, by the key's XXH64 with the seed of all placements here. */
+  /** Returns the node that owns a key, based on its XXH64 with seed 0x64737973. */
   owner(key: Key): N {
     xxh64Lanes(key, this.#hash, RING_SEED, 0);
     return this.nodes[this.bucketOf(this.#hash, this.nodes.length)]!;
   }
 
+  /** Returns the owner of each key, reusing `out` if given. */
   ownerMany(keys: readonly Key[], out: N[] = []): N[] {
     checkLists(keys, out);
     out.length = keys.length;

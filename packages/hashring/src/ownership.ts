@@ -3,48 +3,60 @@ import { CIRCLE } from './points.js';
 import type { Roster } from './roster.js';
 import { type Placed, sweep } from './sweep.js';
 
-/** Exact shares of the key space, which are the shares of infinitely many keys. */
+/** The exact distribution of the key space over nodes and zones. */
 export interface Ownership<N extends RingNode = RingNode> {
-  /** In the order of `nodes`. */
+  /** Share of each node, in the order of the strategy's `nodes`. */
   readonly nodes: readonly NodeShare<N>[];
-  /** In the order in which zones first occur among the nodes. */
+  /** Share of each zone, in order of first appearance. */
   readonly zones: readonly ZoneShare[];
-  /** The greatest ratio of a node's share to its expected share: 1 is perfect; without weights this is max/mean. */
+  /**
+   * Load imbalance: the largest ratio of a node's share to its expected share. 1 is perfect. With equal weights, this
+   * is the maximum divided by the mean.
+   */
   readonly maxOverMean: number;
 }
 
 /** The share of one node. */
 export interface NodeShare<N extends RingNode = RingNode> {
+  /** The node as it was passed in. */
   readonly node: N;
+  /** The node's ID. */
   readonly id: string;
+  /** The node's zone, or `''` if it has none. */
   readonly zone: string;
+  /** The node's current weight. */
   readonly weight: number;
-  /** 0..1; all shares add up to 1. */
+  /** Fraction of the key space that the node owns. All shares add up to 1. */
   readonly share: number;
-  /** The node's weight over the weight of all. */
+  /** The node's weight divided by the total weight. */
   readonly expected: number;
 }
 
 /** The share of all nodes in one zone. */
 export interface ZoneShare {
+  /** The zone's name. */
   readonly zone: string;
+  /** Fraction of the key space that the zone's nodes own. */
   readonly share: number;
+  /** The zone's weight divided by the total weight. */
   readonly expected: number;
 }
 
 /** An arc of a ring: the keys at `[start, end)` belong to `node`. */
 export interface RingRange<N extends RingNode = RingNode> {
-  /** First position, included. */
+  /** Start position, inclusive. */
   readonly start: number;
-  /** Position after the last one; 2^32 at the end of the ring. */
+  /** End position, exclusive; 2^32 at the end of the ring. */
   readonly end: number;
+  /** The owner of the range. */
   readonly node: N;
+  /** The owner's ID. */
   readonly id: string;
 }
 
 /**
- * Returns the share of each node, by index. They are sums of whole positions over 2^32, so they are exact (in a 64-bit
- * dialect, nearly exact).
+ * Returns the share of each node, by index. Shares are integer multiples of 2^-32, so they are exact, except for
+ * rounding in a 64-bit dialect.
  */
 export function sharesOf(ring: Placed & { readonly size: number }): Float64Array {
   const shares = new Float64Array(ring.size);
@@ -83,10 +95,10 @@ const maxOverMean = (shares: readonly { share: number; expected: number }[]): nu
 export function rangesOf<N extends RingNode>(ring: Placed & { readonly roster: Roster<N> }): RingRange<N>[] {
   const { nodes, members } = ring.roster;
   const ranges: RingRange<N>[] = [];
-  let begun = 0;
+  let rangeStart = 0;
   let owner = -1;
   const close = (end: number): void => {
-    if (owner >= 0) ranges.push({ start: begun, end, node: nodes[owner]!, id: members[owner]!.id });
+    if (owner >= 0) ranges.push({ start: rangeStart, end, node: nodes[owner]!, id: members[owner]!.id });
   };
   sweep(
     [ring],
@@ -94,7 +106,7 @@ export function rangesOf<N extends RingNode>(ring: Placed & { readonly roster: R
     (start, _end, node) => {
       if (node === owner) return;
       close(start);
-      begun = start;
+      rangeStart = start;
       owner = node;
     },
   );

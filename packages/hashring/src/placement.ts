@@ -3,30 +3,34 @@ import { wrongType } from './errors.js';
 import type { RingNode } from './node.js';
 
 /**
- * The common interface of all strategies. A strategy finds the node of a key, and every process with the same nodes
- * finds the same one. The interfaces below have the methods that only some strategies offer, so that a wrong call
- * doesn't compile.
+ * The common interface of all placement strategies. Every process with the same nodes assigns a key to the same node.
+ * Optional features are declared by {@link Ranked}, {@link Removable} and {@link Weighted}, so an unsupported call is a
+ * compile error.
  */
 export interface Placement<N extends RingNode = RingNode> {
+  /** The nodes. */
   readonly nodes: readonly N[];
+  /** The number of nodes. */
   readonly size: number;
+  /** The features that this strategy supports. */
   readonly capabilities: Capabilities;
-  /** Returns the node that this key belongs to. */
+  /** Returns the node that owns a key. */
   owner(key: Key): N;
   /**
-   * Returns the owners of many keys. They are written into `out` if it is given (its length is set), else into a new
-   * array.
+   * Returns the owner of each key.
+   *
+   * @param out - Array to reuse for the result. It is resized to the number of keys.
    */
   ownerMany(keys: readonly Key[], out?: N[]): N[];
 }
 
-/** The abilities of a strategy as data, for tables, demos and code that chooses at run time. */
+/** The features of a strategy, for code that selects one at run time. */
 export interface Capabilities {
   /** The strategy's name, which never changes: `ring`, `rendezvous`, `maglev`, `jump`, `jump-back`, … */
   readonly strategy: string;
   /** Whether nodes may have weights. */
   readonly weights: boolean;
-  /** Whether there is a preference list, with replicas, zones and nodes to skip. */
+  /** Whether `owners` is supported, with replicas, zones and skipped nodes. */
   readonly owners: boolean;
   /** The nodes that can be removed: any, or only the last one. */
   readonly removal: 'any' | 'last';
@@ -39,45 +43,72 @@ export interface Capabilities {
 /** The nodes to skip: ids (an array, a `Set` …), or a predicate, which is called at most once for each node. */
 export type Skip<N extends RingNode = RingNode> = Iterable<string> | ((node: N) => boolean);
 
-/** Options of `owners`. */
+/** Options for `owners`. */
 export interface OwnersOptions<N extends RingNode = RingNode> {
-  /** The number of nodes, 1 or more. The list is shorter when there are fewer nodes (after `skip`). */
+  /**
+   * Replication factor: the number of nodes to return, at least 1. The list is shorter if too few nodes remain after
+   * `skip`.
+   */
   readonly n: number;
   /**
-   * `'zone'`: one node of each zone first, in the order of the ring; then, when `n` exceeds the zones, the second node
-   * of each zone, and so on. Nodes without a zone share one.
+   * Set to `'zone'` to pick one node from each zone first, in ring order, then a second node from each zone, and so on.
+   * All nodes without a zone share one.
+   *
+   * @defaultValue Zones are ignored.
    */
   readonly spread?: 'zone' | undefined;
-  /** Nodes that are down. The list is as if they were not there, but nothing is rebuilt. */
+  /**
+   * Nodes to leave out, for example because they are down. The ring is not rebuilt.
+   *
+   * @defaultValue No node is skipped.
+   */
   readonly skip?: Skip<N> | undefined;
 }
 
 /** A strategy that ranks all nodes for a key. */
 export interface Ranked<N extends RingNode = RingNode> extends Placement<N> {
   /**
-   * Returns the preference list: distinct nodes, the owner first. The list for n is the beginning of the list for n +
-   * 1. Skipping a node gives the same list as a strategy without it (on a ring, if the dialect is `independent`).
+   * Returns a key's preference list: distinct nodes, owner first. The list for `n` is a prefix of the list for `n + 1`.
+   * On a ring with an `independent` dialect, and with rendezvous hashing, skipping a node gives the same list as
+   * removing it.
    */
   owners(key: Key, options: OwnersOptions<N>): N[];
 }
 
 /** A strategy from which any node can be removed. */
 export interface Removable<N extends RingNode = RingNode> extends Placement<N> {
-  /** Returns a strategy with one more node. Throws `RingError` duplicate-node. */
+  /**
+   * Returns a new placement with the node added.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
+   */
   with<M extends RingNode>(node: M): Removable<N | M>;
-  /** Returns a strategy without this node. Throws `RingError` unknown-node, or empty-ring when it is the last one. */
+  /**
+   * Returns a new placement with the node removed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
+   */
   without(id: string): Removable<N>;
 }
 
 /** A strategy with weights. */
 export interface Weighted<N extends RingNode = RingNode> extends Placement<N> {
-  /** The weight in force. Throws `RingError` unknown-node. */
+  /**
+   * Returns a node's current weight.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   */
   weightOf(id: string): number;
-  /** Returns a strategy in which this node has another weight. Throws `RingError` unknown-node, `RangeError`. */
+  /**
+   * Returns a new placement with the node's weight changed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   * @throws RangeError if the weight is invalid.
+   */
   reweight(id: string, weight: number): Weighted<N>;
 }
 
-/** Checks the lists of `ownerMany`. Throws `TypeError` that names the one that is no list. */
+/** Validates the arguments of `ownerMany`. Throws a `TypeError` that names the argument that is not an array. */
 export function checkLists(keys: ArrayLike<unknown>, out: unknown[]): void {
   if (typeof keys !== 'object' || !(keys?.length >= 0)) throw wrongType('keys', 'an array of keys', keys);
   if (!Array.isArray(out)) throw wrongType('out', 'an array', out);

@@ -5,43 +5,54 @@ import { compareUtf8 } from './node.js';
 import { CIRCLE } from './points.js';
 import { checkDialect } from './ring-bytes.js';
 
-/** Keys at positions `[start, end)` leave the nodes `from` for the nodes `to`. */
+/** A range of positions, `[start, end)`, whose replicas change. */
 export interface PlanRange {
+  /** Start position, inclusive. */
   readonly start: number;
-  /** The position after the last one, at most 2^32. */
+  /** End position, exclusive; at most 2^32. */
   readonly end: number;
-  /** Ids of the nodes that hold these keys before, in the order of preference. */
+  /** IDs of the replicas before the change, in preference order. */
   readonly from: readonly string[];
-  /** Ids of the nodes that hold them after. */
+  /** IDs of the replicas after the change, in preference order. */
   readonly to: readonly string[];
   /**
-   * The copies to make. Each node that is only in `to` gets the keys from a node of `from`, if possible from one that
-   * loses them.
+   * The transfers to perform. Each new replica copies the keys from an old replica, preferably one that is giving up
+   * the range.
    */
   readonly copies: readonly Copy[];
 }
 
-/** One node sends a range to another. */
+/** A transfer of a range between two nodes. */
 export interface Copy {
+  /** ID of the source node. */
   readonly from: string;
+  /** ID of the destination node. */
   readonly to: string;
 }
 
 /** Share of the key space copied from one node to another. */
 export interface Flow extends Copy {
+  /** Fraction of the key space, from 0 to 1. */
   readonly share: number;
 }
 
-/** A plan as plain data. Ids of nodes are indices into `ids`; a range is `[start, end, from, to]`. */
+/** The JSON form of a {@link MigrationPlan}. */
 export interface PlanJson {
+  /** Identifies the format. */
   readonly kind: 'dsys-ring-plan';
+  /** Format version. */
   readonly version: 1;
+  /** Name of the rings' dialect. */
   readonly dialect: string;
+  /** Replication factor. */
   readonly replicas: number;
-  /** Fingerprints of the two rings. */
+  /** Fingerprint of the old ring. */
   readonly before: string;
+  /** Fingerprint of the new ring. */
   readonly after: string;
+  /** The node IDs that `ranges` refers to. */
   readonly ids: readonly string[];
+  /** The ranges, with nodes given as indices into `ids`. */
   readonly ranges: readonly (readonly [start: number, end: number, from: readonly number[], to: readonly number[]])[];
 }
 
@@ -54,26 +65,42 @@ interface PlanParts {
 }
 
 /**
- * The way from one ring to another: the ranges of positions that change hands. To carry it out, go through `ranges`,
- * make the copies, and only then let readers use the new ring. The plan survives a restart as JSON, and `before` and
- * `after` tell whether it still fits the rings at hand.
+ * The ranges to transfer when rebalancing from one ring to another. Create a plan with {@link diff}.
+ *
+ * Perform the `copies` of every range, and only then switch readers to the new ring. To resume after a restart, store
+ * the plan as JSON and compare `before` and `after` with the fingerprints of your rings.
+ *
+ * @example
+ * ```ts
+ * import { diff, MigrationPlan, Ring } from '@dsys/hashring';
+ *
+ * const ring = Ring.of(['a', 'b', 'c']);
+ * const stored = JSON.stringify(diff(ring, ring.without('c')));
+ * const plan = MigrationPlan.from(JSON.parse(stored));
+ * console.log(plan.moves('user:42')?.copies ?? 'does not move');
+ * ```
  */
 export class MigrationPlan {
   /**
-   * A plan from its JSON. Throws `RingError` bad-json naming the field, unknown-dialect when the dialect is neither the
-   * default nor passed.
+   * Restores a plan from the output of `toJSON`.
+   *
+   * @throws RingError `bad-json` if a field is invalid, or `unknown-dialect` if the plan's dialect is neither the
+   * default nor `options.dialect`.
    */
   static from(json: PlanJson, options: { readonly dialect?: RingDialect | undefined } = {}): MigrationPlan {
     const { dialect = defaultDialect } = resolveOptions('MigrationPlan.from', options, { dialect: true });
     return new MigrationPlan(readPlan(json, dialect));
   }
 
+  /** The dialect of both rings. */
   readonly dialect: RingDialect;
+  /** Replication factor. */
   readonly replicas: number;
-  /** Fingerprints of the two rings. */
+  /** Fingerprint of the old ring. */
   readonly before: string;
+  /** Fingerprint of the new ring. */
   readonly after: string;
-  /** The ranges in the order of positions. They don't overlap, and equal neighbours are joined. */
+  /** The ranges, sorted by position. They do not overlap, and adjacent ranges with the same nodes are merged. */
   readonly ranges: readonly PlanRange[];
   #matrix: readonly Flow[] | undefined;
 
@@ -86,20 +113,17 @@ export class MigrationPlan {
     this.ranges = ranges;
   }
 
-  /** Share of the key space in all ranges, whose keys must be copied or dropped somewhere. */
+  /** Fraction of the key space whose replicas change. */
   get moved(): number {
     return this.ranges.reduce((sum, { start, end }) => sum + (end - start) / CIRCLE, 0);
   }
 
-  /** The shares that nodes copy to each other, greatest first. */
+  /** Fraction of the key space copied between each pair of nodes, largest first. */
   get matrix(): readonly Flow[] {
     return (this.#matrix ??= flowsOf(this.ranges));
   }
 
-  /**
-   * Returns the range with which this key moves, or undefined when it stays. Cost: the logarithm of the number of
-   * ranges.
-   */
+  /** Returns the range that contains a key, or undefined if the key does not move. Takes logarithmic time. */
   moves(key: Key): PlanRange | undefined {
     const { ranges, dialect } = this;
     const position = dialect.position(key) + (dialect.positionLow?.(key) ?? 0) / CIRCLE;

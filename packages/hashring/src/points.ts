@@ -1,59 +1,58 @@
 import type { Ties } from './dialect.js';
 import { outOfRange, RingError } from './errors.js';
 
-/** Most points of one ring, 2^23: some 90 MB, and three times as much while it is built. */
+/** Maximum number of points per ring, 2^23. Such a ring takes about 90 MB, and three times that during construction. */
 export const MAX_POINTS = 8_388_608;
 /** Number of positions: the circle is 0..2^32 - 1. */
 export const CIRCLE = 4_294_967_296;
 
-/** The sorted points of some nodes, to make a table of or to merge into one. */
+/** The sorted points of some nodes, ready to form a table or to be merged into one. */
 export interface PointRun {
-  /** Ascending; of a 64-bit dialect, the upper halves. */
+  /** Positions in ascending order. In a 64-bit dialect, these are the upper halves. */
   readonly positions: Uint32Array;
-  /** The lower halves, of a 64-bit dialect only. */
+  /** The lower halves in a 64-bit dialect, otherwise null. */
   readonly lows: Uint32Array | null;
   /** Index of the node that has the point. */
   readonly owners: Uint32Array;
 }
 
 /**
- * All points of a ring in order, and an index that finds the first one at or above a position in constant time. The
- * upper bits of a position choose a bucket, the bucket says where to begin, and since there are about as many buckets
- * as points, a few steps are all that is left. Four buckets, six points:
+ * All points of a ring in order, and an index that finds the first one at or above a position in constant time. The upper bits of a position select a bucket, which gives the start of a linear search. There are about as many buckets as points, so the search takes only a few steps. Four buckets, six points:
  *
  *     bucket        0 (00…)     1 (01…)     2 (10…)      3 (11…)
  *     points        a     b                 c   d  e     f
  *     start         0           2           2            5          6 (the end)
  *
- * The search for a position in bucket 1 begins at start[1] = 2 and finds c. Behind f there is a sentinel at the last
+ * The search for a position in bucket 1 begins at start[1] = 2 and finds c. After f there is a sentinel at the last
  * position, which belongs to the owner of a. So no search needs to check for the end.
  */
 export class PointTable {
   readonly count: number;
   /**
-   * Positions in ascending order, with the sentinel 2^32 - 1 at `count`. Entries behind it mean nothing, here and
-   * below.
+   * Positions in ascending order, with the sentinel 2^32 - 1 at `count`. Entries after the sentinel are unused, also in
+   * the arrays below.
    */
   readonly positions: Uint32Array;
   /** Lower halves in a 64-bit dialect. */
   readonly lows: Uint32Array | null;
-  /** Node of each point; the sentinel's is that of point 0. */
+  /** Node index of each point. The sentinel has the same node as point 0. */
   readonly owners: Uint16Array | Uint32Array;
   /** `start[b]` is the first point at or above `b << shift`; one entry more than buckets. */
   readonly start: Uint32Array;
   readonly shift: number;
 
-  /** Takes arrays with room for the points and one more entry, the sentinel. Throws `RingError` no-points. */
+  /** The arrays must have one extra entry for the sentinel. Throws `RingError` no-points. */
   constructor(count: number, positions: Uint32Array, lows: Uint32Array | null, owners: Uint16Array | Uint32Array) {
-    if (count === 0) throw new RingError('no-points', 'no node has a point with these weights');
+    if (count === 0)
+      throw new RingError('no-points', 'these weights give every node zero points; increase the weights');
     positions[count] = CIRCLE - 1;
     owners[count] = owners[0]!;
     this.count = count;
     this.positions = positions;
     this.lows = lows;
     this.owners = owners;
-    // There are one or two points a bucket, and at least two buckets, since a shift by 32 is a shift by 0. More buckets
-    // would take memory without a faster search.
+    // Use one or two points per bucket; more buckets cost memory without speeding up the search. There must be at least
+    // two buckets, because a shift by 32 acts as a shift by 0.
     this.shift = Math.min(31, Math.clz32(count - 1) + 1);
     this.start = bucketStarts(positions, count, this.shift);
   }
@@ -84,24 +83,21 @@ function firstAtOrAbove(positions: Uint32Array, from: number, to: number, positi
 }
 
 /**
- * Counts the points of each bucket, then adds the counts up. No branch depends on a position, since a processor can't
- * predict it.
+ * Computes each bucket's first index as a prefix sum of the bucket sizes. It avoids branches on positions, which are
+ * unpredictable.
  */
 function bucketStarts(positions: Uint32Array, count: number, shift: number): Uint32Array {
   const start = new Uint32Array(2 ** (32 - shift) + 1);
   for (let i = 0; i < count; i++) start[(positions[i]! >>> shift) + 1]!++;
-  let begun = 0;
+  let total = 0;
   for (let bucket = 1; bucket < start.length; bucket++) {
-    begun = (begun + start[bucket]!) | 0;
-    start[bucket] = begun;
+    total = (total + start[bucket]!) | 0;
+    start[bucket] = total;
   }
   return start;
 }
 
-/**
- * Sorts the points of some nodes into one run: by position, then by `owners` upwards, or downwards when ties go to the
- * last.
- */
+/** Sorts the points of some nodes by position, then by ascending node index (descending if `ties` is `last`). */
 export function runOf(points: readonly Uint32Array[], owners: ArrayLike<number>, wide: boolean, ties: Ties): PointRun {
   const perPoint = wide ? 2 : 1;
   const count = points.reduce((sum, own) => sum + own.length, 0) / perPoint;
@@ -130,7 +126,7 @@ export function runOf(points: readonly Uint32Array[], owners: ArrayLike<number>,
   return { positions: keys, lows: lows && taken(lows, order), owners: taken(nodes, order) };
 }
 
-/** One pass of a radix sort: keys, and their places before, by the 11 bits of the key from `digit` up. */
+/** One radix sort pass on the 11 bits starting at `digit`. Returns the sorted keys and their original indices. */
 function sortedBy(digit: number, keys: Uint32Array, order: Uint32Array): [Column, Column] {
   const next = new Uint32Array(2049);
   for (let i = 0; i < keys.length; i++) next[((keys[i]! >>> digit) & 2047) + 1]!++;
@@ -160,9 +156,9 @@ export function tableOf(run: PointRun, size: number): PointTable {
 }
 
 /**
- * A table with other nodes: the points of `table`, if there is one, their owners renumbered by `renumbered` (-1: gone),
- * merged with those of `added`. Renumbering keeps the order of nodes, so ties stay in order. Throws `RingError`
- * no-points, `RangeError`.
+ * Builds the table for a changed set of nodes. It keeps the points of `table`, maps their owners through `renumbered`
+ * (-1 drops the point), and merges in `added`. Renumbering preserves node order, so ties stay sorted. Throws
+ * `RingError` no-points or `RangeError`.
  */
 export function mergedTable(
   table: PointTable | undefined,
@@ -183,7 +179,7 @@ export function mergedTable(
     positions[kept] = table!.positions[i]!;
     owners[kept] = owner;
     if (lows !== null) lows[kept] = table!.lows![i]!;
-    // The next point overwrites that of a removed node.
+    // A removed node's point is overwritten by the next point.
     kept += +(owner >= 0);
   }
   checkPointCount(kept + more);

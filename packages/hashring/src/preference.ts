@@ -4,15 +4,15 @@ import type { OwnersOptions } from './placement.js';
 import { listed, type Roster } from './roster.js';
 
 /**
- * Gives the indices of nodes in the order in which they would own a key, with repeats. Every possible owner comes
- * within `length` calls.
+ * Yields node indices in failover order for a key, possibly with repeats. Every possible owner appears within `length`
+ * calls.
  */
 export interface NodeOrder {
   readonly length: number;
   nextNode(): number;
 }
 
-/** The first n distinct nodes of `order` that are not skipped, as indices; by zones when they are to be spread. */
+/** Returns the indices of the first n distinct, non-skipped nodes of `order`, spread across zones if requested. */
 export function preferenceList<N extends RingNode>(
   roster: Roster<N>,
   order: NodeOrder,
@@ -27,10 +27,10 @@ export function preferenceList<N extends RingNode>(
   if (skip && !isDown) listed('skip', skip as Iterable<string>, (id) => seen.add(roster.indexOf(id)));
   seen.delete(-1);
 
-  // rounds[r] are the nodes that come r-th in their zone; unless they are to be spread, all come in round 0.
+  // rounds[r] holds the nodes that come r-th in their zone. Without spreading, all nodes are in round 0.
   const rounds: number[][] = [[]];
   const met = spread && new Map<string, number>();
-  // Once every zone has given this many, all rounds that the list needs are complete.
+  // Once every zone has supplied this many nodes, all rounds that the list needs are complete.
   const enough = Math.ceil(n / roster.zoneCount);
   let zonesWithEnough = 0;
   for (let steps = order.length; steps > 0 && seen.size < roster.nodes.length && rounds[0]!.length < n; steps--) {

@@ -1,31 +1,32 @@
 /**
- * The owners of strings that are asked for again and again. Reading a string's characters is two thirds of a lookup, and the
- * engine remembers the hash of a string that it has met: a `Map` finds it in a third of the time. For new strings the `Map` is
- * nothing but a detour. So each known answer earns a point and each unknown one costs a point, and without points the memory
- * rests, each time twice as long:
+ * An adaptive cache of the owners of frequently requested string keys.
  *
- *     rest ── 8,192 strings ──► remember ── unknown answers outweigh known ones by 4,096 ──► rest ── 65,536 ──► remember …
+ * Reading a string's characters is two thirds of a lookup. The engine caches the hash of a string that it has seen, so
+ * a `Map` lookup takes a third of the time. For new strings the `Map` is pure overhead. Each hit therefore adds a point
+ * and each miss subtracts one. At zero points the cache is cleared and bypassed, for twice as long each time:
  *
- * A part of a text keeps all of that text alive in V8, so copies are kept and never the caller's strings.
+ *     bypass ── 8,192 lookups ──► cache ── misses exceed hits by 4,096 ──► bypass ── 65,536 ──► cache …
+ *
+ * In V8 a substring keeps its parent string alive, so the cache stores copies of the keys.
  */
 const MOST_KEYS = 4096;
-/** More points would let the memory go on for long when other strings come. */
+/** A higher cap would keep the cache active too long after the workload changes. */
 const MOST_POINTS = 2 * MOST_KEYS;
-/** A kept string has at most so many UTF-16 units: 256 KiB in all, at two bytes each. */
+/** Maximum length of a cached key in UTF-16 code units, which limits the keys to 256 KiB in total. */
 const LONGEST = 32;
-/** The memory is then tried with one new string in a thousand. */
+/** At this limit, only one lookup in a thousand tries the cache. */
 const LONGEST_REST = 2 ** 22;
 
-/** See the top of `recent.ts`. */
+/** An adaptive cache from string keys to owner indices. */
 export class Recent {
-  /** So many strings are looked up without it. */
+  /** Number of lookups that will bypass the cache. */
   rest = 8192;
   private nextRest = 65_536;
   private points = MOST_KEYS;
   /** Indices in `nodes`. */
   private readonly owners = new Map<string, number>();
 
-  /** The index that was noted for this key, or −1. */
+  /** Returns the cached index for a key, or −1. */
   ownerIndex(key: string): number {
     const index = this.owners.get(key);
     if (index === undefined) return -1;
@@ -33,7 +34,7 @@ export class Recent {
     return index;
   }
 
-  /** A key that was not known belongs to the node at this index. */
+  /** Records a cache miss, and caches the key's owner if there is space. */
   note(key: string, index: number): void {
     const { owners } = this;
     if (--this.points > 0) {

@@ -17,19 +17,33 @@ const CAPABILITIES = {
 } as const;
 
 /**
- * Rendezvous hashing (Thaler, Ravishankar, 1998): every node bids for the key, and the highest bid wins. A bid depends
- * only on the key, the node's id and its weight. So a new node gets just the keys that it wins, and the keys of a
- * removed node go to their second bidder.
+ * Rendezvous hashing, also called highest random weight (Thaler and Ravishankar, 1998). Every node gets a score for the
+ * key, and the highest score wins. A score depends only on the key and on the node's ID and weight, so a new node takes
+ * only the keys that it wins, and a removed node's keys go to the runner-up.
  *
- *     key 'k1'     a bids 0.31     b bids 0.87  ← owner     c bids 0.55  ← next
+ *     key 'k1'     a: 0.31     b: 0.87  ← owner     c: 0.55  ← next
  *
- * With u a uniform number in (0, 1) from key and node, a node of weight w bids w / -ln u: the least of exponential
- * variables of rates w_i is the i-th with probability w_i / W (Schindelhauer, Schomaker, SPAA 2005, "logarithmic
- * method"). With equal weights, u alone decides. Shares are as even as the hash, and the nodes are all that is in
- * memory. In return, the time grows with the number of nodes.
+ * A node of weight w scores w / -ln u, where u is a uniform number in (0, 1) derived from the key and the node. It
+ * therefore wins with probability w / W, where W is the total weight (the logarithmic method of Schindelhauer and
+ * Schomaker, SPAA 2005). With equal weights, u alone decides.
+ *
+ * The balance is as uniform as the hash and no lookup table is needed, but lookup time is linear in the number of
+ * nodes.
+ *
+ * @example
+ * ```ts
+ * import { Rendezvous } from '@dsys/hashring';
+ *
+ * const replicas = Rendezvous.of(['a', 'b', 'c']).owners('user:42', { n: 2 });
+ * ```
  */
 export class Rendezvous<N extends RingNode = RingNode> implements Ranked<N>, Removable<N>, Weighted<N> {
-  /** Throws `RingError` empty-ring or duplicate-node, and `RangeError` or `TypeError` that name the option. */
+  /**
+   * Creates a placement from node IDs or node objects.
+   *
+   * @throws RingError `empty-ring` or `duplicate-node`.
+   * @throws RangeError or TypeError if a node is invalid.
+   */
   static of(nodes: Iterable<string>): Rendezvous<string>;
   static of<N extends RingNodeObject>(nodes: Iterable<N>): Rendezvous<N>;
   static of<N extends RingNode>(nodes: Iterable<N>): Rendezvous<N>;
@@ -37,11 +51,12 @@ export class Rendezvous<N extends RingNode = RingNode> implements Ranked<N>, Rem
     return new Rendezvous(Roster.of(nodes));
   }
 
-  /** The nodes by id, in the order of UTF-8. */
+  /** The nodes, sorted by the UTF-8 bytes of their IDs. */
   readonly nodes: readonly N[];
+  /** The features that this strategy supports. */
   readonly capabilities: typeof CAPABILITIES = CAPABILITIES;
   readonly #roster: Roster<N>;
-  /** The hash of each id, from which the node's bids are computed. */
+  /** The hash of each ID, from which the node's scores are computed. */
   readonly #seeds: Uint32Array;
   readonly #alike: boolean;
 
@@ -57,12 +72,12 @@ export class Rendezvous<N extends RingNode = RingNode> implements Ranked<N>, Rem
     return this.nodes.length;
   }
 
-  /** Id, weight in force and zone of each node, in the order of `nodes`. */
+  /** The ID, current weight and zone of each node, in the order of `nodes`. */
   get members(): readonly Member[] {
     return this.#roster.members;
   }
 
-  /** Returns the node that this key belongs to. Cost: some nanoseconds a node, some more when weights differ. */
+  /** Returns the node that owns a key. This takes a few nanoseconds per node, and longer if weights differ. */
   owner(key: Key): N {
     const hash = xxh32(key, RING_SEED);
     let best = 0;
@@ -77,6 +92,7 @@ export class Rendezvous<N extends RingNode = RingNode> implements Ranked<N>, Rem
     return this.nodes[best]!;
   }
 
+  /** Returns the owner of each key, reusing `out` if given. */
   ownerMany(keys: readonly Key[], out: N[] = []): N[] {
     checkLists(keys, out);
     out.length = keys.length;
@@ -84,7 +100,7 @@ export class Rendezvous<N extends RingNode = RingNode> implements Ranked<N>, Rem
     return out;
   }
 
-  /** Returns the first n nodes by their bids, highest first. Ties (one in 2^32 a pair) go to the lower id. */
+  /** Returns the `n` nodes with the highest scores. On a tie (probability 2^-32 per pair), the lower ID wins. */
   owners(key: Key, options: OwnersOptions<N>): N[] {
     const hash = xxh32(key, RING_SEED);
     const bids = this.nodes.map((_, i) => this.#bid(hash, i));
@@ -94,22 +110,39 @@ export class Rendezvous<N extends RingNode = RingNode> implements Ranked<N>, Rem
     return preferenceList(this.#roster, ranking, options).map((i) => this.nodes[i]!);
   }
 
-  /** Throws `RingError` unknown-node. */
+  /**
+   * Returns a node's current weight.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   */
   weightOf(id: string): number {
     return this.members[this.#roster.at(id)]!.weight;
   }
 
-  /** Throws `RingError` duplicate-node. */
+  /**
+   * Returns a new placement with the node added.
+   *
+   * @throws RingError `duplicate-node` if the ID is already in use.
+   */
   with<M extends RingNode>(node: M): Rendezvous<N | M> {
     return new Rendezvous(this.#roster.changed({ add: [node] }).roster);
   }
 
-  /** Throws `RingError` unknown-node, or empty-ring when it is the last one. */
+  /**
+   * Returns a new placement with the node removed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID, or `empty-ring` if it is the only node.
+   */
   without(id: string): Rendezvous<N> {
     return new Rendezvous(this.#roster.changed<N>({ remove: [id] }).roster);
   }
 
-  /** Returns a strategy in which this node has another weight. Throws `RingError` unknown-node, `RangeError`. */
+  /**
+   * Returns a new placement with the node's weight changed.
+   *
+   * @throws RingError `unknown-node` if no node has this ID.
+   * @throws RangeError if the weight is invalid.
+   */
   reweight(id: string, weight: number): Rendezvous<N> {
     return new Rendezvous(this.#roster.changed<N>({ reweight: { [id]: weight } }).roster);
   }

@@ -20,16 +20,21 @@ import { MAX_POINTS } from './points.js';
 
 /** The output of `JSON.stringify(ring)`, which `Ring.from` reads. */
 export interface RingJson {
+  /** Identifies the format. */
   readonly kind: 'dsys-ring';
+  /** Format version. */
   readonly version: 1;
+  /** Name of the ring's dialect. */
   readonly dialect: string;
+  /** Number of virtual nodes per unit of weight. */
   readonly pointsPerNode: number;
   /** In the order of `ring.nodes`. A weight of 1 and an empty zone are left out. */
   readonly nodes: readonly { readonly id: string; readonly weight?: number; readonly zone?: string }[];
+  /** The ring's fingerprint, which is verified on restore. */
   readonly fingerprint: string;
 }
 
-/** The stored parts of a ring, from which its points follow. */
+/** The serialized fields of a ring. Its points are recomputed from them. */
 export interface StoredRing {
   readonly dialect: RingDialect;
   readonly pointsPerNode: number;
@@ -39,11 +44,11 @@ export interface StoredRing {
 const KIND = 'ring';
 const VERSION = 1;
 const MAX_NAME_BYTES = 255;
-/** The fewest bytes of a node: an id of one byte, an empty zone, and a weight. */
+/** Minimum encoded size of a node: a one-byte ID, an empty zone, and a weight. */
 const MIN_NODE_BYTES = 11;
 
 /**
- * The payload, version 1; the README has it as a table. Nodes are in the order of `ring.nodes`, so that equal rings
+ * Encodes the version 1 payload. Nodes are in the order of `ring.nodes`, so that equal rings
  * have equal bytes.
  *
  *     dialect: string ‖ pointsPerNode: varint ‖ count: varint ‖ count × (id: string ‖ zone: string ‖ weight: float64)
@@ -70,14 +75,15 @@ export function fingerprintOf(ring: StoredRing): string {
   return [lanes[1]!, lanes[0]!].map((lane) => lane.toString(16).padStart(8, '0')).join('');
 }
 
+/** Serializes a ring into an envelope. */
 export function ringBytes(ring: StoredRing): Uint8Array {
   return sealEnvelope({ kind: KIND, version: VERSION }, payloadOf(ring));
 }
 
 /**
- * Reads a ring. `build` makes it from the stored parts. If `build` throws (for a weight that the dialect refuses, or
- * too many points), the bytes are wrong. Throws `DecodeError`, and `RingError` unknown-dialect when the ring was placed
- * by other rules than these.
+ * Decodes a ring and constructs it with `build`. If `build` rejects the fields (an unsupported weight, or too many
+ * points), the bytes count as invalid. Throws `DecodeError`, or `RingError` unknown-dialect if the ring was stored with
+ * a different dialect.
  */
 export function readRingBytes<R>(bytes: Uint8Array, dialect: RingDialect, build: (stored: StoredRing) => R): R {
   const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: 2 ** 31 });
@@ -107,6 +113,7 @@ export function readRingBytes<R>(bytes: Uint8Array, dialect: RingDialect, build:
   }
 }
 
+/** Returns the JSON form of a ring. */
 export function ringJson(ring: StoredRing & { readonly fingerprint: string }): RingJson {
   const nodes = ring.members.map(({ id, weight, zone }) => ({
     id,
@@ -118,7 +125,8 @@ export function ringJson(ring: StoredRing & { readonly fingerprint: string }): R
 }
 
 /**
- * Checks the outer fields of a ring's JSON. Faults of the nodes are found when the ring is made, or by the fingerprint.
+ * Validates the top-level fields of a ring's JSON. Invalid nodes are detected during construction or by the
+ * fingerprint.
  */
 export function checkRingJson(json: RingJson, dialect: RingDialect): void {
   expectJson(typeof json === 'object' && json !== null, 'ring', 'an object', json);
@@ -128,11 +136,11 @@ export function checkRingJson(json: RingJson, dialect: RingDialect): void {
   expectJson(Array.isArray(json.nodes), 'nodes', 'an array', json.nodes);
 }
 
-/** Throws unless the given dialect is the one that the stored ring was placed by. */
+/** Throws unless the given dialect matches the stored dialect name. */
 export function checkDialect(stored: string, dialect: RingDialect): void {
   if (stored !== dialect.name)
     throw new RingError(
       'unknown-dialect',
-      `stored for the dialect ${String(stored)}: pass it as an option (got ${dialect.name})`,
+      `the data was stored with the dialect ${String(stored)}, but the dialect option is ${dialect.name}; pass the matching dialect`,
     );
 }

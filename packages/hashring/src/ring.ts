@@ -10,29 +10,47 @@ import { Recent } from './recent.js';
 import { checkRingJson, fingerprintOf, type RingJson, readRingBytes, ringBytes, ringJson } from './ring-bytes.js';
 import { Roster } from './roster.js';
 
-/** Options of `Ring.from`. */
+/** Options for {@link Ring.from}. */
 export interface RestoreOptions<N extends RingNode = Member> {
-  /** The dialect that was stored, when it is not the default one. */
+  /**
+   * The dialect that the ring was stored with.
+   *
+   * @defaultValue The built-in `dsys` dialect.
+   */
   readonly dialect?: RingDialect | undefined;
   /**
-   * Returns your own node for a stored one, with the same id. The stored weight and zone count, and not those of your
-   * node.
+   * Maps a stored node to your own node object, which must have the same ID. The stored weight and zone take precedence
+   * over the object's.
    */
   readonly revive: (node: Member) => N;
 }
 
 /**
- * Consistent hashing (Karger et al., 1997): the points of nodes, many for each, and the keys lie on one circle, and a
- * key belongs to the node whose point comes next, clockwise.
+ * A consistent hash ring with virtual nodes (Karger et al., 1997). Keys and nodes are hashed onto a circle, where each
+ * node has many points. A key belongs to the node of the next point clockwise.
  *
- *     0 ──── a₀ ── k₁ ── b₁ ──── a₁ ── k₂ ──── b₀ ── k₃ ── 2³²        k₁ and k₂ belong to b, k₃ to a (past the end: from 0 on)
+ *     0 ──── a₀ ── k₁ ── b₁ ──── a₁ ── k₂ ──── b₀ ── k₃ ── 2³²        k₁ and k₂ belong to b; k₃ wraps around to a
  *
- * A ring never changes. `with`, `without`, `reweight` and `apply` return a new ring.
+ * A ring is immutable: `with`, `without`, `reweight` and `apply` return a new ring.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ *
+ * const ring = Ring.of([
+ *   { id: 'cache-1', host: '10.0.0.1' },
+ *   { id: 'cache-2', host: '10.0.0.2', weight: 2 },
+ * ]);
+ * const { host } = ring.owner('user:42');
+ * const grown = ring.with({ id: 'cache-3', host: '10.0.0.3' });
+ * ```
  */
 export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   /**
-   * Makes a ring of these nodes. Throws `RingError` empty-ring, duplicate-node or no-points, and `RangeError` or
-   * `TypeError` that name the option. Cost: a hash for each point.
+   * Creates a ring from node IDs or node objects. This computes one hash per virtual node.
+   *
+   * @throws RingError `empty-ring`, `duplicate-node` or `no-points`.
+   * @throws RangeError or TypeError if a node or an option is invalid.
    */
   static override of(nodes: Iterable<string>, options?: RingOptions): Ring<string>;
   static override of<N extends RingNodeObject>(nodes: Iterable<N>, options?: RingOptions): Ring<N>;
@@ -48,9 +66,12 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   }
 
   /**
-   * Restores a ring from the output of `toBytes` or `toJSON`. Its nodes are `{ id, weight, zone }` unless `revive`
-   * returns your own. Throws `DecodeError` naming the field for bad bytes, and `RingError` bad-json or the errors of
-   * `Ring.of` for bad JSON. For both, it throws `RingError` unknown-dialect and different-node.
+   * Restores a ring from the output of `toBytes` or `toJSON`. Its nodes are `{ id, weight, zone }` objects unless you
+   * pass `revive`.
+   *
+   * @throws DecodeError if the bytes are invalid.
+   * @throws RingError `bad-json`, `unknown-dialect` or `different-node`. Invalid nodes in JSON throw as in
+   * {@link Ring.of}.
    */
   static from(source: Uint8Array | RingJson, options?: { readonly dialect?: RingDialect | undefined }): Ring<Member>;
   static from<N extends RingNode>(source: Uint8Array | RingJson, options: RestoreOptions<N>): Ring<N>;
@@ -65,9 +86,9 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
 
   readonly #recent = new Recent();
 
-  /** Returns the index of the owner in `nodes`. Strings that are asked for again and again are remembered: see `recent.ts`. */
+  /** Returns the index of the key's owner in `nodes`. Results for frequently requested strings are cached. */
   override ownerIndex(key: Key): number {
-    // A `Proxy` has no private fields, and frameworks put one round each object of a reactive state.
+    // A `Proxy` has no private fields, and reactive frameworks wrap state objects in one.
     if (typeof key !== 'string' || !(#recent in this)) return super.ownerIndex(key);
     const recent = this.#recent;
     if (recent.rest > 0) {
@@ -86,7 +107,11 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
     return ownershipOf(this.roster, sharesOf(this));
   }
 
-  /** Explains the place of this key. `next` is the number of failover nodes to list, default 2. */
+  /**
+   * Explains why a key is assigned to its owner.
+   *
+   * @param options - `next` is the number of failover nodes to list, 2 by default.
+   */
   explain(key: Key, options: { readonly next?: number | undefined } = {}): Explanation<N> {
     const { next = 2 } = resolveOptions('Ring.explain', options, { next: true });
     return explanationOf(this, key, this.walk(key), next);
@@ -105,14 +130,14 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
     return pointsInOrder(this);
   }
 
-  /** Computes the moves of `apply(change)` without making the change. Cost: one pass over the points of both rings. */
+  /** Reports how many keys `apply(change)` would move. Cost: one pass over the points of both rings. */
   preview<M extends RingNode = N>(change: RingChange<M>): RingPreview {
     return previewOf(this, this.apply(change));
   }
 
   /**
-   * 16 hexadecimal digits, equal for equal rings: same dialect, points, ids, weights and zones, in whatever order they
-   * were listed.
+   * A hash of the dialect, `pointsPerNode` and the nodes' IDs, weights and zones, as 16 hexadecimal digits. Compare it
+   * to verify that processes use the same ring. The order of the node list matters only if the dialect depends on it.
    */
   get fingerprint(): string {
     return (this.#fingerprint ??= fingerprintOf(this));
@@ -124,7 +149,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
     return ringJson(this);
   }
 
-  /** Canonical bytes: equal rings give equal bytes. The README has the format, which never changes. */
+  /** Serializes the ring for {@link Ring.from}. The format is stable and canonical: equal rings have equal bytes. */
   toBytes(): Uint8Array {
     return ringBytes(this);
   }
@@ -150,7 +175,12 @@ function ringOfJson(json: RingJson, dialect: RingDialect): Ring<RingNode> {
   checkRingJson(json, dialect);
   const { nodes, pointsPerNode, fingerprint } = json;
   const ring = Ring.of(nodes.map(memberOf), { dialect, pointsPerNode });
-  expectJson(fingerprint === ring.fingerprint, 'fingerprint', `${ring.fingerprint}, as the nodes have it`, fingerprint);
+  expectJson(
+    fingerprint === ring.fingerprint,
+    'fingerprint',
+    `${ring.fingerprint} (the fingerprint of the listed nodes)`,
+    fingerprint,
+  );
   return ring;
 }
 
@@ -162,7 +192,7 @@ function revived<N extends RingNode>({ members, dialect }: Ring<RingNode>, reviv
     if (id !== member.id)
       throw new RingError(
         'different-node',
-        `revive must give a node with the id ${JSON.stringify(member.id)}, got ${JSON.stringify(id)}`,
+        `revive must return a node with the id ${JSON.stringify(member.id)}, got ${JSON.stringify(id)}`,
       );
     return { node, member, from: -1 };
   });

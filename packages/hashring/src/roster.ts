@@ -6,23 +6,20 @@ import { checkedWeight, compareUtf8, type Member, memberOf, type RingNode } from
 export interface Entry<N extends RingNode> {
   readonly node: N;
   readonly member: Member;
-  /** The node's index before the latest change; -1 when the node is new or has another weight. */
+  /** The node's index before the latest change, or -1 if the node was added or reweighted. */
   readonly from: number;
 }
 
 /** A roster after a change, with the new indices of the old nodes. */
 export interface RosterChange<N extends RingNode> {
   readonly roster: Roster<N>;
-  /** The new index of each old node; -1 for nodes that left or have another weight, whose points no longer count. */
+  /** The new index of each old node, or -1 if it was removed or reweighted and its points must be dropped. */
   readonly renumbered: Int32Array;
-  /** The indices of the nodes whose points must be computed anew. */
+  /** The indices of the nodes whose points must be computed. */
   readonly fresh: readonly number[];
 }
 
-/**
- * The nodes of a strategy: checked, distinct, at least one, and in the order of their ids unless the listed order
- * counts.
- */
+/** The validated, non-empty list of a strategy's distinct nodes. It is sorted by ID unless the listed order matters. */
 export class Roster<N extends RingNode> {
   readonly nodes: readonly N[];
   readonly members: readonly Member[];
@@ -103,7 +100,7 @@ const unknownNode = (id: string): RingError =>
 const entriesOf = <N extends RingNode>(option: string, nodes: Iterable<N>): Entry<N>[] =>
   listed(option, nodes, (node) => ({ node, member: memberOf(node), from: -1 }));
 
-/** Reads each item of a list. A string is refused: it is iterable too, but is hardly meant as a list of letters. */
+/** Maps the items of an iterable. Rejects a string, which is iterable but almost certainly passed by mistake. */
 export function listed<T, R>(option: string, list: Iterable<T>, read: (item: T) => R): R[] {
   if (typeof list === 'string' || typeof list?.[Symbol.iterator] !== 'function')
     throw wrongType(option, 'an iterable', list);

@@ -9,9 +9,9 @@ export interface Placed {
 }
 
 /**
- * Cuts the circle, from 0 to 2^32, into intervals on which `read` gets the same result from the walks over these rings,
- * and passes each to `visit` as `[start, end)`. It searches anew at each start, which takes little time, and needs no
- * second version of the search rules. In a 64-bit table, starts and ends have fractions, rounded to 2^-21.
+ * Splits the circle into intervals on which `read` returns the same result for the given rings, and passes each to
+ * `visit` as `[start, end)`. Starting a new search for each interval is cheap and avoids duplicating the search rules.
+ * In a 64-bit table, the boundaries are fractional and rounded to 2^-21.
  */
 export function sweep<T>(
   rings: readonly Placed[],

@@ -8,7 +8,7 @@ import { CIRCLE, type PointTable } from './points.js';
  *     clockwise                          nearest
  *     ──h──1──2──────3──                 ──5──2──h─1───3───────4──
  *
- * Every point comes once in `length` steps.
+ * `length` steps visit every point once.
  */
 export class Walk {
   readonly #table: PointTable;
@@ -18,13 +18,13 @@ export class Walk {
   #upper: number;
   #lower: number;
   /**
-   * All keys from the walk's position up to this one, excluded, have the same visits so far. It is 2^32 at the end of
-   * the ring. In a 64-bit table `untilLow` is the lower half.
+   * Exclusive end of the range of positions that share this walk's visits so far; 2^32 at the end of the ring. In a
+   * 64-bit table, `untilLow` is the lower half.
    */
   until: number = CIRCLE;
   untilLow = 0;
 
-  /** Begins at a position. For a 64-bit one, give both halves. */
+  /** Starts at a position. For a 64-bit position, pass both halves. */
   constructor(table: PointTable, search: Search, position: number, low = 0) {
     const { positions, lows, count } = table;
     const above = search === 'above';
