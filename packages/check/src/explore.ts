@@ -9,12 +9,26 @@
  * A green exploration proves something only of what it met: `sometimes` counts the states in which what should happen
  * did, and one that stays at zero means that the system was never put to the test.
  */
-import { mustBe, optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { mustBe, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { type Fingerprints, HashedFingerprints, WholeFingerprints } from './fingerprints.js';
 import { Frontier } from './frontier.js';
 import { textOf } from './model.js';
 import { Ways } from './parents.js';
 import type { TransitionSystem } from './system.js';
+
+const OPTION_NAMES: OptionNames<ExploreOptions<unknown>> = {
+  invariants: true,
+  sometimes: true,
+  symmetry: true,
+  fingerprints: true,
+  depth: true,
+  maxStates: true,
+  order: true,
+  keepGraph: true,
+  note: true,
+  signal: true,
+  onProgress: true,
+};
 
 /** Predicates of a state, by name: each must hold, or should sometimes. */
 export type Predicates<S> = Readonly<Record<string, (state: S) => boolean>>;
@@ -25,7 +39,7 @@ export interface ExploreOptions<S, N = S> {
   readonly invariants?: Predicates<S>;
   /** Each of these should hold in some state. */
   readonly sometimes?: Predicates<S>;
-  /** The fingerprint to take instead of the system's: equal for states that count as one (see `leastUnder`, `leastOf`). */
+  /** The fingerprint to take instead of the system's: equal for states that count as one (see `canonicalUnder`, `leastOf`). */
   readonly symmetry?: (state: S) => string;
   /** Keep 128 bits of each fingerprint (the default), or all of it: then two states can't be taken for one, and memory is theirs. */
   readonly fingerprints?: 'hashed' | 'whole';
@@ -124,7 +138,7 @@ export class StateSpace<S, N = S> {
       keepGraph = false,
       fingerprints = 'hashed',
       order = 'breadth',
-    } = optionsOf(options);
+    } = resolveOptions('explore', options, OPTION_NAMES);
     if (typeof system?.initial !== 'function' || typeof system.next !== 'function')
       throw wrongType('system', 'an object with `initial` and `next`', system);
     if (!(maxStates >= 1)) throw outOfRange('maxStates', '1 or more', maxStates);

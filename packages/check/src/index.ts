@@ -5,6 +5,8 @@
  *
  * Start reading at `history.ts`, then `search.ts`; `explore.ts` stands alone.
  */
+
+export { leastUnder } from './deprecated.js';
 export type { Witness } from './explain.js';
 export {
   type Exploration,
@@ -32,8 +34,8 @@ export { type Members, set } from './models/set.js';
 export { type SequentialVerdict, sequentiallyConsistent } from './sequential.js';
 export { type SessionBreach, type SessionOptions, sessionGuarantees } from './sessions.js';
 export {
+  canonicalUnder,
   leastOf,
-  leastUnder,
   permutations,
   type Transition,
   type TransitionSystem,

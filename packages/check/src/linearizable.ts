@@ -6,12 +6,14 @@
  * key is searched alone. The keys take turns, a slice of steps each: a key that is hard to decide doesn't keep another
  * from showing its contradiction.
  */
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import { type Contradiction, EXPLAIN_STEPS, explain, type Witness } from './explain.js';
 import { type HistoryEvent, type Operation, operationsOf } from './history.js';
 import { checkModel, type Model } from './model.js';
 import { Search } from './search.js';
 import { orderOfUniqueWrites } from './unique-writes.js';
+
+const OPTION_NAMES: OptionNames<LinearizableOptions> = { steps: true, explainSteps: true, signal: true };
 
 /** Limits of a search. */
 export interface LinearizableOptions {
@@ -40,7 +42,11 @@ export function linearizable<S>(
   model: Model<S>,
   options: LinearizableOptions = {},
 ): Verdict {
-  const { steps = 50_000_000, explainSteps, signal } = optionsOf(options);
+  const {
+    steps = 50_000_000,
+    explainSteps,
+    signal,
+  } = resolveOptions('linearizable', options, OPTION_NAMES, { suggestions: { timeoutMs: 'signal' } });
   const search = new LinearizabilitySearch(history, model, { explainSteps });
   while (signal?.aborted !== true) {
     const verdict = search.run(Math.min(SLICE, steps - search.steps));
@@ -77,7 +83,7 @@ export class LinearizabilitySearch<S> {
     model: Model<S>,
     options: { readonly explainSteps?: number | undefined } = {},
   ) {
-    const { explainSteps = EXPLAIN_STEPS } = optionsOf(options);
+    const { explainSteps = EXPLAIN_STEPS } = resolveOptions('LinearizabilitySearch', options, { explainSteps: true });
     checkModel(model);
     this.model = model;
     this.explainSteps = checkedSteps(explainSteps);

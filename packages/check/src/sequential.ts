@@ -6,11 +6,13 @@
  * in that of operations without an answer. Such a one comes behind what its process did before it, and then at any time: as
  * if it had a process of its own.
  */
-import { optionsOf } from '@dsys/codec';
+import { type OptionNames, resolveOptions } from '@dsys/codec';
 import type { HistoryEvent, Operation } from './history.js';
 import { operationsOf } from './history.js';
 import type { LinearizableOptions } from './linearizable.js';
 import { checkModel, frozen, ILLEGAL, type Model, stepModel, textOf } from './model.js';
+
+const OPTION_NAMES: OptionNames<LinearizableOptions> = { steps: true, explainSteps: true, signal: true };
 
 /** The verdict. `order` explains everything; `furthest` is the longest order that was found. */
 export type SequentialVerdict =
@@ -39,7 +41,7 @@ export function sequentiallyConsistent<S>(
   model: Model<S>,
   options: LinearizableOptions = {},
 ): SequentialVerdict {
-  const { steps: limit = 5_000_000, signal } = optionsOf(options);
+  const { steps: limit = 5_000_000, signal } = resolveOptions('sequentiallyConsistent', options, OPTION_NAMES);
   checkModel(model);
   const queues = queuesOf(operationsOf(history), model);
   const start: Place<S> = { passed: new Map(queues.map((queue) => [queue, 0])), states: new Map(), last: null };

@@ -2,8 +2,10 @@
  * The guarantees that one session may rely on, whatever the others see (Terry et al., *Session Guarantees for Weakly Consistent
  * Replicated Data*, 1994). Versions must be comparable: writes of rising numbers, or a `version` that says which they are.
  */
-import { optionsOf } from '@dsys/codec';
+import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { type HistoryEvent, type Operation, operationsOf } from './history.js';
+
+const OPTION_NAMES: OptionNames<SessionOptions> = { version: true };
 
 /** How to read a history. */
 export interface SessionOptions {
@@ -21,7 +23,7 @@ export interface SessionBreach {
 
 /** Every breach, in the order of the calls; a process is a session. Linear in the number of operations. */
 export function sessionGuarantees(history: readonly HistoryEvent[], options: SessionOptions = {}): SessionBreach[] {
-  const { version = versionOf } = optionsOf(options);
+  const { version = versionOf } = resolveOptions('sessionGuarantees', options, OPTION_NAMES);
   const breaches: SessionBreach[] = [];
   const written = new Map<string, { operation: Operation; version: number }>();
   const read = new Map<string, { operation: Operation; version: number }>();

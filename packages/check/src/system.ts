@@ -1,6 +1,8 @@
-import { assert, optionsOf, wrongType } from '@dsys/codec';
+import { assert, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { Action, Rename, Violation, World } from '@dsys/core';
 import { textOf } from './model.js';
+
+const OPTION_NAMES: OptionNames<WorldSystemOptions<unknown, unknown>> = { actions: true, complete: true };
 
 /** Something that can happen, and what it leads to. */
 export interface Transition<S> {
@@ -45,7 +47,11 @@ export function worldSystem<W extends World<A>, A extends Action>(
   world: W,
   options: WorldSystemOptions<W, A> = {},
 ): TransitionSystem<W> {
-  const { actions = (state: W) => state.enabled() as readonly A[], complete } = optionsOf(options);
+  const { actions = (state: W) => state.enabled() as readonly A[], complete } = resolveOptions(
+    'worldSystem',
+    options,
+    OPTION_NAMES,
+  );
   if (typeof world?.fork !== 'function') throw wrongType('world', 'a world, which has a `fork`', world);
   const step = (state: W, action: A): W => {
     const after = state.fork();
@@ -73,7 +79,7 @@ export function worldSystem<W extends World<A>, A extends Action>(
  * The text of the least of all states that a set of renamings makes of this one. States whose texts are equal are taken
  * for one: sound when the system treats all names alike.
  */
-export const leastUnder =
+export const canonicalUnder =
   (renames: readonly Rename[]) =>
   (world: World): string =>
     least(renames.map((rename) => world.fingerprint(rename)));

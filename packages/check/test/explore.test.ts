@@ -1,6 +1,6 @@
 import type { Action, Rename, Violation, World } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import { explore, leastUnder, StateSpace, type TransitionSystem, worldSystem } from '../src/index.js';
+import { canonicalUnder, explore, StateSpace, type TransitionSystem, worldSystem } from '../src/index.js';
 
 /** A walk on a grid from 0,0: one step right or up. */
 const grid = (size: number): TransitionSystem<readonly [number, number]> => ({
@@ -204,7 +204,7 @@ describe('worlds', () => {
 
   test('nodes that are alike are one, when asked', () => {
     const swap: Rename = (id) => ({ a: 'b', b: 'a' })[id]!;
-    const symmetry = leastUnder([(id) => id, swap]);
+    const symmetry = canonicalUnder([(id) => id, swap]);
     expect(explore(worldSystem(new Tokens(1)), { symmetry }).states).toBe(2);
   });
 });
