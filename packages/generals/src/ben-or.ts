@@ -13,11 +13,13 @@
  * Two great majorities share a loyal node, so in one round nobody proposes 0 while another proposes 1. And whoever decides has
  * heard so many proposals that everybody else hears some, and takes the same bit into the next round.
  */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { below, type Protocol, type Random, seededRandom, split } from '@dsys/core';
 import { checkInteger } from './checked.js';
-import type { Exchange, ExchangeWords, Turn } from './exchange/exchange.js';
+import type { Exchange, ExchangeTypes, Turn } from './exchange/exchange.js';
 import { protocolOf } from './exchange/protocol-of.js';
+
+const OPTION_NAMES: OptionNames<BenOrOptions> = { faults: true, kind: true };
 
 /** A value of the protocols that agree on one of two. */
 export type Bit = 0 | 1;
@@ -90,8 +92,10 @@ interface BenOrState {
 const ROUNDS_AHEAD = 8;
 
 /** Ben-Or's protocol for `Driver` and worlds. A node's options have a `seed`. Throws `RangeError` or `TypeError`. */
-export function benOr(options: BenOrOptions): Protocol<ExchangeWords<BenOrMessage, Bit, CoinSeed>> {
-  const { faults, kind = 'byzantine' } = optionsOf(options);
+export function benOr(options: BenOrOptions): Protocol<ExchangeTypes<BenOrMessage, Bit, CoinSeed>> {
+  const { faults, kind = 'byzantine' } = resolveOptions('benOr', options, OPTION_NAMES, {
+    suggestions: { traitors: 'faults' },
+  });
   checkInteger('faults', faults, 0, 12);
   if (kind !== 'fail-stop' && kind !== 'byzantine') throw wrongType('kind', 'fail-stop or byzantine', kind);
   return protocolOf(benOrExchange(faults, kind));

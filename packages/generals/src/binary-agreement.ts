@@ -13,13 +13,15 @@
  * other bit, again and again, and nobody ever decides. After n − f nodes have confirmed, it is too late for that (MacBrough,
  * *Cobalt*, 2018, §4.3.2).
  */
-import { optionsOf, outOfRange, unreachable, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, unreachable, wrongType } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
 import type { Bit } from './ben-or.js';
 import { checkInteger } from './checked.js';
-import { type CoinHand, type CoinShare, isDealt, openCoin } from './common-coin.js';
-import type { ExchangeWords, Seat, Turn } from './exchange/exchange.js';
+import { type CoinShare, type CoinShares, isDealt, openCoin } from './common-coin.js';
+import type { ExchangeTypes, Seat, Turn } from './exchange/exchange.js';
 import { protocolOf } from './exchange/protocol-of.js';
+
+const OPTION_NAMES: OptionNames<BinaryAgreementOptions> = { traitors: true };
 
 /** The faults that the protocol is made for: it needs more than three times as many nodes. */
 export interface BinaryAgreementOptions {
@@ -29,7 +31,7 @@ export interface BinaryAgreementOptions {
 
 /** The node's coins, of `dealCoins`: used once, for one agreement. */
 export interface Coins {
-  readonly coins: CoinHand;
+  readonly coins: CoinShares;
 }
 
 /** A word of one round. Only the first of each kind counts, but for `value`, which a node may say for both bits. */
@@ -76,8 +78,8 @@ type AgreementSeat = Seat<Bit, Coins>;
 /** The protocol for `Driver` and worlds. A node's options have its `coins`. Throws `RangeError`. */
 export function binaryAgreement(
   options: BinaryAgreementOptions,
-): Protocol<ExchangeWords<AgreementMessage, Bit, Coins>> {
-  const f = checkInteger('traitors', optionsOf(options).traitors, 0, 20);
+): Protocol<ExchangeTypes<AgreementMessage, Bit, Coins>> {
+  const f = checkInteger('traitors', resolveOptions('binaryAgreement', options, OPTION_NAMES).traitors, 0, 20);
   return protocolOf<AgreementState, AgreementMessage, Bit, Coins>({
     name: 'binary-agreement',
     liars: f,
@@ -195,7 +197,7 @@ function proceed(state: AgreementState, f: number, seat: AgreementSeat): Step {
 const distinct = (bits: readonly Bit[]): Bit[] => ([0, 1] as const).filter((bit) => bits.includes(bit));
 
 /** The coin of a round, or null while too few shares are known. When all dealt coins are spent, they take turns: safe, if slow. */
-function coinOf({ shares }: Round, number: number, f: number, { shares: dealt }: CoinHand): Bit | null {
+function coinOf({ shares }: Round, number: number, f: number, { shares: dealt }: CoinShares): Bit | null {
   if (number > dealt.length) return (number % 2) as Bit;
   const known = Object.entries(shares).map(([node, share]) => [Number(node), share] as const);
   return known.length > f ? openCoin(new Map(known.slice(0, f + 1))) : null;

@@ -2,13 +2,15 @@
  * How many nodes it takes to agree in spite of t faulty ones: Dwork, Lynch and Stockmeyer, *Consensus in the Presence of
  * Partial Synchrony* (1988), Table I.
  */
-import { optionsOf, wrongType } from '@dsys/codec';
+import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger } from './checked.js';
-import { hexagon } from './hexagon.js';
+import { hexagonAttack } from './hexagon.js';
 import { type PhaseKingState, phaseKing } from './phase-king.js';
 import type { Rounds } from './rounds.js';
 import { type Execution, run } from './run.js';
 import { signedMessages } from './signed-messages.js';
+
+const OPTION_NAMES: OptionNames<BoundsOptions> = { model: true, fault: true, faults: true };
 
 /** When messages arrive and nodes work. *Partially*: there are bounds, but they are unknown or hold only from some time on. */
 export type Model =
@@ -75,7 +77,11 @@ function row(synchronous: Cell, messages: Cell, both: Cell, nodes: Cell): Record
 
 /** The cell of the table for this model and fault. Throws `TypeError` or `RangeError`. */
 export function bounds(options: BoundsOptions): Bounds {
-  const { model, fault, faults: t = 1 } = optionsOf(options);
+  const {
+    model,
+    fault,
+    faults: t = 1,
+  } = resolveOptions('bounds', options, OPTION_NAMES, { suggestions: { traitors: 'faults' } });
   if (!Object.hasOwn(TABLE, fault)) throw wrongType('fault', `one of ${Object.keys(TABLE).join(', ')}`, fault);
   const cells = TABLE[fault];
   if (!Object.hasOwn(cells, model)) throw wrongType('model', `one of ${Object.keys(cells).join(', ')}`, model);
@@ -98,7 +104,7 @@ const RUNS: Readonly<Partial<Record<Fault, (t: number) => Runs>>> = {
     const input = Array.from({ length: nodes }, (_, i): 0 | 1 => (i % 2 === 0 ? 0 : 1));
     return {
       works: () => run(protocol, { nodes, input, traitors, strategy: 'colluding' }),
-      fails: () => hexagon(protocol, { nodes: nodes - 1, traitors: t })[0]!.execution,
+      fails: () => hexagonAttack(protocol, { nodes: nodes - 1, traitors: t })[0]!.execution,
     };
   },
   'signed-byzantine': (t) => ({

@@ -9,9 +9,11 @@
  * A liar could open a coin wrongly with an invented share. So each share comes with a tag for every other node, a · share + b,
  * and each node has the a and b of the tags that it will be shown. A guess is right once in 67 million.
  */
-import { optionsOf, wrongType } from '@dsys/codec';
+import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { Bit } from './ben-or.js';
 import { checkInteger, MOST_NODES } from './checked.js';
+
+const OPTION_NAMES: OptionNames<DealOptions> = { nodes: true, traitors: true, rounds: true, random: true };
 
 /** The largest prime below 2^26: products of two numbers below it are exact. */
 const PRIME = 67_108_859;
@@ -23,7 +25,7 @@ export interface CoinShare {
 }
 
 /** The part of one node: its shares, and the keys of the tags that others will show it. By round, from 1; plain data, and secret. */
-export interface CoinHand {
+export interface CoinShares {
   /** The number of liars that the coins were dealt for. */
   readonly traitors: number;
   readonly shares: readonly CoinShare[];
@@ -44,8 +46,8 @@ export interface DealOptions {
 const modulo = (value: number): number => ((value % PRIME) + PRIME) % PRIME;
 
 /** Deals the coins of one agreement: a hand for each node, in order. Memory grows with nodes² · rounds. Throws `RangeError`. */
-export function dealCoins(options: DealOptions): CoinHand[] {
-  const { nodes, traitors, rounds = 64, random } = optionsOf(options);
+export function dealCoins(options: DealOptions): CoinShares[] {
+  const { nodes, traitors, rounds = 64, random } = resolveOptions('dealCoins', options, OPTION_NAMES);
   checkInteger('nodes', nodes, 1, MOST_NODES);
   checkInteger('traitors', traitors, 0, nodes - 1);
   checkInteger('rounds', rounds, 1, 1000);
@@ -72,7 +74,7 @@ export function dealCoins(options: DealOptions): CoinHand[] {
 const tagOf = (share: number, [a, b]: readonly [number, number]): number => modulo(modulo(a * share) + b);
 
 /** Whether node `from` was really dealt this share of the coin of a round, as far as node `me` can tell. */
-export function isDealt({ keys }: CoinHand, round: number, me: number, from: number, shown: CoinShare): boolean {
+export function isDealt({ keys }: CoinShares, round: number, me: number, from: number, shown: CoinShare): boolean {
   const key = keys[round - 1]?.[from];
   return key !== undefined && tagOf(shown.share, key) === shown.tags[me];
 }

@@ -9,7 +9,7 @@
  *
  * The counts are those of single executions, as if each had been run on its own.
  */
-import { optionsOf, wrongType } from '@dsys/codec';
+import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger, checkNodes, valuesOf } from './checked.js';
 import { GeneralsError } from './errors.js';
 import { guarded } from './guarded.js';
@@ -18,8 +18,10 @@ import { Keyring, type Place, type Rounds, type Value } from './rounds.js';
 import { type Execution, run } from './run.js';
 import { dueValue, verdictOn } from './verdict.js';
 
+const OPTION_NAMES: OptionNames<ExploreAllOptions> = { nodes: true, traitors: true, silence: true, limit: true };
+
 /** The executions to be tried. */
-export interface EveryOptions {
+export interface ExploreAllOptions {
   /** The number of generals, 2..64. */
   readonly nodes: number;
   /** The number of traitors. Every set of so many generals is tried. */
@@ -31,12 +33,16 @@ export interface EveryOptions {
 }
 
 /** How all executions ended, in numbers. */
-export interface EveryResult<Message, V extends Value = Value> {
+export interface ExploreAllResult<Message, V extends Value = Value> {
   /** How many executions there are: exact up to 2^53. */
   readonly executions: number;
   /** In how many of them two loyal generals decide differently (IC1). */
-  readonly disagreements: number;
+  readonly agreementViolations: number;
   /** In how many of them validity is broken, such as by lieutenants who disobey a loyal commander (IC2). */
+  readonly validityViolations: number;
+  /** @deprecated Use `agreementViolations`. */
+  readonly disagreements: number;
+  /** @deprecated Use `validityViolations`. */
   readonly disobediences: number;
   /** One execution that breaks a promise, or null where none does. */
   readonly example: Execution<Message, V> | null;
@@ -67,11 +73,16 @@ interface Outcome<State, Message> {
  * Tries all executions with so many traitors: every set of them, every input of the loyal, every combination of lies. Throws
  * `GeneralsError` too-many-executions beyond the limit, and no-lies for a protocol that has no `lies`.
  */
-export function every<State, Message, V extends Value = Value>(
+export function exploreAll<State, Message, V extends Value = Value>(
   protocol: Rounds<State, Message, V>,
-  options: EveryOptions,
-): EveryResult<Message, V> {
-  const { nodes, traitors: f, silence = false, limit = 1_000_000 } = optionsOf(options);
+  options: ExploreAllOptions,
+): ExploreAllResult<Message, V> {
+  const {
+    nodes,
+    traitors: f,
+    silence = false,
+    limit = 1_000_000,
+  } = resolveOptions('exploreAll', options, OPTION_NAMES, { suggestions: { maxSteps: 'limit' } });
   checkNodes(nodes);
   const values = valuesOf(protocol, nodes);
   const watched = guarded(protocol);
@@ -82,7 +93,7 @@ export function every<State, Message, V extends Value = Value>(
     throw new GeneralsError('no-lies', 'all executions can only be tried if the protocol has a function `lies`');
   const budget = new Budget(limit);
   budget.spend(countOfSubsets(nodes, f));
-  const total = { executions: 0, disagreements: 0, disobediences: 0 };
+  const total = { executions: 0, agreementViolations: 0, validityViolations: 0 };
   let example: Execution<Message, V> | null = null;
   for (const traitors of subsets(nodes, f)) {
     const cast = new Cast(watched, { nodes, values, traitors, silence, budget });
@@ -94,8 +105,8 @@ export function every<State, Message, V extends Value = Value>(
       const decisions = deciding.map((outcome) => cast.decisionOf(outcome));
       const { agreement, validity } = verdictOn(decisions, due);
       total.executions += count;
-      if (!agreement) total.disagreements += count;
-      if (!validity) total.disobediences += count;
+      if (!agreement) total.agreementViolations += count;
+      if (!validity) total.validityViolations += count;
       if (agreement && validity) continue;
       example ??= run(watched, {
         ...{ nodes, traitors, input: inputs },
@@ -103,7 +114,7 @@ export function every<State, Message, V extends Value = Value>(
       });
     }
   }
-  return { ...total, example };
+  return { ...total, disagreements: total.agreementViolations, disobediences: total.validityViolations, example };
 }
 
 class Budget {

@@ -12,12 +12,14 @@
  *
  * One of these pairs is betrayed, whatever the protocol is. More generals are put into three groups of at most f.
  */
-import { assert, optionsOf } from '@dsys/codec';
+import { assert, type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkInteger, checkNodes, valuesOf } from './checked.js';
 import { GeneralsError } from './errors.js';
 import { guarded } from './guarded.js';
 import type { Rounds, Value } from './rounds.js';
 import { type Execution, run, type Said } from './run.js';
+
+const OPTION_NAMES: OptionNames<HexagonOptions> = { nodes: true, traitors: true };
 
 /** The size of the protocol under attack. */
 export interface HexagonOptions {
@@ -28,7 +30,7 @@ export interface HexagonOptions {
 }
 
 /** Loyal generals that a protocol fails, and how. */
-export interface Betrayal<Message, V extends Value = Value> {
+export interface Counterexample<Message, V extends Value = Value> {
   /** The loyal generals; with three generals they are two. */
   readonly loyal: readonly number[];
   readonly breaks: 'agreement' | 'validity';
@@ -47,18 +49,18 @@ const PLACES = 6;
  * attack fails: since there are more nodes, or since the traitor would have to forge a signature. Takes two or three times
  * the time of a run with twice the nodes. Throws `GeneralsError` not-repeatable for a protocol that is no function.
  */
-export function hexagon<State, Message, V extends Value = Value>(
+export function hexagonAttack<State, Message, V extends Value = Value>(
   protocol: Rounds<State, Message, V>,
   options: HexagonOptions = {},
-): Betrayal<Message, V>[] {
-  const { nodes = 3, traitors: f = 1 } = optionsOf(options);
+): Counterexample<Message, V>[] {
+  const { nodes = 3, traitors: f = 1 } = resolveOptions('hexagonAttack', options, OPTION_NAMES);
   checkInteger('nodes', checkNodes(nodes), 3, 64);
   checkInteger('traitors', f, 1, nodes - 2);
   const values = valuesOf(protocol, nodes);
   const watched = guarded(protocol);
   const groups = Array.from({ length: nodes }, (_, general) => Math.floor((general * 3) / nodes));
   const ring = new Ring(watched, groups, values);
-  const betrayals: Betrayal<Message, V>[] = [];
+  const betrayals: Counterexample<Message, V>[] = [];
   for (let place = 0; place < PLACES; place++) {
     const pair = [place, (place + 1) % PLACES] as const;
     const members = groups.map((group) => pair.find((each) => each % 3 === group));

@@ -1,16 +1,26 @@
 /**
- * A protocol of `@dsys/core` in synchronous rounds, so that `run` and `hexagon` can attack it as it is:
+ * A protocol of `@dsys/core` in synchronous rounds, so that `run` and `hexagonAttack` can attack it as it is:
  *
  *     round 1: asked to propose ──► frames      round 2: all of them arrive, timers run out ──► frames      …
  *
  * That is kinder than any network: no frame is late or lost, and disks take no time. A state is the list of all that a node has heard. The
  * core is made anew from it, and so states stay plain data.
  */
-import { isDecodeError, optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { isDecodeError, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Protocol, Vocabulary } from '@dsys/core';
 import { type ApplyWork, type CoreOf, Executor, type Flush, type Host, type Input, type Ref } from '@dsys/core';
 import { checkInteger, checkValues, MOST_NODES } from './checked.js';
 import type { Rounds, Value } from './rounds.js';
+
+const OPTION_NAMES: OptionNames<InRoundsOptions<Vocabulary, Value>> = {
+  nodes: true,
+  rounds: true,
+  values: true,
+  decided: true,
+  options: true,
+  ask: true,
+  roundMs: true,
+};
 
 /** How a core is played in rounds. */
 export interface InRoundsOptions<V extends Vocabulary, D extends Value> {
@@ -49,7 +59,14 @@ export function inRounds<V extends Vocabulary, D extends Value>(
   options: InRoundsOptions<V, D>,
 ): Rounds<HeardSoFar<D>, RoundBytes, D | 'undecided'> {
   if (typeof protocol?.recover !== 'function') throw wrongType('protocol', 'a protocol of @dsys/core', protocol);
-  const { nodes, rounds, decided, options: optionsFor = () => ({}), ask = propose, roundMs = 100 } = optionsOf(options);
+  const {
+    nodes,
+    rounds,
+    decided,
+    options: optionsFor = () => ({}),
+    ask = propose,
+    roundMs = 100,
+  } = resolveOptions('inRounds', options, OPTION_NAMES);
   if (!Array.isArray(nodes) || !nodes.every((id) => typeof id === 'string'))
     throw wrongType('nodes', 'a list of ids', nodes);
   if (nodes.length < 2 || nodes.length > MOST_NODES || new Set(nodes).size < nodes.length)

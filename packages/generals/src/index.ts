@@ -3,7 +3,7 @@
  *
  *     const generals = oralMessages({ traitors: 1 });
  *     run(generals, { nodes: 4, input: 'attack', traitors: [2] }).decisions;      all loyal ones attack
- *     every(generals, { nodes: 3, traitors: 1 }).disobediences;                   2 executions betray the commander
+ *     exploreAll(generals, { nodes: 3, traitors: 1 }).validityViolations;                   2 executions betray the commander
  *
  * Start reading at `rounds.ts`, then `oral-messages.ts`.
  *
@@ -12,14 +12,30 @@
 export { type BenOrMessage, type BenOrOptions, type Bit, benOr, type CoinSeed } from './ben-or.js';
 export { type AgreementMessage, type BinaryAgreementOptions, binaryAgreement, type Coins } from './binary-agreement.js';
 export { type Bounds, type BoundsOptions, bounds, type Fault, type Model } from './bounds.js';
-export { type CoinHand, type CoinShare, type DealOptions, dealCoins } from './common-coin.js';
+export { type CoinShare, type CoinShares, type DealOptions, dealCoins } from './common-coin.js';
+export {
+  type Betrayal,
+  type CoinHand,
+  type Deception,
+  type EveryOptions,
+  type EveryResult,
+  type ExchangeWords,
+  every,
+  hexagon,
+  type OverANetworkOptions,
+  overANetwork,
+  type QuestionOptions,
+  question,
+  type RoundsWords,
+  type Treason,
+} from './deprecated.js';
 export { GeneralsError, type GeneralsErrorCode } from './errors.js';
-export { type EveryOptions, type EveryResult, every } from './every.js';
-export type { ExchangeFrame, ExchangeOptions, ExchangeWords } from './exchange/exchange.js';
-export { type Betrayal, type HexagonOptions, hexagon } from './hexagon.js';
+export { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './every.js';
+export type { ExchangeFrame, ExchangeOptions, ExchangeTypes } from './exchange/exchange.js';
+export { type Counterexample, type HexagonOptions, hexagonAttack } from './hexagon.js';
 export { type HeardSoFar, type InRoundsOptions, inRounds, type RoundBytes } from './in-rounds.js';
 export { type OralOptions, oralMessages, type Report, type Told } from './oral-messages.js';
-export { type OverANetworkOptions, overANetwork } from './over-a-network/over-a-network.js';
+export { type ToProtocolOptions, toProtocol } from './over-a-network/over-a-network.js';
 export type {
   Begin,
   Decided,
@@ -27,12 +43,12 @@ export type {
   NotTaken,
   RoundFrame,
   RoundsOptions,
-  RoundsWords,
+  RoundsTypes,
 } from './over-a-network/types.js';
 export { type PhaseKingOptions, type PhaseKingState, phaseKing } from './phase-king.js';
-export { type Findings, type QuestionOptions, question, type Testimony } from './question.js';
+export { type Findings, type FindSuspectsOptions, findSuspects, type Testimony } from './question.js';
 export {
-  type Deception,
+  type Attack,
   type QuorumKind,
   type QuorumRegister,
   type QuorumRegisterOptions,
@@ -43,5 +59,5 @@ export { type BroadcastMessage, type BroadcastOptions, reliableBroadcast } from 
 export type { Place, Rounds, Signature, Value } from './rounds.js';
 export { type Execution, type RunOptions, run, type Said } from './run.js';
 export { type Seen, type SignedOptions, type SignedOrder, signedMessages } from './signed-messages.js';
-export type { Strategy, StrategyName, Treason } from './strategies.js';
+export type { AdversaryView, Strategy, StrategyName } from './strategies.js';
 export type { Verdict } from './verdict.js';

@@ -10,11 +10,13 @@
  * A message is a path and the order that came along it. At the end a lieutenant settles the paths from the longest to the
  * shortest: the order of path 0.2 is the majority of that which 2 said itself and of that which the others say that 2 said.
  */
-import { optionsOf } from '@dsys/codec';
+import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkInteger, checkValues, isListOfGenerals, isValue, MOST_NODES } from './checked.js';
 import { majority } from './majority.js';
 import { COMMANDER, generalsOutside, pathsTo } from './paths.js';
 import type { Place, Rounds, Value } from './rounds.js';
+
+const OPTION_NAMES: OptionNames<OralOptions<Value>> = { traitors: true, values: true };
 
 /** The commander's order, as it came along a path of generals; the last of them is the sender. */
 export interface Report<V extends Value = Value> {
@@ -51,7 +53,7 @@ const MOST_MESSAGES = 500_000;
 export function oralMessages<V extends Value = 'retreat' | 'attack'>(
   options: OralOptions<V>,
 ): Rounds<Told<V>, Report<V>, V> {
-  const { traitors } = optionsOf(options);
+  const { traitors } = resolveOptions('oralMessages', options, OPTION_NAMES);
   const rounds = checkInteger('traitors', traitors, 0, 4) + 1;
   const values = checkValues(options.values, ['retreat', 'attack']);
   const otherwise = values[0]!;

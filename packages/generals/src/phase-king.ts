@@ -9,10 +9,12 @@
  *     two rounds a phase, n > 4f     values, king               Berman and Garay 1989
  *     three rounds a phase, n > 3f   values, proposals, king    Berman, Garay and Perry 1989
  */
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import { checkInteger, checkValues } from './checked.js';
 import { tally } from './majority.js';
 import type { Rounds, Value } from './rounds.js';
+
+const OPTION_NAMES: OptionNames<PhaseKingOptions<Value>> = { traitors: true, roundsPerPhase: true, values: true };
 
 /** The size of phase king, and its values. */
 export interface PhaseKingOptions<V extends Value> {
@@ -39,7 +41,7 @@ type Step = 'values' | 'proposals' | 'king';
 
 /** Phase king with general p as the king of phase p. Throws `RangeError` or `TypeError`. */
 export function phaseKing<V extends Value = 0 | 1>(options: PhaseKingOptions<V>): Rounds<PhaseKingState<V>, V, V> {
-  const { traitors: f, roundsPerPhase = 3 } = optionsOf(options);
+  const { traitors: f, roundsPerPhase = 3 } = resolveOptions('phaseKing', options, OPTION_NAMES);
   checkInteger('traitors', f, 0, 10);
   if (roundsPerPhase !== 2 && roundsPerPhase !== 3) throw outOfRange('roundsPerPhase', '2 or 3', roundsPerPhase);
   const values = checkValues(options.values, [0, 1]);

@@ -7,10 +7,12 @@
  *
  * So a conflict shows that there is a traitor, and not who it is.
  */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger, isValue } from './checked.js';
 import { subsets } from './every.js';
 import type { Value } from './rounds.js';
+
+const OPTION_NAMES: OptionNames<FindSuspectsOptions<Value>> = { nodes: true, traitors: true, testimony: true };
 
 /** General `by` says that general `of` told it this. */
 export interface Testimony<V extends Value = Value> {
@@ -23,7 +25,7 @@ export interface Testimony<V extends Value = Value> {
 }
 
 /** The generals, and all that they say of each other. */
-export interface QuestionOptions<V extends Value> {
+export interface FindSuspectsOptions<V extends Value> {
   /** The number of generals, 2..16. */
   readonly nodes: number;
   /** Most traitors among them. Default nodes − 1. */
@@ -43,8 +45,8 @@ export interface Findings {
  * Finds who can have lied. A loyal general repeats what it heard, and tells all the same; a signed order was really given.
  * Tries all 2^nodes sets. Throws `TypeError` or `RangeError`.
  */
-export function question<V extends Value = Value>(options: QuestionOptions<V>): Findings {
-  const { nodes, testimony, traitors = nodes - 1 } = optionsOf(options);
+export function findSuspects<V extends Value = Value>(options: FindSuspectsOptions<V>): Findings {
+  const { nodes, testimony, traitors = nodes - 1 } = resolveOptions('findSuspects', options, OPTION_NAMES);
   checkInteger('nodes', nodes, 2, 16);
   checkInteger('traitors', traitors, 0, nodes);
   if (!Array.isArray(testimony)) throw wrongType('testimony', 'a list', testimony);

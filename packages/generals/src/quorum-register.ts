@@ -8,10 +8,12 @@
  *
  * A quorum must also be found when f servers are silent, so it has n − f members at most. That is why n can't be smaller.
  */
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger, isValue } from './checked.js';
 import { subsets } from './every.js';
 import type { Value } from './rounds.js';
+
+const OPTION_NAMES: OptionNames<QuorumRegisterOptions> = { kind: true, nodes: true, traitors: true, quorum: true };
 
 /** The two ways to hide lies: by numbers, or by signatures. */
 export type QuorumKind = 'masking' | 'dissemination';
@@ -38,7 +40,7 @@ export interface Version<V extends Value = Value> {
 }
 
 /** An execution in which a reader is deceived: the servers that a write reached, those that were read, and their answers. */
-export interface Deception {
+export interface Attack {
   readonly wrote: readonly number[];
   readonly read: readonly number[];
   readonly traitors: readonly number[];
@@ -62,12 +64,12 @@ export interface QuorumRegister {
    */
   write<V extends Value>(value: V, answers: readonly (Version<V> | null)[]): Version<V>;
   /** Tries all quorums, traitors and lies. Null where no reader can be deceived. */
-  attack(): Deception | null;
+  attack(): Attack | null;
 }
 
 /** The rules of a register for these servers. Throws `TypeError` or `RangeError`. */
 export function quorumRegister(options: QuorumRegisterOptions): QuorumRegister {
-  const { kind, nodes, traitors: f } = optionsOf(options);
+  const { kind, nodes, traitors: f } = resolveOptions('quorumRegister', options, OPTION_NAMES);
   if (kind !== 'masking' && kind !== 'dissemination') throw wrongType('kind', 'masking or dissemination', kind);
   checkInteger('nodes', nodes, 1, 12);
   checkInteger('traitors', f, 0, nodes - 1);
@@ -123,7 +125,7 @@ interface System {
 function deceive(
   { kind, nodes, f, quorum }: System,
   read: (answers: readonly (Version | null)[]) => Version | null,
-): Deception | null {
+): Attack | null {
   const wrote = Array.from({ length: quorum }, (_, server) => server);
   // All traitors tell one story: any other gives each version fewer vouchers.
   const stories = kind === 'masking' ? [OLD, INVENTED, null] : [OLD, null];

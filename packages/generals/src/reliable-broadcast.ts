@@ -9,12 +9,14 @@
  *
  * Two sets of more than (n + f) / 2 nodes share a loyal one, which echoes once. So no two loyal nodes are ready for two values.
  */
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
 import { checkInteger, isValue } from './checked.js';
-import type { Exchange, ExchangeWords, Turn } from './exchange/exchange.js';
+import type { Exchange, ExchangeTypes, Turn } from './exchange/exchange.js';
 import { protocolOf } from './exchange/protocol-of.js';
 import type { Value } from './rounds.js';
+
+const OPTION_NAMES: OptionNames<BroadcastOptions> = { traitors: true, sender: true };
 
 /** The faults that the broadcast is made for, and its sender. */
 export interface BroadcastOptions {
@@ -42,8 +44,8 @@ interface Heard<V> {
 /** The broadcast as a protocol for `Driver` and worlds. `input` counts at the sender alone. Throws `RangeError`. */
 export function reliableBroadcast<V extends Value = Value>(
   options: BroadcastOptions,
-): Protocol<ExchangeWords<BroadcastMessage<V>, V>> {
-  const { traitors, sender = 0 } = optionsOf(options);
+): Protocol<ExchangeTypes<BroadcastMessage<V>, V>> {
+  const { traitors, sender = 0 } = resolveOptions('reliableBroadcast', options, OPTION_NAMES);
   checkInteger('traitors', traitors, 0, 20);
   checkInteger('sender', sender, 0, 63);
   return protocolOf(broadcastExchange<V>(traitors, sender));

@@ -36,7 +36,7 @@ export interface Rounds<State, Message, V extends Value = Value> {
   decide(state: State): V;
   /**
    * The lies that are worth telling in a place: a list of messages that could be sent, and for each its versions; `null` is
-   * silence. `every` tries all combinations, and no other lies: where `hear` takes several messages of one general, such as
+   * silence. `exploreAll` tries all combinations, and no other lies: where `hear` takes several messages of one general, such as
    * two votes, the second must be named too.
    */
   lies?(place: Place<Message, V>): readonly (readonly (Message | null)[])[];

@@ -1,10 +1,18 @@
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { seededRandom, split } from '@dsys/core';
 import { checkInteger, checkNodes, checkTraitors, valuesOf } from './checked.js';
 import { guarded } from './guarded.js';
 import { Keyring, type Rounds, type Value } from './rounds.js';
 import { type Strategy, type StrategyName, strategyOf } from './strategies.js';
 import { dueValue, type Verdict, verdictOn } from './verdict.js';
+
+const OPTION_NAMES: OptionNames<RunOptions<unknown>> = {
+  nodes: true,
+  input: true,
+  traitors: true,
+  strategy: true,
+  seed: true,
+};
 
 /** One execution to be run. */
 export interface RunOptions<Message, V extends Value = Value> {
@@ -49,7 +57,13 @@ export function run<State, Message, V extends Value = Value>(
   protocol: Rounds<State, Message, V>,
   options: RunOptions<Message, V>,
 ): Execution<Message, V> {
-  const { nodes, input, traitors: listed = [], strategy = 'lying', seed = 1 } = optionsOf(options);
+  const {
+    nodes,
+    input,
+    traitors: listed = [],
+    strategy = 'lying',
+    seed = 1,
+  } = resolveOptions('run', options, OPTION_NAMES);
   checkNodes(nodes);
   const values = valuesOf(protocol, nodes);
   const watched = guarded(protocol);

@@ -11,10 +11,12 @@
  *
  * Two orders are enough to show that the commander is a traitor. So nobody relays a third (Dolev and Strong 1983, §3).
  */
-import { optionsOf } from '@dsys/codec';
+import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkInteger, checkValues, isListOfGenerals, isValue } from './checked.js';
 import { COMMANDER, generalsOutside, pathsTo } from './paths.js';
 import type { Place, Rounds, Signature, Value } from './rounds.js';
+
+const OPTION_NAMES: OptionNames<SignedOptions<Value>> = { traitors: true, values: true };
 
 /** An order and its signers, the commander first and the sender last. Each signs the order and all signatures before. */
 export interface SignedOrder<V extends Value = Value> {
@@ -41,7 +43,7 @@ export interface SignedOptions<V extends Value> {
 }
 
 const MOST_ORDERS = 2;
-/** 2^64 combinations are more steps than `every` can be allowed. */
+/** 2^64 combinations are more steps than `exploreAll` can be allowed. */
 const MOST_CHAINS = 64;
 
 /**
@@ -51,7 +53,7 @@ const MOST_CHAINS = 64;
 export function signedMessages<V extends Value = 'retreat' | 'attack'>(
   options: SignedOptions<V>,
 ): Rounds<Seen<V>, SignedOrder<V>, V> {
-  const { traitors } = optionsOf(options);
+  const { traitors } = resolveOptions('signedMessages', options, OPTION_NAMES);
   const rounds = checkInteger('traitors', traitors, 0, 16) + 1;
   const values = checkValues(options.values, ['retreat', 'attack']);
 
@@ -96,7 +98,7 @@ export function signedMessages<V extends Value = 'retreat' | 'attack'>(
 
 /**
  * The signers of all orders that a traitor can pass on in this round. There may be millions, so each length stops at
- * `MOST_CHAINS`. `every` misses none by that: a chain that can be signed could be sent a round after its last signature, and
+ * `MOST_CHAINS`. `exploreAll` misses none by that: a chain that can be signed could be sent a round after its last signature, and
  * so many choices in one place are more than any limit.
  */
 function chainsOf<V extends Value>({ round, from, to, nodes, values, canSay }: Place<SignedOrder<V>, V>): number[][] {

@@ -3,7 +3,7 @@ import { below, type Random } from '@dsys/core';
 import type { Place, Value } from './rounds.js';
 
 /** All that a traitor knows when it speaks to a loyal general. */
-export interface Treason<Message, V extends Value = Value> extends Place<Message, V> {
+export interface AdversaryView<Message, V extends Value = Value> extends Place<Message, V> {
   /** The messages that a loyal general in its place would send. */
   readonly honest: readonly Message[];
   /** The messages that it could send, each in all its versions; `null` is silence. */
@@ -13,7 +13,7 @@ export interface Treason<Message, V extends Value = Value> extends Place<Message
 }
 
 /** Gives the messages that the traitor sends instead. Must be a function of its argument. */
-export type Strategy<Message, V extends Value = Value> = (treason: Treason<Message, V>) => readonly Message[];
+export type Strategy<Message, V extends Value = Value> = (treason: AdversaryView<Message, V>) => readonly Message[];
 
 const isSaid = <Message>(message: Message | null | undefined): message is Message =>
   message !== null && message !== undefined;

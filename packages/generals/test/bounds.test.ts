@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bounds, every, question, signedMessages } from '../src/index.js';
+import { bounds, exploreAll, findSuspects, signedMessages } from '../src/index.js';
 
 const MODELS = [
   'synchronous',
@@ -38,7 +38,7 @@ test('signed, any number of liars is withstood, if there is a round more than li
   const { works, fails } = bounds({ model: 'synchronous', fault: 'signed-byzantine', faults: 3 });
   expect(works()).toMatchObject({ nodes: 5, agreement: true, validity: true });
   expect(fails).toBeNull();
-  expect(every(signedMessages({ traitors: 1 }), { nodes: 4, traitors: 2 }).disagreements).toBe(90);
+  expect(exploreAll(signedMessages({ traitors: 1 }), { nodes: 4, traitors: 2 }).agreementViolations).toBe(90);
 });
 
 test('two signed orders convict their signer; two that were only told do not', () => {
@@ -46,12 +46,12 @@ test('two signed orders convict their signer; two that were only told do not', (
     { by: 1, of: 0, order: 'attack' },
     { by: 2, of: 0, order: 'retreat' },
   ];
-  expect(question({ nodes: 3, traitors: 1, testimony: told })).toEqual({
+  expect(findSuspects({ nodes: 3, traitors: 1, testimony: told })).toEqual({
     explanations: [[0], [1], [2]],
     convicted: [],
   });
   const signed = told.map((each) => ({ ...each, signed: true }));
-  expect(question({ nodes: 3, traitors: 1, testimony: signed })).toEqual({ explanations: [[0]], convicted: [0] });
+  expect(findSuspects({ nodes: 3, traitors: 1, testimony: signed })).toEqual({ explanations: [[0]], convicted: [0] });
 });
 
 test('silence convicts nobody: the silent general or the one who says so is a traitor', () => {
@@ -59,18 +59,18 @@ test('silence convicts nobody: the silent general or the one who says so is a tr
     { by: 1, of: 0, order: null },
     { by: 2, of: 0, order: 'attack' },
   ];
-  expect(question({ nodes: 4, traitors: 1, testimony }).explanations).toEqual([[0], [1]]);
+  expect(findSuspects({ nodes: 4, traitors: 1, testimony }).explanations).toEqual([[0], [1]]);
 });
 
 test('with few traitors, many who say the same convict a liar', () => {
   const testimony = [1, 2, 3].map((by) => ({ by, of: 0, order: null }));
-  expect(question({ nodes: 4, traitors: 1, testimony })).toEqual({ explanations: [[0]], convicted: [0] });
-  expect(question({ nodes: 4, traitors: 1, testimony: [] })).toEqual({ explanations: [[]], convicted: [] });
+  expect(findSuspects({ nodes: 4, traitors: 1, testimony })).toEqual({ explanations: [[0]], convicted: [0] });
+  expect(findSuspects({ nodes: 4, traitors: 1, testimony: [] })).toEqual({ explanations: [[]], convicted: [] });
 });
 
 test('what is in no table, or no testimony, is refused by name', () => {
   expect(() => bounds({ model: 'slow' as never, fault: 'byzantine' })).toThrow(/^model must be one of synchronous/);
   expect(() => bounds({ model: 'synchronous', fault: 'toString' as never })).toThrow(/^fault must be one of fail-stop/);
   const testimony = [{ by: 1, of: 0, order: null, signed: true }];
-  expect(() => question({ nodes: 3, testimony })).toThrow(expect.objectContaining({ code: 'bad-option' }));
+  expect(() => findSuspects({ nodes: 3, testimony })).toThrow(expect.objectContaining({ code: 'bad-option' }));
 });

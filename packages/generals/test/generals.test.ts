@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
-import { every, oralMessages, run, signedMessages } from '../src/index.js';
+import { exploreAll, oralMessages, run, signedMessages } from '../src/index.js';
 
-const counts = ({ executions, disagreements, disobediences }) => [executions, disagreements, disobediences];
+const counts = ({ executions, agreementViolations, validityViolations }) => [
+  executions,
+  agreementViolations,
+  validityViolations,
+];
 
 test.each([
   [3, 1, 4],
@@ -30,7 +34,7 @@ test.each([
   [5, 2, [448, 108, 42]],
   [6, 2, [2560, 420, 0]],
 ])('all executions of OM(1) among %i generals with %i traitors: %j', (nodes, traitors, expected) => {
-  expect(counts(every(oralMessages({ traitors: 1 }), { nodes, traitors }))).toEqual(expected);
+  expect(counts(exploreAll(oralMessages({ traitors: 1 }), { nodes, traitors }))).toEqual(expected);
 });
 
 test.each([
@@ -38,7 +42,7 @@ test.each([
   [4, 1, [81, 0, 0]],
   [4, 2, [297, 48, 15]],
 ])('with silence as a third lie, among %i with %i: %j', (nodes, traitors, expected) => {
-  expect(counts(every(oralMessages({ traitors: 1 }), { nodes, traitors, silence: true }))).toEqual(expected);
+  expect(counts(exploreAll(oralMessages({ traitors: 1 }), { nodes, traitors, silence: true }))).toEqual(expected);
 });
 
 test.each([
@@ -47,7 +51,7 @@ test.each([
   [1, 4, 2, [792, 90, 0]],
   [2, 4, 2, [3984, 0, 0]],
 ])('all executions of SM(%i) among %i generals with %i traitors: %j', (m, nodes, traitors, expected) => {
-  expect(counts(every(signedMessages({ traitors: m }), { nodes, traitors }))).toEqual(expected);
+  expect(counts(exploreAll(signedMessages({ traitors: m }), { nodes, traitors }))).toEqual(expected);
 });
 
 test('SM(m) takes n−1 messages for m = 0, and (n−1) + (n−1)(n−2) for every other m', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { every, oralMessages, phaseKing, run, signedMessages } from '../src/index.js';
+import { exploreAll, oralMessages, phaseKing, run, signedMessages } from '../src/index.js';
 
 /** One round: all tell their value, and each takes the majority. */
 const vote = {
@@ -59,21 +59,21 @@ test('whatever a traitor sends, a loyal general hears it without failing', () =>
 });
 
 test('an exploration without an end in sight is refused before it begins', () => {
-  expect(() => every(oralMessages({ traitors: 3 }), { nodes: 10, traitors: 3 })).toThrow(
+  expect(() => exploreAll(oralMessages({ traitors: 3 }), { nodes: 10, traitors: 3 })).toThrow(
     expect.objectContaining({
       code: 'too-many-executions',
       message: expect.stringContaining('more than 1000000 steps'),
     }),
   );
-  expect(() => every(oralMessages({ traitors: 1 }), { nodes: 4, traitors: 1, limit: 50 })).toThrow(
+  expect(() => exploreAll(oralMessages({ traitors: 1 }), { nodes: 4, traitors: 1, limit: 50 })).toThrow(
     /more than 50 steps/,
   );
 });
 
 test('a protocol that keeps lies to itself, or more than plain data, is refused by name', () => {
-  expect(() => every(vote, { nodes: 4, traitors: 1 })).toThrow(expect.objectContaining({ code: 'no-lies' }));
+  expect(() => exploreAll(vote, { nodes: 4, traitors: 1 })).toThrow(expect.objectContaining({ code: 'no-lies' }));
   const secret = { ...vote, lies: () => [[0, 1]], begin: () => new Map() };
-  expect(() => every({ ...secret, hear: (state) => state }, { nodes: 3, traitors: 1 })).toThrow(
+  expect(() => exploreAll({ ...secret, hear: (state) => state }, { nodes: 3, traitors: 1 })).toThrow(
     expect.objectContaining({ code: 'not-plain', message: expect.stringContaining('Map') }),
   );
 });

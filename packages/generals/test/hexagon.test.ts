@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hexagon, oralMessages, phaseKing, run, signedMessages } from '../src/index.js';
+import { hexagonAttack, oralMessages, phaseKing, run, signedMessages } from '../src/index.js';
 
 /** One round: all tell their bit, then look the three bits up in a table of eight. */
 const ruleOf = (table) => ({
@@ -13,7 +13,7 @@ const ruleOf = (table) => ({
 test('each of the 256 rules of one round fails, in the pairs that were published', () => {
   const failing = {};
   for (let table = 0; table < 256; table++) {
-    const places = hexagon(ruleOf(table)).map(({ ring }) => ring.join(''));
+    const places = hexagonAttack(ruleOf(table)).map(({ ring }) => ring.join(''));
     const name = ['12', '23', '34'].filter((place) => places.includes(place)).join(' ');
     failing[name] = (failing[name] ?? 0) + 1;
   }
@@ -34,7 +34,7 @@ test.each([
   ['OM(2)', oralMessages({ traitors: 2 }), 6, 2],
   ['phase king for three', phaseKing({ traitors: 3 }), 9, 3],
 ])('%s betrays a loyal pair, and its script gives the same again', (_name, protocol, nodes, traitors) => {
-  const [betrayal] = hexagon(protocol, { nodes, traitors });
+  const [betrayal] = hexagonAttack(protocol, { nodes, traitors });
   const { execution, script, loyal } = betrayal;
   expect(execution.traitors.length).toBeLessThanOrEqual(traitors);
   expect(loyal.length + execution.traitors.length).toBe(nodes);
@@ -51,11 +51,11 @@ test.each([
   ['OM(2) with seven', oralMessages({ traitors: 2 }), 7, 2],
   ['signed messages with three', signedMessages({ traitors: 1 }), 3],
 ])('%s is not refuted', (_name, protocol, nodes, traitors = 1) => {
-  expect(hexagon(protocol, { nodes, traitors })).toEqual([]);
+  expect(hexagonAttack(protocol, { nodes, traitors })).toEqual([]);
 });
 
 test('a protocol that draws random numbers is no function, and is told so', () => {
   let calls = 0;
   const moody = { ...ruleOf(0b1110_1000), say: () => [calls++ % 2] };
-  expect(() => hexagon(moody)).toThrow(expect.objectContaining({ code: 'not-repeatable' }));
+  expect(() => hexagonAttack(moody)).toThrow(expect.objectContaining({ code: 'not-repeatable' }));
 });

@@ -1,6 +1,6 @@
 import { type PaxosCore, paxos } from '@dsys/paxos';
 import { expect, test } from 'vitest';
-import { hexagon, inRounds, run } from '../src/index.js';
+import { hexagonAttack, inRounds, run } from '../src/index.js';
 
 const nodes = ['n1', 'n2', 'n3'];
 const protocol = paxos({ name: 'order', acceptors: nodes });
@@ -19,7 +19,7 @@ test('the core of Paxos decides in rounds, also when one node is silent', () => 
 });
 
 test('the core of Paxos is refuted as it is, since it withstands no liar', () => {
-  const betrayals = hexagon(inTwelve);
+  const betrayals = hexagonAttack(inTwelve);
   expect(betrayals.length).toBeGreaterThan(0);
   for (const { loyal, execution, script } of betrayals) {
     expect(loyal).toHaveLength(2);
@@ -52,5 +52,5 @@ test('other options are refused, and so is another number of nodes', () => {
   ])
     expect(() => inRounds(protocol, { ...options, ...wrong })).toThrow(expect.objectContaining({ code: 'bad-option' }));
   expect(() => inRounds({}, options)).toThrow(expect.objectContaining({ code: 'bad-option' }));
-  expect(() => hexagon(inTwelve, { nodes: 4 })).toThrow(expect.objectContaining({ code: 'bad-option' }));
+  expect(() => hexagonAttack(inTwelve, { nodes: 4 })).toThrow(expect.objectContaining({ code: 'bad-option' }));
 });

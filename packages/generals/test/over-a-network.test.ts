@@ -2,7 +2,7 @@ import { Driver, ManualClock } from '@dsys/core/driver';
 import { GENTLE, simulate } from '@dsys/sim';
 import { memoryNetwork } from '@dsys/transport';
 import { expect, test } from 'vitest';
-import { oralMessages, overANetwork, phaseKing, signedMessages } from '../src/index.js';
+import { oralMessages, phaseKing, signedMessages, toProtocol } from '../src/index.js';
 import { keys } from './keys.js';
 import { worldOf } from './worlds.js';
 
@@ -15,7 +15,7 @@ test('in simulated worlds a liar among four splits nobody, and among three it do
   const lie = ({ said, ...frame }, to) => ({ ...frame, said: said.map(() => (to === 'n1' ? 0 : 1)) });
   const run = (nodes, traitor, seed) => {
     const optionsOf = (id) => ({ input: nodes.indexOf(id) % 2, roundMs: 100 });
-    const system = worldOf(overANetwork(phaseKing({ traitors: 1 })), { nodes, optionsOf, traitor, lie });
+    const system = worldOf(toProtocol(phaseKing({ traitors: 1 })), { nodes, optionsOf, traitor, lie });
     return simulate(system as never, { ...calm, seed });
   };
   let split = 0;
@@ -31,7 +31,7 @@ test('in simulated worlds a liar among four splits nobody, and among three it do
 test('over a transport four nodes obey their commander', async () => {
   const network = memoryNetwork();
   const clock = new ManualClock();
-  const protocol = overANetwork(oralMessages({ traitors: 1 }));
+  const protocol = toProtocol(oralMessages({ traitors: 1 }));
   const drivers = await Promise.all(
     NODES.map((id) =>
       Driver.start({
@@ -53,7 +53,7 @@ test('over a transport four nodes obey their commander', async () => {
 });
 
 test('an order that was signed in one agreement can not be given again in another', () => {
-  const protocol = overANetwork(signedMessages({ traitors: 1 }), { keys });
+  const protocol = toProtocol(signedMessages({ traitors: 1 }), { keys });
   const nodes = NODES.slice(0, 3);
   const coreOf = (id, agreement, input) =>
     protocol.recover({ agreement, nodes, input, roundMs: 10 }, { id, boot: 1 } as never, [], 0).core;
@@ -73,7 +73,7 @@ test('an order that was signed in one agreement can not be given again in anothe
 
 /** The decision of n3 after SM(2), if n2 says this in the last round, with the signatures that the two traitors can make. */
 const decisionAfter = (signers) => {
-  const protocol = overANetwork(signedMessages({ traitors: 2 }), { keys });
+  const protocol = toProtocol(signedMessages({ traitors: 2 }), { keys });
   const options = { agreement: 'a', nodes: NODES, input: 'retreat', roundMs: 10 } as const;
   const { core } = protocol.recover(options, { id: 'n3', boot: 1 } as never, [], 0);
   const signatures = signers.map((by, i) =>
@@ -104,7 +104,7 @@ test.each([
     { order: 'attack', signers: part, path: part },
     { order: 'attack', signers: [part], path: [part] },
   ]);
-  const protocol = overANetwork(rounds as never, { keys });
+  const protocol = toProtocol(rounds as never, { keys });
   const options = { agreement: 'a', nodes: NODES, input: 'retreat', roundMs: 10 } as const;
   for (const said of messages) {
     const { core } = protocol.recover(options as never, { id: 'n2', boot: 1 } as never, [], 0);
@@ -128,12 +128,7 @@ test('nor does a number as text count as a second signer in a protocol of your o
   };
   const decided = (by) => {
     const options = { agreement: 'a', nodes: NODES, input: 0, roundMs: 10 };
-    const { core } = overANetwork(twoSigners as never, { keys }).recover(
-      options,
-      { id: 'n3', boot: 1 } as never,
-      [],
-      0,
-    );
+    const { core } = toProtocol(twoSigners as never, { keys }).recover(options, { id: 'n3', boot: 1 } as never, [], 0);
     const signatures = by.map((signer) => keys.sign(NODES[signer], JSON.stringify(['a', 'yes'])));
     core.step({ type: 'receive', from: 'n1', message: { agreement: 'a', round: 1, said: [{ by }], signatures } }, 0);
     return core.step({ type: 'timeout' }, 10);
@@ -149,7 +144,7 @@ test('a chain of a hundred thousand signers costs no more than its bytes', () =>
 });
 
 test('what is said early waits for its round, and what is late is reported', () => {
-  const protocol = overANetwork(oralMessages({ traitors: 1 }));
+  const protocol = toProtocol(oralMessages({ traitors: 1 }));
   const options = { agreement: 'a', nodes: NODES, input: 'retreat', roundMs: 10 } as const;
   const { core } = protocol.recover(options, { id: 'n2', boot: 1 } as never, [], 0);
   const hear = (from, round, path, now) => {
@@ -164,7 +159,7 @@ test('what is said early waits for its round, and what is late is reported', () 
 });
 
 test('a restarted node has forgotten what it said, and takes no part', () => {
-  const protocol = overANetwork(phaseKing({ traitors: 1 }));
+  const protocol = toProtocol(phaseKing({ traitors: 1 }));
   const options = { agreement: 'a', nodes: NODES, input: 1, roundMs: 10 } as const;
   const { core } = protocol.recover(options, { id: 'n1', boot: 2 } as never, [], 0);
   const answer = { outcome: 'restarted' };
@@ -173,8 +168,8 @@ test('a restarted node has forgotten what it said, and takes no part', () => {
 });
 
 test('signatures without keys, and options that can not work, are refused by name', () => {
-  expect(() => overANetwork(signedMessages({ traitors: 1 }))).toThrow(/^keys must be an object with sign and verify/);
-  const protocol = overANetwork(phaseKing({ traitors: 1 }));
+  expect(() => toProtocol(signedMessages({ traitors: 1 }))).toThrow(/^keys must be an object with sign and verify/);
+  const protocol = toProtocol(phaseKing({ traitors: 1 }));
   const good = { agreement: 'a', nodes: NODES, input: 1, roundMs: 10 };
   for (const [option, value] of Object.entries({ agreement: '', nodes: ['n1', 'n1'], input: 2, roundMs: 0 }))
     expect(() =>

@@ -1,13 +1,13 @@
 /** Protocols as a lecturer or a student hands them in: right ones are not refuted, and wrong ones don't pass. */
 import { expect, test } from 'vitest';
-import { every, hexagon, run, signedMessages } from '../src/index.js';
+import { exploreAll, hexagonAttack, run, signedMessages } from '../src/index.js';
 
 const signed = signedMessages({ traitors: 1 });
 
 test('lies with signatures that no traitor has are dropped in all executions, as they are in one', () => {
   const naive = { ...signed, lies: (place) => signed.lies({ ...place, canSay: () => true }) };
   const wars = { nodes: 3, traitors: 1 };
-  expect(every(naive, wars)).toEqual(every(signed, wars));
+  expect(exploreAll(naive, wars)).toEqual(exploreAll(signed, wars));
 });
 
 test('a place where the protocol names no version of a message leaves silence, and not no executions at all', () => {
@@ -20,7 +20,10 @@ test('a place where the protocol names no version of a message leaves silence, a
     decide: ({ value }) => value,
     lies: ({ from, to }) => [from === 0 ? (to === 1 ? [1] : []) : []],
   };
-  expect(every(obeying as never, { nodes: 3, traitors: 1 })).toMatchObject({ executions: 5, disagreements: 1 });
+  expect(exploreAll(obeying as never, { nodes: 3, traitors: 1 })).toMatchObject({
+    executions: 5,
+    agreementViolations: 1,
+  });
 });
 
 /** One round: each general begins with its value, hears the others', and takes the least. */
@@ -50,8 +53,8 @@ test.each([
   const input = [1, 1, 0, 1];
   expect(run(least as never, { nodes: 4, input }).decisions).toEqual([0, 0, 0, 0]);
   expect(() => run(careless as never, { nodes: 4, input })).toThrow(/not extensible/);
-  expect(() => every(careless as never, { nodes: 4, traitors: 1 })).toThrow(/not extensible/);
-  expect(() => hexagon(careless as never)).toThrow(/not extensible/);
+  expect(() => exploreAll(careless as never, { nodes: 4, traitors: 1 })).toThrow(/not extensible/);
+  expect(() => hexagonAttack(careless as never)).toThrow(/not extensible/);
 });
 
 test.each([
@@ -67,7 +70,7 @@ test.each([
 ])('a function %s that gives another thing than it should is named', (name, change) => {
   const refused = expect.objectContaining({ code: 'bad-option', message: expect.stringContaining(`protocol.${name}`) });
   const other = { ...least, ...change };
-  expect(() => every(other as never, { nodes: 3, traitors: 1 })).toThrow(refused);
+  expect(() => exploreAll(other as never, { nodes: 3, traitors: 1 })).toThrow(refused);
   expect(() => run(other as never, { nodes: 3, input: 1, traitors: [2] })).toThrow(refused);
 });
 
@@ -80,5 +83,7 @@ test.each([
   ['holds itself', circle],
 ])('a state that %s is refused, or two different ones would count as one', (_what, state) => {
   const odd = { ...least, begin: () => state, hear: (before) => before };
-  expect(() => every(odd as never, { nodes: 3, traitors: 1 })).toThrow(expect.objectContaining({ code: 'not-plain' }));
+  expect(() => exploreAll(odd as never, { nodes: 3, traitors: 1 })).toThrow(
+    expect.objectContaining({ code: 'not-plain' }),
+  );
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { every, phaseKing, run } from '../src/index.js';
+import { exploreAll, phaseKing, run } from '../src/index.js';
 
 test.each([
   [2, 5, 4],
@@ -8,11 +8,11 @@ test.each([
   'with %i rounds a phase, one traitor among %i breaks nothing in any execution, and among %i it does',
   (rounds, n, fewer) => {
     const protocol = phaseKing({ traitors: 1, roundsPerPhase: rounds });
-    const enough = every(protocol, { nodes: n, traitors: 1 });
-    expect(enough).toMatchObject({ disagreements: 0, disobediences: 0, example: null });
+    const enough = exploreAll(protocol, { nodes: n, traitors: 1 });
+    expect(enough).toMatchObject({ agreementViolations: 0, validityViolations: 0, example: null });
     expect(enough.executions).toBeGreaterThan(100_000);
-    const short = every(protocol, { nodes: fewer, traitors: 1 });
-    expect(short.disagreements + short.disobediences).toBeGreaterThan(0);
+    const short = exploreAll(protocol, { nodes: fewer, traitors: 1 });
+    expect(short.agreementViolations + short.validityViolations).toBeGreaterThan(0);
     expect(short.example).toMatchObject({ nodes: fewer });
     expect(short.example.agreement && short.example.validity).toBe(false);
   },
@@ -21,7 +21,7 @@ test.each([
 test('merged states stand for as many executions as lead to them', () => {
   // Three loyal generals begin with a bit each. To each of them the traitor says 0, 1 or nothing: in four rounds, and in a
   // fifth one if it is a king, which two of the four generals are.
-  const { executions } = every(phaseKing({ traitors: 1 }), { nodes: 4, traitors: 1 });
+  const { executions } = exploreAll(phaseKing({ traitors: 1 }), { nodes: 4, traitors: 1 });
   expect(executions).toBe(2 ** 3 * (2 * 27 ** 4 + 2 * 27 ** 5));
 });
 

@@ -1,13 +1,13 @@
 /** The laws that every protocol of `@dsys/core` keeps, on the three cores of this package. */
 import { protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
-import { benOr, binaryAgreement, overANetwork, signedMessages } from '../src/index.js';
+import { benOr, binaryAgreement, signedMessages, toProtocol } from '../src/index.js';
 import { dealt } from './agreeing.js';
 import { keys } from './keys.js';
 
 describe('signed messages over a network keep this law', () => {
   const subject = {
-    protocol: overANetwork(signedMessages({ traitors: 1 }), { keys }),
+    protocol: toProtocol(signedMessages({ traitors: 1 }), { keys }),
     options: (nodes) => ({ agreement: 'a', nodes, input: 'attack', roundMs: 20 }),
     nodeCount: 4,
     appliesProposals: false,

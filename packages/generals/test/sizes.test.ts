@@ -1,9 +1,9 @@
 /** The largest sizes that an option takes: they end soon, or are refused by name. */
 import { expect, test } from 'vitest';
-import { bounds, every, oralMessages, phaseKing, run } from '../src/index.js';
+import { bounds, exploreAll, oralMessages, phaseKing, run } from '../src/index.js';
 
 test('more sets of traitors than steps are refused before one is made', () => {
-  expect(() => every(phaseKing({ traitors: 1 }), { nodes: 64, traitors: 32 })).toThrow(
+  expect(() => exploreAll(phaseKing({ traitors: 1 }), { nodes: 64, traitors: 32 })).toThrow(
     expect.objectContaining({ code: 'too-many-executions' }),
   );
 });

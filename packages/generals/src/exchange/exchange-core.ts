@@ -10,7 +10,7 @@
 import type { CoreOf, Input, Output, Ref, Rename } from '@dsys/core';
 import { keyOf } from '../plain.js';
 import type { Value } from '../rounds.js';
-import type { Exchange, ExchangeFrame, ExchangeWords, Seat, Turn } from './exchange.js';
+import type { Exchange, ExchangeFrame, ExchangeTypes, Seat, Turn } from './exchange.js';
 
 const RESEND_MS = 1000;
 
@@ -30,10 +30,10 @@ export interface Part<State, Message, V extends Value, Own extends object> exten
   readonly isRestarted: boolean;
 }
 
-type Outputs<Message, V extends Value, Own extends object> = Output<ExchangeWords<Message, V, Own>>[];
+type Outputs<Message, V extends Value, Own extends object> = Output<ExchangeTypes<Message, V, Own>>[];
 
 export class ExchangeCore<State, Message, V extends Value, Own extends object>
-  implements CoreOf<ExchangeWords<Message, V, Own>>
+  implements CoreOf<ExchangeTypes<Message, V, Own>>
 {
   private readonly part: Part<State, Message, V, Own>;
   private state: NodeState<State, Message, V>;
@@ -44,7 +44,7 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
     this.state = state ?? { own: null, said: [], decided, waiting: [], resendAt: 0 };
   }
 
-  step(input: Input<ExchangeWords<Message, V, Own>>, now: number): Outputs<Message, V, Own> {
+  step(input: Input<ExchangeTypes<Message, V, Own>>, now: number): Outputs<Message, V, Own> {
     switch (input.type) {
       case 'propose':
         return input.commands.map(({ ref }) => ({ type: 'answer', ref, answer: { outcome: 'no-commands' } }));
@@ -164,7 +164,7 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
     return this.part.options.nodes.filter((_, i) => i !== this.part.me);
   }
 
-  private frameTo(to: string, said: readonly Message[], repeats = false): Output<ExchangeWords<Message, V, Own>> {
+  private frameTo(to: string, said: readonly Message[], repeats = false): Output<ExchangeTypes<Message, V, Own>> {
     const { agreement } = this.part.options;
     return { type: 'send', to, message: { agreement, said, decided: this.decision, repeats } };
   }

@@ -56,7 +56,7 @@ export interface ExchangeFrame<Message = unknown, V extends Value = Value> {
 }
 
 /** The vocabulary of an exchange. `begin` is answered with the decision. */
-export type ExchangeWords<Message = unknown, V extends Value = Value, Own extends object = object> = {
+export type ExchangeTypes<Message = unknown, V extends Value = Value, Own extends object = object> = {
   options: ExchangeOptions<V> & Own;
   message: ExchangeFrame<Message, V>;
   writes: never;

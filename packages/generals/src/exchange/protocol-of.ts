@@ -1,11 +1,11 @@
 import {
   ByteReader,
   ByteWriter,
-  optionsOf,
   readBool,
   readNullable,
   readString,
   readU8,
+  requireOptions,
   writeBool,
   writeNullable,
   writeString,
@@ -16,7 +16,7 @@ import { checkInteger, isValue } from '../checked.js';
 import { AGREEMENT_BYTES, checkMembers } from '../members.js';
 import { keyOf, readJson } from '../plain.js';
 import type { Value } from '../rounds.js';
-import type { Exchange, ExchangeFrame, ExchangeOptions, ExchangeWords } from './exchange.js';
+import type { Exchange, ExchangeFrame, ExchangeOptions, ExchangeTypes } from './exchange.js';
 import { ExchangeCore } from './exchange-core.js';
 
 const VERSION = 1;
@@ -24,10 +24,10 @@ const VERSION = 1;
 /** An exchange as a protocol that `@dsys/core/driver` runs over a transport, and `@dsys/sim` in a simulated world. */
 export function protocolOf<State, Message, V extends Value, Own extends object = object>(
   exchange: Exchange<State, Message, V, Own>,
-): Protocol<ExchangeWords<Message, V, Own>> {
+): Protocol<ExchangeTypes<Message, V, Own>> {
   return {
     name: exchange.name,
-    recover(options, { id, boot }): Recovered<ExchangeWords<Message, V, Own>> {
+    recover(options, { id, boot }): Recovered<ExchangeTypes<Message, V, Own>> {
       const me = checkOptions(options, id);
       exchange.check(options, me);
       return { core: new ExchangeCore({ exchange, options, me, isRestarted: boot > 1 }), outputs: [] };
@@ -41,7 +41,7 @@ export function protocolOf<State, Message, V extends Value, Own extends object =
 }
 
 function checkOptions<V extends Value>(options: ExchangeOptions<V>, id: string): number {
-  const { agreement, nodes, resendMs = 1 } = optionsOf(options);
+  const { agreement, nodes, resendMs = 1 } = requireOptions(options);
   checkMembers(agreement, nodes, id);
   checkInteger('resendMs', resendMs, 1, 3_600_000);
   return nodes.indexOf(id);

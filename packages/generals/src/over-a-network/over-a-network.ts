@@ -1,4 +1,4 @@
-import { optionsOf, wrongType } from '@dsys/codec';
+import { type OptionNames, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 import type { Protocol, Recovered, Recovery } from '@dsys/core';
 import { checkInteger, checkNodes, valuesOf } from '../checked.js';
 import { guarded } from '../guarded.js';
@@ -7,10 +7,12 @@ import { keyOf } from '../plain.js';
 import type { Rounds, Value } from '../rounds.js';
 import { decodeFrame, encodeFrame } from './frames.js';
 import { RoundsCore } from './rounds-core.js';
-import type { Keys, RoundFrame, RoundsOptions, RoundsWords } from './types.js';
+import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './types.js';
+
+const OPTION_NAMES: OptionNames<ToProtocolOptions> = { keys: true };
 
 /** The part of a network that a harness does without. */
-export interface OverANetworkOptions {
+export interface ToProtocolOptions {
   /** Makes and checks signatures. A protocol that signs needs it. */
   readonly keys?: Keys;
 }
@@ -19,19 +21,19 @@ export interface OverANetworkOptions {
  * Makes a protocol in rounds one that `@dsys/core/driver` runs over a transport, and `@dsys/sim` in a simulated world. Each
  * core takes part in one agreement. Throws `TypeError` for what is no protocol, and for signatures without keys.
  */
-export function overANetwork<State, Message, V extends Value = Value>(
+export function toProtocol<State, Message, V extends Value = Value>(
   protocol: Rounds<State, Message, V>,
-  options: OverANetworkOptions = {},
-): Protocol<RoundsWords<Message, V>> {
+  options: ToProtocolOptions = {},
+): Protocol<RoundsTypes<Message, V>> {
   valuesOf(protocol, 64);
-  const { keys } = optionsOf(options);
+  const { keys } = resolveOptions('toProtocol', options, OPTION_NAMES);
   const isAble = typeof keys?.sign === 'function' && typeof keys.verify === 'function';
   if (!isAble && (keys !== undefined || protocol.signatures !== undefined))
     throw wrongType('keys', 'an object with sign and verify', keys);
   const watched = guarded(protocol);
   return {
     name: 'rounds',
-    recover: (given, { id, boot }: Recovery): Recovered<RoundsWords<Message, V>> => {
+    recover: (given, { id, boot }: Recovery): Recovered<RoundsTypes<Message, V>> => {
       const me = checkOptions(protocol, given, id);
       return {
         core: new RoundsCore({ protocol: watched, keys: keys ?? null, options: given, me, isRestarted: boot > 1 }),
@@ -52,7 +54,7 @@ function checkOptions<State, Message, V extends Value>(
   options: RoundsOptions<V>,
   id: string,
 ): number {
-  const { agreement, nodes, input, roundMs } = optionsOf(options);
+  const { agreement, nodes, input, roundMs } = requireOptions(options);
   checkMembers(agreement, nodes, id);
   checkNodes(nodes.length);
   const values = valuesOf(protocol, nodes.length);

@@ -11,7 +11,7 @@
 import type { CoreOf, Input, Output, Ref, Rename } from '@dsys/core';
 import { keyOf } from '../plain.js';
 import type { Rounds, Signature, Value } from '../rounds.js';
-import type { Keys, RoundFrame, RoundsOptions, RoundsWords } from './types.js';
+import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './types.js';
 
 /** Plain data, replaced and never changed. */
 interface NodeState<State, Message, V> {
@@ -35,7 +35,7 @@ export interface Part<State, Message, V extends Value> {
   readonly isRestarted: boolean;
 }
 
-export class RoundsCore<State, Message, V extends Value> implements CoreOf<RoundsWords<Message, V>> {
+export class RoundsCore<State, Message, V extends Value> implements CoreOf<RoundsTypes<Message, V>> {
   private readonly part: Part<State, Message, V>;
   private state: NodeState<State, Message, V>;
 
@@ -48,7 +48,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     };
   }
 
-  step(input: Input<RoundsWords<Message, V>>, now: number): Output<RoundsWords<Message, V>>[] {
+  step(input: Input<RoundsTypes<Message, V>>, now: number): Output<RoundsTypes<Message, V>>[] {
     switch (input.type) {
       case 'propose':
         return input.commands.map(({ ref }) => ({ type: 'answer', ref, answer: { outcome: 'no-commands' } }));
@@ -91,7 +91,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     return isTold ? options.input : (protocol.values?.[0] ?? (0 as V));
   }
 
-  private ask(ref: Ref, now: number): Output<RoundsWords<Message, V>>[] {
+  private ask(ref: Ref, now: number): Output<RoundsTypes<Message, V>>[] {
     const { decision } = this.state;
     if (this.part.isRestarted) return [{ type: 'answer', ref, answer: { outcome: 'restarted' } }];
     if (decision !== null) return [{ type: 'answer', ref, answer: { outcome: 'decided', value: decision } }];
@@ -99,12 +99,12 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     return this.state.round === 0 ? this.begin(now) : [];
   }
 
-  private begin(now: number): Output<RoundsWords<Message, V>>[] {
+  private begin(now: number): Output<RoundsTypes<Message, V>>[] {
     this.state = { ...this.state, beganAt: now, round: 1 };
     return this.speak();
   }
 
-  private receive(sender: string, frame: RoundFrame<Message>, now: number): Output<RoundsWords<Message, V>>[] {
+  private receive(sender: string, frame: RoundFrame<Message>, now: number): Output<RoundsTypes<Message, V>>[] {
     const { options, protocol, isRestarted } = this.part;
     const from = options.nodes.indexOf(sender);
     const { agreement, round } = frame;
@@ -119,7 +119,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     return outputs;
   }
 
-  private endRound(): Output<RoundsWords<Message, V>>[] {
+  private endRound(): Output<RoundsTypes<Message, V>>[] {
     const { protocol, options } = this.part;
     const { round, frames, waiting } = this.state;
     if (round === 0 || this.isOver) return [];
@@ -136,7 +136,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     ];
   }
 
-  private speak(): Output<RoundsWords<Message, V>>[] {
+  private speak(): Output<RoundsTypes<Message, V>>[] {
     const { protocol, options, me } = this.part;
     const { general, round } = this.state;
     return options.nodes.flatMap((to, i) => {

@@ -40,7 +40,7 @@ export interface NotTaken {
 }
 
 /** The vocabulary of a protocol in rounds over a network. */
-export type RoundsWords<Message = unknown, V extends Value = Value> = {
+export type RoundsTypes<Message = unknown, V extends Value = Value> = {
   options: RoundsOptions<V>;
   message: RoundFrame<Message>;
   writes: never;

@@ -1,0 +1,57 @@
+/** Deprecated names of exports, kept for compatibility. */
+import { type CoinShares } from './common-coin.js';
+import { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './every.js';
+import { type ExchangeTypes } from './exchange/exchange.js';
+import { type Counterexample, hexagonAttack } from './hexagon.js';
+import { type ToProtocolOptions, toProtocol } from './over-a-network/over-a-network.js';
+import { type RoundsTypes } from './over-a-network/types.js';
+import { type FindSuspectsOptions, findSuspects } from './question.js';
+import { type Attack } from './quorum-register.js';
+import { type Value } from './rounds.js';
+import { type AdversaryView } from './strategies.js';
+
+/** @deprecated Use {@link exploreAll}. */
+export const every: typeof exploreAll = exploreAll;
+
+/** @deprecated Use {@link ExploreAllOptions}. */
+export type EveryOptions = ExploreAllOptions;
+
+/** @deprecated Use {@link ExploreAllResult}. */
+export type EveryResult<Message, V extends Value = Value> = ExploreAllResult<Message, V>;
+
+/** @deprecated Use {@link findSuspects}. */
+export const question: typeof findSuspects = findSuspects;
+
+/** @deprecated Use {@link FindSuspectsOptions}. */
+export type QuestionOptions<V extends Value> = FindSuspectsOptions<V>;
+
+/** @deprecated Use {@link hexagonAttack}. */
+export const hexagon: typeof hexagonAttack = hexagonAttack;
+
+/** @deprecated Use {@link Counterexample}. */
+export type Betrayal<Message, V extends Value = Value> = Counterexample<Message, V>;
+
+/** @deprecated Use {@link toProtocol}. */
+export const overANetwork: typeof toProtocol = toProtocol;
+
+/** @deprecated Use {@link ToProtocolOptions}. */
+export type OverANetworkOptions = ToProtocolOptions;
+
+/** @deprecated Use {@link AdversaryView}. */
+export type Treason<Message, V extends Value = Value> = AdversaryView<Message, V>;
+
+/** @deprecated Use {@link Attack}. */
+export type Deception = Attack;
+
+/** @deprecated Use {@link CoinShares}. */
+export type CoinHand = CoinShares;
+
+/** @deprecated Use {@link RoundsTypes}. */
+export type RoundsWords<Message = unknown, V extends Value = Value> = RoundsTypes<Message, V>;
+
+/** @deprecated Use {@link ExchangeTypes}. */
+export type ExchangeWords<Message = unknown, V extends Value = Value, Own extends object = object> = ExchangeTypes<
+  Message,
+  V,
+  Own
+>;
