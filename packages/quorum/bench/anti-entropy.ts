@@ -1,4 +1,4 @@
-/** Two replicas with many keys, of which a few differ, and all the bytes that they send each other until none does. */
+/** Measures the bytes that two large replicas exchange until anti-entropy has repaired their few differing keys. */
 import type { CoreOf, Output } from '@dsys/core';
 import { type QuorumRecord, type QuorumTypes, quorum } from '@dsys/quorum';
 
@@ -8,11 +8,11 @@ type Id = (typeof IDS)[number];
 const protocol = quorum({ cluster: 'bench', nodes: IDS.map((id) => ({ id })), n: 2 });
 const VALUE = new Uint8Array(256).fill(7);
 
-/** Sums, keys, digests and records that were sent, and the bytes of all records of one replica. */
+/** Total bytes sent (hashes, keys, digests and records), and the size of one replica's records. */
 export interface Compared {
   readonly sentBytes: number;
   readonly allBytes: number;
-  /** By the replicas' clocks. */
+  /** Duration in simulated time. */
   readonly minutes: number;
 }
 
@@ -58,7 +58,7 @@ export function compare(keyCount: number, differing: number): Compared {
   return { sentBytes, allBytes, minutes: now / 60_000 };
 }
 
-/** A replica that starts again with these records on its disk. */
+/** Starts a replica with these records in its log. */
 function begin(id: Id, kept: readonly Uint8Array[]): CoreOf<QuorumTypes> {
   const start = (boot: number, all: readonly Uint8Array[]) => {
     const records = all.map((bytes, i) => ({ position: i + 1, bytes }));

@@ -1,6 +1,7 @@
 /**
- * One of three processes, with a node of the store and one of Raft. Both speak TCP, and each has a log of its own, on disk or in memory. The process
- * whose Raft node leads loads both, so that no request takes a way that the other's doesn't.
+ * One of three benchmark processes. It runs a quorum node and a Raft node over TCP, each with a separate log on disk or
+ * in memory. The process with the Raft leader generates the load for both, so that their requests take comparable
+ * paths.
  */
 import { join } from 'node:path';
 import { quantile } from '@dsys/bench-kit';
@@ -10,7 +11,7 @@ import { openTcp } from '@dsys/transport/tcp';
 import { openMemory } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 
-/** A setting, what clients ask for, how many there are, and for how long. */
+/** One measurement: the configuration, the operation, the number of clients and the duration. */
 export interface Load {
   readonly setting: Setting;
   readonly what: 'write' | 'read';
@@ -20,7 +21,7 @@ export interface Load {
 
 export type Setting = 'R = W = 1' | 'R = W = 2' | 'linearizable' | 'Raft';
 
-/** Requests a second, and how long they took. */
+/** Throughput and latency. */
 export interface Pace {
   readonly perSecond: number;
   readonly p50Ms: number;
@@ -56,7 +57,7 @@ const values = new Map<number, Uint8Array>();
 const raftNode = await RaftNode.bootstrap({
   ...{ cluster: 'bench', id, members: Object.entries(raft).map(([each, address]) => ({ id: each, address })) },
   ...(await open('raft', raft)),
-  // The node that leads shall go on doing so, however busy the machine is.
+  // Keep the leader stable, however busy the machine is.
   electionTimeoutMs: { min: 1_500, max: 3_000 },
   stateMachine: {
     apply(entries) {
@@ -93,7 +94,7 @@ async function run(load: Load): Promise<Pace> {
     while (performance.now() - began < load.ms) {
       const since = performance.now();
       const outcome = await ask(load, next++ % KEYS);
-      if (!GOOD.includes(outcome)) throw new Error(`${load.setting}: a ${load.what} was answered ${outcome}`);
+      if (!GOOD.includes(outcome)) throw new Error(`${load.setting}: a ${load.what} ended with the outcome ${outcome}`);
       took.push(performance.now() - since);
     }
   };

@@ -1,6 +1,6 @@
 /**
- * Three processes over TCP, each with a node of the store and one of Raft: how long a request takes, and how many there are a second. The
- * settings take turns. Then two replicas of a million keys find the thousand that differ.
+ * Measures latency and throughput on three processes over TCP, alternating between the quorum configurations and Raft.
+ * Then measures anti-entropy between two replicas of a million keys, of which a thousand differ.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -16,7 +16,8 @@ const ROUNDS = bench.isQuick ? 1 : 5;
 const MS = bench.isQuick ? 500 : 1_000;
 const SETTINGS: readonly Setting[] = ['R = W = 1', 'R = W = 2', 'linearizable', 'Raft'];
 
-// Machines have a disk each. Here three processes share one, and flush beside each other whatever a client waits for.
+// In production each node has its own disk. Here three processes share one, so background flushes compete with those
+// that a client waits for.
 for (const logs of ['in memory', 'on one disk'] as const) {
   const title = `three processes over TCP, logs ${logs}, values of 256 bytes`;
   if (!bench.skips(title)) bench.table(title, await requests(logs));
@@ -47,7 +48,7 @@ async function requests(logs: 'in memory' | 'on one disk'): Promise<Record<strin
   try {
     const leader = await Promise.race(nodes.map((node) => heard(node).then(() => node)));
     const seen = new Map(SETTINGS.map((setting) => [setting, [] as Record<string, Pace>[]]));
-    // The first round only warms up: a node is as quick as it gets after some 30,000 requests.
+    // The first round is a warm-up. A node reaches full speed after about 30,000 requests.
     for (let round = 0; round <= ROUNDS; round++)
       for (const setting of SETTINGS) {
         const paces: Record<string, Pace> = {};
@@ -78,10 +79,10 @@ async function requests(logs: 'in memory' | 'on one disk'): Promise<Record<strin
   }
 }
 
-/** The next message of a process. Rejects when the process ends instead. */
+/** Resolves to the next message from a process. Rejects if the process exits first. */
 function heard(node: ChildProcess): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const onExit = (code: number | null): void => reject(new Error(`a node ended with ${code}`));
+    const onExit = (code: number | null): void => reject(new Error(`a node exited with code ${code}`));
     node.once('exit', onExit);
     node.once('message', (message) => {
       node.off('exit', onExit);

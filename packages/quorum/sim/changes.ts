@@ -1,13 +1,13 @@
 /**
- * Clients that read a key, and write it with the context of that read. Each value lists all values that it has replaced, and
- * those that they had replaced: so what stands under a key in the end says of every write what became of it.
+ * Read-modify-write clients. Each value lists all values that it replaced, directly or indirectly, so the final state
+ * of a key shows what happened to every write.
  */
 import type { CoreOf, Input, Output, Protocol, Ref, Rename } from '@dsys/core';
 import type { QuorumCore } from '../src/core.js';
 import type { QuorumInput, QuorumTypes } from '../src/index.js';
 import { NEW } from '../src/ring-transition.js';
 
-/** Asks for the nodes that are to follow those that there are, see `RINGS`. An operator may change their mind, and keep what there is. */
+/** Requests the next membership in `RINGS`, or cancels a change by requesting the current one. */
 export interface Move {
   readonly type: 'move';
   readonly ref: Ref;
@@ -15,7 +15,7 @@ export interface Move {
   readonly instead: boolean;
 }
 
-/** The nodes of each version of the ring: some come, some go, and some take the place of others. Nobody comes twice. */
+/** The members of each ring version. Nodes join, leave and are replaced, but no ID is reused. */
 export const RINGS: readonly (readonly string[])[] = [
   ['n1', 'n2', 'n3', 'n4'],
   ['n1', 'n2', 'n3', 'n4', 'n5'],
@@ -25,7 +25,7 @@ export const RINGS: readonly (readonly string[])[] = [
   ['n5', 'n6', 'n7', 'n8'],
 ];
 
-/** Reads `key` and writes `value` in place of what was there. Null deletes, and is answered with the values that were there. */
+/** Reads `key` and replaces its values with `value`. Null deletes the key, and the result has the deleted values. */
 export interface Change {
   readonly type: 'change';
   readonly ref: Ref;
@@ -39,14 +39,14 @@ export interface Change {
 
 export type ChangeWords = Omit<QuorumTypes, 'input'> & { input: QuorumInput | Change | Move };
 
-/** The names of the values in a text, its own first. */
+/** Returns the names listed in a value, its own first. */
 export const namesIn = (value: Uint8Array): string[] => new TextDecoder().decode(value).split(' ');
 
 class Changing implements CoreOf<ChangeWords> {
   readonly inner: QuorumCore;
-  /** The changes that are reading. */
+  /** The operations that are in their read phase. */
   private readonly reading: Map<Ref, Change>;
-  /** The values that deletions replace. */
+  /** The values that pending deletes replace. */
   private readonly deleting: Map<Ref, readonly Uint8Array[]>;
 
   constructor(
@@ -63,9 +63,9 @@ class Changing implements CoreOf<ChangeWords> {
     if (input.type === 'move') {
       const { ref, stays, instead } = input;
       const { now: ring, next: pending, step } = this.inner.state.ringsWanted;
-      // The change that is nearly done stays: what is asked for now comes behind it, and a node that has left can't come back.
+      // Keep a change that is nearly finished: the new request follows it, and a node that has left cannot return.
       const { ids } = step === NEW ? pending! : ring;
-      // To choose is to end a change, and not to begin another one.
+      // A choice resolves a pending change. It must not start a new one.
       if (instead && pending === null) return [{ type: 'answer', ref, answer: { outcome: 'changed' } }];
       const next = RINGS[1 + RINGS.findIndex((ring) => ring.join() === ids.join())];
       const nodes = (stays || next === undefined ? ids : next).map((id) => ({ id }));
@@ -79,7 +79,7 @@ class Changing implements CoreOf<ChangeWords> {
 
   private goOn(outputs: readonly Output<QuorumTypes>[], now: number): Output<ChangeWords>[] {
     const all: Output<ChangeWords>[] = [];
-    // The consequences of an answer come behind the rest of its step.
+    // Outputs caused by a response come after the other outputs of its step.
     const later: Output<ChangeWords>[] = [];
     for (const output of outputs) {
       const deleted = output.type === 'answer' ? this.deleting.get(output.ref) : undefined;
@@ -118,7 +118,7 @@ class Changing implements CoreOf<ChangeWords> {
   }
 }
 
-/** The store, whose nodes take changes too. */
+/** Wraps the protocol so that nodes also accept read-modify-write and membership operations. */
 export const withChanges = (protocol: Protocol<QuorumTypes>): Protocol<ChangeWords> => ({
   ...protocol,
   recover(options, recovery, records, now) {
@@ -127,5 +127,5 @@ export const withChanges = (protocol: Protocol<QuorumTypes>): Protocol<ChangeWor
   },
 });
 
-/** The store's own core in a node of these worlds. */
+/** Returns the quorum core inside a simulated node. */
 export const innerOf = (core: unknown): QuorumCore => (core as { inner?: QuorumCore }).inner ?? (core as QuorumCore);

@@ -1,4 +1,4 @@
-/** Five nodes that keep three copies of each key, as a system for seeds. */
+/** A simulated cluster of five nodes with a replication factor of three. */
 import { below, type Ref, type Vocabulary } from '@dsys/core';
 import type { HistoryEvent, Monitor, Show, SimulateOptions, System, Workload, World } from '@dsys/sim';
 import { homeOf } from '../src/cluster.js';
@@ -19,7 +19,7 @@ export interface Op {
 
 export const NODES: QuorumCluster['nodes'] = ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => ({ id }));
 
-/** Everything is quick and small, so that logs are written anew and replicas compare often. */
+/** Short intervals and small limits, so that compaction and anti-entropy run often. */
 export const SMALL: QuorumOptions = {
   requestTimeoutMs: 200,
   antiEntropyIntervalMs: 100,
@@ -28,7 +28,7 @@ export const SMALL: QuorumOptions = {
   compactAfterBytes: 2_000,
 };
 
-/** Keys from here on are written once faults have ended: they are under way in the end. */
+/** Prefix of the keys written in the fault-free phase. They may still be in flight when the run ends. */
 const IN_PEACE = 'peace/';
 
 export function storeSystem({
@@ -62,7 +62,7 @@ const workload: Workload<ChangeWords, Op> = {
   next(random, client, count, isPeaceful) {
     const key = `${isPeaceful ? IN_PEACE : ''}${below(random, 40)}`;
     const standIns = below(random, 2) === 0;
-    // Every other client has a clock that runs ten seconds ahead.
+    // Every second client has a clock that is ten seconds fast.
     const timeMs = count * 20 + (client % 2) * 10_000;
     const [r, w] = [1 + below(random, 3), 1 + below(random, 3)];
     return { f: below(random, 4) === 0 ? 'read' : 'change', key, value: `${client}.${count}`, r, w, timeMs, standIns };
@@ -75,7 +75,7 @@ const workload: Workload<ChangeWords, Op> = {
         ? { type: 'get', ref, key: op.key, r: op.r }
         : { type: 'change', ref, ...op, value: f === 'delete' ? null : op.value },
   outcome({ value, w }, answer) {
-    // Each value with the names of all that it has replaced.
+    // Each value, with the names of all values that it replaced.
     if (answer.outcome === 'found') return { type: 'ok', value: answer.values.map(namesIn) };
     if (answer.outcome === 'stored') return { type: 'ok', value: [value, w] satisfies Written };
     if (answer.outcome === 'changed') return { type: 'ok' };
@@ -83,10 +83,10 @@ const workload: Workload<ChangeWords, Op> = {
   },
 };
 
-/** A change as the history has it: the value's name, and how many replicas have confirmed it. */
+/** A write in the history: the name of its value, and the number of replicas that acknowledged it. */
 type Written = readonly [name: string, copies: number];
 
-/** Few keys, which are deleted often: so they are at rest now and then, and can be forgotten. */
+/** A few keys that are deleted often, so that they are sometimes idle and their tombstones can be collected. */
 const withDeletions: Workload<ChangeWords, Op> = {
   ...workload,
   next(random, client, count, isPeaceful) {
@@ -95,7 +95,7 @@ const withDeletions: Workload<ChangeWords, Op> = {
   },
 };
 
-/** Now and then an operator asks for other nodes, or gives up what another one has asked for. */
+/** Adds occasional membership changes and cancellations to a workload. */
 export const withMoves = <V extends Vocabulary, Asked extends { readonly f: string; readonly value: string }>(
   ops: Workload<V, Asked>,
 ): Workload<V, Asked> => ({
@@ -107,7 +107,7 @@ export const withMoves = <V extends Vocabulary, Asked extends { readonly f: stri
   },
 });
 
-/** The values of a move: to keep the nodes that there are; to choose those that are to follow. */
+/** Special membership requests: keep the current members, or choose the next ones. */
 const STAY = 'stay';
 const CHOOSE = 'choose';
 
@@ -118,13 +118,13 @@ export const moveFor = (value: string, ref: Ref): Move => ({
   instead: value !== '',
 });
 
-/** Once all is well, a change of nodes comes to its end. */
+/** Checks that every membership change finishes after the faults stop. */
 export function somebodyWaits<V extends Vocabulary, Asked>(world: World<V, Asked>): string | null {
   const all = Array.from(world.nodes, ([id, { executor }]) => [id, innerOf(executor!.core).state] as const);
   const members = all.filter(([, { rings }]) => rings.standing === 'member');
   for (const [id, { rings, shelves, settings, memory }] of all) {
     if (rings.step !== 0) return `${id} still waits at step ${rings.step} to ring ${rings.next?.version}.`;
-    // A node that lost its disk may only hear afterwards that it has left.
+    // A node that lost its disk may learn only later that it has left.
     const hasAll = settings.incarnation === 1 && !memory.hasForgotten;
     if (hasAll && rings.standing !== 'member' && shelves.get(id)!.size > 0) return `${id} has left, and has keys.`;
   }
@@ -134,7 +134,7 @@ export function somebodyWaits<V extends Vocabulary, Asked>(world: World<V, Asked
 
 type Copies = ReadonlyMap<string, readonly (KeyRecord | null)[]>;
 
-/** The copies of each key at its home. A node that is down has none. */
+/** Returns the copies of each key on its replicas. A node that is down has none. */
 export function copiesIn<V extends Vocabulary, Asked>(world: World<V, Asked>): Copies {
   const states = new Map(
     Array.from(world.nodes, ([id, { executor }]) => [id, executor && innerOf(executor.core).state] as const),
@@ -156,7 +156,7 @@ export function replicasDiffer<V extends Vocabulary, Asked>(world: World<V, Aske
   return null;
 }
 
-/** A write that was acknowledged is there, or a write or deletion has replaced it whose client had read it. */
+/** Checks that every acknowledged write is present, or was replaced by a client that had read it. */
 function somethingIsLost(world: World<ChangeWords, Op>): string | null {
   const copies = copiesIn(world);
   const deletions = deletionsIn(world);
@@ -172,7 +172,7 @@ function somethingIsLost(world: World<ChangeWords, Op>): string | null {
   return null;
 }
 
-/** A value that was deleted is there again. */
+/** Checks that no deleted value has reappeared. */
 function somethingIsBack(world: World<ChangeWords, Op>): string | null {
   const { values } = deletionsIn(world);
   for (const [key, [first]] of copiesIn(world))
@@ -186,7 +186,7 @@ function somethingIsBack(world: World<ChangeWords, Op>): string | null {
 
 type Key = HistoryEvent['key'];
 
-/** The values that were deleted, by key, and the keys of deletions of which nobody knows whether they were done. */
+/** Returns the deleted values by key, and the keys with a delete whose outcome is unknown. */
 function deletionsIn(world: World<ChangeWords, Op>): { values: Map<Key, string[][]>; open: Set<Key> } {
   const values = new Map<Key, string[][]>();
   const open = new Set<Key>();
@@ -200,7 +200,7 @@ function deletionsIn(world: World<ChangeWords, Op>): { values: Map<Key, string[]
 
 const isInPeace = (key: Key): boolean => `${key}`.includes(IN_PEACE);
 
-/** At one node alone disks are lost: a write that two have confirmed survives that. */
+/** Only one node loses disks, so a write with W = 2 must survive. */
 const hasLostDisk = (world: World<ChangeWords, Op>): boolean =>
   [...world.nodes.values()].some(({ executor }) => {
     const state = executor && innerOf(executor.core).state;
@@ -271,10 +271,13 @@ const forgetting: Monitor<ChangeWords, null> = {
   fingerprint: () => '',
 };
 
-/** Percents of `scaleUs` between faults: where nodes crash more often than they come to work, a seed shows little. */
+/** Time between faults, in percent of `scaleUs`. If nodes crash faster than they recover, a run covers little. */
 export const SPACING: readonly number[] = [200, 400, 800, 2_000];
 
-/** How they are run. Many clients at once make a seed short: else comparisons, timeouts and restarts take most of its events. */
+/**
+ * Simulation options. Many concurrent clients keep a run short; otherwise anti-entropy, timeouts and restarts dominate
+ * its events.
+ */
 export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   scaleUs: 50_000,
   clients: 16,
@@ -286,7 +289,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   tailUs: 2_500_000,
 };
 
-/** How a trace shows a node. */
+/** Formats a node for traces. */
 export const SHOW: Show<ChangeWords> = {
   core(core) {
     const { id, shelves, requests } = innerOf(core).state;

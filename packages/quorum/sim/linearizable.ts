@@ -1,4 +1,4 @@
-/** Keys that are read and written as if there were one copy, as a system for seeds. */
+/** A simulated cluster with linearizable keys. */
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type CoreOf, type Input, type Output, type Protocol, type Rename } from '@dsys/core';
 import type { HistoryEvent, Judgement, System, Workload } from '@dsys/sim';
@@ -33,7 +33,7 @@ export function registerSystem({
 export const workload: Workload<QuorumTypes, RegisterOp> = {
   next: (random, client, count) => ({
     f: below(random, 3) === 0 ? 'write' : 'read',
-    // With fewer keys a history takes long to judge.
+    // With fewer keys, the linearizability check becomes slow.
     key: `${below(random, 8)}`,
     value: `${client}.${count}`,
   }),
@@ -75,7 +75,7 @@ export const judge = (history: readonly HistoryEvent[]): Judgement =>
     keyValue,
   );
 
-/** Broken: a reader takes it for granted that a majority keeps what it has read, and answers at once (Q4). */
+/** A deliberately broken protocol: a read responds without writing back to a majority (Q4). */
 export const hurried = (protocol: Protocol<QuorumTypes>): Protocol<QuorumTypes> => ({
   ...protocol,
   recover(options, recovery, records, now) {

@@ -1,4 +1,4 @@
-/** Linearizable keys that are deleted and forgotten. `npm run sim -- quorum-linearizable-deleted` */
+/** Linearizable keys with deletes and tombstone collection. `npm run sim -- quorum-linearizable-deleted` */
 import type { SimulateOptions, System } from '@dsys/sim';
 import type { QuorumTypes } from '../src/index.js';
 import { RUN, SPACING } from './cluster.js';
@@ -11,7 +11,7 @@ export const system: System<QuorumTypes, RegisterOp> = registerSystem({
   deletes: true,
 });
 
-/** Disks are kept, since fences stand on them. */
+/** Disks are never lost, because they hold the fences. */
 export const options: Omit<SimulateOptions, 'seed' | 'record'> = {
   ...RUN,
   tolerated: { spacing: SPACING },

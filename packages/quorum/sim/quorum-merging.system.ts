@@ -1,4 +1,7 @@
-/** Counters and sets on five nodes: every addition counts once, and no element is lost or back. `npm run sim -- quorum-merging` */
+/**
+ * Counters and sets on five nodes. Every increment counts once, and no element is lost or resurrected. `npm run sim --
+ * quorum-merging`
+ */
 import { below, type Vocabulary } from '@dsys/core';
 import type { SimulateOptions, System, Workload, World } from '@dsys/sim';
 import { amountEntry, countIn, putting, removing } from '../src/crdt.js';
@@ -6,7 +9,7 @@ import { type QuorumCluster, type QuorumTypes, quorum } from '../src/index.js';
 import { entriesOf } from '../src/record.js';
 import { copiesIn, NODES, RUN, replicasDiffer, SMALL, SPACING } from './cluster.js';
 
-/** Adds 1 to a counter; adds an element to a set, or removes it. */
+/** A CRDT operation: increment a counter, or add or remove a set element. */
 export interface Part {
   readonly f: 'count' | 'add' | 'remove' | 'move';
   readonly key: string;
@@ -17,7 +20,7 @@ export const workload: Workload<QuorumTypes, Part> = {
   next(random, client, count, isPeaceful) {
     const place = `${isPeaceful ? 'peace/' : ''}${below(random, 5)}`;
     if (below(random, 2) === 0) return { f: 'count', key: `counter/${place}`, value: '' };
-    // An element is added once at most, and perhaps removed by a later request of its client.
+    // An element is added at most once, and may be removed by a later request of the same client.
     const isAdded = count % 3 !== 2;
     const of = isAdded ? count : count - 1 - below(random, 2);
     return {
@@ -35,7 +38,7 @@ export const workload: Workload<QuorumTypes, Part> = {
       f === 'count' ? putting(amountEntry(1)) : (f === 'add' ? putting : removing)(new TextEncoder().encode(value)),
     context: [],
     timeMs: 0,
-    w: 2, // of three: each removal meets all additions that were confirmed
+    w: 2, // of three, so that every removal sees all acknowledged additions
     standIns: false,
   }),
   outcome: ({ value }, { outcome }) => ({
@@ -44,7 +47,7 @@ export const workload: Workload<QuorumTypes, Part> = {
   }),
 };
 
-/** Each confirmed addition has counted, and none that was refused. */
+/** Checks that every acknowledged increment was counted, and no rejected one. */
 export function miscounted<V extends Vocabulary>(world: World<V, Part>): string | null {
   const all = world.history().filter(({ f }) => f === 'count');
   for (const [key, [first]] of copiesIn(world)) {
@@ -56,7 +59,9 @@ export function miscounted<V extends Vocabulary>(world: World<V, Part>): string 
   return null;
 }
 
-/** An element is there if it was added and nobody has asked to remove it, and not if it was removed after it had been added. */
+/**
+ * Checks that an added element is present unless its removal was requested, and absent if it was removed afterwards.
+ */
 export function misplaced<V extends Vocabulary>(world: World<V, Part>): string | null {
   const copies = copiesIn(world);
   const [added, asked, removed, metByRemoval] = [new Set(), new Set(), new Set(), new Set()];
@@ -92,7 +97,7 @@ export const system: System<QuorumTypes, Part> = {
   atPeace: (world) => replicasDiffer(world) ?? miscounted(world) ?? misplaced(world),
 };
 
-/** A transport delivers a frame once at most: an addition that came twice would count twice. */
+/** Frames are never duplicated, because a duplicate increment would count twice. */
 export const options: Omit<SimulateOptions, 'seed' | 'record'> = {
   ...RUN,
   tolerated: { spacing: SPACING, mixes: [{ repeatOneIn: 0 }] },

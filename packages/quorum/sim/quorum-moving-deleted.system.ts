@@ -1,4 +1,6 @@
-/** Keys that are deleted again and again while nodes join and leave: no value comes back. `npm run sim -- quorum-moving-deleted` */
+/**
+ * Keys are deleted repeatedly during membership changes. No value may reappear. `npm run sim -- quorum-moving-deleted`
+ */
 import type { System } from '@dsys/sim';
 import type { ChangeWords } from './changes.js';
 import { type Op, storeSystem } from './cluster.js';

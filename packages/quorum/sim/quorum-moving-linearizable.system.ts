@@ -28,7 +28,7 @@ export const system: System<ChangeWords, RegisterOp> = {
   atPeace: somebodyWaits,
 };
 
-/** Disks are kept, since fences stand on them. */
+/** Disks are never lost, because they hold the fences. */
 export const options: Omit<SimulateOptions, 'seed' | 'record'> = {
   ...RUN,
   tolerated: { spacing: SPACING },

@@ -1,4 +1,4 @@
-/** Nodes join, leave and take the place of others while clients write and faults happen. `npm run sim -- quorum-moving` */
+/** Nodes join, leave and are replaced under writes and faults. `npm run sim -- quorum-moving` */
 import type { SimulateOptions, System } from '@dsys/sim';
 import type { ChangeWords } from './changes.js';
 import { type Op, RUN, storeSystem } from './cluster.js';

@@ -1,4 +1,4 @@
-/** Ranges with two, three and five copies, while keys are deleted and nodes join and leave. `npm run sim -- quorum-ranges` */
+/** Prefixes with two, three and five replicas, under deletes and membership changes. `npm run sim -- quorum-ranges` */
 import type { System } from '@dsys/sim';
 import type { ChangeWords } from './changes.js';
 import { type Op, storeSystem } from './cluster.js';

@@ -1,4 +1,4 @@
-/** Nodes that are started as this release and as the next one, in any order, while they come and go. `npm run sim -- quorum-upgrades` */
+/** Nodes upgrade and roll back in any order during membership changes. `npm run sim -- quorum-upgrades` */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
 import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
@@ -15,7 +15,7 @@ const SPOKEN = 'a message of version 2 is delivered';
 const KEPT = 'a record of version 2 is written';
 const BACK = 'a node goes back to the older release';
 
-/** The nodes that have last run the newer release. */
+/** Tracks the nodes that last ran the newer release. */
 const versions: Monitor<ChangeWords, readonly string[]> = {
   name: 'versions',
   init: [],
@@ -40,7 +40,7 @@ export const system: System<ChangeWords, Op> = {
   protocol: newer,
   monitors: [...plain.monitors!, versions],
   software(id, { boot, records }) {
-    // The new version is spoken once all have upgraded: that must happen now and then.
+    // The new version is used only once all nodes have upgraded, so some runs must get that far.
     const drawn = below(split(seededRandom(1), `${id} ${boot} ${records.at(-1)?.position}`), 5);
     return drawn > 0 || needsNewer(records) ? newer : older;
   },

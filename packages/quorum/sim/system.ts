@@ -1,4 +1,4 @@
-/** A store with siblings: no acknowledged write is lost, and all replicas agree in the end. `npm run sim -- quorum` */
+/** A store with siblings. No acknowledged write may be lost, and all replicas must converge. `npm run sim -- quorum` */
 import type { System } from '@dsys/sim';
 import type { ChangeWords } from './changes.js';
 import { type Op, storeSystem } from './cluster.js';
@@ -8,6 +8,6 @@ export { RUN as options, SHOW as show } from './cluster.js';
 export const system: System<ChangeWords, Op> = storeSystem();
 
 export const variants: Record<string, System<ChangeWords, Op>> = {
-  /** Where the newest write stays and clocks differ, acknowledged writes are lost. */
+  /** Under last-write-wins with clock skew, acknowledged writes are lost. */
   newest: storeSystem({ name: 'quorum-newest', prefixes: { '': 'newest' } }),
 };

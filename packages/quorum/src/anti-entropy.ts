@@ -1,10 +1,10 @@
 /**
- * Two replicas find out what differs between them, and send each other that (Dynamo §4.7):
+ * Anti-entropy and hinted handoff. Two replicas compare Merkle trees and exchange the records that differ (Dynamo §4.7):
  *
  *     n1                     n2
  *      ── branch sums ──────►    some differ
- *      ◄── leaf sums ────────    of each branch that does
- *      ── keys, digests ────►    of each leaf that does
+ *      ◄── leaf sums ────────    for each branch that differs
+ *      ── keys, digests ────►    for each leaf that differs
  *      ◄── records, wants ───
  *      ── records ──────────►
  */
@@ -20,13 +20,13 @@ import type { Outputs, QuorumState } from './state.js';
 
 type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 
-/** Branches that are looked into at a time: two replicas that have nothing in common must not flood each other. */
+/** Maximum number of branches examined per round, so that two very different replicas do not flood each other. */
 export const BRANCHES = 16;
-/** Records that are offered to one node at a time. */
+/** Maximum number of hints sent to one node per attempt. */
 const OFFERS = 64;
 
-/** Begins a comparison with the next node. */
-export function maybeCompare(s: QuorumState, now: number, out: Outputs): void {
+/** Starts an anti-entropy round with the next peer, if one is due. */
+export function maybeStartAntiEntropy(s: QuorumState, now: number, out: Outputs): void {
   if (now < s.compareAt) return;
   s.compareAt = now + s.settings.antiEntropyIntervalMs;
   const others = s.placement.ids.filter((id) => id !== s.id);
@@ -36,6 +36,7 @@ export function maybeCompare(s: QuorumState, now: number, out: Outputs): void {
   send(peer, { type: 'sums', branch: null, sums: branchSums(s.tree, peer) }, out);
 }
 
+/** Compares a peer's tree hashes with the local ones, and responds with the next level of each that differs. */
 export function onSums(s: QuorumState, from: NodeId, { branch, sums }: Of<'sums'>, out: Outputs): void {
   const own = branch === null ? branchSums(s.tree, from) : leafSums(s.tree, from, branch);
   const places = differing(own, sums);
@@ -48,12 +49,13 @@ export function onSums(s: QuorumState, from: NodeId, { branch, sums }: Of<'sums'
     }
     return;
   }
-  // Another part of them each time, so that one that can't be mended doesn't keep the others back.
+  // Start at a random offset, so that a branch that cannot be repaired does not starve the others.
   const first = places.length > BRANCHES ? below(s.random, places.length) : 0;
   for (const i of [...places.slice(first), ...places.slice(0, first)].slice(0, BRANCHES))
     send(from, { type: 'sums', branch: i, sums: leafSums(s.tree, from, i) }, out);
 }
 
+/** Compares the key digests of one leaf, sends the local records that differ, and requests the peer's. */
 export function onKeys(s: QuorumState, from: NodeId, { leaf, keys }: Of<'keys'>, out: Outputs): void {
   const theirs = new Map(keys.map(({ key, digest }) => [key, digest]));
   const own = keysIn(s.tree, s.placement, from, leaf);
@@ -67,28 +69,30 @@ export function onKeys(s: QuorumState, from: NodeId, { leaf, keys }: Of<'keys'>,
   if (wanted.length > 0) send(from, { type: 'want', keys: wanted }, out);
 }
 
+/** Sends the records that a peer requested. */
 export const onWant = (s: QuorumState, from: NodeId, { keys }: Of<'want'>, out: Outputs): void =>
   give(s, from, keys, out);
 
-/** Offers records that are kept for others to those others. */
+/** Hinted handoff: sends stored hints to their intended replicas, if an attempt is due. */
 export function maybeHandOff(s: QuorumState, now: number, out: Outputs): void {
   if (now < s.handOffAt) return;
   s.handOffAt = now + s.settings.handoffIntervalMs;
-  // An old home that has given away its keys could not give on what it gets: `rebalance.ts` takes the records to the new ones.
+  // An old replica that has already transferred its keys would not forward a hint. During a membership change,
+  // `rebalance.ts` sends hints to the new replicas instead.
   if (s.rings.step >= BOTH) return;
   for (const [home, shelf] of s.shelves) {
     if (home === s.id) continue;
-    // A node that was silent gets one offer, and all once it has answered.
+    // Probe an unresponsive node with one hint, and send a full batch once it responds.
     const offers = s.silent.has(home) ? 1 : OFFERS;
     const places = [...shelf];
-    // Another part of them each time: the home may have no room for some.
+    // Start at a random offset, because the replica may keep rejecting some records.
     const first = places.length > offers ? below(s.random, places.length) : 0;
     for (const place of [...places.slice(first), ...places.slice(0, first)].slice(0, offers))
       handOff(s, home, place, now, out);
   }
 }
 
-/** Sends what is on disk of these keys, as far as the peer should have them. */
+/** Sends the durable record of each key for which the peer is a replica. */
 function give(s: QuorumState, to: NodeId, keys: readonly string[], out: Outputs): void {
   for (const key of keys) {
     const record = durableOf(s, s.id, key);
@@ -97,7 +101,7 @@ function give(s: QuorumState, to: NodeId, keys: readonly string[], out: Outputs)
   }
 }
 
-/** The digest of the key's versions on disk, or -1. */
+/** Returns the digest of the key's durable record, or -1 if there is none. */
 export function digestIn(s: QuorumState, key: string): number {
   const record = durableOf(s, s.id, key);
   return record === null ? -1 : digestOf(key, record);

@@ -1,7 +1,7 @@
 /**
- * A backup of a store: all that each of its nodes has. Some of them may have missed a write or a deletion, so reading merges their records,
- * as the nodes do. `@dsys/core/snapshots` has the form of the file, of kind `qbak`; a node's records are those of its disk: the identity, the
- * rings, and those of its keys.
+ * Writes and reads backups. A backup has one part per node. A node may have missed a write or a delete, so the reader
+ * merges the records of all parts, as replicas do. The container format (kind `qbak`) comes from
+ * `@dsys/core/snapshots`. Each part holds the node's log records: its identity, its rings and its keys.
  */
 import { type PartsFormat, readParts, sealPart } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
@@ -13,27 +13,29 @@ import { isDeleted, type KeyRecord, mergeRecords } from './record.js';
 import type { QuorumState } from './state.js';
 import { countOf, versionName } from './version-vector.js';
 
-/** All that the nodes of a store had. */
+/** The merged contents of a backup, as returned by {@link openStoreBackup}. */
 export interface StoreBackup {
+  /** Name of the cluster that was backed up. */
   readonly cluster: string;
-  /** The nodes of the store, and those of them whose keys are in the backup. */
+  /** IDs of all members at the time of the backup. */
   readonly nodes: readonly NodeId[];
+  /** IDs of the members that contributed a part. */
   readonly from: readonly NodeId[];
-  /** How many keys there are, without deleted ones. */
+  /** Number of keys, excluding tombstones. */
   readonly keys: number;
-  /** The records of all keys, merged. */
+  /** The merged record of every key. */
   readonly records: ReadonlyMap<string, KeyRecord>;
-  /** Stands for the copies and ranges of the store: one that is made of the backup has the same. */
+  /** Hash of the cluster's `n` and `prefixes`. A restored cluster must use the same settings. */
   readonly mark: bigint;
 }
 
-/** A file that is no whole backup of a store. */
+/** Thrown when a backup is truncated, corrupted or inconsistent. Its `name` is `WrongStoreBackup`. */
 export class InvalidBackup extends Error {
   override readonly name: string = 'WrongStoreBackup';
   readonly code = 'quorum-wrong-backup';
 
   constructor(what: string, options?: { readonly cause?: unknown }) {
-    super(`This is no whole backup: ${what}. Take another one.`, options);
+    super(`The backup is incomplete or invalid: ${what}. Use another backup.`, options);
   }
 }
 
@@ -43,9 +45,9 @@ const FORMAT: PartsFormat = {
   wrong: (what, options) => new InvalidBackup(what, options),
 };
 
-const OTHER_STORES = 'its parts are of different stores';
+const OTHER_STORES = 'its parts belong to different clusters';
 
-/** A node's part of a backup, as of this call. */
+/** Returns this node's part of a backup, as of the time of the call. */
 export function backUp({ id, placement, rings, memory, settings, shelves }: QuorumState): AsyncIterable<Uint8Array> {
   const captured = Array.from(shelves, ([home, shelf]) => ({
     home: home === id ? null : home,
@@ -64,8 +66,19 @@ export function backUp({ id, placement, rings, memory, settings, shelves }: Quor
 }
 
 /**
- * Reads a backup to its end, in chunks of any size: the parts of several nodes, in any order. All keys are in memory then. Rejects with
- * `InvalidBackup`, and with the error of a chunk that can't be read.
+ * Reads and verifies a whole backup, and loads all of its keys into memory.
+ *
+ * @param chunks - The concatenated parts of the nodes, in any order and in chunks of any size. An error of this
+ * iterable is passed on.
+ * @throws {@link InvalidBackup} if the backup is truncated, corrupted or inconsistent.
+ * @example
+ * ```ts
+ * import { createReadStream } from 'node:fs';
+ * import { openStoreBackup } from '@dsys/quorum';
+ *
+ * const backup = await openStoreBackup(createReadStream('shop.backup'));
+ * console.log(backup.cluster, backup.keys);
+ * ```
  */
 export async function openStoreBackup(chunks: AsyncIterable<Uint8Array>): Promise<StoreBackup> {
   const heads: Extract<QuorumRecord, { type: 'identity' }>[] = [];
@@ -79,34 +92,34 @@ export async function openStoreBackup(chunks: AsyncIterable<Uint8Array>): Promis
       const known = records.get(record.key) ?? null;
       if (known !== null && known.type !== record.record.type) throw new InvalidBackup(OTHER_STORES);
       records.set(record.key, mergeRecords(known, record.record)!);
-    } else throw new InvalidBackup(`it has a record of kind ${record.type} at place ${place}`);
+    } else throw new InvalidBackup(`it has an unexpected ${record.type} record at position ${place}`);
   });
   const [head] = heads;
   const [ring] = rings;
-  if (head === undefined || ring === undefined) throw new InvalidBackup('it does not say whose keys these are');
+  if (head === undefined || ring === undefined) throw new InvalidBackup('it has no identity or ring record');
   const { cluster } = head.identity;
   if (heads.some(({ identity, mark }) => identity.cluster !== cluster || mark !== head.mark))
     throw new InvalidBackup(OTHER_STORES);
   if (rings.some(({ version }) => version !== ring.version))
-    throw new InvalidBackup('the nodes of the store have changed while it was taken');
+    throw new InvalidBackup('the membership changed while it was taken');
   let keys = 0;
   for (const record of records.values()) if (!isDeleted(record)) keys++;
   const from = heads.map(({ identity }) => identity.id).sort();
-  if (new Set(from).size < from.length) throw new InvalidBackup(`it has parts of one node twice: ${from.join()}`);
+  if (new Set(from).size < from.length) throw new InvalidBackup(`it has two parts from the same node: ${from.join()}`);
   return { cluster, nodes: ring.members.map(({ id }) => id), from, keys, records, mark: head.mark };
 }
 
 /**
- * The record in a new store, null for a deleted key. Its versions and stamps are such that no node gives out: the new store's nodes count their
- * writes from 1 again, and may be called like the old ones.
+ * Converts a record for a restored cluster, or returns null for a tombstone. Its dots and timestamps are rewritten to
+ * values that no node issues, because the new nodes count their writes from 1 again and may reuse the old IDs.
  */
 export function inNewStore(record: KeyRecord, id: NodeId): KeyRecord | null {
   if (isDeleted(record)) return null;
-  // The incarnations of nodes begin at 1, so no write of the new store has the stamp of an old one.
+  // Incarnations start at 1, so no new write can have the same timestamp as a restored one.
   if (record.type === 'register') return { ...record, stamp: { ...record.stamp, incarnation: 0 } };
   const siblings = record.siblings.filter(({ value }) => value !== null);
   const names = new Map<string, string>();
-  // The names have one length, so they keep the order of the old ones.
+  // The new actor IDs have equal length, so they sort in the same order as the old ones.
   for (const { by } of siblings)
     if (!names.has(by)) names.set(by, versionName(id, 0, { life: 0, losses: MAX_NAMES + names.size }));
   return {

@@ -1,7 +1,7 @@
 import { ByteWriter, outOfRange, writeString, wrongType } from '@dsys/codec';
 import { isPlain } from './record.js';
 
-/** Refuses an empty text, one that is too long, and half a surrogate pair. */
+/** Throws if the string is empty, is too long, or contains a lone surrogate. */
 export function checkText(option: string, text: string, maxBytes: number): void {
   if (typeof text !== 'string') throw wrongType(option, 'a string', text);
   if (text !== '' && text.length <= maxBytes && isPlain(text)) return;

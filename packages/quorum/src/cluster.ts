@@ -1,10 +1,10 @@
 /**
- * The ring says which nodes keep a key. All nodes must have the same one: two rings would send a write to some nodes and its
- * reads to others. Each frame carries the ring's mark, and a node refuses those of another ring. `ring-transition.ts` says how one ring
- * follows another.
+ * Cluster configuration and key placement by consistent hashing. All nodes must use the same ring, or a write and its reads could
+ * go to different replicas. Every frame carries the ring's hash (`mark`), and a node rejects frames for another ring.
+ * `ring-transition.ts` describes how one ring replaces another.
  *
- *     key ──► ring ──► n2 n5 n1 │ n4 n3
- *                      home: N  │ stand-ins, in this order
+ *     key ──► ring ──► n2 n5 n1            │ n4 n3
+ *                      preference list (N) │ fallback nodes, in order
  */
 import { type OptionNames, outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
@@ -24,30 +24,55 @@ import {
   spanOfCopies,
 } from './prefix-config.js';
 
-/** A node of the ring. */
+/** A member of the cluster. */
 export interface QuorumMember {
+  /** Unique node ID. */
   readonly id: NodeId;
-  /** Copies of a key go to different zones first. Give it to all nodes or to none. */
+  /**
+   * Failure domain, such as a rack. The replicas of a key are placed in different zones where possible. Set it on all
+   * members or on none.
+   *
+   * @defaultValue none
+   */
   readonly zone?: string;
-  /** The node's share of keys, relative to others. Default 1. */
+  /**
+   * Share of the keys, relative to the other members. Greater than 0 and at most 1,000,000.
+   *
+   * @defaultValue 1
+   */
   readonly weight?: number;
-  /** Where the transports of other nodes reach it, for transports that dial. Give it to all nodes when they change. */
+  /**
+   * Address at which peers connect to this node. With a transport that dials, such as TCP, set it on every member
+   * passed to `changeMembers`.
+   *
+   * @defaultValue none
+   */
   readonly address?: string;
-  /** Where clients reach it. They learn it from nodes that prove who they are. */
+  /**
+   * URL at which clients reach this node. Clients discover it from authenticated nodes.
+   *
+   * @defaultValue none
+   */
   readonly url?: string;
 }
 
-/** A cluster and the rules of its keys. Plain data, the same on all nodes. All but the nodes is fixed for good. */
+/** Cluster configuration. It must be the same on all nodes. Only the membership can change after bootstrap. */
 export interface QuorumCluster {
-  /** Tells this store from others between the same nodes. 1 to 64 bytes of UTF-8. */
+  /** Cluster name, 1 to 64 bytes of UTF-8. It distinguishes stores that run on the same nodes. */
   readonly cluster: string;
-  /** The nodes with which the store begins. */
+  /** The initial members. */
   readonly nodes: readonly QuorumMember[];
-  /** How many nodes keep each key, up to 32, unless its range says otherwise. Default 3, or all while there are fewer. */
+  /**
+   * Replication factor, at most 32. A prefix can override it. While the cluster has fewer nodes, every node is a
+   * replica.
+   *
+   * @defaultValue 3
+   */
   readonly n?: number;
   /**
-   * The rule of each range of keys, or its rule and its `n`, by the prefix that its keys have. The longest prefix alone counts. Default:
-   * `siblings` for all keys.
+   * Conflict policy, and optionally the replication factor, per key prefix. Only the longest matching prefix applies.
+   *
+   * @defaultValue `siblings` for all keys
    */
   readonly prefixes?: Readonly<Record<string, ConflictPolicy | PrefixConfig>>;
   /** @deprecated Use `prefixes`. */
@@ -60,6 +85,7 @@ export interface QuorumCluster {
   >;
 }
 
+/** All options of `QuorumCluster`. */
 export const CLUSTER_OPTION_NAMES: OptionNames<QuorumCluster> = {
   cluster: true,
   nodes: true,
@@ -75,38 +101,42 @@ export const resolveCluster = <Result>(
   use: (cluster: QuorumCluster) => Result,
 ): Result => withOptions(caller, given, CLUSTER_OPTION_NAMES, use);
 
-/** One of the rings that follow each other in a store. */
+/** One version of the ring. Each membership change creates the next version. */
 export interface RingPlan {
-  /** The first ring has 1. */
+  /** Version number, starting at 1. */
   readonly version: number;
-  /** The mark of the ring before, or 0. */
+  /** Hash of the previous ring, or 0 for the first ring. */
   readonly follows: bigint;
-  /** In the order of their ids. */
+  /** The members, sorted by ID. */
   readonly members: readonly QuorumMember[];
 }
 
-/** A cluster with its defaults, and one of its rings. */
+/** A validated cluster configuration together with one ring. */
 export interface Placement extends RingPlan {
   readonly cluster: string;
-  /** In the order of the ids. */
+  /** Member IDs, sorted. */
   readonly ids: readonly NodeId[];
-  /** Copies of a key whose range says nothing else, in a ring that has nodes enough. */
+  /** Default replication factor, before it is capped by the number of members. */
   readonly copies: number;
-  /** The fewest and the most copies of any key, in such a ring. */
+  /** Lowest and highest replication factor of any key, before that cap. */
   readonly leastCopies: number;
   readonly mostCopies: number;
   readonly hasZones: boolean;
-  /** The longest prefix first. */
+  /** Prefix configurations, longest prefix first. */
   readonly ranges: readonly PlacedRange[];
-  /** XXH64 of what is fixed for good: copies and ranges. */
+  /** XXH64 of the immutable settings: the replication factor and the prefixes. */
   readonly rules: bigint;
-  /** XXH64 of the ring, and of those before it. */
+  /** XXH64 of this ring, chained with the hashes of all earlier rings. */
   readonly mark: bigint;
 }
 
+/** Maximum weight of a member. */
 export const MAX_WEIGHT = 1_000_000;
 
-/** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
+/**
+ * Validates a cluster configuration and applies the defaults. Throws a `RangeError` or `TypeError` that names the
+ * option.
+ */
 export function checkCluster(of: QuorumCluster): Placement {
   const { cluster, nodes, prefixes = {} } = requireOptions(of);
   checkText('cluster', cluster, MAX_CLUSTER_BYTES);
@@ -118,7 +148,7 @@ export function checkCluster(of: QuorumCluster): Placement {
   return checkRing(placementOf({ cluster, copies, ranges: sorted, rules }, { version: 1, follows: 0n, members }));
 }
 
-/** The ring of a plan that came from a disk, or from another node. */
+/** Builds the placement for a ring that was read from storage or received from a peer. */
 export const placementOf = (
   { cluster, copies, ranges, rules }: Pick<Placement, 'cluster' | 'copies' | 'ranges' | 'rules'>,
   { version, follows, members }: RingPlan,
@@ -136,7 +166,10 @@ export const placementOf = (
   mark: markOf({ version, follows, members }),
 });
 
-/** The mark of a ring. The first nodes may be given other addresses at each start; from then on a new address is a change of nodes. */
+/**
+ * Hashes a ring. The first ring excludes addresses, so they may differ at each start. In later rings, changing an
+ * address is a membership change.
+ */
 export function markOf({ version, follows, members }: RingPlan): bigint {
   const shown = members.map(({ id, zone = null, weight = 1, address, url }) => [
     id,
@@ -147,31 +180,34 @@ export function markOf({ version, follows, members }: RingPlan): bigint {
   return xxh64(JSON.stringify([version, `${follows}`, shown]));
 }
 
-/** The part of a ring that disks and other nodes are told: the rest follows from it. */
+/** Extracts the part of a ring that is stored and sent to peers. The rest is derived from it. */
 export const planOf = ({ version, follows, members }: RingPlan): RingPlan => ({ version, follows, members });
 
-/** The ring of these nodes that follows this one. Throws `RangeError` or `TypeError` naming the option. */
+/**
+ * Returns the successor of `before` with the given members. Throws a `RangeError` or `TypeError` that names the option.
+ */
 export const ringAfter = (before: Placement, nodes: readonly QuorumMember[]): Placement =>
   checkRing(placementOf(before, { version: before.version + 1, follows: before.mark, members: checkMembers(nodes) }));
 
-/** The nodes in the order of their ids. */
+/** Validates the members and sorts them by ID. */
 function checkMembers(nodes: readonly QuorumMember[]): readonly QuorumMember[] {
   if (!Array.isArray(nodes)) throw wrongType('nodes', 'an array of { id }', nodes);
   if (nodes.length === 0 || nodes.length > MAX_NODES)
     throw outOfRange('nodes', `1 to ${MAX_NODES} nodes`, nodes.length);
   const members = Array.from(nodes, checkMember).sort((a, b) => (a.id < b.id ? -1 : 1));
   for (const [i, { id }] of members.entries())
-    if (id === members[i + 1]?.id) throw outOfRange('nodes', 'each node once', id);
+    if (id === members[i + 1]?.id) throw outOfRange('nodes', 'a list without duplicate IDs', id);
   const withZone = members.filter(({ zone }) => zone !== undefined).length;
-  if (withZone > 0 && withZone < members.length) throw outOfRange('nodes', 'all with a zone, or none', withZone);
+  if (withZone > 0 && withZone < members.length)
+    throw outOfRange('nodes', 'a list in which all nodes or no nodes have a zone', withZone);
   return members;
 }
 
-/** The latest homes of each ring. A request asks for that of its key a dozen times, and each time it would be hashed anew. */
+/** Cache of recent preference lists per ring. One request looks up its key about a dozen times. */
 const HOMES: WeakMap<Placement, Map<string, readonly NodeId[]>> = /* @__PURE__ */ new WeakMap();
 const MAX_HOMES = 4_096;
 
-/** The nodes that keep this key, the first of them first. */
+/** Returns the key's preference list: its N replicas, primary first. */
 export function homeOf(placement: Placement, key: string): readonly NodeId[] {
   let homes = HOMES.get(placement);
   if (homes === undefined) HOMES.set(placement, (homes = new Map()));
@@ -183,11 +219,11 @@ export function homeOf(placement: Placement, key: string): readonly NodeId[] {
   return home;
 }
 
-/** The nodes that may keep a copy for a home node that can't be reached. */
-export const standInsOf = (placement: Placement, key: string): readonly NodeId[] =>
+/** Returns the fallback nodes, which can hold hints for an unreachable replica. */
+export const fallbackNodesOf = (placement: Placement, key: string): readonly NodeId[] =>
   listOf(placement, key, placement.ids.length).slice(copiesOf(placement, key));
 
-/** The name on a node's disk. */
+/** Returns the identity that is written to a node's storage. */
 export const identityOf = ({ cluster }: Placement, id: NodeId, incarnation: number): Identity => ({
   cluster,
   group: 0,
@@ -200,7 +236,10 @@ function listOf(placement: Placement, key: string, n: number): readonly NodeId[]
   return owners.map(({ id }) => id);
 }
 
-/** The latest rings, by their marks. To place the points of one takes a millisecond, and a node is told of many that it never asks. */
+/**
+ * Cache of recent hash rings. Building one takes about a millisecond, so it is done on first use: a node receives many
+ * rings that it never queries.
+ */
 const RINGS: Map<bigint, Ring<QuorumMember>> = /* @__PURE__ */ new Map();
 const MAX_RINGS = 8;
 
@@ -213,7 +252,7 @@ function pointsOf({ mark, members }: Placement): Ring<QuorumMember> {
   return ring;
 }
 
-/** Refuses weights with which nodes can't share a ring. */
+/** Builds the hash ring, which throws if the weights are unusable. */
 function checkRing(placement: Placement): Placement {
   pointsOf(placement);
   return placement;

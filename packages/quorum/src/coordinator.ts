@@ -1,5 +1,5 @@
 /**
- * The part of a node that clients ask. It asks the replicas of the key, and answers once enough of them have.
+ * The coordinator. It forwards a client's request to the key's replicas, and responds once a quorum has replied.
  *
  *     siblings       get   read ──► R records, merged
  *                    put   update one replica ──► its record ──► store ──► W copies
@@ -8,13 +8,13 @@
  *     linearizable   get   read ──► a majority ──► store the newest, unless a majority has it ──► a majority
  *                    put   read ──► a majority ──► store, above the newest ──► a majority
  *
- * The last two lines are the register of Attiya, Bar-Noy and Dolev (1995), with many writers (Lynch and Shvartsman, 1997).
+ * `newest` is last-write-wins. `linearizable` is the ABD register (Attiya, Bar-Noy and Dolev, 1995) with multiple writers (Lynch and Shvartsman, 1997).
  */
 import type { NodeId } from '@dsys/transport';
-import { standInsOf } from './cluster.js';
+import { fallbackNodesOf } from './cluster.js';
 import { keep, latestOf } from './disk.js';
 import type { MessageBody } from './message.js';
-import { isMerging, ruleOf } from './prefix-config.js';
+import { isCrdt, ruleOf } from './prefix-config.js';
 import { isEnough } from './quorums.js';
 import {
   entriesOf,
@@ -33,15 +33,20 @@ import type { QuorumAnswer, QuorumInput } from './types.js';
 type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 type Input<Type extends QuorumInput['type']> = Extract<QuorumInput, { type: Type }>;
 
-/** A request before it is sent. It has all fields from the start: an object that grows costs ten times as much. */
+/**
+ * A request that has not been sent yet. It has all fields from the start, because adding properties later is ten times
+ * slower.
+ */
 type Draft = Request;
 
+/** Starts a read. */
 export function get(s: QuorumState, { ref, key, r }: Input<'get'>, now: number, out: Outputs): void {
   if (!isServing(s)) return answer({ ref }, { outcome: 'unavailable' }, out);
   const needed = isLinearizable(s, key) ? 0 : r;
   begin(s, { ...BLANK, ref, kind: 'get', key, needed, to: homeOf(s, key) }, now, out);
 }
 
+/** Starts a write or delete, according to the key's rule. */
 export function put(s: QuorumState, input: Input<'put'>, now: number, out: Outputs): void {
   const { ref, key, value, context, timeMs, w, standIns } = input;
   if (!isServing(s)) return answer({ ref }, { outcome: 'unavailable' }, out);
@@ -49,7 +54,7 @@ export function put(s: QuorumState, input: Input<'put'>, now: number, out: Outpu
   const draft: Draft = { ...BLANK, ref, kind: 'put', key, to, needed: w, standIns, value, context };
   switch (ruleOf(s.placement, key)) {
     case 'linearizable':
-      // A stand-in is in no majority of the home: it may never count here (Q3).
+      // Fallback nodes must never count here: a quorum that includes them need not overlap a majority of the replicas.
       begin(s, { ...draft, needed: 0, standIns: false }, now, out);
       return;
     case 'newest': {
@@ -59,13 +64,13 @@ export function put(s: QuorumState, input: Input<'put'>, now: number, out: Outpu
     case 'siblings':
       return update(s, draft, now, out);
     default:
-      // A change replaces what W replicas have of its part: the one that takes the change may lag behind. It could still have the
-      // count of a deleted counter, and an addition would bring that back.
+      // A CRDT update first reads W replicas, because the replica that applies it may be stale. It could still hold the
+      // count of a deleted counter, which an increment would resurrect.
       begin(s, draft, now, out);
   }
 }
 
-/** Offers a record to the node for which this one keeps it. */
+/** Sends a hint to its intended replica. */
 export function handOff(
   s: QuorumState,
   home: NodeId,
@@ -76,6 +81,7 @@ export function handOff(
   begin(s, { ...BLANK, kind: 'handOff', phase: 'storing', key, record, to: [home], needed: 1 }, now, out);
 }
 
+/** Handles a replica's response to `read` or `update`. */
 export function onFound(
   s: QuorumState,
   from: NodeId,
@@ -98,7 +104,7 @@ export function onFound(
   if (next.ref === null) maybeRepair(s, ticket.number, next, out);
 }
 
-/** Enough replicas have said what they have. */
+/** Continues a request whose read phase has reached its quorum. */
 function onEnoughRead(s: QuorumState, number: number, request: Request, now: number, out: Outputs): void {
   const { kind, key, heard } = request;
   const newest = newestOf(heard);
@@ -109,7 +115,7 @@ function onEnoughRead(s: QuorumState, number: number, request: Request, now: num
   }
   const holders = heard.filter(([, record]) => isSameRecord(record, newest)).map(([id]) => [id, null] as const);
   if (isLinearizable(s, key) && !isEnough(s, request, holders)) {
-    // The next reader could miss what this one has seen: a majority must have it first (Q4).
+    // Write back to a majority before responding. Otherwise a later read could return an older value.
     s.requests.delete(number);
     return store(s, { ...request, record: newest, heard: holders }, now, out);
   }
@@ -119,6 +125,7 @@ function onEnoughRead(s: QuorumState, number: number, request: Request, now: num
   maybeRepair(s, number, answered, out);
 }
 
+/** Handles a replica's acknowledgement of `store`. */
 export function onStored(
   s: QuorumState,
   from: NodeId,
@@ -131,18 +138,19 @@ export function onStored(
   const { kind, key, ref, record } = request;
   if (kind === 'handOff') {
     s.requests.delete(ticket.number);
-    // It may have grown meanwhile: then it is offered again.
+    // Delete the hint only if it has not changed since it was sent. Otherwise it is sent again.
     if (latestOf(s, from, key) === record) keep(s, { home: from, key, record: null });
     return;
   }
   if (newer !== null && ref !== null && kind === 'put' && ruleOf(s.placement, key) === 'newest') {
-    // A clock that runs ahead must not lock the key: the write takes a time above the one that it has met.
+    // A replica has a higher timestamp. Retry above it, so that a fast clock cannot block later writes.
     s.requests.delete(ticket.number);
     return storeStamped(s, request, newer + 1, now, out);
   }
-  goOnStoring(s, ticket.number, request, withHeard(request.heard, from, null), out);
+  continueStoring(s, ticket.number, request, withHeard(request.heard, from, null), out);
 }
 
+/** Handles a replica's rejection. An `update` that failed for lack of space moves on to the next replica. */
 export function onRefused(
   s: QuorumState,
   from: NodeId,
@@ -159,9 +167,9 @@ export function onRefused(
   update(s, { ...request, heard: withHeard(request.heard, from, null) }, now, out);
 }
 
-/** Asks the silent nodes again, and gives requests up that have waited for long enough. */
-export function onPatienceOver(s: QuorumState, now: number, out: Outputs): void {
-  // A request that is sent again goes to the end of the map, with a time to come.
+/** Handles expired requests: resends after the first half of the timeout, and fails the request after the second. */
+export function onRequestTimeouts(s: QuorumState, now: number, out: Outputs): void {
+  // The map is ordered by deadline. A resent request is reinserted at the end with a later one.
   for (const [number, request] of s.requests) {
     if (request.at > now) return;
     s.requests.delete(number);
@@ -174,14 +182,16 @@ function askAgain(s: QuorumState, number: number, request: Request, now: number,
   const { key, phase, to, heard, standIns } = request;
   const silent = to.filter((id) => !hasHeard(heard, id));
   for (const id of silent) s.versions.delete(id);
-  // Stand-ins have nothing to read. A change of a counter, a set or a map goes by the replicas that have answered, and others keep it.
+  // Fallback nodes have nothing to read. A sloppy CRDT update proceeds with the replicas that responded, and fallback
+  // nodes store the result.
   if (phase === 'reading' && standIns && heard.length > 0 && s.rings.step < BOTH)
     return onEnoughRead(s, number, request, now, out);
   const mayStandIn = phase === 'storing' && standIns && s.rings.step < BOTH;
-  const others = mayStandIn ? standInsOf(s.placement, key).slice(0, silent.length) : [];
-  const at = now + halfPatience(s);
+  const others = mayStandIn ? fallbackNodesOf(s.placement, key).slice(0, silent.length) : [];
+  const at = now + halfTimeout(s);
   s.requests.set(number, { ...request, to: [...to, ...others], at, isLate: true });
-  // A write that one replica may have taken is not given to another: both would stay. But others need not wait for that replica.
+  // Never resend an `update` to another replica: the first may have applied it, and both would survive as siblings.
+  // Mark the replica as unresponsive, so that other requests avoid it.
   if (phase === 'updating') for (const id of silent) s.silent.add(id);
   else out.push({ type: 'send', to: silent, message: messageOf(s, number, request) });
   for (const [i, id] of others.entries())
@@ -199,21 +209,25 @@ function giveUp(s: QuorumState, request: Request, out: Outputs): void {
   endRequest(request, out);
 }
 
-/** A write that has not begun is not made any more. */
+/** Fails a request. The outcome is `unavailable` if nothing can have been written, and `unknown` otherwise. */
 const endRequest = (request: Request, out: Outputs): void =>
   answer(request, { outcome: request.kind === 'get' || request.phase === 'reading' ? 'unavailable' : 'unknown' }, out);
 
-/** Nobody hears this node any more. Clients whose writes have not begun can ask another one, and must not wait: the node may be closed now. */
+/**
+ * Fails all requests when the node leaves. Peers ignore it from then on and it may be closed, so clients should retry
+ * elsewhere at once.
+ */
 export function endAll(s: QuorumState, out: Outputs): void {
   for (const request of s.requests.values()) endRequest(request, out);
   s.requests.clear();
 }
 
 /**
- * Requests go by other homes from now on. The answers that were heard are those of the old ones: a new home may have been asked before
- * it had anything. So each request begins its phase anew. A replica that has taken a write is waited for.
+ * Restarts the current phase of every request after the preference lists have changed. Earlier responses do not count,
+ * because a new replica may have responded before it had any data. A pending `update` is not restarted, because the
+ * replica may have applied it.
  */
-export function beginAnew(s: QuorumState, now: number, out: Outputs): void {
+export function restartRequests(s: QuorumState, now: number, out: Outputs): void {
   for (const [number, request] of [...s.requests]) {
     if (request.phase === 'updating') continue;
     s.requests.delete(number);
@@ -224,9 +238,10 @@ export function beginAnew(s: QuorumState, now: number, out: Outputs): void {
   }
 }
 
-/** Has one replica take the write: this node itself if it is one, else the first that was not silent lately. */
+/** Sends the write to one replica, which assigns its dot. Prefers this node, then the first responsive replica. */
 function update(s: QuorumState, draft: Draft, now: number, out: Outputs): void {
-  // A node that gets a key back may lack writes of its own: with a new one it would say that it has seen them, and they were replaced.
+  // Use the old preference list. A node that regains a key may be missing its own earlier writes, and a new dot would
+  // mark them as seen and overwritten.
   const [filled] = homesOf(s, draft.key);
   const home = filled!.filter((id) => !hasHeard(draft.heard, id));
   const writer = home.find((id) => id === s.id) ?? home.find((id) => !s.silent.has(id)) ?? home[0];
@@ -235,20 +250,20 @@ function update(s: QuorumState, draft: Draft, now: number, out: Outputs): void {
 }
 
 function storeStamped(s: QuorumState, draft: Draft, count: number, now: number, out: Outputs): void {
-  // Each phase has a number of its own, so no two writes have one stamp.
+  // Every phase has a unique number, so no two writes have the same timestamp.
   const { incarnation } = s.settings;
   const stamp: Timestamp = { count, id: s.id, incarnation, boot: s.boot, number: s.lastNumber + 1 };
   const record: KeyRecord = { type: 'register', stamp, value: draft.value };
   store(s, { ...draft, record, heard: [] }, now, out);
 }
 
-/** Has the key's home keep the record. The nodes in `heard` have it already. */
+/** Replicates the record to the key's preference list, skipping the nodes in `heard`, which already have it. */
 function store(s: QuorumState, draft: Draft, now: number, out: Outputs): void {
   const number = begin(s, { ...draft, phase: 'storing', to: homeOf(s, draft.key) }, now, out);
-  if (draft.heard.length > 0) goOnStoring(s, number, s.requests.get(number)!, draft.heard, out);
+  if (draft.heard.length > 0) continueStoring(s, number, s.requests.get(number)!, draft.heard, out);
 }
 
-function goOnStoring(s: QuorumState, number: number, request: Request, heard: Heard, out: Outputs): void {
+function continueStoring(s: QuorumState, number: number, request: Request, heard: Heard, out: Outputs): void {
   const { kind, ref, key, to, record } = request;
   const isDone = ref !== null && isEnough(s, request, heard);
   if (isDone) answer(request, kind === 'get' ? found(s, key, record) : { outcome: 'stored' }, out);
@@ -256,7 +271,7 @@ function goOnStoring(s: QuorumState, number: number, request: Request, heard: He
   else s.requests.set(number, { ...request, heard, ref: isDone ? null : ref });
 }
 
-/** Sends the newest versions to the replicas that lack them, once all have answered. */
+/** Read repair: once all replicas have responded, sends the merged record to the stale ones. */
 function maybeRepair(s: QuorumState, number: number, request: Request, out: Outputs): void {
   if (request.heard.length < request.to.length) return;
   s.requests.delete(number);
@@ -277,7 +292,7 @@ function repair(s: QuorumState, { key, heard }: Request, out: Outputs): void {
 
 function begin(s: QuorumState, draft: Draft, now: number, out: Outputs): number {
   const number = ++s.lastNumber;
-  const request: Request = { ...draft, at: now + halfPatience(s), isLate: false };
+  const request: Request = { ...draft, at: now + halfTimeout(s), isLate: false };
   s.requests.set(number, request);
   const to = draft.heard.length === 0 ? draft.to : draft.to.filter((id) => !hasHeard(draft.heard, id));
   if (to.length > 0) out.push({ type: 'send', to, message: messageOf(s, number, request) });
@@ -328,23 +343,28 @@ function answer(
 
 const found = ({ placement }: QuorumState, key: string, record: KeyRecord | null): QuorumAnswer => ({
   outcome: 'found',
-  values: isMerging(ruleOf(placement, key)) ? entriesOf(record) : valuesOf(record),
+  values: isCrdt(ruleOf(placement, key)) ? entriesOf(record) : valuesOf(record),
   seen: record?.type === 'versions' ? record.seen : [],
 });
 
-/** The request that waits for this answer of this node. Tickets of earlier starts and of other disks are nobody's. */
+/**
+ * Returns the request that awaits this response from this node. Ignores request IDs from an earlier boot or
+ * incarnation.
+ */
 function requestOf(s: QuorumState, from: NodeId, { incarnation, boot, number }: RequestId): Request | null {
   if (boot !== s.boot || incarnation !== s.settings.incarnation) return null;
   const request = s.requests.get(number);
   return request?.to.includes(from) ? request : null;
 }
 
+/** Returns the request ID for a request number. */
 export const ticketOf = ({ settings, boot }: QuorumState, number: number): RequestId => ({
   incarnation: settings.incarnation,
   boot,
   number,
 });
 
+/** Returns the last request ID that this node issued. */
 export const lastTicketOf = (s: QuorumState): RequestId => ticketOf(s, s.lastNumber);
 
 const newestOf = (heard: Heard): KeyRecord | null => {
@@ -355,7 +375,7 @@ const newestOf = (heard: Heard): KeyRecord | null => {
 
 const hasHeard = (heard: Heard, id: NodeId): boolean => heard.some(([from]) => from === id);
 
-/** A node that was asked again may answer twice: its last word counts. */
+/** Records a response. A node can respond twice after a resend, and the later response counts. */
 const withHeard = (heard: Heard, id: NodeId, record: KeyRecord | null): Heard =>
   hasHeard(heard, id) ? heard.map((each) => (each[0] === id ? [id, record] : each)) : [...heard, [id, record]];
 
@@ -365,4 +385,4 @@ const homeOf = (s: QuorumState, key: string): readonly NodeId[] => joined(homesO
 
 const isLinearizable = (s: QuorumState, key: string): boolean => ruleOf(s.placement, key) === 'linearizable';
 
-const halfPatience = ({ settings }: QuorumState): number => Math.ceil(settings.requestTimeoutMs / 2);
+const halfTimeout = ({ settings }: QuorumState): number => Math.ceil(settings.requestTimeoutMs / 2);

@@ -1,38 +1,38 @@
 /**
- * A node of the store. Its parts are in files of their own:
+ * The deterministic state machine of one node. It dispatches inputs to these modules:
  *
- *     coordinator.ts   asks the replicas of a key for a client
- *     replica.ts       keeps records
- *     tombstone-gc.ts    forgets deleted keys
- *     anti-entropy.ts     finds what two replicas have not in common
- *     refill.ts        restores the keys of a lost disk from peers
- *     disk.ts          knows what is on disk, and on its way there
- *     membership-change.ts      goes from ring to ring, when nodes come and go
- *     rebalance.ts        gives new homes their records
+ *     coordinator.ts         runs quorum reads and writes for clients
+ *     replica.ts             stores records
+ *     tombstone-gc.ts        garbage-collects tombstones
+ *     anti-entropy.ts        synchronizes replicas and delivers hints
+ *     refill.ts              restores the keys of a lost disk from peers
+ *     disk.ts                tracks durable and pending writes, and compacts the log
+ *     membership-change.ts   moves from one ring to the next
+ *     rebalance.ts           transfers records to new replicas
  *
- * A node that is a replica of a key asks itself with the same messages as others; only that these need no network.
+ * A coordinator that is also a replica sends itself the same messages as its peers. They are delivered within the same step.
  */
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { maybeCompare, maybeHandOff, onKeys, onSums, onWant } from './anti-entropy.js';
-import { get, onFound, onPatienceOver, onRefused, onStored, put } from './coordinator.js';
+import { maybeHandOff, maybeStartAntiEntropy, onKeys, onSums, onWant } from './anti-entropy.js';
+import { get, onFound, onRefused, onRequestTimeouts, onStored, put } from './coordinator.js';
 import { onPersisted, onWriteRefused, persistChanges } from './disk.js';
 import { fingerprintState } from './fingerprint.js';
-import { hearVersion, toVersion } from './format-version.js';
+import { recordPeerVersion, toVersion } from './format-version.js';
 import {
   changeNodes,
   dropAgain,
   isChanging,
+  maybeAdvance,
   maybeAsk,
   maybeForgetPeers,
-  maybeGoOn,
   onRing,
   onRingsKept,
   tell,
 } from './membership-change.js';
 import type { MessageBody, QuorumMessage } from './message.js';
-import { goOnMoving, onLacks, onMove, onOffer } from './rebalance.js';
+import { continueTransfers, onLacks, onMove, onOffer } from './rebalance.js';
 import { advanceRefill, isRefilling, onPeerHashes, onRefillPersisted } from './refill.js';
 import { hintCountOf, isOfRule, isUpdated, onRead, onStore, onUpdate } from './replica.js';
 import { isHeard, isHomeAt, isServing, placeOf } from './ring-transition.js';
@@ -40,7 +40,7 @@ import { cloneState, type Outputs, type QuorumState } from './state.js';
 import { isBehindFence, maybeCollect, onCollect, onCollected } from './tombstone-gc.js';
 import type { QuorumTypes } from './types.js';
 
-/** See the top of `core.ts`. Made by the protocol's `recover`. */
+/** The state machine of one node. The protocol's `recover` creates it. */
 export class QuorumCore implements CoreOf<QuorumTypes> {
   private readonly s: QuorumState;
 
@@ -53,8 +53,8 @@ export class QuorumCore implements CoreOf<QuorumTypes> {
     const out: Outputs = [];
     take(s, input, now, out);
     advanceRefill(s, now, out);
-    const outside = hearOneself(s, out, now);
-    maybeGoOn(s);
+    const outside = deliverToSelf(s, out, now);
+    maybeAdvance(s);
     const persists: Outputs = [];
     persistChanges(s, persists);
     return toVersion(s, persists.length === 0 ? outside : [...outside, ...(persists as Output<QuorumTypes>[])]);
@@ -77,7 +77,7 @@ export class QuorumCore implements CoreOf<QuorumTypes> {
     return at === NEVER ? null : at;
   }
 
-  /** All of it, to be looked at: by monitors, and by whoever draws it. */
+  /** Read-only view of the state, for monitors and visualizations. */
   get state(): Readonly<QuorumState> {
     return this.s;
   }
@@ -110,29 +110,32 @@ function take(s: QuorumState, input: Input<QuorumTypes>, now: number, out: Outpu
         s.writeAgainAt = null;
         dropAgain(s);
       }
-      onPatienceOver(s, now, out);
+      onRequestTimeouts(s, now, out);
       maybeHandOff(s, now, out);
       maybeCollect(s, now, out);
-      goOnMoving(s, now, out);
+      continueTransfers(s, now, out);
       maybeAsk(s, now, out);
       maybeForgetPeers(s, now, out);
-      return maybeCompare(s, now, out);
+      return maybeStartAntiEntropy(s, now, out);
     case 'persisted':
       onPersisted(s, input.id, input.position, out);
       onRefillPersisted(s, now);
       onRingsKept(s, input.id, now, out);
-      return goOnMoving(s, now, out);
+      return continueTransfers(s, now, out);
     case 'refused':
       return onWriteRefused(s, input.id, now, out);
-    default: // There is no log, so there is nothing to propose to it.
+    default: // The store has no replicated log, so it ignores proposals.
       return;
   }
 }
 
-/** Takes a message of another node, unless that goes by another ring, or is further away than a step. */
+/**
+ * Handles a peer's message. If the peer uses another ring or is more than one step away, responds with this node's
+ * rings instead.
+ */
 function hear(s: QuorumState, from: NodeId, message: QuorumMessage, now: number, out: Outputs): void {
   s.silent.delete(from);
-  hearVersion(s, from, message);
+  recordPeerVersion(s, from, message);
   if (message.type === 'ring') return onRing(s, from, message, out);
   if (isServing(s) && isHeard(s, from, message.at)) return receive(s, from, message, message.at.stage, now, out);
   tell(s, [from], out);
@@ -143,7 +146,7 @@ function receive(s: QuorumState, from: NodeId, message: MessageBody, stage: numb
     case 'read':
       return onRead(s, from, message, out);
     case 'update':
-      // It is sent once, with its ticket.
+      // An `update` is sent only once, so its request ID also identifies when it was sent.
       if (message.over !== null && from !== s.id && isBehindFence(s, from, message.ticket)) return;
       return isHomeAt(s, stage, s.id, message.key) &&
         isUpdated(s, message.key) &&
@@ -187,11 +190,11 @@ function receive(s: QuorumState, from: NodeId, message: MessageBody, stage: numb
   }
 }
 
-/** Takes out what this node has said to itself, and lets it hear that in the same step. All else says where the node stands. */
-function hearOneself(s: QuorumState, said: Outputs, now: number): Output<QuorumTypes>[] {
+/** Delivers the messages that this node sent to itself, and adds the ring position to all other messages. */
+function deliverToSelf(s: QuorumState, said: Outputs, now: number): Output<QuorumTypes>[] {
   const outside: Output<QuorumTypes>[] = [];
   const at = placeOf(s.rings);
-  // Hearing a message may make the node say more: `said` grows meanwhile.
+  // Delivering a message can append more outputs to `said` during this loop.
   for (const output of said) {
     if (output.type !== 'send') {
       outside.push(output);
@@ -207,7 +210,7 @@ function hearOneself(s: QuorumState, said: Outputs, now: number): Output<QuorumT
   return outside;
 }
 
-/** Says with each message where this node stands. */
+/** Adds this node's ring position and format version to each outgoing message. */
 export function from(s: QuorumState, outputs: Outputs): Output<QuorumTypes>[] {
   const at = placeOf(s.rings);
   return toVersion(

@@ -1,16 +1,16 @@
 /**
- * Values that merge by themselves. Such a key has an *entry* for each part of its value, and each entry is a sibling of `version-vector.ts`:
+ * CRDTs built on dotted version vectors. A CRDT key has one *entry* per part of its value, and each entry is stored as a sibling:
  *
- *     counter   an entry for each replica: all that it has counted
+ *     counter   an entry for each replica: the sum of its increments
  *     set       an entry for each element
- *     map       an entry for each field, with its time
+ *     map       an entry for each field, with its timestamp
  *
- * A change replaces the entries of its own part that its replica has seen, and no others. So two replicas can be merged like any
- * siblings, and an element that one side has removed and the other has added anew is there (Bieniusa et al., 2012).
+ * An update replaces only those entries of its own part that the replica has seen. Records therefore merge like any siblings, and an
+ * addition wins over a concurrent removal (an observed-remove set; Bieniusa et al., 2012).
  *
  *     n1: milk(n1:1)            n2: milk(n1:1)
- *     n1 removes milk           n2 adds milk anew: milk(n2:1)
- *     together: n1:1 is seen and gone, milk(n2:1) stays
+ *     n1 removes milk           n2 adds milk again: milk(n2:1)
+ *     merged: n1:1 was seen and removed, milk(n2:1) survives
  */
 import {
   ByteReader,
@@ -35,23 +35,28 @@ import { compareDots, countOf, joinSeen, type Versions } from './version-vector.
 /** A field of a map. */
 export interface Field {
   readonly name: string;
-  /** Among concurrent values of one field the latest counts. */
+  /** Timestamp. Of concurrent values of a field, the latest wins. */
   readonly timeMs: number;
   readonly value: Uint8Array;
 }
 
-/** The first byte of a change says what becomes of the part; its entry follows, or for a field that is removed the name alone. */
+/** The first byte of an update is its operation. The entry follows, or only the name when a field is removed. */
 const [REMOVE, PUT] = [0, 1];
 
+/** Encodes an update that adds or replaces an entry. */
 export const putting = (entry: Uint8Array): Uint8Array => joinBytes([Uint8Array.of(PUT), entry]);
+/** Encodes an update that removes an element or field. */
 export const removing = (part: Uint8Array): Uint8Array => joinBytes([Uint8Array.of(REMOVE), part]);
-/** Whether a change leaves no more entries than there were. */
+/** Whether the update is a removal or a delete, and so cannot increase the number of entries. */
 export const isRemoval = (change: Uint8Array | null): boolean => change === null || change[0] === REMOVE;
 
-/** How far one replica counts, up and down: the sum of all is still exact. */
+/** Maximum magnitude of one replica's count, so that the sum over all replicas remains a safe integer. */
 const MOST_COUNTED = 2 ** 44;
 
-/** The versions after a change. Null removes all parts. Gives null for a change that there can't be. */
+/**
+ * Applies an update and returns the new record. A null update removes all entries. Returns null if the update is
+ * invalid or overflows a counter.
+ */
 export function withChange(
   of: Versions | null,
   rule: Rule,
@@ -78,7 +83,7 @@ export function withChange(
   return { ...after, siblings: isRemoval(change) ? others : [...others, { ...dot, value: entry }].sort(compareDots) };
 }
 
-/** The bytes that tell one part from others: the element itself, or the name of a field. */
+/** Returns the bytes that identify an entry: the element itself, or the name of a field. */
 function partOf(rule: Rule, entry: Uint8Array): Uint8Array | null {
   if (rule === 'set') return entry;
   const end = decoded(entry, (reader) => {
@@ -94,7 +99,7 @@ const encoded = (write: (writer: ByteWriter) => void): Uint8Array => {
   return writer.finish();
 };
 
-/** Null for bytes that another kind of value has left, or nobody. */
+/** Decodes an entry, or returns null if it is malformed or belongs to another CRDT type. */
 function decoded<T>(bytes: Uint8Array, read: Read<T>): T | null {
   try {
     return read(new ByteReader(bytes), 'entry');
@@ -104,10 +109,13 @@ function decoded<T>(bytes: Uint8Array, read: Read<T>): T | null {
   }
 }
 
+/** Encodes a counter entry. */
 export const amountEntry = (amount: number): Uint8Array => encoded((writer) => writeF64(writer, amount));
 
+/** Encodes the name of a map field. */
 export const fieldName = (name: string): Uint8Array => encoded((writer) => writeString(writer, name, MAX_KEY_BYTES));
 
+/** Encodes a map entry. */
 export const fieldEntry = ({ name, timeMs, value }: Field): Uint8Array =>
   encoded((writer) => {
     writeString(writer, name, MAX_KEY_BYTES);
@@ -115,7 +123,7 @@ export const fieldEntry = ({ name, timeMs, value }: Field): Uint8Array =>
     writeBytes(writer, value, MAX_VALUE_BYTES);
   });
 
-/** The sum of what all replicas have counted. */
+/** Returns the value of a counter: the sum over all replicas. */
 export function countIn(entries: readonly Uint8Array[]): number {
   let sum = 0;
   for (const entry of entries) {
@@ -125,14 +133,14 @@ export function countIn(entries: readonly Uint8Array[]): number {
   return sum;
 }
 
-/** The elements of a set. One that was added on two sides of a partition has two entries. */
+/** Returns the distinct elements of a set. An element that was added concurrently has several entries. */
 export function elementsIn(entries: readonly Uint8Array[]): Uint8Array[] {
   const elements: Uint8Array[] = [];
   for (const entry of entries) if (!elements.some((other) => isSameValue(other, entry))) elements.push(entry);
   return elements;
 }
 
-/** The value of each field. Entries come in the order of their dots, and of two with one time the later counts. */
+/** Returns the value of each map field. Entries are sorted by dot, and the later one wins a timestamp tie. */
 export function fieldsIn(entries: readonly Uint8Array[]): Map<string, Uint8Array> {
   const latest = new Map<string, Field>();
   for (const entry of entries) {

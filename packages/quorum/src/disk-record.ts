@@ -1,4 +1,4 @@
-/** The records of a node's disk. `recover` plays them in order: a later one takes the place of an earlier one. */
+/** The records of a node's log. Recovery replays them in order, and later records supersede earlier ones. */
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { RingPlan } from './cluster.js';
@@ -6,42 +6,46 @@ import type { Fence } from './message.js';
 import type { KeyRecord } from './record.js';
 import type { Rings } from './ring-transition.js';
 
-/** How far a node can trust its disk. Replaced as a whole, never changed. */
+/** A replica's history of data loss, from which its actor ID is derived. Immutable. */
 export interface ReplicaHistory {
-  /** The start of the disk in which the node took its name in versions, and how often it found that name used already. */
+  /** The boot number at which the node chose its actor ID. */
   readonly life: number;
+  /** How often the node changed its actor ID because it found the ID already in use. */
   readonly losses: number;
-  /** The node has forgotten writes once: it doesn't count in linearizable ranges any more. */
+  /**
+   * Whether the node has ever lost stored writes. If so, it no longer counts toward quorums for `linearizable` keys.
+   */
   readonly hasForgotten: boolean;
 }
 
-/** The traces of deleted keys that the node has forgotten. Replaced as a whole, never changed. */
+/** The state that remains after tombstones have been garbage-collected. Immutable. */
 export interface GcState {
-  /** No write that the node takes has a count up to this one: it may have given it out for a forgotten key. */
+  /** New dots must have a higher count than this, because lower counts may have been used for a collected key. */
   readonly floor: number;
-  /** The same for the stamps of linearizable writes. */
+  /** New `linearizable` writes must have a higher timestamp count than this. */
   readonly stampFloor: number;
-  /** In the order of their ids. */
+  /** Fences against old messages, sorted by node ID. */
   readonly fences: readonly Fence[];
 }
 
-/** One record on a node's disk, and the version of its bytes. Default: 1. */
+/** One record of a node's log. `version` is its format version, 1 by default. */
 export type QuorumRecord = { readonly version?: number } & (
   | {
-      /** Says whose disk it is. It can't go on with another `mark`, which stands for copies and ranges. */
+      /** Identifies the owner of the log. `mark` is the hash of `n` and `prefixes`, which must match on restart. */
       readonly type: 'identity';
       readonly identity: Identity;
       readonly mark: bigint;
       readonly memory: ReplicaHistory;
     }
-  /** The record of a key: the node's own, or one that it keeps for `home`. */
+  /** Stores the record of a key: the node's own copy if `home` is null, or else a hint for that replica. */
   | { readonly type: 'keep'; readonly home: NodeId | null; readonly key: string; readonly record: KeyRecord }
-  /** `home` has the record that was kept for it. */
+  /** Removes a hint that was delivered to `home`. */
   | { readonly type: 'drop'; readonly home: NodeId; readonly key: string }
-  /** The node has forgotten a deleted key of its own. */
+  /** Removes the node's own copy of a key. */
   | { readonly type: 'forget'; readonly key: string }
   | { readonly type: 'collected'; readonly collected: GcState }
   | { readonly type: 'rings'; readonly rings: Rings<RingPlan> }
 );
 
+/** The state of a node that has never collected a tombstone. */
 export const NOTHING_COLLECTED: GcState = { floor: 0, stampFloor: 0, fences: [] };

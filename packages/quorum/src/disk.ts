@@ -1,18 +1,18 @@
 /**
- * Keeps track of what is on disk, and on its way there. A reply that says that a record is kept waits until it is durable.
+ * Tracks durable and pending writes. An acknowledgement is held back until the record is durable.
  *
- * The log is written anew bit by bit: each write carries a few of the live records along, and once all of them stand behind a
- * mark, the log is freed up to there. So no write waits for a long one.
+ * Log compaction is incremental. Each write also rewrites a few live records, and once all of them lie after the
+ * compaction point, the log is freed up to that point. No write has to wait for a long compaction.
  */
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import { identityOf, planOf } from './cluster.js';
 import { NOTHING_COLLECTED, type QuorumRecord } from './disk-record.js';
 import { count } from './merkle-tree.js';
-import { besideBytesOf, isDeleted, type KeyRecord, mostRecordBytes, valueBytesOf } from './record.js';
+import { isDeleted, type KeyRecord, metadataBytesOf, mostRecordBytes, valueBytesOf } from './record.js';
 import type { Change, Outputs, Pending, QuorumState, Reply } from './state.js';
 
-/** The record that the node goes by: perhaps it is not on disk yet. */
+/** Returns the latest record of a key, which may not be durable yet. */
 export function latestOf(s: QuorumState, home: NodeId, key: string): KeyRecord | null {
   const pending = pendingOf(s, home, key);
   return pending === undefined ? durableOf(s, home, key) : pending.record;
@@ -26,17 +26,17 @@ function setPending(s: QuorumState, { home, key, record }: Change, id: number): 
   pending.set(key, { id, record });
 }
 
-/** The record on disk: all that others may hear of. */
+/** Returns the durable record of a key. Only durable records may be sent to peers. */
 export const durableOf = (s: QuorumState, home: NodeId, key: string): KeyRecord | null =>
   s.shelves.get(home)?.get(key) ?? null;
 
-/** Has the disk hold this, by the write that ends the step. */
+/** Queues a change for the write at the end of this step. */
 export function keep(s: QuorumState, change: Change): void {
   s.changes.push(change);
   setPending(s, change, s.lastId + 1);
 }
 
-/** Sends the reply, once all that the node knows of this key is durable. */
+/** Sends the reply once the latest record of the key is durable. */
 export function replyWhenDurable(
   s: QuorumState,
   of: Pick<Change, 'home' | 'key'>,
@@ -48,15 +48,15 @@ export function replyWhenDurable(
   else s.replies.push({ to: reply.to, message: reply.message, of, id: pending.id });
 }
 
-/** Sends a message once all that this step has the disk hold is durable. */
+/** Sends a message once the current tombstone collection state is durable. */
 export function sendWhenKept(s: QuorumState, to: NodeId, message: Reply['message'], out: Outputs): void {
   if (s.collected === s.collectedAsked) out.push({ type: 'send', to: [to], message });
   else s.replies.push({ id: s.lastId + 1, of: null, to, message });
 }
 
 /**
- * Asks for what the disk was not yet asked to hold. A step can change many keys, and a log takes only so much at once: then there are
- * several writes.
+ * Emits `persist` outputs for all queued changes. They are split into several writes if they exceed the log's append
+ * limit.
  */
 export function persistChanges(s: QuorumState, out: Outputs): void {
   if (s.changes.length === 0) persist(s, [], out);
@@ -67,7 +67,7 @@ export function persistChanges(s: QuorumState, out: Outputs): void {
 function persistBatches(s: QuorumState, out: Outputs): void {
   const batches = batchesOf(s);
   s.changes = [];
-  // `keep` has numbered all changes as if they went into the first write.
+  // `keep` assigned every change to the first write, so renumber those of later batches.
   const first = s.lastId + 1;
   for (const [i, changes] of batches.entries())
     if (i > 0) for (const change of changes) setPending(s, change, first + i);
@@ -78,7 +78,7 @@ function persistBatches(s: QuorumState, out: Outputs): void {
   for (const changes of batches) persist(s, changes, out);
 }
 
-/** The changes of this step that no later one has replaced, in parts that a log takes. */
+/** Splits this step's changes into batches that fit one append, skipping superseded changes. */
 function batchesOf(s: QuorumState): Change[][] {
   const batches: Change[][] = [];
   let room = 0;
@@ -102,7 +102,7 @@ function persist(s: QuorumState, changes: readonly Change[], out: Outputs): void
   if (changes.length === 0 && !(isMemoryNew && s.writeAgainAt === null)) return;
   const resumeAt = s.memoryAsked === null ? s.resumeAt : null;
   const writes = changes.map((change) => recordOf(s, change));
-  const compactTo = changes.length > 0 || s.isTidying ? carryAlong(s, changes, writes) : null;
+  const compactTo = changes.length > 0 || s.isTidying ? advanceCompaction(s, changes, writes) : null;
   const essential = writes.length === 0 && compactTo === null;
   if (isMemoryNew && compactTo === null) s.loggedBytes += memoryBytesOf(s);
   if (isMemoryNew || compactTo !== null) {
@@ -120,13 +120,13 @@ function persist(s: QuorumState, changes: readonly Change[], out: Outputs): void
   s.memoryAsked = memory;
   s.collectedAsked = s.collected;
   s.ringsAsked = s.ringsWanted;
-  // Keys that the disk has refused to drop are in none of these writes: they wait for their time.
+  // Key removals that the disk rejected are not part of this write, so their retry timer must stay set.
   if (!s.areDropsRefused) s.writeAgainAt = null;
   const upTo = resumeAt ?? compactTo;
   out.push({ type: 'persist', id, writes, essential, ...(upTo !== null && { compactTo: upTo }) });
 }
 
-/** All writes up to `id` are durable. */
+/** Handles the notification that all writes up to `id` are durable. */
 export function onPersisted(s: QuorumState, id: number, position: Position, out: Outputs): void {
   s.position = position;
   const kept = s.inFlight.findIndex((each) => each.id > id);
@@ -141,7 +141,7 @@ export function onPersisted(s: QuorumState, id: number, position: Position, out:
   s.replies = s.replies.filter((each) => each.id > id);
 }
 
-/** The disk was full for this write and all behind it. Nobody has heard of them, and they are forgotten. */
+/** Handles a full disk: discards this write and all later ones. This is safe because none of them was acknowledged. */
 export function onWriteRefused(s: QuorumState, id: number, now: number, out: Outputs): void {
   s.areDropsRefused ||= s.inFlight.some(
     (each) => each.id >= id && each.changes.some(({ home, record }) => home === s.id && record === null),
@@ -154,7 +154,7 @@ export function onWriteRefused(s: QuorumState, id: number, now: number, out: Out
     if (awaited >= id)
       out.push({ type: 'send', to: [to], message: { type: 'refused', ticket: message.ticket, reason: 'full' } });
   s.replies = s.replies.filter((each) => each.id < id);
-  // The writes may have carried the memory, or records that a pass relies on.
+  // The discarded writes may have included metadata, or records that the compaction relies on.
   s.memoryAsked = null;
   s.ringsAsked = null;
   s.writeAgainAt = now + s.settings.requestTimeoutMs;
@@ -162,7 +162,7 @@ export function onWriteRefused(s: QuorumState, id: number, now: number, out: Out
   s.loggedBytes = mostLogged(s) + 1;
 }
 
-/** Takes a durable change over into the shelves and the tree. */
+/** Applies a durable change to the record maps and the Merkle tree. */
 export function shelve(s: QuorumState, { home, key, record }: Change): void {
   let shelf = s.shelves.get(home);
   if (shelf === undefined) s.shelves.set(home, (shelf = new Map()));
@@ -180,14 +180,17 @@ export function shelve(s: QuorumState, { home, key, record }: Change): void {
   s.liveBytes += bytesOf(key, record);
 }
 
-/** Counts all records anew: another ring says with which nodes this one shares them. */
-export function countAnew(s: QuorumState): void {
+/** Rebuilds the Merkle tree after a ring change, which alters the peers that share each key. */
+export function rebuildTree(s: QuorumState): void {
   s.tree.clear();
   for (const [key, record] of s.shelves.get(s.id)!) count(s.tree, { placement: s.placement, self: s.id }, key, record);
 }
 
-/** Adds live records to these writes. Gives the position up to which the log is of no use then, or null. */
-function carryAlong(s: QuorumState, changes: readonly Change[], writes: QuorumRecord[]): Position | null {
+/**
+ * Advances compaction by appending live records to `writes`. When it finishes, returns the position up to which the log
+ * can be freed; otherwise null.
+ */
+function advanceCompaction(s: QuorumState, changes: readonly Change[], writes: QuorumRecord[]): Position | null {
   const bytes = changes.reduce((sum, change) => sum + changeBytes(change), 0);
   s.loggedBytes += bytes;
   if (s.pass === null) {
@@ -201,7 +204,7 @@ function carryAlong(s: QuorumState, changes: readonly Change[], writes: QuorumRe
   const most = 2 * bytes + Math.min(s.settings.compactAfterBytes / 64, largestRecord(s));
   for (let carried = 0; next < places.length; next++) {
     const [home, key] = places[next]!;
-    // A change that is written behind this write may still be refused: it is not carried along before.
+    // A change in a later batch may still be rejected, so copy the durable record instead.
     const pending = pendingOf(s, home, key);
     const isBehind = pending !== undefined && pending.id > s.lastId + 1;
     const record = isBehind ? durableOf(s, home, key) : latestOf(s, home, key);
@@ -218,11 +221,11 @@ function carryAlong(s: QuorumState, changes: readonly Change[], writes: QuorumRe
 
 const mostLogged = ({ liveBytes, settings }: QuorumState): number => 2 * liveBytes + settings.compactAfterBytes;
 
-/** At least the bytes of a record in the log, but for keys that are not plain text. */
+/** Estimates a record's size in the log. This is an upper bound unless the key has non-ASCII characters. */
 const bytesOf = (key: string, record: KeyRecord): number =>
-  64 + key.length + valueBytesOf(record) + besideBytesOf(record);
+  64 + key.length + valueBytesOf(record) + metadataBytesOf(record);
 
-/** About the bytes of the records that say by what the node goes. With many nodes they are larger than those of most keys. */
+/** Estimates the size of the metadata records. In a large cluster they exceed most key records. */
 function memoryBytesOf({ ringsWanted: { now, next }, collected }: QuorumState): number {
   let sum = 128 + 32 * collected.fences.length;
   for (const { id, zone = '', address = '', url = '' } of [...now.members, ...(next?.members ?? [])])
@@ -232,7 +235,7 @@ function memoryBytesOf({ ringsWanted: { now, next }, collected }: QuorumState): 
 
 const changeBytes = ({ key, record }: Change): number => (record === null ? 64 + key.length : bytesOf(key, record));
 
-/** A log takes four of them at once: the driver sees to it. */
+/** Maximum size of a record. `QuorumNode` checks that four of them fit in one append. */
 const largestRecord = ({ settings, placement }: QuorumState): number =>
   mostRecordBytes(placement.mostCopies, settings.maxValueBytes);
 

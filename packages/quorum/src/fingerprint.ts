@@ -1,7 +1,7 @@
 /**
- * All of a node that can affect what it will do, as text. Times are relative to now, writes are numbered back from the last, nodes
- * come by their new names. Left out is what follows from the records, and the sizes and positions that decide when the log is
- * written anew, and not what it says.
+ * Serializes all state that can affect a node's behavior, for model checking. Times are relative to `now`, write IDs
+ * are relative to the last write, and node IDs are renamed. Derived state is omitted, as are the sizes and positions
+ * that only affect when the log is compacted.
  */
 import type { Rename } from '@dsys/core';
 import { shownCollected, shownRecord, shownRings, shownSaid } from './codec/fingerprints.js';
@@ -10,6 +10,7 @@ import type { Task } from './rebalance.js';
 import type { Change, QuorumState, Request } from './state.js';
 import { renamed } from './version-vector.js';
 
+/** Returns the fingerprint of a node's state. */
 export function fingerprintState(s: QuorumState, now: number, rename: Rename = (id) => id): string {
   const { random, memory, memoryAsked, shelves, inFlight, replies, requests, silent } = s;
   const shownChange = ({ home, key, record }: Change) =>
@@ -24,7 +25,7 @@ export function fingerprintState(s: QuorumState, now: number, rename: Rename = (
     inFlight.map(({ id, changes }) => `${id - s.lastId}:${changes.map(shownChange).join()}`).join('\n'),
     replies
       .map(({ id, to, message }) => {
-        // Where it is sent is said when it is sent.
+        // The ring position is overwritten when the reply is sent.
         const said = Object.assign({}, message, { at: undefined }) as MessageBody;
         const shown = said.type === 'found' ? shownRecord(said.record, rename) : shownSaid(said, rename);
         return `${id - s.lastId} ${rename(to)} ${JSON.stringify(message.ticket)} ${shown}`;

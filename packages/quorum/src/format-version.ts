@@ -1,13 +1,13 @@
 /**
- * The version of the bytes that a node speaks and writes. Each message says which version its sender reads, and a newer one is spoken once
- * all nodes read it:
+ * Format version negotiation for rolling upgrades. Each message carries the highest version that its sender reads, and a node switches
+ * to a newer version once all nodes read it:
  *
  *     n1, next release   ── version 1, reads 2 ──►   n3, this release: reads 1
  *     n1, next release   ── version 2 ──────────►    n3, started as the next release: reads 2
  *
- * Until then each node can be started as the older release again, since its disk has nothing that this one can't read. A node that lets a
- * request wait may have come back as the older release: all speak version 1 again, until its answer says what it reads. Nodes tell each
- * other of their rings in version 1 for good. All else that arrives unreadable is lost, as any message may be.
+ * Until then, any node can be rolled back, because its log has only old records. A peer that fails to respond may have been rolled
+ * back, so the node reverts to version 1 until that peer reports its version again. `ring` messages always use version 1. Any other
+ * message that cannot be decoded is dropped, which the protocol tolerates like any message loss.
  */
 import type { Output } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -16,11 +16,11 @@ import { nodesOf } from './ring-transition.js';
 import type { QuorumState } from './state.js';
 import type { QuorumTypes } from './types.js';
 
-/** The version that every release reads. A message or record that names none is of this one. */
+/** The format version that every release reads, and the default for messages and records. */
 export const FIRST_VERSION = 1;
 
-/** A node has said what it reads. */
-export function hearVersion(
+/** Records the highest version that a peer reads. */
+export function recordPeerVersion(
   { highestVersion, versions }: QuorumState,
   from: NodeId,
   { reads = FIRST_VERSION }: QuorumMessage,
@@ -28,19 +28,22 @@ export function hearVersion(
   if (highestVersion > FIRST_VERSION) versions.set(from, reads);
 }
 
-/** The highest version that all nodes read, as far as this one knows. */
-export function spokenVersion({ id, rings, highestVersion, versions }: QuorumState): number {
+/** Returns the highest version that all nodes are known to read. */
+export function negotiatedVersion({ id, rings, highestVersion, versions }: QuorumState): number {
   let spoken = highestVersion;
   for (const other of nodesOf(rings))
     if (other !== id && !rings.lost.includes(other)) spoken = Math.min(spoken, versions.get(other) ?? FIRST_VERSION);
   return spoken;
 }
 
-/** Puts the messages and records of a step into the version that is spoken. Software of the first version has nothing to say. */
+/**
+ * Tags a step's messages and records with the negotiated version. A release that has only version 1 leaves them
+ * unchanged.
+ */
 export function toVersion(s: QuorumState, outputs: Output<QuorumTypes>[]): Output<QuorumTypes>[] {
   const { highestVersion: reads } = s;
   if (reads === FIRST_VERSION) return outputs;
-  const version = spokenVersion(s);
+  const version = negotiatedVersion(s);
   return outputs.map((output) => {
     if (output.type === 'persist')
       return { ...output, writes: output.writes.map((record) => ({ ...record, version })) };

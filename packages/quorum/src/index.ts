@@ -1,6 +1,7 @@
 /**
- * A replicated key-value store that stays available: versions that show concurrent writes, and linearizable keys where you ask for
- * them.
+ * A leaderless, Dynamo-style key-value store with tunable consistency. This entry point has the protocol without I/O,
+ * its types, and tools for backups, storage inspection and staleness estimates. To run a node, use `QuorumNode` from
+ * `@dsys/quorum/driver`.
  *
  * @module
  */

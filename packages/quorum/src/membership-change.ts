@@ -1,4 +1,4 @@
-/** Takes a node from ring to ring, step by step: `ring-transition.ts` has the steps. */
+/** Drives a node through a membership change. `ring-transition.ts` defines the steps. */
 import type { NodeId } from '@dsys/transport';
 import {
   homeOf,
@@ -10,8 +10,8 @@ import {
   type RingPlan,
   ringAfter,
 } from './cluster.js';
-import { beginAnew, endAll } from './coordinator.js';
-import { countAnew, durableOf, keep } from './disk.js';
+import { endAll, restartRequests } from './coordinator.js';
+import { durableOf, keep, rebuildTree } from './disk.js';
 import type { MessageBody } from './message.js';
 import { beginMoving } from './rebalance.js';
 import {
@@ -35,24 +35,25 @@ import type { QuorumInput } from './types.js';
 
 type ChangeNodes = Extract<QuorumInput, { type: 'changeNodes' }>;
 type RingMessage = Extract<MessageBody, { type: 'ring' }>;
-/** The rings as a node tells others of them. */
+/** The membership state that a node reports to its peers. */
 type Told = Omit<PlacedRings, 'step' | 'standing'>;
 
-/** An operator asks for other nodes. */
+/** Handles an operator's request for a membership change. */
 export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): void {
   const { ref, nodes, lost, instead } = asked;
   const rings = s.ringsWanted;
   const answer = (outcome: 'unavailable' | 'changed' | 'other-change') =>
     void out.push({ type: 'answer', ref, answer: { outcome } });
-  // The disk may be about to hold that the node has left, or waits again.
+  // A pending write may be about to record that the node has left, or is waiting to join again.
   if (!isServing(s) || rings.standing !== 'member') return answer('unavailable');
   const next = ringAfter(rings.now, nodes);
   const choice = 1 + Math.max(rings.choice, s.choiceHeard);
   const gone = lost.filter((id) => nodesOf(rings).includes(id));
-  // A node that was given up stays so while the ring has it: keys whose homes are all gone wait on other nodes (`leaveBehind`).
+  // A node stays lost while it is in the ring, because other nodes hold the keys whose replicas are all lost (see
+  // `leaveBehind`).
   const goneBefore = rings.lost.filter((id) => rings.now.ids.includes(id));
   if (rings.next === null) {
-    // The nodes of the first ring may have been started with other addresses than this one: only a new ring gives them all the same.
+    // Initial members may have been started with different addresses. Only a new ring gives all of them the same ones.
     const isToldToAll = rings.now.version > 1 || nodes.every(({ address, url }) => (address ?? url) === undefined);
     if (isToldToAll && markOf({ ...next, members: rings.now.members }) === next.mark) return answer('changed');
     const allGone = union(goneBefore, gone);
@@ -61,35 +62,35 @@ export function changeNodes(s: QuorumState, asked: ChangeNodes, out: Outputs): v
   } else if (rings.next.mark === next.mark)
     want(s, { ...rings, lost: union(rings.lost, gone), choice: instead ? choice : rings.choice });
   else if (instead && rings.step === KNOWN) {
-    // The operator may take back that a node is gone, by naming it in the ring that they choose.
+    // The operator can revoke a `lost` declaration by including the node in the chosen ring.
     const stillGone = goneBefore.filter((id) => !next.ids.includes(id));
     want(s, { ...rings, next, choice, lost: union(stillGone, gone) });
   } else if (mayFollow(rings, next, gone)) {
-    // Another node may already have said that the change before is done, or that one needs a node which is gone for good. It ends without
-    // such nodes, and this one follows.
+    // The previous change may already be reported as done elsewhere, or may be blocked by a lost node. Let it finish
+    // without the lost nodes, and queue this change.
     want(s, { ...rings, lost: union(rings.lost, gone) });
     return void s.nextChanges.push(asked);
   } else return answer('other-change');
   s.changing.set(ref, next.mark);
 }
 
-/** Whether the change that is under way can end without the nodes that are `gone`, and the ring `after` follow it. */
+/** Whether the change in progress can finish without the nodes in `gone`, and be followed by the ring `after`. */
 function mayFollow({ now, next, step, lost }: PlacedRings, after: Placement, gone: readonly NodeId[]): boolean {
   const leaving = now.ids.filter((id) => !next!.ids.includes(id));
-  // A node that has left can't come back: the second change would wait for it for ever.
+  // A node that has left cannot return, so the second change would wait for it forever.
   if (leaving.some((id) => after.ids.includes(id))) return false;
   if (step === NEW) return true;
   return !mayLoseLastCopy(now, next!, union(lost, gone)) && gone.some((id) => next!.ids.includes(id));
 }
 
-/** A node that leaves would take the last copy of a key with it, where all new homes of that key are gone. */
+/** Whether a leaving node could hold the last copy of a key, because all new replicas of that key are lost. */
 function mayLoseLastCopy(now: Placement, next: Placement, lost: readonly NodeId[]): boolean {
   const isLeaving = (id: NodeId) => !next.ids.includes(id) && !lost.includes(id);
   const leastHomes = Math.min(next.leastCopies, next.ids.length);
   return now.ids.some(isLeaving) && next.ids.filter((id) => lost.includes(id)).length >= leastHomes;
 }
 
-/** Another node tells where it stands. */
+/** Handles a peer's report of its rings. */
 export function onRing(
   s: QuorumState,
   from: NodeId,
@@ -102,31 +103,34 @@ export function onRing(
   const isSame = theirs.now.mark === mine.now.mark;
   const isNextTaken = at.stage % STEPS.length >= BOTH;
   const isTaken = !isSame || isNextTaken;
-  // A node that left, or is yet to join, may tell of a ring that others have long replaced.
+  // A node that has left or has not joined yet may report an obsolete ring.
   const isOfTheirs = (isNextTaken ? nodesOf({ ...mine, ...theirs }) : theirs.now.ids).includes(from);
-  // One node may not have heard of a choice that all others know. A node that is to join by the one and not by the other would go back
-  // and forth between them, as fast as its disk can write.
+  // One peer may have missed a choice that all others know. A node that is in only one of the two rings would otherwise
+  // flip between them as fast as its disk can write.
   const isGivenUp = isSame && theirs.next !== null && !isNextTaken && theirs.choice < s.choiceHeard;
   if (isSame && theirs.next !== null) s.choiceHeard = Math.max(s.choiceHeard, theirs.choice);
   if (mine.standing === 'new') {
-    // This node may know a newer ring than the other one, if it lost only a part of its log.
+    // This node may know a newer ring than the peer, if it lost only part of its log.
     if (isOfTheirs && !isGivenUp && (theirs.next ?? theirs.now).version >= mine.now.version) believe(s, theirs, at);
-    // The nodes of that ring can tell where the store went from there.
+    // The members of that ring can report its successors.
     else if (theirs.now.version > mine.now.version) want(s, firstRings(theirs.now, 'new'));
   } else if (theirs.lost.includes(s.id) && theirs.now.version >= mine.now.version) {
     if (mine.standing === 'member') leave(s);
   } else if (mine.next !== null && [theirs.now.mark, theirs.next?.mark].includes(mine.next.mark)) {
-    // The other node may have ended the change already: this one must know the lost nodes before it drops old copies.
+    // The peer may have finished the change already. This node must learn of the lost nodes before it drops old copies.
     const choice = isSame ? Math.max(mine.choice, theirs.choice) : mine.choice;
     want(s, { ...mine, lost: union(mine.lost, theirs.lost), choice });
-    // A node that only knows of the ring may since have taken another one, by a choice of which this one has not heard.
+    // A peer that is only at `known` may since have switched to another ring, by a choice that this node has not
+    // received.
     if (isTaken || theirs.choice === s.ringsWanted.choice)
       s.stages.set(from, Math.max(at.stage, s.stages.get(from) ?? 0));
-    // Others count the steps that it took before it lost its disk, and may be too far ahead to hear it.
+    // Peers count the steps that this node took before it lost its disk, and may be too far ahead to accept its
+    // messages.
     if (at.stage > stageOf(mine) + 1 && mine.standing === 'member' && hasLostDisk(s))
       believe(s, isSame ? { ...theirs, lost: s.ringsWanted.lost } : theirs, at);
   } else if (isSame && theirs.next !== null) {
-    // Two rings are to follow. Once all nodes knew one of them, the other one can't be taken any more.
+    // There are two candidates for the next ring. Once all nodes have known one of them, the other can no longer be
+    // chosen.
     const isChosen = mine.step === KNOWN && (isTaken || theirs.choice > mine.choice);
     if (mine.next !== null && !isChosen) report(s, mine.next, theirs.next, out);
     else if (!nodesOf({ ...mine, ...theirs }).includes(s.id)) waitAgain(s, theirs);
@@ -141,7 +145,7 @@ export function onRing(
   if (asks || at.stage < stageOf(s.rings)) tell(s, [from], out);
 }
 
-/** Asks those for whom this node waits where they are, and tells them where it is. */
+/** Periodically sends this node's rings to the peers that it waits for, and requests theirs. */
 export function maybeAsk(s: QuorumState, now: number, out: Outputs): void {
   if (now < s.askAt) return;
   s.askAt = askAgainAt(s, now);
@@ -151,22 +155,28 @@ export function maybeAsk(s: QuorumState, now: number, out: Outputs): void {
   tell(s, others, out, true);
 }
 
-/** A change may go on at any moment. A node that is to join may wait for days, and hears of the change that lets it in. */
+/**
+ * Members poll often, because a change can advance at any moment. A joining node may wait for days, and is notified
+ * when it is added.
+ */
 const askAgainAt = ({ settings, rings }: QuorumState, now: number): number =>
   now + Math.ceil(settings.requestTimeoutMs / (rings.standing === 'new' ? 1 : 8));
 
-/** Nodes that have left are peers for a while longer: they may have to hear that all is done. */
+/**
+ * Removes departed nodes from the transport after a delay, during which they can still learn that the change has
+ * finished.
+ */
 export function maybeForgetPeers(s: QuorumState, now: number, out: Outputs): void {
   if (s.forgetPeersAt === null || now < s.forgetPeersAt) return;
   s.forgetPeersAt = null;
   if (s.rings.standing === 'member') reach(s, out);
 }
 
-/** Whether this node may have to wait for others. */
+/** Whether this node is in a membership change or is waiting to join. */
 export const isChanging = ({ rings }: QuorumState): boolean =>
   (rings.step !== REST && rings.standing === 'member') || rings.standing === 'new';
 
-/** Tells these nodes where this one stands. */
+/** Sends this node's rings to the given nodes. */
 export function tell(s: QuorumState, to: readonly NodeId[], out: Outputs, asks = false): void {
   const { now, next, choice, lost } = s.rings;
   const others = to.filter((id) => id !== s.id);
@@ -174,7 +184,7 @@ export function tell(s: QuorumState, to: readonly NodeId[], out: Outputs, asks =
   if (others.length > 0) out.push({ type: 'send', to: others, message });
 }
 
-/** The disk may have the rings that it was asked to hold: then the node goes by them from now on. */
+/** Puts the submitted rings into effect if the write `id` has made them durable. */
 export function onRingsKept(s: QuorumState, id: number, now: number, out: Outputs): void {
   const { rings: before, ringsAsked: after } = s;
   if (after === null || after === before || id < s.ringsAskedBy) return;
@@ -191,8 +201,11 @@ export function onRingsKept(s: QuorumState, id: number, now: number, out: Output
   tell(s, union(nodesOf(before), nodesOf(after)), out);
 }
 
-/** Takes the next step, once all others are as far. Where one is further, it has seen to that. */
-export function maybeGoOn(s: QuorumState): void {
+/**
+ * Advances to the next step once all peers have reached this one. A peer that is already ahead has verified that
+ * condition.
+ */
+export function maybeAdvance(s: QuorumState): void {
   const { rings } = s;
   const { now, next, step, lost } = rings;
   if (next === null || s.ringsWanted !== rings || rings.standing !== 'member' || s.moving !== null) return;
@@ -201,15 +214,16 @@ export function maybeGoOn(s: QuorumState): void {
   const isLed = stages.some((each) => each > stage);
   if (!isLed && (stages.some((each) => each < stage) || onlyFollows(s))) return;
   if (step < NEW) return want(s, { ...rings, step: step + 1 });
-  // A node in neither ring was to join until its own operator gave that up: it never was in the store, and can join later.
+  // A node in neither ring was joining until that change was cancelled. It was never a member, and can join later.
   const before = now.ids.includes(s.id) ? 'left' : 'new';
   const standing = next.ids.includes(s.id) ? 'member' : before;
   want(s, { now: next, next: null, step: REST, choice: 0, lost, standing });
 }
 
 /**
- * Two steps are taken first by others. Until a ring is taken, operators may choose another one, of which a node that is yet to join may not
- * hear. And an operator stops a node once that has left: all others must know before that it is as far as they.
+ * Whether this node must let others take the next step first. A joining node follows at `known`, because an operator
+ * may still choose another ring without its knowledge. A leaving node follows at `new`, because it is stopped once it
+ * has left, and all others must know by then that it reached that step.
  */
 function onlyFollows({ id, rings: { now, next, step, lost } }: QuorumState): boolean {
   const leaders = step === KNOWN ? now.ids : step === NEW ? next!.ids : [id];
@@ -221,7 +235,7 @@ const awaited = ({ id, rings }: QuorumState): readonly NodeId[] =>
 
 const stageIn = ({ stages }: QuorumState, id: NodeId): number => stages.get(id) ?? 0;
 
-/** Has the disk hold these rings, by the write that ends the step. */
+/** Requests that the write at the end of this step persist these rings. */
 function want(s: QuorumState, rings: PlacedRings): void {
   const { next, lost, choice, step, standing } = s.ringsWanted;
   if (rings.next?.mark !== next?.mark || rings.choice !== choice) s.conflicts.clear();
@@ -243,8 +257,8 @@ function enter(s: QuorumState, before: PlacedRings, now: number, out: Outputs): 
   s.placement = placement;
   s.collection = null;
   s.askAt = askAgainAt(s, now);
-  if (isOther) countAnew(s);
-  if (isOther || (step >= BOTH && before.step < BOTH)) beginAnew(s, now, out);
+  if (isOther) rebuildTree(s);
+  if (isOther || (step >= BOTH && before.step < BOTH)) restartRequests(s, now, out);
   if (step === KNOWN || wasNew) reach(s, out);
   if (wasNew) s.moving = null;
   if (step === MOVING) beginMoving(s);
@@ -260,8 +274,9 @@ function enter(s: QuorumState, before: PlacedRings, now: number, out: Outputs): 
 }
 
 /**
- * Drops the records of which the node is no home any more: all homes have them. Where the node had only now heard of its ring, it keeps
- * them for one of these instead. A record whose homes are all gone for good stays: the change that leaves these out gives it to others.
+ * Drops the records that this node no longer replicates, because their replicas have them. If the node has only just
+ * learned of the ring, it converts them to hints instead. A record whose replicas are all lost is kept until the change
+ * that removes those nodes transfers it.
  */
 export function leaveBehind(s: QuorumState, areTheyMissed = false): void {
   const strays = [...s.shelves.get(s.id)!.keys()].filter((key) => {
@@ -273,7 +288,7 @@ export function leaveBehind(s: QuorumState, areTheyMissed = false): void {
   forget(s, strays);
 }
 
-/** Drops them once more, where the disk was full. */
+/** Retries dropping old copies after the disk was full. */
 export function dropAgain(s: QuorumState): void {
   if (!s.areDropsRefused || s.rings.step !== REST) return;
   s.areDropsRefused = false;
@@ -281,20 +296,20 @@ export function dropAgain(s: QuorumState): void {
 }
 
 /**
- * A node that has just begun takes the word of others for the ring that there is. It waits where that has no place for it yet; but if it
- * was a node of the ring with which it began, it has left.
+ * Adopts the rings that a peer reports. If this node is not in them, it keeps waiting, unless it was in its own
+ * starting ring, in which case it has left.
  */
 function believe(s: QuorumState, theirs: Told, { stage }: RingPosition): void {
   const step = stage % STEPS.length;
-  // It may have taken writes before it was told, and has yet to give these away.
+  // Repeat `moving`, because the node may have accepted writes that it must still transfer.
   if (nodesOf({ ...s.rings, ...theirs }).includes(s.id) && !theirs.lost.includes(s.id))
     want(s, { ...theirs, step: step === MOVED ? MOVING : step, standing: 'member' });
   else if (s.rings.now.ids.includes(s.id)) leave(s);
 }
 
 /**
- * Nobody goes on so far without a node, unless that has left. Only one that lost its disk may have believed in a ring that was old
- * already, and has nothing that could be too old for a newer one.
+ * Handles a peer with a newer ring. Peers only get that far without this node if it has left. The exception is a node
+ * that lost its disk: it may have adopted an obsolete ring, and has no data that is too old for the newer one.
  */
 function catchUp(s: QuorumState, theirs: Told, at: RingPosition): void {
   if (!s.rings.now.ids.includes(s.id)) waitAgain(s, theirs);
@@ -306,14 +321,17 @@ function catchUp(s: QuorumState, theirs: Told, at: RingPosition): void {
 export const hasLostDisk = ({ settings, memory }: QuorumState): boolean =>
   settings.incarnation > 1 || memory.hasForgotten;
 
-/** A node that has left waits for no ring. Where others have gone on since it gave away its keys, it drops these. */
+/**
+ * Marks this node as left. If it had reached `new` and is not in the next ring, it adopts that ring and so drops its
+ * keys.
+ */
 function leave(s: QuorumState): void {
   const { now, next, step } = s.ringsWanted;
   const isReplaced = step === NEW && !next!.ids.includes(s.id);
   want(s, { ...s.ringsWanted, now: isReplaced ? next! : now, next: null, step: REST, choice: 0, standing: 'left' });
 }
 
-/** A node was to join, and the others have given that up. */
+/** Returns a joining node to waiting after its change was cancelled. */
 function waitAgain(s: QuorumState, { now }: Told): void {
   if (s.ringsWanted.standing !== 'left') want(s, firstRings(now, 'new'));
 }
@@ -327,7 +345,7 @@ function report(s: QuorumState, mine: Placement, theirs: Placement, out: Outputs
   });
 }
 
-/** Has the transport reach all nodes, where these have addresses. */
+/** Passes the addresses of all members of both rings to the transport, if there are any. */
 export function reach({ rings: { now, next } }: QuorumState, out: Outputs): void {
   const all = new Map<NodeId, QuorumMember>(now.members.map((member) => [member.id, member]));
   for (const member of next?.members ?? [])
@@ -338,7 +356,7 @@ export function reach({ rings: { now, next } }: QuorumState, out: Outputs): void
 }
 
 function toldIn({ placement, rings }: QuorumState, { now, next, choice, lost }: RingMessage): Told {
-  // To place the points of a ring takes a while, and most messages tell of the same two.
+  // Reuse known placements, because building one is slow and most messages report the same two rings.
   const known = [rings.now, rings.next];
   const ringOf = (plan: RingPlan): Placement => {
     const mark = markOf(plan);

@@ -1,10 +1,10 @@
 /**
- * Two replicas with a million keys find the few that differ by comparing sums (Merkle trees, Dynamo §4.7).
+ * A two-level Merkle tree, with which two replicas find the few keys that differ among millions (Dynamo §4.7).
  *
  *     256 branches ── 256 leaves each ── the keys with that hash
  *
- * A leaf's sum is that of the digests of its records, modulo 2^48. Sums are kept up to date by adding and subtracting, and for
- * each peer apart: only keys that the peer has too may count.
+ * A leaf's hash is the sum of its records' digests modulo 2^48, so it can be updated incrementally. Each peer has separate hashes,
+ * which cover only the keys that both nodes replicate.
  */
 import { xxh32, xxh64Lanes } from '@dsys/hash';
 import type { NodeId } from '@dsys/transport';
@@ -13,16 +13,17 @@ import type { TreeNodeHash } from './message.js';
 import type { KeyRecord } from './record.js';
 import type { Dot } from './version-vector.js';
 
-/** The leaves that have keys, by their places. */
+/** The non-empty leaves, by index. */
 export type Tree = Map<number, Leaf>;
 
-/** One leaf. The few peers that share its keys are found sooner in a list than in a map. */
+/** One leaf. `sums` is a list because it has only a few peers, for which a list is faster than a map. */
 export interface Leaf {
-  /** Its keys, with the digests that are in the sums. */
+  /** The leaf's keys, with the digests that the sums include. */
   readonly keys: Map<string, number>;
   readonly sums: { readonly peer: NodeId; sum: number }[];
 }
 
+/** Returns a deep copy of a tree. */
 export const cloneTree = (tree: Tree): Tree =>
   new Map(
     Array.from(tree, ([place, { keys, sums }]) => [
@@ -31,25 +32,25 @@ export const cloneTree = (tree: Tree): Tree =>
     ]),
   );
 
-/** Branches of the tree, and leaves of a branch. */
+/** Number of branches in the tree, and of leaves in a branch. */
 export const FAN_OUT = 256;
 
 const MODULUS = 2 ** 48;
 
-/** Keys that crowd one range of the ring are spread over all leaves: this seed is not the ring's. */
+/** Differs from the ring's seed, so that keys from one range of the ring spread over all leaves. */
 const SEED = 1;
 
 const leafOf = (key: string): number => xxh32(key, SEED) >>> 16;
 
 const lanes = /* @__PURE__ */ new Uint32Array(2);
 
-/** 48 bits that differ where the versions do. Values need not be looked at: a version has one value. */
+/** Returns a 48-bit digest of a record's versions. Values are not hashed, because a version determines its value. */
 export function digestOf(key: string, record: KeyRecord): number {
   xxh64Lanes(`${key}\n${versionsAsText(record)}`, lanes);
   return lanes[0]! + (lanes[1]! & 0xffff) * 2 ** 32;
 }
 
-/** Counts a record of this node in, and out the one whose place it takes. Null: there is none any more. */
+/** Updates the tree for a key whose record was replaced, or removed if `record` is null. */
 export function count(
   tree: Tree,
   { placement, self }: { readonly placement: Placement; readonly self: NodeId },
@@ -57,7 +58,7 @@ export function count(
   record: KeyRecord | null,
 ): void {
   const home = homeOf(placement, key);
-  // While nodes change, a node has keys of which it is no home yet, or no home any more.
+  // During a membership change, a node can hold keys for which it is not yet, or no longer, a replica.
   if (!home.includes(self)) return;
   const place = leafOf(key);
   let leaf = tree.get(place);
@@ -76,7 +77,7 @@ export function count(
   }
 }
 
-/** The sums of all branches that have one. */
+/** Returns the nonzero hashes of all branches. */
 export function branchSums(tree: Tree, peer: NodeId): TreeNodeHash[] {
   const all = new Map<number, number>();
   for (const [place, leaf] of tree) {
@@ -86,7 +87,7 @@ export function branchSums(tree: Tree, peer: NodeId): TreeNodeHash[] {
   return placed((place) => all.get(place) ?? 0);
 }
 
-/** The sums of the leaves of one branch. */
+/** Returns the nonzero hashes of the leaves of one branch. */
 export const leafSums = (tree: Tree, peer: NodeId, branch: number): TreeNodeHash[] =>
   placed((place) => sumOf(tree.get(branch * FAN_OUT + place), peer));
 
@@ -95,7 +96,7 @@ export const leafSum = (tree: Tree, peer: NodeId, leaf: number): number => sumOf
 
 const sumOf = (leaf: Leaf | undefined, peer: NodeId): number => leaf?.sums.find((each) => each.peer === peer)?.sum ?? 0;
 
-/** The places at which two replicas have different sums. Both lists are in the order of their places. */
+/** Returns the indexes at which two hash lists differ. Both lists must be sorted by index. */
 export function differing(a: readonly TreeNodeHash[], b: readonly TreeNodeHash[]): number[] {
   const places: number[] = [];
   for (let i = 0, j = 0; i < a.length || j < b.length; ) {
@@ -116,7 +117,7 @@ function placed(sumAt: (place: number) => number): TreeNodeHash[] {
   return sums;
 }
 
-/** The keys of a leaf that the peer should have too, in their order. */
+/** Returns the sorted keys of a leaf for which the peer is also a replica. */
 export const keysIn = (tree: Tree, placement: Placement, peer: NodeId, leaf: number): string[] =>
   [...(tree.get(leaf)?.keys.keys() ?? [])].filter((key) => homeOf(placement, key).includes(peer)).sort();
 

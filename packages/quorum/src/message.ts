@@ -1,4 +1,4 @@
-/** The messages between nodes. A coordinator asks replicas; two replicas compare what they keep. */
+/** Messages between nodes: quorum requests, anti-entropy, tombstone collection and membership changes. */
 import type { NodeId } from '@dsys/transport';
 import type { RingPlan } from './cluster.js';
 import type { KeyRecord, RequestId } from './record.js';
@@ -7,72 +7,85 @@ import type { Dot } from './version-vector.js';
 
 /** A key and the digest of its versions. */
 export interface KeyDigest {
+  /** The key. */
   readonly key: string;
-  /** 48 bits. */
+  /** A 48-bit digest. */
   readonly digest: number;
 }
 
-/** The sum of one branch or leaf, by its place `0..255`. Where there is none, it is 0. */
+/** The hash of one branch or leaf of a Merkle tree. An omitted hash is 0. */
 export interface TreeNodeHash {
+  /** Index of the branch or leaf, from 0 to 255. */
   readonly place: number;
-  /** 48 bits. */
+  /** A 48-bit hash. */
   readonly sum: number;
 }
 
-/** The steps in which all nodes agree to forget deleted keys. */
+/** The four phases in which all nodes agree to garbage-collect tombstones. */
 export type CollectStep = 'have' | 'stop' | 'fence' | 'drop';
 
-/** Records that `id` has sent up to this ticket are refused. */
+/** A barrier against delayed messages that could resurrect a deleted value. */
 export interface Fence {
+  /** The sender to which the fence applies. */
   readonly id: NodeId;
+  /** Records that the sender sent up to this request ID are rejected. */
   readonly upTo: RequestId;
 }
 
-/** One message between two nodes, with the ring and the step of its sender. */
+/** A message between two nodes, with the sender's ring position. */
 export type QuorumMessage = MessageBody & {
   readonly at: RingPosition;
-  /** The version of its bytes, and the highest one that its sender reads. Default: 1. */
+  /** Format version of the message. `reads` is the highest version that the sender reads. Both default to 1. */
   readonly version?: number;
   readonly reads?: number;
 };
 
-/** The content of a message. */
+/** The body of a message. `ticket` is the request ID, which the response repeats. */
 export type MessageBody =
-  /** Asks for the record of a key. */
+  /** Requests the record of a key. */
   | { readonly type: 'read'; readonly ticket: RequestId; readonly key: string }
-  /** Asks one replica to take a write, and to give it a dot. */
+  /** Requests that one replica apply a write and assign its dot. */
   | {
       readonly type: 'update';
       readonly ticket: RequestId;
       readonly key: string;
       readonly value: Uint8Array | null;
       readonly context: readonly Dot[];
-      /** The record of other replicas, where values merge by themselves: the write replaces its part there too. */
+      /** For a CRDT, the merged record of other replicas. The update is applied on top of it. */
       readonly over: KeyRecord | null;
     }
-  /** Gives a record to keep: for the receiver itself, or for `home` while that can't be reached. Without a ticket it has no answer. */
+  /**
+   * Replicates a record. If `home` is set, the receiver stores it as a hint for that replica. Without a `ticket`, no
+   * response is sent.
+   */
   | {
       readonly type: 'store';
       readonly ticket: RequestId | null;
-      /** The last ticket that the sender had given out. */
+      /** The last request ID that the sender had issued, for comparison with fences. */
       readonly sentAt: RequestId;
       readonly home: NodeId | null;
       readonly key: string;
       readonly record: KeyRecord;
     }
-  /** The sender's disk has this record: the answer to `read` and `update`. A linearizable write goes `above` this count too. */
+  /**
+   * Response to `read` and `update`, with the sender's durable record. A `linearizable` write must also exceed the
+   * count `above`.
+   */
   | { readonly type: 'found'; readonly ticket: RequestId; readonly record: KeyRecord | null; readonly above: number }
-  /** The sender's disk has the record, or one with a stamp of the count `newer` in its place. */
+  /** Acknowledges `store`. `newer` is set if the sender holds a record with a higher timestamp instead. */
   | { readonly type: 'stored'; readonly ticket: RequestId; readonly newer: number | null }
-  /** The sender has not taken the write, and never will. */
+  /** The sender has not applied the write, and never will. */
   | { readonly type: 'refused'; readonly ticket: RequestId; readonly reason: 'full' | 'siblings' }
-  /** The sums of the sender's records that the receiver should have too, by places that rise: of all branches, or of the leaves of one. */
+  /**
+   * Merkle tree hashes over the keys that both nodes replicate, sorted by index: of all branches, or of the leaves of
+   * one branch.
+   */
   | { readonly type: 'sums'; readonly branch: number | null; readonly sums: readonly TreeNodeHash[] }
-  /** The keys in a leaf whose sums differ. */
+  /** The keys in a leaf whose hashes differ. */
   | { readonly type: 'keys'; readonly leaf: number; readonly keys: readonly KeyDigest[] }
-  /** Asks for the records of these keys. */
+  /** Requests the records of these keys. */
   | { readonly type: 'want'; readonly keys: readonly string[] }
-  /** A step towards forgetting deleted keys, see `tombstone-gc.ts`. The digests are those of their versions. */
+  /** One phase of tombstone collection. The digests identify the tombstones' versions. */
   | {
       readonly type: 'collect';
       readonly ticket: RequestId;
@@ -80,26 +93,29 @@ export type MessageBody =
       readonly keys: readonly KeyDigest[];
       readonly fences: readonly Fence[];
     }
-  /** The sender agrees for these keys. `upTo` is the last ticket that it had given out. */
+  /** The sender agrees to this phase for these keys. `upTo` is the last request ID that it had issued. */
   | {
       readonly type: 'collected';
       readonly ticket: RequestId;
       readonly keys: readonly string[];
       readonly upTo: RequestId;
     }
-  /** The rings between which the sender stands, see `ring-transition.ts`. */
+  /** The sender's current and next ring. */
   | {
       readonly type: 'ring';
       readonly now: RingPlan;
       readonly next: RingPlan | null;
       readonly choice: number;
       readonly lost: readonly NodeId[];
-      /** Whether the sender waits to hear where the receiver stands. */
+      /** Whether the sender requests the receiver's rings in return. */
       readonly asks: boolean;
     }
-  /** Keys of which the receiver is a new home, see `rebalance.ts`. The digests are those of their versions. */
+  /** Offers keys for which the receiver is a new replica, with the digests of their versions. */
   | { readonly type: 'offer'; readonly ticket: RequestId; readonly keys: readonly KeyDigest[] }
-  /** Gives a record to a new home. */
+  /** Transfers a record to a new replica. */
   | { readonly type: 'move'; readonly ticket: RequestId; readonly key: string; readonly record: KeyRecord }
-  /** The offered keys of which the sender has other versions. None where the record is on its disk that it was given. */
+  /**
+   * Response to `offer`: the keys that the sender is missing or has in other versions. With no keys, it also
+   * acknowledges a durable `move`.
+   */
   | { readonly type: 'lacks'; readonly ticket: RequestId; readonly keys: readonly string[] };

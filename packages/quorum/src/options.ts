@@ -2,27 +2,68 @@ import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { MAX_COPIES, MAX_SIBLINGS, MAX_VALUE_BYTES } from './codec/limits.js';
 import { withOptions } from './option-names.js';
 
-/** The settings of one node. Plain data. Times are ms, sizes bytes. */
+/** Settings of one node. */
 export interface QuorumOptions {
-  /** Counts the disks of this node, from 1. A node whose disk was lost starts with a higher one. */
+  /**
+   * Generation number of this node's storage. Increase it when you replace the disk.
+   *
+   * @defaultValue 1
+   */
   readonly incarnation?: number;
-  /** For the generator in the state: another on each node. Default 0. */
+  /**
+   * Seed of this node's random choices. Use a different seed on each node.
+   *
+   * @defaultValue 0
+   */
   readonly seed?: number;
-  /** How long replicas have to answer. After half of it the silent ones are asked again, and stand-ins too. Default 2,000. */
+  /**
+   * Timeout for each phase of a request, in milliseconds. After half of it, the coordinator resends to replicas that
+   * have not responded, and a sloppy write also goes to fallback nodes.
+   *
+   * @defaultValue 2,000
+   */
   readonly requestTimeoutMs?: number;
-  /** How often the node compares its records with those of one other. Default 5,000. */
+  /**
+   * Interval between anti-entropy rounds, in milliseconds. Each round covers one peer.
+   *
+   * @defaultValue 5,000
+   */
   readonly antiEntropyIntervalMs?: number;
-  /** How often the node offers what it keeps for others. Default 2,000. */
+  /**
+   * Interval between hinted-handoff attempts, in milliseconds.
+   *
+   * @defaultValue 2,000
+   */
   readonly handoffIntervalMs?: number;
-  /** How often the node looks for deleted keys that all nodes can forget. Default 60,000. */
+  /**
+   * Interval between tombstone collections, in milliseconds.
+   *
+   * @defaultValue 60,000
+   */
   readonly tombstoneGcIntervalMs?: number;
-  /** Most bytes of a value, and of all siblings that a write may leave. Up to 16 MiB. Default 256 KiB. */
+  /**
+   * Maximum size of a value, and of all siblings of a key after a write, in bytes. At most 16 MiB.
+   *
+   * @defaultValue 256 KiB, or less if the limits of the transport or storage require it
+   */
   readonly maxValueBytes?: number;
-  /** Most siblings that a write may leave, up to 128. Default 16. */
+  /**
+   * Maximum number of siblings of a key after a write. At most 128.
+   *
+   * @defaultValue 16
+   */
   readonly maxSiblings?: number;
-  /** Most records that the node keeps for others. Default 100,000. */
+  /**
+   * Maximum number of hints that this node holds for other replicas.
+   *
+   * @defaultValue 100,000
+   */
   readonly maxHints?: number;
-  /** The log is written anew when it has twice the bytes of all records, and so many more. Default 4 MiB. */
+  /**
+   * Log compaction starts when the log exceeds twice the live data plus this many bytes.
+   *
+   * @defaultValue 4 MiB
+   */
   readonly compactAfterBytes?: number;
   /** @deprecated Use `requestTimeoutMs`. */
   readonly patienceMs?: number;
@@ -40,6 +81,7 @@ export interface QuorumOptions {
   readonly hints?: number;
 }
 
+/** All options of `QuorumOptions`. */
 export const QUORUM_OPTION_NAMES: OptionNames<QuorumOptions> = {
   incarnation: true,
   seed: true,
@@ -60,12 +102,12 @@ export const QUORUM_OPTION_NAMES: OptionNames<QuorumOptions> = {
   hints: 'maxHints',
 };
 
-/** All options of a node, with their defaults. */
+/** A node's settings, with defaults applied and without deprecated names. */
 export type Settings = Required<
   Omit<QuorumOptions, 'patienceMs' | 'compareMs' | 'handOffMs' | 'collectMs' | 'valueBytes' | 'siblings' | 'hints'>
 >;
 
-/** A day: times that are added up stay far below 2^53. */
+/** One day, so that sums of times stay far below 2^53. */
 const MAX_MS = 86_400_000;
 
 const DEFAULTS: Settings = {
@@ -94,7 +136,7 @@ const RANGES: Readonly<Record<keyof Settings, readonly [least: number, most: num
   compactAfterBytes: [0, Number.MAX_SAFE_INTEGER],
 };
 
-/** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */
+/** Validates the settings and applies the defaults. Throws a `RangeError` or `TypeError` that names the option. */
 export const withDefaults = (options: QuorumOptions): Settings =>
   withOptions('quorum', options, QUORUM_OPTION_NAMES, settingsOf);
 

@@ -1,69 +1,108 @@
 /**
- * How stale a read is likely to be (probabilistically bounded staleness: Bailis et al., VLDB 2012). Two questions, two ways:
+ * Probabilistically bounded staleness (Bailis et al., VLDB 2012).
  *
- * - **How many versions behind?** With quorums drawn at random, all R replicas of a read miss the W of the last write with the
- *   chance p = C(N−W, R) / C(N, R), and k writes one after the other with p^k (§3.1).
- * - **How long after a write?** That depends on latencies, and is simulated. Per replica: W out and A back for the write, R out
- *   and S back for the read (§4.1).
+ * - **k-staleness.** With random quorums, all R replicas of a read miss the W replicas of the last write with probability
+ *   p = C(N−W, R) / C(N, R). They miss the last k writes with probability p^k (§3.1).
+ * - **t-visibility.** This depends on latencies, and is simulated with the WARS model (§4.1). Each replica has four latencies:
+ *   the write (W), its acknowledgement (A), the read (R) and its response (S).
  *
- *     write ──W──► replica ──A──► enough answers: the write is acknowledged
- *                                 read, t later ──R──► replica ──S──► the R fastest answers count
+ *     write ──W──► replica ──A──► enough responses: the write is acknowledged
+ *                                 read, t later ──R──► replica ──S──► the R fastest responses count
  */
 import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, unit } from '@dsys/core';
 import { withOptions } from './option-names.js';
 
-/** A part of a mixture of latencies in ms: so large a `share` of all messages takes so long. Shares are relative to each other. */
+/**
+ * One component of a mixture distribution of latencies, in milliseconds. `share` is its weight relative to the other
+ * components.
+ */
 export type LatencyPart = { readonly share: number } & (
   | { readonly kind: 'constant'; readonly ms: number }
   /** The mean is 1 / `rate`. */
   | { readonly kind: 'exponential'; readonly rate: number }
-  /** Never below `min`; the smaller the `shape`, the longer the tail. */
+  /** `min` is the lowest latency. A smaller `shape` gives a longer tail. */
   | { readonly kind: 'pareto'; readonly min: number; readonly shape: number }
 );
 
 /** Latencies of the four messages between a coordinator and one replica. */
 export interface Latencies {
-  /** The write on its way, with the time of the disk, and its acknowledgement. */
+  /** Latency of the write request, including the disk write. */
   readonly w: readonly LatencyPart[];
+  /** Latency of the write acknowledgement. */
   readonly a: readonly LatencyPart[];
-  /** The read on its way, and its answer. */
+  /** Latency of the read request. */
   readonly r: readonly LatencyPart[];
+  /** Latency of the read response. */
   readonly s: readonly LatencyPart[];
 }
 
-/** A store, its latencies, and how long to simulate them. */
+/** Options of {@link pbs}. */
 export interface PbsOptions {
-  /** Copies of a key, up to 32; answers that a read and a write wait for. */
+  /** Replication factor, at most 32. */
   readonly n: number;
+  /** Read quorum, from 1 to `n`. */
   readonly r: number;
+  /** Write quorum, from 1 to `n`. */
   readonly w: number;
+  /** Latency distributions of the four messages. */
   readonly latencies: Latencies;
-  /** Writes that are simulated, up to 1,000,000: about a second with three copies. Default 100,000. */
+  /**
+   * Number of simulated writes, at most 1,000,000. The maximum takes about a second with three replicas.
+   *
+   * @defaultValue 100,000
+   */
   readonly runs?: number;
-  /** Default 0. */
+  /**
+   * Seed of the simulation.
+   *
+   * @defaultValue 0
+   */
   readonly seed?: number;
-  /** Called before each 10,000 runs, with the number of those that are done. */
+  /**
+   * Called before every 10,000 runs, with the number of completed runs.
+   *
+   * @defaultValue none
+   */
   readonly onProgress?: (progress: { readonly done: number; readonly runs: number }) => void;
-  /** Looked at behind each call of `onProgress`, which may abort it: the simulation does not return to the event loop. */
+  /**
+   * Checked after each call of `onProgress`. The simulation is synchronous, so abort the signal from that callback.
+   *
+   * @defaultValue none
+   */
   readonly signal?: AbortSignal;
 }
 
-/** How stale reads are, and how long they and writes take. */
+/** Staleness and latency estimates returned by {@link pbs}. */
 export interface Staleness {
-  /** The chance that a read gives one of the last `k` versions. In closed form. */
+  /** Probability that a read returns one of the last `k` versions (k-staleness). Computed in closed form. */
   readonly withinVersions: (k: number) => number;
-  /** The chance that a read sees a write that was acknowledged so many ms before. Simulated, as the next two are. */
+  /** Probability that a read sees a write that was acknowledged `ms` milliseconds earlier (t-visibility). Simulated. */
   readonly probabilityVisibleAfter: (ms: number) => number;
   /** @deprecated Use `probabilityVisibleAfter`. */
   readonly seenAfter: (ms: number) => number;
-  /** The latency, in ms, that this share of reads keeps within, 0..1. */
+  /** Read latency in milliseconds at the quantile `share`, from 0 to 1. Simulated. */
   readonly readMs: (share: number) => number;
-  /** The same for writes. */
+  /** Write latency in milliseconds at the quantile `share`, from 0 to 1. Simulated. */
   readonly writeMs: (share: number) => number;
 }
 
-/** See the top of `pbs.ts`. Throws `RangeError` or `TypeError` naming the option, and the reason of an aborted signal. */
+/**
+ * Estimates how stale reads are for given quorum sizes and latencies, using probabilistically bounded staleness (Bailis
+ * et al., VLDB 2012). Staleness in versions is computed in closed form. Staleness in time is estimated by Monte Carlo
+ * simulation.
+ *
+ * @throws RangeError or TypeError if an option is invalid.
+ * @throws The reason of `signal`, if it is aborted.
+ * @example
+ * ```ts
+ * import { pbs } from '@dsys/quorum';
+ *
+ * const latency = [{ share: 1, kind: 'exponential', rate: 0.2 }] as const;
+ * const staleness = pbs({ n: 3, r: 1, w: 1, latencies: { w: latency, a: latency, r: latency, s: latency } });
+ * console.log(staleness.probabilityVisibleAfter(10));
+ * ```
+ */
 export function pbs(options: PbsOptions): Staleness {
   return withOptions('pbs', options, OPTION_NAMES, estimate);
 }
@@ -120,14 +159,17 @@ interface Counts {
   readonly w: number;
 }
 
-/** C(N−W, R) / C(N, R): the chance that a read asks none of the replicas that have the last write. */
+/** C(N−W, R) / C(N, R): the probability that a read quorum contains no replica with the last write. */
 function missedBy({ n, r, w }: Counts): number {
   let chance = 1;
   for (let i = 0; i < r; i++) chance *= Math.max(0, n - w - i) / (n - i);
   return chance;
 }
 
-/** Latencies of all runs, and how long after its acknowledgement each write can be missed. All sorted. */
+/**
+ * Returns the read latencies, the write latencies, and how long each write stays invisible after its acknowledgement.
+ * All are sorted.
+ */
 function simulateRuns(
   { n, r, w, runs }: Counts & { readonly runs: number },
   latencies: Latencies,
@@ -162,7 +204,7 @@ function draw(parts: readonly LatencyPart[], random: Random): number {
   let left = parts.length === 1 ? 0 : unit(random) * parts.reduce((sum, { share }) => sum + share, 0);
   const part = parts.find(({ share }) => (left -= share) < 0) ?? parts.at(-1)!;
   if (part.kind === 'constant') return part.ms;
-  const u = 1 - unit(random); // above 0, up to 1
+  const u = 1 - unit(random); // in (0, 1]
   return part.kind === 'exponential' ? -Math.log(u) / part.rate : part.min * u ** (-1 / part.shape);
 }
 
@@ -171,7 +213,7 @@ function quantile(sorted: Float64Array, share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))]!;
 }
 
-/** How many values are at most `limit`, by halving. */
+/** Counts the values that are at most `limit`, by binary search. */
 function countUpTo(sorted: Float64Array, limit: number): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {

@@ -1,33 +1,42 @@
-import { inPieces, type Protocol } from '@dsys/core';
+import { incrementalRecovery, type Protocol } from '@dsys/core';
 import { checkCluster, type QuorumCluster, resolveCluster } from './cluster.js';
 import { fingerprintMessage, fingerprintRecords } from './codec/fingerprints.js';
-import { SPELLING, type Spelling } from './codec/versioned-codec.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import { recovering } from './recover.js';
 import type { QuorumTypes } from './types.js';
 
 /**
- * The store of one cluster, for whoever drives it: `@dsys/core`'s driver, a world of `@dsys/sim`, a hand. Throws `RangeError`
- * or `TypeError` for a bad cluster.
+ * Returns the store's protocol as a deterministic state machine without I/O, for `@dsys/sim`, `@dsys/check` or a custom
+ * driver. To run a node in a service, use `QuorumNode` from `@dsys/quorum/driver`.
+ *
+ * @throws RangeError or TypeError if the cluster configuration is invalid.
+ * @example
+ * ```ts
+ * import { quorum } from '@dsys/quorum';
+ *
+ * const protocol = quorum({ cluster: 'shop', nodes: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }] });
+ * console.log(protocol.name); // → quorum
+ * ```
  */
 export function quorum(of: QuorumCluster): Protocol<QuorumTypes> {
-  return resolveCluster('quorum', of, (cluster) => quorumOf(cluster, SPELLING));
+  return resolveCluster('quorum', of, (cluster) => quorumOf(cluster, CODEC));
 }
 
 /** The protocol as `QuorumNode` runs it: a node that has lost its disk refills it at once, in addition to periodic anti-entropy. */
-export const quorumWithRefill = (of: QuorumCluster): Protocol<QuorumTypes> => quorumOf(of, SPELLING, true);
+export const quorumWithRefill = (of: QuorumCluster): Protocol<QuorumTypes> => quorumOf(of, CODEC, true);
 
-/** The store as a release runs it that reads and writes these bytes. */
-export function quorumOf(of: QuorumCluster, spelling: Spelling, refills = false): Protocol<QuorumTypes> {
+/** Returns the protocol with the codec of a given release. */
+export function quorumOf(of: QuorumCluster, codec: VersionedCodec, refills = false): Protocol<QuorumTypes> {
   const placement = checkCluster(of);
   return {
     name: 'quorum',
-    recover: inPieces((options, recovery, records) =>
-      recovering(placement, options, recovery, records, spelling, refills),
+    recover: incrementalRecovery((options, recovery, records) =>
+      recovering(placement, options, recovery, records, codec, refills),
     ),
-    encodeMessage: (message) => spelling.encodeMessage(placement, message),
-    decodeMessage: (bytes) => spelling.decodeMessage(placement, bytes),
-    encodeRecords: (records) => spelling.encodeRecords(records),
+    encodeMessage: (message) => codec.encodeMessage(placement, message),
+    decodeMessage: (bytes) => codec.decodeMessage(placement, bytes),
+    encodeRecords: (records) => codec.encodeRecords(records),
     fingerprintMessage,
-    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, spelling),
+    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, codec),
   };
 }

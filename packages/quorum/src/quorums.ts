@@ -1,9 +1,9 @@
-/** How many answers are enough. While nodes change, a request needs its quorum in the old home of a key and in the new one. */
+/** Quorum checks. During a membership change, a request needs a quorum in both the old and the new preference list. */
 import type { NodeId } from '@dsys/transport';
 import { homesOf } from './ring-transition.js';
 import type { Heard, QuorumState, Request } from './state.js';
 
-/** Whether the nodes that have answered are enough. Those that were asked to stand in count too, as long as there is one home. */
+/** Whether the responses form a quorum. Fallback nodes count too, unless two preference lists are in use. */
 export function isEnough(
   s: QuorumState,
   { key, needed, to }: Pick<Request, 'key' | 'needed' | 'to'>,
@@ -17,6 +17,9 @@ export function isEnough(
   });
 }
 
-/** At least one answer of each home, at most all, and for 0 a majority. */
+/**
+ * Returns the quorum size for one preference list: a majority if `needed` is 0, or else `needed` capped by the length
+ * of the list.
+ */
 const countIn = ({ length }: readonly NodeId[], needed: number): number =>
   needed === 0 ? Math.floor(length / 2) + 1 : Math.min(needed, length);

@@ -1,4 +1,4 @@
-/** A node's disk, for those who look at it while the node is stopped. */
+/** Offline inspection of a node's storage. */
 import { wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -7,13 +7,15 @@ import type { RingPlan } from './cluster.js';
 import { replay } from './replay.js';
 import { type RingStep, STEPS } from './ring-transition.js';
 
-/** The state in which a node left its disk. */
+/** Summary of a stopped node's storage. */
 export interface DiskState {
-  /** Null where nobody has begun. */
+  /** The node's identity, or null if the storage was never initialized. */
   readonly identity: Identity | null;
-  /** The node has forgotten writes once, and doesn't count in linearizable ranges any more. */
+  /**
+   * Whether the node has ever lost stored writes. If so, it no longer counts toward quorums for `linearizable` keys.
+   */
   readonly hasForgotten: boolean;
-  /** Null where nobody has begun. */
+  /** The node's view of the membership, or null if the storage was never initialized. */
   readonly ring: {
     readonly version: number;
     readonly nodes: readonly NodeId[];
@@ -21,12 +23,26 @@ export interface DiskState {
     readonly step: RingStep;
     readonly standing: 'new' | 'member' | 'left';
   } | null;
-  /** How many keys the node has, deleted ones included, and how many it keeps for others. */
+  /** Number of keys, including tombstones. */
   readonly keys: number;
+  /** Number of hints held for other replicas. */
   readonly hints: number;
 }
 
-/** Reads the records of a node that is stopped. Throws `DecodeError` for those of another program. */
+/**
+ * Summarizes the log records of a stopped node.
+ *
+ * @throws `DecodeError` if the records were written by another program.
+ * @example
+ * ```ts
+ * import { readDisk } from '@dsys/quorum';
+ * import type { StoredRecord } from '@dsys/wal';
+ *
+ * declare const records: readonly StoredRecord[];
+ * const { identity, keys, hints } = readDisk(records);
+ * console.log(identity?.id, keys, hints);
+ * ```
+ */
 export function readDisk(records: readonly StoredRecord[]): DiskState {
   if (!Array.isArray(records)) throw wrongType('records', 'an array of records', records);
   const { identity, memory, rings, kept } = replay(records);

@@ -1,12 +1,12 @@
 /**
- * Gives the new homes of keys what they lack, while clients go on:
+ * Transfers records to their new replicas during a membership change, while the store keeps serving requests:
  *
- *     old home                 new home
- *      ── keys, digests ────►   says which of them it lacks
- *      ── a record ─────────►   has it on disk
+ *     old replica              new replica
+ *      ── keys, digests ────►   responds with the keys that it is missing
+ *      ── a record ─────────►   acknowledges once it is durable
  *
- * Every node does so with all that it has: a write that one replica alone has confirmed is nowhere else. The first of them gives, and
- * for the others there is little left to do. A few messages are under way at a time, so that clients don't wait behind them.
+ * Every old replica offers its records, because a write with W = 1 may exist on only one of them. After the first transfer, the
+ * others usually have nothing to send. The number of messages in flight is limited, so that they do not delay client requests.
  */
 import type { NodeId } from '@dsys/transport';
 import { digestIn } from './anti-entropy.js';
@@ -21,29 +21,29 @@ import type { Outputs, QuorumState } from './state.js';
 
 type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 
-/** A record: the node's own, or one that it keeps for another. */
+/** Identifies a stored record: the node's own copy, or a hint for `home`. */
 type Kept = readonly [home: NodeId, key: string];
 
-/** Records that one new home is offered, or the one that it lacks. */
+/** A batch of records to offer to one new replica, or one record that it is missing. */
 export interface Task {
   readonly to: NodeId;
   readonly records: readonly Kept[];
   readonly isLacking: boolean;
 }
 
-/** All that a node has to give. */
+/** The transfers that a node must still complete. */
 export interface Moving {
-  /** The next one last. */
+  /** A stack of unsent tasks. */
   readonly tasks: Task[];
-  /** The tasks that wait for an answer, by ticket, and when they are sent again. */
+  /** Tasks that await a response, by request number, with their retry time. */
   readonly sent: Map<number, Task & { readonly at: number }>;
 }
 
-/** Messages under way at a time, and keys in an offer. */
+/** Maximum number of messages in flight, and of keys per offer. */
 const WINDOW = 32;
 const KEYS = 64;
 
-/** Looks for the keys of which the next ring has another home. Records that are kept for others go to the new homes in any case. */
+/** Queues offers for all keys whose preference list changes. Hints are always offered to the new replicas. */
 export function beginMoving(s: QuorumState): void {
   const { now, next } = s.rings;
   const offers = new Map<NodeId, Kept[]>();
@@ -64,8 +64,8 @@ export function beginMoving(s: QuorumState): void {
   s.moving = { tasks, sent: new Map() };
 }
 
-/** Sends what there is room for. */
-export function goOnMoving(s: QuorumState, now: number, out: Outputs): void {
+/** Retries expired tasks, and sends more until the window is full. */
+export function continueTransfers(s: QuorumState, now: number, out: Outputs): void {
   const { moving } = s;
   if (moving === null) return;
   for (const [number, { at, ...task }] of moving.sent) {
@@ -83,8 +83,8 @@ export function goOnMoving(s: QuorumState, now: number, out: Outputs): void {
     out.push({ type: 'send', to: [task.to], message, lane: 'bulk' });
   }
   if (moving.sent.size > 0) return;
-  // The new homes have what was kept for others: it is dropped, and again where the disk was full. An old copy would come back one day.
-  // A record whose new homes are all gone for good stays, for the change that leaves these out.
+  // The new replicas have the hints, so drop them, and retry if the disk is full. A leftover hint could later resurrect
+  // an old value. A hint whose new replicas are all lost is kept for the change that removes those nodes.
   const isGiven = (key: string) => homeOf(s.rings.next!, key).some((id) => !s.rings.lost.includes(id));
   const kept = [...s.shelves].flatMap(([home, shelf]) =>
     home === s.id ? [] : [...shelf.keys()].filter(isGiven).map((key) => ({ home, key, record: null })),
@@ -105,17 +105,19 @@ function messageOf(s: QuorumState, number: number, { records, isLacking }: Task)
   return { type: 'offer', ticket, keys: there.map(({ key, record }) => ({ key, digest: digestOf(key, record) })) };
 }
 
+/** Responds to an offer with the keys whose digests differ. */
 export function onOffer(s: QuorumState, from: NodeId, { ticket, keys }: Of<'offer'>, out: Outputs): void {
   const lacking = keys.filter(({ key, digest }) => digestIn(s, key) !== digest).map(({ key }) => key);
   out.push({ type: 'send', to: [from], message: { type: 'lacks', ticket, keys: lacking }, lane: 'bulk' });
 }
 
-/** Takes a record over. Where there is no room for it, it will be offered again. */
+/** Stores a transferred record. If it does not fit, no response is sent, and the sender retries. */
 export function onMove(s: QuorumState, from: NodeId, { ticket, key, record }: Of<'move'>, out: Outputs): void {
   if (mergeIn(s, s.id, [key, record], out) === null) return;
   replyWhenDurable(s, { home: s.id, key }, { to: from, message: { type: 'lacks', ticket, keys: [] } }, out);
 }
 
+/** Completes a task, and queues a transfer for each key that the new replica is missing. */
 export function onLacks(s: QuorumState, from: NodeId, { ticket, keys }: Of<'lacks'>, now: number, out: Outputs): void {
   const { moving } = s;
   const task = moving?.sent.get(ticket.number);
@@ -125,5 +127,5 @@ export function onLacks(s: QuorumState, from: NodeId, { ticket, keys }: Of<'lack
   if (!task.isLacking)
     for (const kept of task.records)
       if (lacking.has(kept[1])) moving!.tasks.push({ to: from, records: [kept], isLacking: true });
-  goOnMoving(s, now, out);
+  continueTransfers(s, now, out);
 }

@@ -1,4 +1,4 @@
-/** How a node comes back from its disk. Its records are there; requests begin anew. */
+/** Recovers a node from its log. Stored records survive a restart; requests in progress do not. */
 import {
   type Identity,
   isSameIdentity,
@@ -11,7 +11,7 @@ import {
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
 import { identityOf, type Placement, placementOf, type RingPlan } from './cluster.js';
-import { SPELLING, type Spelling } from './codec/versioned-codec.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import { from, QuorumCore } from './core.js';
 import { persistChanges, shelve } from './disk.js';
 import type { ReplicaHistory } from './disk-record.js';
@@ -24,29 +24,32 @@ import { firstRings, MOVING, NEW, type PlacedRings, REST } from './ring-transiti
 import type { Outputs, QuorumState } from './state.js';
 import type { QuorumTypes } from './types.js';
 
-/** The disk was begun with another N or other ranges; or with other nodes, and they have not changed since. */
+/**
+ * Thrown on restart if the storage was initialized with a different `n` or `prefixes`, or with different `nodes` and
+ * the membership has never changed. Its `name` is `OtherRing`.
+ */
 export class ClusterConfigMismatch extends Error {
   override readonly name: string = 'OtherRing';
   readonly code = 'other-ring';
 
   constructor({ cluster, id }: Identity) {
     super(
-      `Node ${id} has begun ${JSON.stringify(cluster)} with another ring: other nodes, another n, or other ranges. Start it with those that it had. Nodes are changed by changeMembers, and the others are fixed for good.`,
+      `The storage of node ${id} in cluster ${JSON.stringify(cluster)} was initialized with different nodes, n or prefixes. Restart with the original values. Use changeMembers to change the nodes; n and prefixes cannot be changed.`,
     );
   }
 }
 
-/** A node from the records of its disk, in pieces: see `inPieces`. */
+/** Rebuilds a node from its log records. Yields regularly, so that recovery does not block the event loop. */
 export function* recovering(
   given: Placement,
   options: QuorumOptions,
   { id, boot, nextPosition, damage }: Recovery,
   records: readonly StoredRecord[],
-  spelling: Spelling = SPELLING,
+  codec: VersionedCodec = CODEC,
   refills = false,
 ): Recovering<QuorumTypes> {
   const settings = withDefaults(options);
-  const past = yield* replaying(records, spelling);
+  const past = yield* replaying(records, codec);
   const founding = foundingFor(id, given, past);
   if (past.identity !== null) {
     const identity = identityOf(founding, id, settings.incarnation);
@@ -57,7 +60,7 @@ export function* recovering(
   const rings = ringsIn(past, founding, { id, isFounder, isWhole: damage === null });
   if (past.identity !== null && rings.now.version === 1 && rings.now.mark !== founding.mark)
     throw new ClusterConfigMismatch(past.identity);
-  // A damaged log can only be left behind: the node begins anew, and the other replicas have its records.
+  // The keys in a corrupted log are discarded. The node starts empty and recovers them from the other replicas.
   const hadMemory = damage === null ? past.memory : null;
   const memory: ReplicaHistory = hadMemory ?? { life: boot, losses: 0, hasForgotten: damage !== null };
   const s: QuorumState = {
@@ -78,7 +81,7 @@ export function* recovering(
     moving: null,
     refill: null,
     settings,
-    highestVersion: spelling.highest,
+    highestVersion: codec.highest,
     versions: new Map(),
     random: split(seededRandom(settings.seed), `${id} ${boot}`),
     hadBegun: past.identity !== null || damage !== null,
@@ -129,7 +132,8 @@ export function* recovering(
       out.push({ type: 'event', event: { type: 'forgot', reason: memory.hasForgotten ? 'damaged' : 'replaced' } });
     if (rings.now.version > 1 || rings.next !== null) reach(s, out);
     if (rings.step === MOVING) beginMoving(s);
-    // A change may have taken back that a node is gone: keys that wait for that node stay until the change ends.
+    // Drop old copies only between changes. A pending change may have revoked a `lost` declaration, and keys held for
+    // that node must stay until it ends.
     if (rings.step === REST && rings.now.version > 1) leaveBehind(s);
     persistChanges(s, out);
     return { core: new QuorumCore(s), outputs: from(s, out) };
@@ -137,19 +141,20 @@ export function* recovering(
 }
 
 /**
- * The first ring, as this node may begin with it. While a node waits to join, it can be started with nodes that name it already. It must
- * not take itself for one of them: when others then tell of a ring without it, it would think that it has left.
+ * Returns the initial ring for this node. A node that is waiting to join may be restarted with a `nodes` list that
+ * already includes it. It must not treat itself as an initial member, or it would conclude that it has left when peers
+ * report a ring without it.
  */
 function foundingFor(id: NodeId, given: Placement, { rings }: Past): Placement {
   if (rings?.standing !== 'new' || rings.now.members.some((member) => member.id === id)) return given;
   const members = given.members.filter((member) => member.id !== id);
-  // With itself alone it would begin a store of its own.
+  // If only this node is listed, use the stored members. Otherwise it would form a cluster by itself.
   return placementOf(given, { ...given, members: members.length > 0 ? members : rings.now.members });
 }
 
 /**
- * The rings by which the node goes on. With a damaged disk, and on one that is not its first, it asks others whether there are newer
- * ones; and so does a node that is to join.
+ * Returns the rings to resume with. A joining node, and a node with a corrupted or replaced disk, starts as `new` and
+ * learns the current ring from its peers.
  */
 function ringsIn(
   { rings }: Past,
@@ -159,13 +164,16 @@ function ringsIn(
   if (rings === null) return firstRings(founding, isFounder ? 'member' : 'new');
   const hasSelf = (ring: RingPlan) => ring.members.some((member) => member.id === id);
   if (rings.standing === 'new' && (rings.now.version === 1 || !hasSelf(rings.now))) return firstRings(founding, 'new');
-  // Others may have taken the next ring for good, and the nodes of the one before may be gone.
+  // The peers may have switched to the next ring, and the members of the old one may be gone.
   const isReplaced = !isWhole && rings.step === NEW && hasSelf(rings.next!);
   const now = withAddresses(placementOf(founding, isReplaced ? rings.next! : rings.now), founding);
   if (!isWhole || rings.standing === 'new') return firstRings(now, 'new');
   return { ...rings, now, next: rings.next === null ? null : placementOf(founding, rings.next) };
 }
 
-/** The first nodes may be given other addresses at each start; and the disk of a restored store may know none. */
+/**
+ * Applies the configured addresses. Initial members may have different addresses at each start, and restored storage
+ * may have none.
+ */
 const withAddresses = (now: Placement, { mark, members }: Placement): Placement =>
   now.mark === mark ? { ...now, members: now.members.map((member, i) => ({ ...member, ...members[i] })) } : now;

@@ -1,47 +1,50 @@
-import { type Identity, inOneGo } from '@dsys/core';
+import { type Identity, runToCompletion } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import type { RingPlan } from './cluster.js';
-import { SPELLING, type Spelling } from './codec/versioned-codec.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import { type GcState, NOTHING_COLLECTED, type QuorumRecord, type ReplicaHistory } from './disk-record.js';
 import type { Rings } from './ring-transition.js';
 
 type Kept = Extract<QuorumRecord, { type: 'keep' }>;
 
-/** The past of a node, as its disk tells it. */
+/** The state that a node's log describes. */
 export interface Past {
-  /** Null where nobody has begun on this disk. */
+  /** Null if the storage was never initialized. */
   readonly identity: Identity | null;
-  /** Stands for the copies and ranges with which it began. */
+  /** Hash of the `n` and `prefixes` with which the storage was initialized. */
   readonly mark: bigint;
   readonly memory: ReplicaHistory | null;
   readonly collected: GcState;
   readonly rings: Rings<RingPlan> | null;
-  /** The latest record of each key, by home and key. */
+  /** The latest record of each key and hint. */
   readonly kept: ReadonlyMap<string, Kept>;
 }
 
-/** The disk has records that only a newer release reads. */
+/** Thrown on restart if the storage has records in a format version that this release cannot read. */
 export class NewerDisk extends Error {
   override readonly name: string = 'NewerDisk';
   readonly code = 'quorum-newer-disk';
 
   constructor(version: number, highest: number) {
     super(
-      `The records on this disk are of version ${version}, and this release reads version ${highest}. Nothing was changed: start the newer release again.`,
+      `The storage has records of format version ${version}, but this release reads only up to version ${highest}. Nothing was changed. Start the node with the newer release.`,
     );
   }
 }
 
-type ReadsRecords = Pick<Spelling, 'highest' | 'decodeRecord'>;
+type ReadsRecords = Pick<VersionedCodec, 'highest' | 'decodeRecord'>;
 
-/** As `replaying`, in one go. */
-export const replay = (records: readonly StoredRecord[], spelling?: ReadsRecords): Past =>
-  inOneGo(replaying(records, spelling));
+/** Runs `replaying` to completion. */
+export const replay = (records: readonly StoredRecord[], codec?: ReadsRecords): Past =>
+  runToCompletion(replaying(records, codec));
 
-/** Plays the records in order, and yields after each. Throws `DecodeError` for what is no record, and `NewerDisk`. */
+/**
+ * Replays the records in order, yielding after each. Throws `DecodeError` for an invalid record, and `NewerDisk` for a
+ * newer format.
+ */
 export function* replaying(
   records: readonly StoredRecord[],
-  { highest, decodeRecord }: ReadsRecords = SPELLING,
+  { highest, decodeRecord }: ReadsRecords = CODEC,
 ): Generator<undefined, Past> {
   let identity: Identity | null = null;
   let mark = 0n;

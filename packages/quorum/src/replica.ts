@@ -1,18 +1,26 @@
-/** The part of a node that keeps records, and answers coordinators. */
+/** The replica role: stores records and responds to coordinators. */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { MAX_BESIDE_BYTES, MAX_ENTRIES } from './codec/limits.js';
+import { MAX_ENTRIES, MAX_METADATA_BYTES } from './codec/limits.js';
 import { isRemoval, withChange } from './crdt.js';
 import { durableOf, keep, latestOf, replyWhenDurable } from './disk.js';
 import type { MessageBody } from './message.js';
-import { isMerging, ruleOf } from './prefix-config.js';
-import { besideBytesOf, compareStamps, type KeyRecord, mergeRecords, type RequestId, valueBytesOf } from './record.js';
+import { isCrdt, ruleOf } from './prefix-config.js';
+import {
+  compareStamps,
+  type KeyRecord,
+  mergeRecords,
+  metadataBytesOf,
+  type RequestId,
+  valueBytesOf,
+} from './record.js';
 import { placeOf } from './ring-transition.js';
 import { nameOf, type Outputs, type QuorumState } from './state.js';
 import { countOf, joinSeen, type Versions, versionName, withWrite } from './version-vector.js';
 
 type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 
+/** Responds to a read with the durable record. */
 export function onRead(s: QuorumState, from: NodeId, { ticket, key }: Of<'read'>, out: Outputs): void {
   if (!isTrusted(s, key)) return;
   out.push({
@@ -28,7 +36,7 @@ export function onRead(s: QuorumState, from: NodeId, { ticket, key }: Of<'read'>
   });
 }
 
-/** Takes a write under this replica's name. */
+/** Applies a write under this replica's actor ID, and responds with the resulting record once it is durable. */
 export function onUpdate(
   s: QuorumState,
   from: NodeId,
@@ -39,11 +47,11 @@ export function onUpdate(
   const seen = over?.type === 'versions' ? joinSeen(over.seen, context) : context;
   maybeRename(s, own, { seen, siblings: over?.type === 'versions' ? over.siblings : [] }, out);
   const latest = mergeRecords(own, over);
-  assert(latest?.type !== 'register', 'a key has one rule');
+  assert(latest?.type !== 'register', 'both records of a key have the same type');
   const { floor } = s.collected;
   const by = nameOf(s);
   const rule = ruleOf(s.placement, key);
-  const merges = isMerging(rule);
+  const merges = isCrdt(rule);
   const record = merges
     ? withChange(latest, rule, { by, change: value, floor })
     : withWrite(latest, { by, context, value, floor });
@@ -59,13 +67,16 @@ export function onUpdate(
   );
 }
 
-/** The other replicas may leave as much before they hear of each other: all of it together must fit a record. */
+/**
+ * Checks the per-replica limits. Other replicas can accept as much concurrently, and the merged result must still fit
+ * in one record.
+ */
 const isWithinLimits = ({ settings }: QuorumState, record: Versions, siblings: number): boolean =>
   record.siblings.length <= siblings &&
   valueBytesOf(record) <= settings.maxValueBytes &&
-  besideBytesOf(record) <= MAX_BESIDE_BYTES / 4;
+  metadataBytesOf(record) <= MAX_METADATA_BYTES / 4;
 
-/** Keeps a record, and says so. */
+/** Stores a replicated record or a hint, and acknowledges it once it is durable. */
 export function onStore(s: QuorumState, from: NodeId, message: Of<'store'>, out: Outputs): void {
   const { ticket, key, record } = message;
   const home = message.home ?? s.id;
@@ -83,7 +94,7 @@ export function onStore(s: QuorumState, from: NodeId, message: Of<'store'>, out:
   );
 }
 
-/** Merges a record into the one that is kept, and gives both together; or null where there is no room. */
+/** Merges a record into the stored one and returns the result, or null if that would exceed a limit. */
 export function mergeIn(
   s: QuorumState,
   home: NodeId,
@@ -100,23 +111,23 @@ export function mergeIn(
 }
 
 /**
- * Whether others may rely on what this replica has of a key. A replica that has forgotten writes is silent in linearizable
- * ranges: with it a majority could miss a write that another majority has.
+ * Whether this replica counts toward quorums for the key. A replica that has lost data never responds for
+ * `linearizable` keys, because a majority that includes it could miss an acknowledged write.
  */
 export const isTrusted = ({ placement, settings, memory }: QuorumState, key: string): boolean =>
   (settings.incarnation === 1 && !memory.hasForgotten) || ruleOf(placement, key) !== 'linearizable';
 
-/** Merging never makes a record that no frame or disk could take, see `mostRecordBytes`. */
+/** Checks the hint limit, and that the merged record fits in a frame and a log record (see `mostRecordBytes`). */
 function hasRoom(s: QuorumState, home: NodeId, latest: KeyRecord | null, merged: KeyRecord): boolean {
   const { settings, placement } = s;
   if (home !== s.id && latest === null && hintCountOf(s) >= settings.maxHints) return false;
   return (
     valueBytesOf(merged) <= 2 * placement.mostCopies * settings.maxValueBytes &&
-    besideBytesOf(merged) <= MAX_BESIDE_BYTES
+    metadataBytesOf(merged) <= MAX_METADATA_BYTES
   );
 }
 
-/** How many records the node keeps for others. */
+/** Returns the number of hints on this node. */
 export function hintCountOf({ id, shelves }: QuorumState): number {
   let sum = 0;
   for (const [home, shelf] of shelves) if (home !== id) sum += shelf.size;
@@ -124,8 +135,9 @@ export function hintCountOf({ id, shelves }: QuorumState): number {
 }
 
 /**
- * Others know writes of this replica that its own disk doesn't have: an older copy is in its place. From here on the replica goes
- * by another name (Q1). A sibling proves the loss. Counts alone don't: a client may bring the context of another store.
+ * Switches to a new actor ID if an incoming record or context has dots of this replica that its own disk does not have.
+ * This happens when the disk is an old copy, and reusing those dots would make new writes look overwritten. Only a
+ * sibling proves data loss. A count alone does not, because a client may pass a context from another cluster.
  */
 function maybeRename(
   s: QuorumState,
@@ -153,12 +165,12 @@ function refuse(from: NodeId, ticket: RequestId | null, reason: 'full' | 'siblin
   if (ticket !== null) out.push({ type: 'send', to: [from], message: { type: 'refused', ticket, reason } });
 }
 
-/** Whether a record can be of this key: peers with the same ring send no others. */
+/** Whether the record's type matches the key's rule. Peers with the same configuration never send any other. */
 export const isOfRule = (s: QuorumState, key: string, record: KeyRecord | null): boolean =>
   record === null || (record.type === 'versions') === isUpdated(s, key);
 
-/** Whether one replica takes each write of the key, and gives it its place among the others. */
+/** Whether the key uses version vectors, so that one replica applies each write and assigns its dot. */
 export function isUpdated(s: QuorumState, key: string): boolean {
   const rule = ruleOf(s.placement, key);
-  return rule === 'siblings' || isMerging(rule);
+  return rule === 'siblings' || isCrdt(rule);
 }

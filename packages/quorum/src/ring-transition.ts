@@ -1,60 +1,79 @@
 /**
- * One ring follows another while clients go on. Nodes go from step to step, and a node takes one only once all others are as far as
- * it is. So no two of them are ever more than a step apart:
+ * The steps of an online membership change. A node advances only when all others have reached its step, so no two nodes are more
+ * than one step apart:
  *
- *     step      requests go by   a node takes it
+ *     step      requests use   a node enters it
  *     rest      ring v
- *     known     ring v           when it hears of ring v + 1
- *     both      v and v + 1      once all others know that ring
- *     moving    v and v + 1      once all others ask by both: now it gives the new homes of its keys what they lack
- *     moved     v and v + 1      once it has done so
- *     new       ring v + 1       once all others have
- *     rest      ring v + 1       once all others ask by the new ring alone: old copies go
+ *     known     ring v         when it learns of ring v + 1
+ *     both      v and v + 1    once all others know that ring
+ *     moving    v and v + 1    once all others use both rings; it then transfers its keys to their new replicas
+ *     moved     v and v + 1    once its transfers are complete
+ *     new       ring v + 1     once all others have completed theirs
+ *     rest      ring v + 1     once all others use only the new ring; it then drops its old copies
  *
- * A node that is to join takes `both` after others, and one that leaves takes its last step after others: see `onlyFollows`.
+ * A joining node enters `both` after the members, and a leaving node takes the last step after them: see `onlyFollows`.
  *
- * Each frame says with which step it was sent, and a node refuses those that are more than one away from its own. So once anybody
- * moves keys, no write that only the old homes know can come to a disk any more; and once old copies go, nobody asks for them.
+ * Each frame carries the sender's step, and a node rejects frames that are more than one step from its own. So once transfers have
+ * started, no write can reach only the old replicas, and once old copies are dropped, no request reads them.
  */
 import type { NodeId } from '@dsys/transport';
 import { homeOf, type Placement, type RingPlan } from './cluster.js';
 import type { QuorumState } from './state.js';
 
+/** No change is in progress. */
 export const REST = 0;
+/** The next ring is announced. */
 export const KNOWN = 1;
+/** Requests need a quorum in both rings. */
 export const BOTH = 2;
+/** The node is transferring keys. */
 export const MOVING = 3;
+/** The node has transferred its keys. */
 export const MOVED = 4;
+/** Requests use only the next ring. */
 export const NEW = 5;
-/** The step of a change of nodes, see `ring-transition.ts`. */
+/**
+ * The step of a membership change that a node has reached.
+ *
+ * - `rest`: no change is in progress.
+ * - `known`: the next ring is announced, but requests still use the current one.
+ * - `both`: requests need a quorum in both rings.
+ * - `moving`: the node is transferring keys to their new replicas.
+ * - `moved`: the node has completed its transfers.
+ * - `new`: requests use only the next ring. Old copies are dropped on the return to `rest`.
+ */
 export type RingStep = 'rest' | 'known' | 'both' | 'moving' | 'moved' | 'new';
+/** Step names, by number. */
 export const STEPS: readonly RingStep[] = ['rest', 'known', 'both', 'moving', 'moved', 'new'];
 
-/** The rings between which a node stands. Replaced, never changed. */
+/** A node's membership state. Immutable. */
 export interface Rings<Ring extends RingPlan> {
+  /** The current ring. */
   readonly now: Ring;
-  /** The ring that is to follow; null at rest. */
+  /** The next ring, or null if no change is in progress. */
   readonly next: Ring | null;
-  /** `0..5`: `rest` to `new`. */
+  /** Index of the {@link RingStep}, from 0 (`rest`) to 5 (`new`). */
   readonly step: number;
-  /** How often an operator has chosen between two rings that were both to follow: the latest choice counts. */
+  /** How often an operator has chosen between conflicting next rings. The highest number wins. */
   readonly choice: number;
-  /** Nodes that are gone for good, by the word of an operator: nobody waits for them, and nobody hears them. */
+  /** Nodes that an operator has declared lost. No node waits for them, and their messages are ignored. */
   readonly lost: readonly NodeId[];
-  /** A `new` node takes the word of others for the ring that there is. One that has `left` answers nobody. */
+  /** A `new` node adopts the ring that its peers report. A node that has `left` serves no requests. */
   readonly standing: 'new' | 'member' | 'left';
 }
 
+/** Membership state with full placements. */
 export type PlacedRings = Rings<Placement>;
 
-/** Tells with which ring and at which step something was said. */
+/** The ring and step at which a message was sent. */
 export interface RingPosition {
-  /** Six for each version of the ring, and the step. */
+  /** Six times the ring version, plus the step. */
   readonly stage: number;
-  /** The mark of the newest ring by which requests go. */
+  /** Hash of the newest ring that requests use. */
   readonly mark: bigint;
 }
 
+/** Returns the membership state for one ring with no change in progress. */
 export const firstRings = (now: Placement, standing: 'new' | 'member'): PlacedRings => ({
   now,
   next: null,
@@ -64,18 +83,20 @@ export const firstRings = (now: Placement, standing: 'new' | 'member'): PlacedRi
   standing,
 });
 
+/** Returns the stage, which orders steps across ring versions. */
 export const stageOf = ({ now, step }: Rings<RingPlan>): number => STEPS.length * now.version + step;
 
-/** The rings by which requests of this stage go, the newest last. */
+/** Returns the rings that requests use at this stage, the newest last. */
 export function ringsAt({ now, next }: PlacedRings, stage: number): readonly Placement[] {
   const step = stage - STEPS.length * now.version;
   if (next === null || step < BOTH) return [now];
   return step < NEW ? [now, next] : [next];
 }
 
-/** Each message has it, and rings seldom change. */
+/** Cache of positions, because every message has one and rings rarely change. */
 const PLACES: WeakMap<PlacedRings, RingPosition> = /* @__PURE__ */ new WeakMap();
 
+/** Returns the position to put in outgoing messages. */
 export function placeOf(rings: PlacedRings): RingPosition {
   let place = PLACES.get(rings);
   if (place !== undefined) return place;
@@ -85,29 +106,29 @@ export function placeOf(rings: PlacedRings): RingPosition {
   return place;
 }
 
-/** All nodes that take part in a change, or that there are. */
+/** Returns the members of the current and the next ring. */
 export const nodesOf = ({ now, next }: PlacedRings): readonly NodeId[] =>
   next === null ? now.ids : [...new Set([...now.ids, ...next.ids])];
 
-/** Whether this node takes requests, and answers other nodes. A `new` one may hold a ring that others have long replaced. */
+/** Whether this node serves requests. A `new` node does not, because its ring may be obsolete. */
 export const isServing = ({ rings }: QuorumState): boolean => rings.standing === 'member';
 
-/** Whether a node may act on what another one says, which was at this place. */
+/** Whether this node may act on a message from this sender and ring position. */
 export function isHeard({ rings, ringsWanted }: QuorumState, from: NodeId, { stage, mark }: RingPosition): boolean {
-  // Once a step is on its way to the disk, a record that comes from too far back would be written behind it.
+  // Once the next step is being persisted, a record from two steps earlier would be logged after it.
   if (stage < stageOf(ringsWanted) - 1) return false;
   if (Math.abs(stage - stageOf(rings)) > 1 || ringsAt(rings, stage).at(-1)!.mark !== mark) return false;
   return nodesOf(rings).includes(from) && !rings.lost.includes(from);
 }
 
-/** The homes of a key by which requests go now: one, or while nodes change two. */
+/** Returns the key's preference lists in use: one, or two during a membership change. */
 export const homesOf = ({ rings }: QuorumState, key: string): readonly (readonly NodeId[])[] =>
   ringsAt(rings, stageOf(rings)).map((ring) => homeOf(ring, key));
 
-/** The nodes of all these homes. */
+/** Returns the union of the preference lists. */
 export const joined = ([first, second]: readonly (readonly NodeId[])[]): readonly NodeId[] =>
   second === undefined ? first! : [...new Set([...first!, ...second])];
 
-/** Whether the node is a home of the key, for a request of this stage. */
+/** Whether the node is a replica of the key for a request at this stage. */
 export const isHomeAt = ({ rings }: QuorumState, stage: number, id: NodeId, key: string): boolean =>
   ringsAt(rings, stage).some((ring) => homeOf(ring, key).includes(id));

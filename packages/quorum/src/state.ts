@@ -14,30 +14,33 @@ import type { QuorumInput, QuorumTypes } from './types.js';
 import { type Dot, versionName } from './version-vector.js';
 
 /**
- * The outputs of one step, before their messages get the place at which they are sent. The most frequent ones have room for it from the
- * start: an object that grows costs ten times as much.
+ * The outputs of one step, before the ring position is added to their messages. Frequent messages have `at` from the
+ * start, because adding a property later is ten times slower.
  */
 export type Outputs = Output<
   Omit<QuorumTypes, 'message'> & { message: MessageBody & { readonly at?: RingPosition } }
 >[];
 
-/** A record that the disk is asked to hold, or with null to forget. `home` is the node whose copy it is. */
+/**
+ * A record to store, or to remove if it is null. `home` is this node for its own copy, or the intended replica of a
+ * hint.
+ */
 export interface Change {
   readonly home: NodeId;
   readonly key: string;
   readonly record: KeyRecord | null;
 }
 
-/** A record on its way to the disk, by the write with this id. */
+/** A record that is not durable yet, with the ID of its write. */
 export interface Pending {
   readonly id: number;
   readonly record: KeyRecord | null;
 }
 
-/** A reply that leaves once the write with this id is durable. */
+/** A reply that is sent once the write with this ID is durable. */
 export interface Reply {
   readonly id: number;
-  /** The record that the reply speaks of; null for one that speaks of none. */
+  /** The record that the reply acknowledges, or null. */
   readonly of: Pick<Change, 'home' | 'key'> | null;
   readonly to: NodeId;
   readonly message: Extract<MessageBody, { type: 'found' | 'stored' | 'collected' | 'lacks' }> & {
@@ -45,99 +48,108 @@ export interface Reply {
   };
 }
 
-/** The nodes that have answered, each with its record. Three of them are found sooner in a list than in a map. */
+/** The nodes that have responded, each with its record. For about three entries, a list is faster than a map. */
 export type Heard = readonly (readonly [NodeId, KeyRecord | null])[];
 
-/** A client's request, or a record that is handed to its home. Replaced, never changed. */
+/** A client request or a hinted handoff in progress. Immutable. */
 export interface Request {
-  /** Null once the request is answered: the replicas that are still silent are waited for all the same. */
+  /** Null once the client has its response. The request then still waits for the remaining replicas. */
   readonly ref: Ref | null;
   readonly kind: 'get' | 'put' | 'handOff';
   readonly key: string;
   readonly phase: 'reading' | 'updating' | 'storing';
-  /** The nodes that are asked. */
+  /** The nodes to which this phase was sent. */
   readonly to: readonly NodeId[];
-  /** How many homes must answer; 0 for a majority. */
+  /** Quorum size, or 0 for a majority. */
   readonly needed: number;
   readonly standIns: boolean;
-  /** The answers of this phase. */
+  /** The responses in this phase. */
   readonly heard: Heard;
-  /** A linearizable write gets a higher count than this one, which a replica may have forgotten. */
+  /** A `linearizable` write must exceed this count, which may belong to a collected tombstone. */
   readonly above: number;
   readonly value: Uint8Array | null;
   readonly context: readonly Dot[];
-  /** The record that is stored; or while one replica takes a change, what others have. */
+  /**
+   * The record being replicated. In the `updating` phase of a CRDT, the merged record of the replicas that were read.
+   */
   readonly record: KeyRecord | null;
+  /** Deadline of the current half of the timeout. */
   readonly at: number;
-  /** The silent nodes have been asked twice. */
+  /** Whether the first half of the timeout has passed. */
   readonly isLate: boolean;
 }
 
-/** The keys that this node has all nodes agree to forget. Replaced, never changed. */
+/** A tombstone collection that this node coordinates. Immutable. */
 export interface Collection {
   readonly number: number;
   readonly step: CollectStep;
-  /** The keys for which all have agreed that were heard. */
+  /** The keys to which all responders so far have agreed. */
   readonly keys: readonly KeyDigest[];
-  /** By node, the last ticket that it had given out. */
+  /** The last request ID that each responder had issued. */
   readonly heard: ReadonlyMap<NodeId, RequestId>;
-  /** The node gives up then. */
+  /** Deadline of this phase. */
   readonly at: number;
 }
 
-/** The live records are written anew behind `mark`, and then all before it is freed. */
+/** A log compaction in progress. Live records are rewritten after `mark`, and then everything up to it is freed. */
 export interface Pass {
   readonly mark: Position;
   readonly places: readonly (readonly [home: NodeId, key: string])[];
   readonly next: number;
 }
 
-/** A node as plain data. Records and requests are replaced, never changed. */
+/** The state of a node, as plain data. Records and requests are immutable. */
 export interface QuorumState {
   readonly id: NodeId;
   readonly boot: number;
-  /** The ring by which records are kept and compared. Requests may go by the next one too. */
+  /** The ring used for storage and anti-entropy. Requests may also use the next ring. */
   placement: Placement;
-  /** The rings that the node goes by, the ones that it is to go by, and those that the disk was last asked to hold, by which write. */
+  /** The durable rings, which are in effect. */
   rings: PlacedRings;
+  /** The rings that take effect once they are durable. */
   ringsWanted: PlacedRings;
+  /** The rings that were last submitted to the disk. */
   ringsAsked: PlacedRings | null;
+  /** ID of the write that submitted `ringsAsked`. */
   ringsAskedBy: number;
-  /** The latest stage of each node that takes part in this change. */
+  /** The latest known stage of each node in this membership change. */
   readonly stages: Map<NodeId, number>;
-  /** Operators that wait for the ring with this mark. */
+  /** Pending membership requests, each with the hash of the ring that it waits for. */
   readonly changing: Map<Ref, bigint>;
-  /** Changes that were asked for before the last one was done here. */
+  /** Membership requests that are queued until the current change finishes on this node. */
   readonly nextChanges: Extract<QuorumInput, { type: 'changeNodes' }>[];
   forgetPeersAt: number | null;
-  /** The nodes of other rings that were to follow, or to be there, by the rings' marks. */
+  /** Member IDs of conflicting rings, by ring hash. */
   readonly conflicts: Map<bigint, readonly NodeId[]>;
-  /** The latest choice of an operator of which the node has heard. */
+  /** The highest `choice` that this node has received. */
   choiceHeard: number;
   askAt: number;
   moving: Moving | null;
   /** Null unless the node is refilling a lost disk. */
   refill: Refill | null;
   readonly settings: Settings;
-  /** The highest version that this release reads, and that other nodes have last said they read; see `format-version.ts`. */
+  /** The highest format version that this release reads. */
   readonly highestVersion: number;
+  /** The highest format version that each peer last reported. */
   readonly versions: Map<NodeId, number>;
   readonly random: Random;
-  /** Whether the disk was this node's before this start. */
+  /** Whether the storage was already initialized before this start. */
   readonly hadBegun: boolean;
 
-  /** The memory that the node goes by, and the one that the disk was last asked to hold. */
+  /** The data loss history in effect. */
   memory: ReplicaHistory;
+  /** The history that was last submitted to the disk. */
   memoryAsked: ReplicaHistory | null;
-  /** The same for the traces of forgotten keys. */
+  /** The tombstone collection state in effect. */
   collected: GcState;
+  /** The collection state that was last submitted to the disk. */
   collectedAsked: GcState;
-  /** All durable records: the node's own under its id, and under the ids of others those that it keeps for them. */
+  /** All durable records: this node's own under its ID, and hints under the ID of their intended replica. */
   readonly shelves: Map<NodeId, Map<string, KeyRecord>>;
   readonly tree: Tree;
-  /** The keys of its own that the node could forget. */
+  /** This node's keys that are tombstones. */
   readonly deleted: Set<string>;
-  /** The latest record of each home and key that is on its way to the disk, with the id of its write. */
+  /** The latest record of each key and hint that is not durable yet. */
   readonly pending: Map<NodeId, Map<string, Pending>>;
   /** The changes of this step. */
   changes: Change[];
@@ -146,23 +158,24 @@ export interface QuorumState {
   lastId: number;
   /** The position of the last durable record. */
   position: Position;
-  /** Where the records of a damaged disk begin anew. */
+  /** The position at which a corrupted log resumes. */
   readonly resumeAt: Position | null;
-  /** A full disk has refused the node's memory: it is tried again then. */
+  /** When to retry a metadata write that a full disk rejected. */
   writeAgainAt: number | null;
-  /** It has refused to drop keys of which the node may be no home any more. */
+  /** Whether a full disk rejected the removal of keys that this node may no longer replicate. */
   areDropsRefused: boolean;
-  /** The write that ends this step may carry records along, also where it changes none. */
+  /** Whether this step's write may advance compaction even if it changes no key. */
   isTidying: boolean;
-  /** Bytes of the log since the last pass began, and of all live records; roughly. */
+  /** Approximate bytes logged since the last compaction started. */
   loggedBytes: number;
+  /** Approximate size of all live records. */
   liveBytes: number;
   pass: Pass | null;
 
-  /** By the number of their tickets, in the order of their times. */
+  /** Requests in progress, by request number, in deadline order. */
   readonly requests: Map<number, Request>;
   lastNumber: number;
-  /** Nodes that have let a request wait in vain, and were not heard since. */
+  /** Nodes that let a request time out and have sent nothing since. */
   readonly silent: Set<NodeId>;
   compareAt: number;
   comparedWith: number;
@@ -171,9 +184,10 @@ export interface QuorumState {
   collection: Collection | null;
 }
 
-/** The node's name in the versions that it gives out. */
+/** Returns the node's actor ID, under which its writes appear in version vectors. */
 export const nameOf = ({ id, settings, memory }: QuorumState): string => versionName(id, settings.incarnation, memory);
 
+/** Returns a copy of the state that shares only immutable parts. */
 export const cloneState = (s: QuorumState): QuorumState => ({
   ...s,
   random: { ...s.random },

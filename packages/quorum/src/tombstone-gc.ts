@@ -1,16 +1,16 @@
 /**
- * Forgets deleted keys. A deleted key keeps its versions, since they tell an old value from a new one. They can go once nothing can
- * bring an old value back: no replica, no copy that is kept for another node, and no message on its way (Q2). One node asks all
- * others four times:
+ * Tombstone garbage collection. A deleted key keeps its versions as a tombstone, which distinguishes an old value from a new write.
+ * The tombstone can be removed once nothing can resurrect an old value: no replica, no hint and no message in flight. One node runs
+ * four phases with all nodes:
  *
- *     have    every replica has the same versions on disk: from now on none gives out older ones
- *     stop    nobody keeps or moves other ones; each node says with which number it has sent its last older message
- *     fence   each node refuses older messages from now on, also after a restart, and still nobody keeps other versions
- *     drop    the replicas forget the key, and refuse what was sent before the last answer: a copy that was kept for another
- *             node and offered to it twice may still be on its way
+ *     have    every replica has the same tombstone on disk, so none will send an older version
+ *     stop    no node has a hint or a pending request for the key; each reports the last request ID that it has issued
+ *     fence   each node durably rejects messages up to those IDs, and confirms that it still has no other version
+ *     drop    the replicas remove the key, and reject messages sent before the last response, because a hint that was sent twice
+ *             may still be in flight
  *
- * A message that is refused is lost, as any may be. Where a node is away, keys are forgotten once it is back, and while nodes change,
- * once that is over: the new homes must hear of the deletion, or an old value on its way to them would be there again.
+ * A rejected message counts as lost, which the protocol tolerates. Collection pauses while a node is down. It also pauses during a
+ * membership change, because new replicas must receive the tombstone, or an old value in transit to them would reappear.
  */
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -27,13 +27,13 @@ import { countOf } from './version-vector.js';
 
 type Of<Type extends MessageBody['type']> = Extract<MessageBody, { type: Type }>;
 
-/** Keys that are forgotten at a time, their bytes together, and the most that are looked at for them. */
+/** Limits per collection: number of keys, their total size, and the number of tombstones examined. */
 const KEYS = 256;
 const KEY_BYTES = 32 << 10;
 const LOOKS = 4_096;
 const STEPS: readonly CollectStep[] = ['have', 'stop', 'fence', 'drop'];
 
-/** Begins to forget keys of which this node is the first replica. */
+/** If a collection is due, starts one for the tombstones whose primary replica is this node. */
 export function maybeCollect(s: QuorumState, now: number, out: Outputs): void {
   if (s.collection !== null && now >= s.collection.at) s.collection = null;
   if (now < s.collectAt) return;
@@ -45,7 +45,7 @@ export function maybeCollect(s: QuorumState, now: number, out: Outputs): void {
 
 function keysToForget(s: QuorumState): KeyDigest[] {
   const all = [...s.deleted];
-  // Another part of them each time: some may be in use.
+  // Start at a random offset, because some keys may be in use.
   const first = all.length > KEYS ? below(s.random, all.length) : 0;
   const keys: KeyDigest[] = [];
   let room = KEY_BYTES;
@@ -76,13 +76,15 @@ function ask(
   });
 }
 
+/** Runs one phase of a collection on this node, and responds with the keys to which it agrees. */
 export function onCollect(s: QuorumState, from: NodeId, message: Of<'collect'>, out: Outputs): void {
   if (s.rings.step !== REST) return;
   const { ticket, step, fences } = message;
   const asked = message.keys.filter(({ key, digest }) => hasOnly(s, key, digest));
   raise(s, fences);
   if (step === 'drop') {
-    // A node that is no home of these keys keeps the fences all the same, and may have no other writes for days.
+    // A node that replicates none of these keys still logs the fences, and may have no other writes to drive
+    // compaction.
     s.isTidying = true;
     return forget(
       s,
@@ -92,10 +94,11 @@ export function onCollect(s: QuorumState, from: NodeId, message: Of<'collect'>, 
   const inUse = new Set(Array.from(s.requests.values(), ({ key }) => key));
   const keys = step === 'have' ? asked : asked.filter(({ key }) => !inUse.has(key) && !isKeptForOthers(s, key));
   const upTo = ticketOf(s, s.lastNumber);
-  s.lastNumber++; // Messages that leave from here on have a higher number.
+  s.lastNumber++; // Later messages get a higher number, and so pass the fence.
   sendWhenKept(s, from, { type: 'collected', ticket, keys: keys.map(({ key }) => key), upTo }, out);
 }
 
+/** Records a node's response, and starts the next phase once all nodes have responded. */
 export function onCollected(
   s: QuorumState,
   from: NodeId,
@@ -111,17 +114,20 @@ export function onCollected(
   s.collection = left.length === 0 ? null : { ...collection, keys: left, heard };
   if (left.length === 0 || s.placement.ids.some((id) => !heard.has(id))) return;
   const next = STEPS[STEPS.indexOf(collection.step) + 1]!;
-  // Where many keys were deleted, the next ones follow soon.
+  // More tombstones may be waiting, so start the next collection early.
   if (next === 'drop') s.collectAt = now + Math.ceil(s.settings.tombstoneGcIntervalMs / 64);
   const fences = next === 'stop' ? [] : s.placement.ids.map((id) => ({ id, upTo: heard.get(id)! }));
   ask(s, next, left, fences, now, out);
 }
 
-/** Whether a message was sent before its sender has said that it has no older versions. */
+/** Whether a message was sent before its sender confirmed that it has no older versions. */
 export const isBehindFence = ({ collected }: QuorumState, from: NodeId, sentAt: RequestId): boolean =>
   collected.fences.some(({ id, upTo }) => id === from && compareTickets(sentAt, upTo) <= 0);
 
-/** Whether this node has these versions of a deleted key on disk, and no others on their way; or is no replica of it. */
+/**
+ * Whether this node has exactly this tombstone on disk with no write pending, or has no record and is not a replica of
+ * the key.
+ */
 function hasOnly(s: QuorumState, key: string, digest: number): boolean {
   const record = durableOf(s, s.id, key);
   if (latestOf(s, s.id, key) !== record) return false;
@@ -136,7 +142,7 @@ const isKeptForOthers = (s: QuorumState, key: string): boolean =>
 
 function raise(s: QuorumState, fences: Of<'collect'>['fences']): void {
   if (fences.length === 0) return;
-  // Nobody hears nodes that have left.
+  // Messages from nodes that have left are rejected anyway, so their fences can go.
   const stay = s.collected.fences.filter(({ id }) => s.placement.ids.includes(id));
   const all = new Map(stay.map(({ id, upTo }) => [id, upTo]));
   for (const { id, upTo } of fences) {
@@ -148,7 +154,10 @@ function raise(s: QuorumState, fences: Of<'collect'>['fences']): void {
   s.collected = { ...s.collected, fences: sorted };
 }
 
-/** The node must never count the writes of these keys from 1 again (Q1): it goes on above all that it has forgotten. */
+/**
+ * Removes keys and raises the floors above their counts. If the node counted a removed key from 1 again, old contexts
+ * would cover its new writes.
+ */
 export function forget(s: QuorumState, keys: Iterable<string>): void {
   let { floor, stampFloor } = s.collected;
   for (const key of keys) {

@@ -7,66 +7,78 @@ import type { QuorumOptions } from './options.js';
 import type { RingStep } from './ring-transition.js';
 import type { Dot } from './version-vector.js';
 
-/** Beside *unknown*, which a write ends with that too few replicas have confirmed in time: it may be there, or come yet. */
+/**
+ * Results of the core's requests. A write that too few replicas acknowledge in time ends with the generic outcome
+ * `unknown` instead, and may still take effect.
+ */
 export type QuorumAnswer =
-  /** `values` is empty where there is nothing. `seen` is the context for a write that replaces them. */
+  /** `values` is empty if the key does not exist. `seen` is the causal context for a write that replaces them. */
   | { readonly outcome: 'found'; readonly values: readonly Uint8Array[]; readonly seen: readonly Dot[] }
   | { readonly outcome: 'stored' }
-  /** Too few replicas have answered in time. Nothing was changed. */
+  /** Too few replicas responded in time. Nothing was written. */
   | { readonly outcome: 'unavailable' }
-  /** The key has as many concurrent values as it may, or as many bytes of them. Read it, and write with the context. */
+  /** The key is at its sibling or size limit. Read it, then write with its context. */
   | { readonly outcome: 'too-many-siblings' }
-  /** These are the store's nodes now, and have all that they should. */
+  /** The membership change has finished, and the new replicas have their keys. */
   | { readonly outcome: 'changed' }
-  /** Others than these are to be the store's nodes. */
+  /** A different membership change is in progress or has taken precedence. */
   | { readonly outcome: 'other-change' };
 
-/** Something that operators want to know of. */
+/** Events that the core emits for operators. */
 export type QuorumEvent =
   /**
-   * The node has forgotten writes, since its disk is damaged, not its first, or an older copy. It has a new name in versions,
-   * and doesn't count in linearizable ranges any more.
+   * The node has lost stored writes, because its disk is corrupted, was replaced, or is an old copy. It uses a new
+   * actor ID, and no longer counts toward quorums for `linearizable` keys.
    */
   | { readonly type: 'forgot'; readonly reason: 'damaged' | 'replaced' | 'outdated' }
-  /** The store's nodes change, and this one has taken a step. `version` is that of the newest ring that it knows. */
+  /** This node has reached the next step of a membership change. `version` identifies the newest ring it knows. */
   | { readonly type: 'ring'; readonly version: number; readonly step: RingStep }
-  /** The node has left the store, or an operator has said that it is gone for good. It answers nobody any more. */
+  /** The node has left the cluster, or an operator has declared it lost. It no longer serves requests. */
   | { readonly type: 'left' }
-  /** Two rings have one version. None of them is taken until an operator has chosen. */
+  /** Two different rings have the same version. Neither takes effect until an operator chooses one. */
   | { readonly type: 'conflict'; readonly version: number; readonly nodes: readonly (readonly NodeId[])[] };
 
-/** Beside what can happen to any core. 0 for `r` and `w` is a majority, and so is any number in linearizable ranges. */
+/**
+ * Inputs of the core, in addition to those common to all protocols. An `r` or `w` of 0 selects a majority.
+ * `linearizable` keys always use a majority.
+ */
 export type QuorumInput =
   | { readonly type: 'get'; readonly ref: Ref; readonly key: string; readonly r: number }
   | {
       readonly type: 'put';
       readonly ref: Ref;
       readonly key: string;
-      /** Null deletes. */
+      /** The value to write, or null to delete the key. */
       readonly value: Uint8Array | null;
       readonly context: readonly Dot[];
-      /** The time of the write, for keys of which the newest stays. */
+      /** Timestamp of the write under `last-write-wins`, in milliseconds. */
       readonly timeMs: number;
       readonly w: number;
-      /** Whether copies count that stand-ins keep. */
+      /** Enables a sloppy quorum: copies on fallback nodes count toward `w`. */
       readonly standIns: boolean;
     }
   | {
       readonly type: 'changeNodes';
       readonly ref: Ref;
       readonly nodes: readonly QuorumMember[];
-      /** Nodes that are gone for good. */
+      /** Nodes that have failed permanently. */
       readonly lost: readonly NodeId[];
-      /** Whether these take the place of others that were to follow, as far as nobody moves keys for them. */
+      /** Whether to replace a pending change, provided that no keys are moving for it yet. */
       readonly instead: boolean;
     };
 
-/** The words of this protocol. */
+/** The type parameters of this protocol, for `Protocol` from `@dsys/core`. */
 export type QuorumTypes = {
+  /** Settings of one node. */
   options: QuorumOptions;
+  /** Messages between nodes. */
   message: QuorumMessage;
+  /** Log records of one write to storage. */
   writes: readonly QuorumRecord[];
+  /** Results of requests. */
   answer: QuorumAnswer;
+  /** Events for operators. */
   event: QuorumEvent;
+  /** Client and operator requests. */
   input: QuorumInput;
 };

@@ -1,14 +1,13 @@
 /**
- * Rehearses an upgrade before there is one. A made-up next release reads and writes version 1 as this one does, and a version 2 of its own:
- * each message and record has one byte more, the sum of those before. It is for worlds of `@dsys/sim`, tests and demos; a node in service has
- * no use for it.
+ * A mock next release, for testing rolling upgrades in `@dsys/sim`, tests and demos. It reads and writes format version
+ * 1, and a version 2 that appends a checksum byte to every message and record. Do not use it in production.
  *
  * @module
  */
 import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
 import type { CoreOf, Input, Output, Protocol, Rename } from '@dsys/core';
 import { type QuorumCluster, resolveCluster } from './cluster.js';
-import { SPELLING, type Spelling } from './codec/versioned-codec.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import type { QuorumCore } from './core.js';
 import type { QuorumMessage } from './message.js';
 import { quorumOf } from './protocol.js';
@@ -16,32 +15,35 @@ import type { QuorumTypes } from './types.js';
 
 export { needsNewer } from '@dsys/codec/upgrade-testing';
 
-const NEXT: Spelling = {
+const NEXT: VersionedCodec = {
   highest: NEXT_VERSION,
-  encodeMessage: (of, message) => toVersion(message.version, SPELLING.encodeMessage(of, message)),
+  encodeMessage: (of, message) => toVersion(message.version, CODEC.encodeMessage(of, message)),
   decodeMessage(of, bytes) {
-    if (bytes[0] !== NEXT_VERSION) return SPELLING.decodeMessage(of, bytes);
-    return { ...SPELLING.decodeMessage(of, toVersion1(bytes)), version: NEXT_VERSION };
+    if (bytes[0] !== NEXT_VERSION) return CODEC.decodeMessage(of, bytes);
+    return { ...CODEC.decodeMessage(of, toVersion1(bytes)), version: NEXT_VERSION };
   },
-  encodeRecords: (records) => SPELLING.encodeRecords(records).map((bytes, i) => toVersion(records[i]!.version, bytes)),
+  encodeRecords: (records) => CODEC.encodeRecords(records).map((bytes, i) => toVersion(records[i]!.version, bytes)),
   decodeRecord(bytes) {
-    if (bytes[0] !== NEXT_VERSION) return SPELLING.decodeRecord(bytes);
-    return { ...SPELLING.decodeRecord(toVersion1(bytes)), version: NEXT_VERSION };
+    if (bytes[0] !== NEXT_VERSION) return CODEC.decodeRecord(bytes);
+    return { ...CODEC.decodeRecord(toVersion1(bytes)), version: NEXT_VERSION };
   },
 };
 
-/** The same store as two releases run it. */
+/** The protocol of one cluster in two consecutive releases. */
 export interface MockUpgrade {
   /** This release. */
   readonly older: Protocol<QuorumTypes>;
-  /** The next release, which reads the bytes of both. */
+  /** The mock next release, which reads both format versions. */
   readonly newer: Protocol<QuorumTypes>;
 }
 
-/** Stands for a frame that this release can't read. */
+/** Placeholder for a frame that this release cannot decode. */
 const UNREAD: QuorumMessage = { type: 'want', at: { stage: 0, mark: 0n }, keys: [] };
 
-/** This release in a simulated world. A node in service drops a frame that it can't read; in a world that is a fault, so the core drops it. */
+/**
+ * Wraps the current release for simulation. A real driver drops a frame that it cannot decode, but the simulator
+ * reports it as a failure, so this core drops it instead.
+ */
 class Older implements CoreOf<QuorumTypes> {
   private readonly core: QuorumCore;
 
@@ -71,15 +73,24 @@ class Older implements CoreOf<QuorumTypes> {
 }
 
 /**
- * Both releases, for `software` of a system: each node can be started as either, as far as its disk allows (`needsNewer`). Throws as
- * `quorum`.
+ * Returns the current release and a mock next release, for the `software` of a simulated system. A node can start with
+ * either one, unless its storage needs the newer release (see `needsNewer`).
+ *
+ * @throws RangeError or TypeError if the cluster configuration is invalid.
+ * @example
+ * ```ts
+ * import { mockUpgrade } from '@dsys/quorum/upgrade-testing';
+ *
+ * const { older, newer } = mockUpgrade({ cluster: 'shop', nodes: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }] });
+ * console.log(older.name, newer.name);
+ * ```
  */
 export function mockUpgrade(of: QuorumCluster): MockUpgrade {
   return resolveCluster('mockUpgrade', of, releasesOf);
 }
 
 function releasesOf(of: QuorumCluster): MockUpgrade {
-  const first = quorumOf(of, SPELLING);
+  const first = quorumOf(of, CODEC);
   return {
     older: {
       ...first,

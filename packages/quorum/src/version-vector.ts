@@ -1,40 +1,44 @@
 /**
- * Versions that show which writes have seen which (dotted version vectors: Preguiça et al., 2012; the form for sets of
- * siblings: Almeida et al., 2014).
+ * Dotted version vectors (Preguiça et al., 2012), in the form for sets of siblings (Almeida et al., 2014).
  *
- * Each write of a key gets a *dot*: the name of the replica that took it, and how many of the key's writes it has taken.
- * `seen` has the highest count of each name, and stands for all dots up to it. A write that is seen and no sibling was
- * overwritten.
+ * Each write of a key gets a *dot*: the actor ID of the replica that applied it, and that replica's write count for the key.
+ * `seen` is the version vector: it has the highest count of each actor, and covers all dots up to it. A write that `seen` covers
+ * but that is not a sibling has been overwritten.
  *
- *     n1 takes a, then b without a context    seen n1:2          siblings a(n1:1) b(n1:2)
- *     n2 takes c by a client that read both   seen n1:2 n2:1     siblings c(n2:1)
- *     n1's old record comes to n2             a and b are seen, and stay away
+ *     n1 applies a, then b without a context       seen n1:2          siblings a(n1:1) b(n1:2)
+ *     n2 applies c from a client that read both    seen n1:2 n2:1     siblings c(n2:1)
+ *     n2 receives the old record of n1             a and b are covered, so they are discarded
  */
 import type { NodeId } from '@dsys/transport';
 import type { ReplicaHistory } from './disk-record.js';
 
-/** The `count`-th write of one key that this replica has taken. */
+/** Identifies one write of a key, or one entry of a version vector. */
 export interface Dot {
-  /** The replica's name in versions, see `versionName`. */
+  /** Actor ID of the replica that applied the write. */
   readonly by: string;
+  /** That replica's write count for the key. */
   readonly count: number;
 }
 
-/** A write that no other has replaced. Its value is null where the key was deleted. */
+/** A write that no other write has replaced. */
 export interface Sibling extends Dot {
+  /** The value, or null for a tombstone. */
   readonly value: Uint8Array | null;
 }
 
-/** Both lists are in the order of their dots. */
+/** The record of a `siblings` or CRDT key: a dotted version vector set. */
 export interface Versions {
+  /** Discriminant of {@link KeyRecord}. */
   readonly type: 'versions';
+  /** The version vector, sorted by actor ID. */
   readonly seen: readonly Dot[];
+  /** The concurrent writes, sorted by dot. */
   readonly siblings: readonly Sibling[];
 }
 
 /**
- * The name of a replica in versions. A replica that has forgotten writes takes another one: under its old name it would count
- * from 1 again, and new writes would pass for seen ones (Q1).
+ * Returns the actor ID of a replica. A replica that has lost data gets a new one. Under the old ID it would count from
+ * 1 again, and its new writes would look overwritten.
  */
 export const versionName = (
   id: NodeId,
@@ -42,18 +46,19 @@ export const versionName = (
   { life, losses }: Pick<ReplicaHistory, 'life' | 'losses'>,
 ): string => `${incarnation}.${life}.${losses}@${id}`;
 
-/** The name with another id in it. */
+/** Replaces the node ID within an actor ID. */
 export const renamed = (name: string, rename: (id: NodeId) => NodeId): string => {
   const at = name.indexOf('@') + 1;
   return name.slice(0, at) + rename(name.slice(at));
 };
 
-/** How many writes of this replica are seen. */
+/** Returns an actor's count in a version vector, or 0. */
 export const countOf = (seen: readonly Dot[], by: string): number => seen.find((each) => each.by === by)?.count ?? 0;
 
+/** Whether the version vector covers the dot. */
 export const isSeen = (seen: readonly Dot[], dot: Dot): boolean => countOf(seen, dot.by) >= dot.count;
 
-/** All that either has seen. */
+/** Returns the pointwise maximum of two version vectors. */
 export function joinSeen(a: readonly Dot[], b: readonly Dot[]): readonly Dot[] {
   if (b.every((dot) => isSeen(a, dot))) return a;
   const counts = new Map(a.map(({ by, count }) => [by, count]));
@@ -62,8 +67,7 @@ export function joinSeen(a: readonly Dot[], b: readonly Dot[]): readonly Dot[] {
 }
 
 /**
- * The versions after a write by a client that had seen `context`. The write replaces the siblings that its client has seen, and
- * no others (Q5).
+ * Applies a write. It replaces exactly the siblings that the client's `context` covers, so concurrent writes survive.
  */
 export function withWrite(
   of: Versions | null,
@@ -76,7 +80,7 @@ export function withWrite(
     readonly by: string;
     readonly context: readonly Dot[];
     readonly value: Uint8Array | null;
-    /** The write gets a higher count than this one. */
+    /** The write's count must exceed this value. */
     readonly floor?: number;
   },
 ): Versions {
@@ -90,7 +94,7 @@ export function withWrite(
   };
 }
 
-/** The versions of two replicas together. A sibling that only one of them has, and that the other has seen, was overwritten. */
+/** Merges two records. A sibling that only one record has is dropped if the other's version vector covers it. */
 export function mergeVersions(a: Versions, b: Versions): Versions {
   const siblings: Sibling[] = [];
   for (let i = 0, j = 0; i < a.siblings.length || j < b.siblings.length; ) {
@@ -105,4 +109,5 @@ export function mergeVersions(a: Versions, b: Versions): Versions {
   return seen === a.seen && siblings.length === a.siblings.length ? a : { type: 'versions', seen, siblings };
 }
 
+/** Orders dots by actor ID, then by count. */
 export const compareDots = (a: Dot, b: Dot): number => (a.by === b.by ? a.count - b.count : a.by < b.by ? -1 : 1);

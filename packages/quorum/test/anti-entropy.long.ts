@@ -1,13 +1,13 @@
-/** The bytes that two replicas of many keys exchange to find the few that differ: figures of the README. */
+/** Measures the anti-entropy traffic that the README reports. */
 import { expect, test } from 'vitest';
 import { encodeRecords } from '../src/codec/records.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const KEYS = 100_000;
 const CHANGED = 100;
 
-test(`${KEYS} keys of which ${CHANGED} differ take less than 2 % of their bytes`, { timeout: 600_000 }, () => {
-  const hand = new Hand({ nodes: [{ id: 'n1' }, { id: 'n2' }], n: 2 });
+test(`repairing ${CHANGED} of ${KEYS} keys transfers less than 2 % of the data`, { timeout: 600_000 }, () => {
+  const harness = new Harness({ nodes: [{ id: 'n1' }, { id: 'n2' }], n: 2 });
   const value = new Uint8Array(256).fill(7);
   const recordOf = (i, count) => {
     const seen = [{ by: '1.1.0@n1', count }];
@@ -16,7 +16,7 @@ test(`${KEYS} keys of which ${CHANGED} differ take less than 2 % of their bytes`
   };
   let total = 0;
   for (const id of ['n1', 'n2']) {
-    const disk = hand.stop(id);
+    const disk = harness.stop(id);
     disk.open();
     for (let i = 0; i < KEYS; i += 1_000) {
       const isNewer = (at) => id === 'n1' && at % (KEYS / CHANGED) === 0;
@@ -27,21 +27,22 @@ test(`${KEYS} keys of which ${CHANGED} differ take less than 2 % of their bytes`
       if (id === 'n1') total += records.reduce((sum, { length }) => sum + length, 0);
     }
     disk.crash();
-    hand.start(id, disk);
+    harness.start(id, disk);
   }
   let sent = 0;
-  const { encodeMessage } = hand.protocol;
-  hand.protocol = {
-    ...hand.protocol,
+  const { encodeMessage } = harness.protocol;
+  harness.protocol = {
+    ...harness.protocol,
     encodeMessage(message) {
       const bytes = encodeMessage(message);
       sent += bytes.length;
       return bytes;
     },
   };
-  const newer = () => [...hand.state('n2').shelves.get('n2').values()].filter(({ seen }) => seen[0].count === 2).length;
+  const newer = () =>
+    [...harness.state('n2').shelves.get('n2').values()].filter(({ seen }) => seen[0].count === 2).length;
   expect(newer()).toBe(0);
-  while (newer() < CHANGED) hand.pass(5_000);
+  while (newer() < CHANGED) harness.pass(5_000);
   console.log(`${sent} of ${total} bytes, ${((100 * sent) / total).toFixed(2)} %`);
   expect(sent / total).toBeLessThan(0.02);
 });

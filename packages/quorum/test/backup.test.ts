@@ -41,7 +41,7 @@ async function threeNodes() {
   return Promise.all(options.nodes.map(({ id }) => start(network, id, 'bootstrap', options)));
 }
 
-test('a store that is made of a backup has all values of the old one, takes changes, and gives its keys to nodes that join', async () => {
+test('a restored cluster has all old values, accepts writes, and transfers its keys to joining nodes', async () => {
   const [a, b, c] = await threeNodes();
   await a.put('cart/1', bytes('milk'));
   await b.put('cart/1', bytes('bread'));
@@ -75,7 +75,7 @@ test('a store that is made of a backup has all values of the old one, takes chan
   expect(texts((await other.get('lock/1')).values)).toEqual(['mine']);
   expect((await other.get('many/77')).values).toEqual([new Uint8Array(500).fill(77)]);
 
-  // The nodes are called as in the old store, and no write of theirs passes for one of the old ones.
+  // The nodes reuse the old IDs, but their writes must not be mistaken for old ones.
   for (const each of [node, other]) {
     const { context } = await each.get('cart/1');
     expect(await each.put('cart/1', bytes(each.id), { context })).toEqual({ outcome: 'stored' });
@@ -91,12 +91,12 @@ test('a store that is made of a backup has all values of the old one, takes chan
   expect(texts((await node.get('lock/1')).values)).toEqual(['yours']);
 });
 
-test('Q1: the nodes of a store that is made of a backup begin their writes anew', async () => {
+test('Q1: writes in a restored cluster do not reuse the dots of the old cluster', async () => {
   const nodes = await threeNodes();
   for (const node of nodes) await node.put('k', bytes(`old ${node.id}`));
   const backup = await openStoreBackup(inChunks(await backupOf(nodes), 100));
   const record = inNewStore(backup.records.get('k'), 'n1');
-  // A new node that is called like an old one takes a write before it has the record of the key.
+  // A node with a reused ID applies a write before it has received the key's record.
   for (const { by } of backup.records.get('k').seen) {
     const write = withWrite(null, { by, context: [], value: bytes('new') });
     const values = texts(valuesOf(mergeRecords(write, record))).sort();
@@ -104,7 +104,7 @@ test('Q1: the nodes of a store that is made of a backup begin their writes anew'
   }
 });
 
-test('a write of the new store has another stamp than an old one with the same time', async () => {
+test('a write in a restored cluster never has the same timestamp as an old write', async () => {
   const nodes = ['n1', 'n2'].map((id) => ({ id }));
   const keys = Array.from({ length: 20 }, (_, i) => `time/${i}`);
   const network = memoryNetwork();
@@ -121,12 +121,12 @@ test('a write of the new store has another stamp than an old one with the same t
   const node = await start(others, 'n1', 'restart', { ...founder, storage });
   const other = await start(others, 'n2', 'join', founder);
   expect(await node.changeMembers(nodes)).toEqual({ outcome: 'changed' });
-  // The node n2 makes the same requests as in the old store, and for most of these keys it is no home.
+  // n2 issues the same requests as in the old cluster, and is not a replica of most of these keys.
   for (const key of keys) expect(await other.put(key, bytes('new'), { timeMs: 7 })).toEqual({ outcome: 'stored' });
   for (const key of keys) expect(texts((await other.get(key)).values), key).toEqual(['new']);
 });
 
-test('a node that missed a write or a deletion hides neither in a backup', async () => {
+test('a backup includes writes and deletes that one node missed', async () => {
   const [a, b, c] = await threeNodes();
   await a.put('k', bytes('1'), { w: 3 });
   await a.put('gone', bytes('1'), { w: 3 });
@@ -137,11 +137,11 @@ test('a node that missed a write or a deletion hides neither in a backup', async
   const backup = await openStoreBackup(inChunks(Buffer.concat([part, await backupOf([a, b])]), 1 << 20));
   expect(backup.keys).toBe(1);
   expect(texts(backup.records.get('k').siblings.map(({ value }) => value))).toEqual(['2']);
-  // Between two backups a deletion may have been forgotten.
-  await expect(openStoreBackup(inChunks(await backupOf([a, b, a]), 100))).rejects.toThrow(/twice: n1,n1,n2/);
+  // A tombstone may have been collected between two backups.
+  await expect(openStoreBackup(inChunks(await backupOf([a, b, a]), 100))).rejects.toThrow(/same node: n1,n1,n2/);
 });
 
-test('version 1 is frozen: a backup has the bytes that it had, and those give the keys back', async () => {
+test('backup format version 1 matches its frozen bytes and decodes to the same keys', async () => {
   const founder = { cluster: 'frozen', nodes: [{ id: 'n1' }] };
   const node = await start(memoryNetwork(), 'n1', 'bootstrap', {
     ...founder,
@@ -156,7 +156,7 @@ test('version 1 is frozen: a backup has the bytes that it had, and those give th
   expect(texts([backup.records.get('cart/42').siblings[0].value])).toEqual(['Zürich']);
 });
 
-test('bytes that are no whole backup are refused, wherever they are cut or damaged', async () => {
+test('a backup that is truncated or corrupted at any byte is rejected', async () => {
   const [a] = await threeNodes();
   await a.put('k', bytes('1'), { w: 3 });
   const all = await backupOf([a]);
@@ -173,7 +173,7 @@ test('bytes that are no whole backup are refused, wherever they are cut or damag
   await expect(openStoreBackup(all)).rejects.toThrow(TypeError);
 });
 
-test('the first node of a store that was made of a backup has the address and the URL with which it starts', async () => {
+test('the first node of a restored cluster uses its configured address and URL', async () => {
   const [a] = await threeNodes();
   const backup = await openStoreBackup(inChunks(await backupOf([a]), 100));
   const storage = openMemory();
@@ -181,14 +181,14 @@ test('the first node of a store that was made of a backup has the address and th
   const self = { id: 'n1', address: '10.0.0.1:7000', url: 'https://10.0.0.1' };
   const network = memoryNetwork();
   const node = await start(network, 'n1', 'restart', { cluster: 'new', nodes: [self], storage });
-  // An operator adds nodes to those that the status names.
+  // An operator extends the member list from the status.
   expect(node.status().ring.members).toEqual([self]);
   const other = await start(network, 'n2', 'join', { cluster: 'new', nodes: [self] });
   await node.changeMembers([...node.status().ring.members, { id: 'n2', address: '10.0.0.2:7000' }]);
   expect(other.status().ring.members[0]).toEqual(self);
 });
 
-test('a store is made of a backup on a log with small segments, too', async () => {
+test('a backup can be restored to a log with small segments', async () => {
   const [a] = await threeNodes();
   await Promise.all(Array.from({ length: 300 }, (_, i) => a.put(`k/${i}`, new Uint8Array(5_000), { w: 3 })));
   const backup = await openStoreBackup(inChunks(await backupOf([a]), 100_000));
@@ -198,7 +198,7 @@ test('a store is made of a backup on a log with small segments, too', async () =
   expect([...node.keys()]).toHaveLength(300);
 });
 
-test('no store is made of a backup under its old name, or on a disk that is used', async () => {
+test('a restore rejects the old cluster name and non-empty storage', async () => {
   const [a] = await threeNodes();
   const backup = await openStoreBackup(inChunks(await backupOf([a]), 100));
   const founder = { cluster: 'new', member: { id: 'n1' } };

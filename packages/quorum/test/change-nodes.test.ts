@@ -1,4 +1,4 @@
-/** Running nodes of which one comes and another one goes. */
+/** Membership changes on running nodes. */
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
@@ -22,7 +22,7 @@ const network = () => {
 };
 const text = (value) => new TextEncoder().encode(value);
 
-test('a fourth node takes the place of the first while clients write, and nothing is lost', async () => {
+test('replacing a node under load loses no write', async () => {
   const start = network();
   const disk = new MemoryDisk();
   const [a, b, c] = await Promise.all([start('n1', 'bootstrap', disk), start('n2'), start('n3')]);
@@ -52,7 +52,7 @@ test('a fourth node takes the place of the first while clients write, and nothin
   expect(status.ring).toMatchObject({ version: 2, nodes: ['n2', 'n3', 'n4'], next: null, step: 'rest', conflicts: [] });
 });
 
-test('operators change the nodes over HTTP', async () => {
+test('the admin API changes the membership', async () => {
   const start = network();
   const [node] = await Promise.all(NODES.map(({ id }) => start(id)));
   const ask = async (body) => {
@@ -68,11 +68,11 @@ test('operators change the nodes over HTTP', async () => {
 
 test.each([
   ['no nodes', [], {}, 'nodes must be 1 to 1000 nodes'],
-  ['nodes that are none', 'n1', {}, 'nodes must be an array'],
-  ['a node twice', [NODES[0], NODES[0]], {}, 'nodes must be each node once'],
-  ['a lost node that is to stay', NODES, { lost: ['n2'] }, 'lost must be ids of other nodes'],
-  ['lost nodes that are no list', NODES, { lost: 'n2' }, 'lost must be an array of ids'],
-  ['a word for true', NODES, { replacePending: 'yes' }, 'replacePending must be true or false'],
+  ['nodes that are not an array', 'n1', {}, 'nodes must be an array'],
+  ['a duplicate node', [NODES[0], NODES[0]], {}, 'nodes must be a list without duplicate IDs'],
+  ['a lost node that is also a new member', NODES, { lost: ['n2'] }, 'lost must be IDs other than this node'],
+  ['lost nodes that are not an array', NODES, { lost: 'n2' }, 'lost must be an array of node IDs'],
+  ['a string in place of a boolean', NODES, { replacePending: 'yes' }, 'replacePending must be true or false'],
 ])('a clear error for %s', async (_what, nodes, options, message) => {
   const node = await network()('n1');
   await expect(node.changeMembers(nodes, options)).rejects.toMatchObject({
@@ -81,11 +81,11 @@ test.each([
   });
 });
 
-test('a node joins others, and not itself', async () => {
+test('join rejects a node list that includes the joining node', async () => {
   await expect(network()('n1', 'join')).rejects.toMatchObject({ code: 'bad-option' });
 });
 
-test('the same nodes are no change', async () => {
+test('requesting the current members changes nothing', async () => {
   const start = network();
   const [node] = await Promise.all(NODES.map(({ id }) => start(id)));
   expect(await node.changeMembers([...NODES].reverse())).toEqual({ outcome: 'changed' });

@@ -1,4 +1,4 @@
-/** Clients on other machines: every call of a node, over HTTP, and the nodes that they turn to. */
+/** The remote client: all methods over HTTP, and failover between nodes. */
 import { codecLaws } from '@dsys/codec/testing';
 import { doorOf, lineOverHttp, listenForClients } from '@dsys/core/clients';
 import { ManualClock } from '@dsys/core/driver';
@@ -12,7 +12,7 @@ import {
   encodeAnswer,
   encodeNodes,
   encodeRequest,
-  NODES_QUESTION,
+  MEMBERS_REQUEST,
 } from '../src/clients/wire-format.js';
 import { QuorumNode } from '../src/driver/index.js';
 import frozen from './frozen-v1.json' with { type: 'json' };
@@ -43,7 +43,7 @@ async function withStore(run) {
   }
 }
 
-/** A line to the doors of nodes in this process, on which `intercept` may answer first. */
+/** An in-process client transport. `intercept` can respond in place of a node. */
 function lineTo(nodes, intercept = () => null) {
   const doors = new Map(nodes.map((node) => [node.id, doorOf(clientAdapter(node))]));
   const asked = [];
@@ -66,7 +66,7 @@ const turns = async () => {
 };
 const urls = { n1: '', n2: '', n3: '' };
 
-test('a client reads and writes over HTTP what a node reads and writes', () =>
+test('a client reads and writes over HTTP like a local node', () =>
   withStore(async (nodes) => {
     const doors = await Promise.all(nodes.map((node) => listenForClients({ node: clientAdapter(node) })));
     const store = openStore({ nodes: Object.fromEntries(doors.map(({ url }, i) => [nodes[i].id, url])) });
@@ -91,7 +91,7 @@ test('a client reads and writes over HTTP what a node reads and writes', () =>
     }
   }));
 
-test('where a node is away, a client turns to the next, and stays there', () =>
+test('a client fails over from an unreachable node and keeps using the next one', () =>
   withStore(async (nodes) => {
     const line = lineTo(nodes, (id) => (id === 'n1' ? { type: 'unsent', reason: 'away' } : null));
     const store = openStore({ nodes: urls, line });
@@ -100,7 +100,7 @@ test('where a node is away, a client turns to the next, and stays there', () =>
     expect(line.asked).toEqual(['n1', 'n2', 'n2']);
   }));
 
-test('a write that a node may have seen is not repeated, and a read is', () =>
+test('a read is retried, but a write that a node may have received is not', () =>
   withStore(async (nodes) => {
     const line = lineTo(nodes, async (id, deliver) => {
       if (id !== 'n1') return null;
@@ -113,7 +113,7 @@ test('a write that a node may have seen is not repeated, and a read is', () =>
     expect(line.asked).toEqual(['n1', 'n2']);
   }));
 
-test('a client learns of nodes that have joined from those that prove who they are, and leaves those that have left', async () => {
+test('a client discovers new members from authenticated nodes and drops removed ones', async () => {
   const network = memoryNetwork();
   const nodes = [{ id: 'n1' }];
   const start = (id, how) =>
@@ -137,7 +137,7 @@ test('a client learns of nodes that have joined from those that prove who they a
   }
 });
 
-test('a client stays with the nodes that there are while others are yet to come', async () => {
+test('a client keeps using the current members while the new ones are not up', async () => {
   const transport = memoryNetwork().join('n1');
   const nodes = [{ id: 'n1' }];
   const node = await QuorumNode.bootstrap({ cluster: 'shop', nodes, id: 'n1', transport, storage: openMemory() });
@@ -151,7 +151,7 @@ test('a client stays with the nodes that there are while others are yet to come'
     await turns();
     const reading = store.get('x');
     await turns();
-    store.close(); // or it would ask n2 alone until `timeoutMs` are over
+    store.close(); // otherwise it would retry n2 until `timeoutMs`
     expect(await reading).toMatchObject({ outcome: 'found' });
   } finally {
     store.close();
@@ -159,7 +159,7 @@ test('a client stays with the nodes that there are while others are yet to come'
   }
 });
 
-test('many requests at once give no warning', () =>
+test('many concurrent requests cause no listener warning', () =>
   withStore(async (nodes) => {
     const warnings = [];
     const note = ({ name }) => warnings.push(name);
@@ -175,11 +175,11 @@ test('many requests at once give no warning', () =>
     }
   }));
 
-test('requests that no node takes are refused with the reason', () =>
+test("an invalid request is rejected with the node's reason", () =>
   withStore(async (nodes) => {
     const store = openStore({ nodes: urls, line: lineTo(nodes) });
     await expect(store.get('likes/1')).rejects.toMatchObject({ code: 'request-refused' });
-    await expect(store.get('account/1', { r: 1 })).rejects.toThrow('r must be left out');
+    await expect(store.get('account/1', { r: 1 })).rejects.toThrow('r must be omitted');
     await expect(store.put('x', 'one')).rejects.toMatchObject({ code: 'bad-option' });
     await expect(store.get('')).rejects.toMatchObject({ code: 'bad-option' });
     for (const options of [{ r: 99 }, { r: 0 }, { r: '2' }, { signal: new AbortController() }])
@@ -190,13 +190,13 @@ test('requests that no node takes are refused with the reason', () =>
     expect(await store.get('x')).toEqual({ outcome: 'unavailable' });
   }));
 
-test('a value that is too long for the door is refused, with the reason', () =>
+test('a value above the request size limit is rejected with the reason', () =>
   withStore(async ([node]) => {
     const door = await listenForClients({ node: clientAdapter(node), questionBytes: 1_000 });
     const http = lineOverHttp();
     let asked = 0;
     const ask = (...question) => {
-      if (asked++ > 0) store.close(); // or it would be sent again until `timeoutMs` are over
+      if (asked++ > 0) store.close(); // otherwise it would be retried until `timeoutMs`
       return http.ask(...question);
     };
     const store = openStore({ nodes: { n1: door.url }, line: { isAuthenticated: false, ask } });
@@ -208,7 +208,7 @@ test('a value that is too long for the door is refused, with the reason', () =>
     }
   }));
 
-test('where a node is cut off from the others, a client turns to the next', async () => {
+test('a client fails over from a node that is partitioned from its peers', async () => {
   const network = memoryNetwork();
   const clock = new ManualClock();
   const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id }));
@@ -235,12 +235,12 @@ test('where a node is cut off from the others, a client turns to the next', asyn
 });
 
 test.each([
-  [{ nodes: {} }, 'nodes must be one node or more'],
+  [{ nodes: {} }, 'nodes must be a map with at least one node'],
   [{ nodes: { n1: 'shop.example' } }, 'nodes.n1 must be an http or https URL'],
   [{ nodes: { n1: 'http://[' } }, 'nodes.n1 must be an http or https URL'],
   [{ nodes: urls, line: {} }, 'line must be an object with ask'],
   [{ nodes: urls, line: { ask: () => null }, timeoutMs: 0 }, 'timeoutMs must be more than 0 ms'],
-])('no client is opened with %j', (options, message) => {
+])('openStore rejects %j', (options, message) => {
   expect(() => openStore(options)).toThrow(message);
 });
 
@@ -255,13 +255,13 @@ const ANSWERS = [
   { answer: { outcome: 'found', values: [value], context: value }, reads: 1 },
   { answer: { outcome: 'stored' }, reads: 2 },
 ];
-test('version 1 is frozen: requests and answers have the bytes that they had', () => {
+test('client format version 1 matches its frozen bytes', () => {
   const hex = (all) => all.map((each) => Buffer.from(each).toString('hex'));
   expect({
     requests: hex(REQUESTS.map(encodeRequest)),
     answers: hex(ANSWERS.map(({ answer, reads }) => encodeAnswer(answer, { reads }))),
     nodes: hex([
-      NODES_QUESTION,
+      MEMBERS_REQUEST,
       encodeNodes([
         { id: 'n1', url: 'https://n1' },
         { id: 'n2', url: null },

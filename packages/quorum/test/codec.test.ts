@@ -14,7 +14,7 @@ const hex = (bytes) => Buffer.from(bytes).toString('hex');
 const bytesOf = (text) => new Uint8Array(Buffer.from(text, 'hex'));
 const seen = MESSAGES.update.context;
 
-test('version 1 is frozen: messages, records and contexts have the bytes that they had, and those give them back', () => {
+test('messages, records and contexts of version 1 match their frozen bytes and decode again', () => {
   const hexOf = (samples, encode) =>
     Object.fromEntries(Object.entries(samples).map(([name, sample]) => [name, hex(encode(sample))]));
   const bytes = { messages: hexOf(MESSAGES, encodeMessage), records: hexOf(RECORDS, encodeRecord) };
@@ -44,12 +44,12 @@ const refusalOf = (decode) => {
   return null;
 };
 
-describe('frames of others are refused, and the error says whose they are', () => {
+describe('a foreign frame is rejected with an error that names the mismatch', () => {
   test.each([
     ['another cluster', { cluster: 'thawed' }, 'decode-invalid-value cluster'],
     ['another n', { n: 2 }, 'decode-invalid-value mark'],
-    ['other ranges', { prefixes: { 'a/': 'newest' } }, 'decode-invalid-value mark'],
-    ['other nodes: the core looks at these', { nodes: [{ id: 'n4' }] }, null],
+    ['other prefixes', { prefixes: { 'a/': 'newest' } }, 'decode-invalid-value mark'],
+    ['other nodes (checked by the core, not the codec)', { nodes: [{ id: 'n4' }] }, null],
   ])('Q6: %s', (_whose, other, refusal) => {
     const bytes = quorum({ ...CLUSTER, ...other }).encodeMessage(MESSAGES.want);
     expect(refusalOf(() => decodeMessage(bytes))).toBe(refusal);
@@ -62,7 +62,7 @@ describe('frames of others are refused, and the error says whose they are', () =
   });
 });
 
-test('a context of another key is refused', () => {
+test('a context from another key is rejected', () => {
   expect(refusalOf(() => decodeContext('cart/43', encodeContext('cart/42', seen)))).toBe(
     'decode-invalid-value checksum',
   );

@@ -1,4 +1,4 @@
-/** Counters, sets and maps: concurrent changes merge by themselves. */
+/** The CRDTs: counters, sets and maps. */
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import fc from 'fast-check';
@@ -17,13 +17,13 @@ import {
 import { QuorumNode } from '../src/driver/index.js';
 import { entriesOf } from '../src/record.js';
 import { mergeVersions } from '../src/version-vector.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const PARTS = ['milk', 'bread', 'eggs'];
 const bytes = (text) => new TextEncoder().encode(text);
 const textOf = (value) => new TextDecoder().decode(value);
 
-/** Three replicas that take changes and merge with each other. */
+/** Random updates and merges on three replicas. */
 const steps = fc.array(
   fc.record({
     at: fc.nat(2),
@@ -42,7 +42,9 @@ const CHANGES = {
     kind === 'put' ? putting(fieldEntry({ name: part, timeMs, value: bytes(`${i}`) })) : removing(fieldName(part)),
 };
 
-/** Plays the steps, beside the rule in words: a change stands until another one replaces it that has seen it. */
+/**
+ * Runs the steps against a reference model, in which an update survives until an update that has seen it replaces it.
+ */
 function play(rule, all) {
   const replicas = [null, null, null];
   const stand = [new Set(), new Set(), new Set()];
@@ -74,7 +76,7 @@ function play(rule, all) {
 }
 
 describe.each(['counter', 'set', 'map'])('a %s', (rule) => {
-  test('merges to the same in any order, and as often as one likes', () => {
+  test('merges commutatively, associatively and idempotently', () => {
     fc.assert(
       fc.property(steps, (all) => {
         const replicas = play(rule, all).replicas.filter((each) => each !== null);
@@ -91,7 +93,7 @@ describe.each(['counter', 'set', 'map'])('a %s', (rule) => {
   });
 });
 
-test('a counter has the sum of all that was added', () => {
+test('a counter equals the sum of all increments', () => {
   fc.assert(
     fc.property(steps, (given) => {
       const all = given.filter(({ kind }) => kind !== 'clear');
@@ -103,7 +105,7 @@ test('a counter has the sum of all that was added', () => {
   );
 });
 
-test('Q5: a change of a set or a map replaces its own part alone, as far as its replica has seen it', () => {
+test('Q5: a set or map update replaces only the entries of its own element that its replica has seen', () => {
   fc.assert(
     fc.property(steps, (all) => {
       const set = play('set', all);
@@ -124,7 +126,7 @@ test('Q5: a change of a set or a map replaces its own part alone, as far as its 
   );
 });
 
-describe('in a service', () => {
+describe('on running nodes', () => {
   const prefixes = { 'likes/': 'counter', 'cart/': 'set', 'profile/': 'map' };
   const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id }));
   async function withThree(run) {
@@ -148,7 +150,7 @@ describe('in a service', () => {
     }
   }
 
-  test('all nodes change a counter, a set and a map at once, and nothing is lost', () =>
+  test('concurrent updates of a counter, a set and a map on all nodes are all kept', () =>
     withThree(async (all) => {
       await Promise.all(
         all.flatMap((node, i) => [
@@ -170,7 +172,7 @@ describe('in a service', () => {
       }
     }));
 
-  test('what one node has removed, no other has any more', () =>
+  test('a removal on one node is visible on the others', () =>
     withThree(async ([a, b, c]) => {
       await a.getSet('cart/1').add(bytes('milk'));
       await b.getSet('cart/1').remove(bytes('milk'));
@@ -184,13 +186,17 @@ describe('in a service', () => {
     }));
 
   test.each([
-    ['a part of a whole value', (node) => node.getCounter('x'), 'key must be one of a range of counter'],
-    ['a counter as a set', (node) => node.getSet('likes/1'), 'key must be one of a range of set'],
-    ['a counter as a whole', (node) => node.get('likes/1'), 'key must be one of a range of whole values'],
-    ['half an addition', (node) => node.getCounter('likes/1').add(0.5), 'amount must be an integer'],
-    ['an element that is none', (node) => node.getSet('cart/1').add('milk'), 'element must be a Uint8Array'],
+    [
+      'a counter handle for a plain key',
+      (node) => node.getCounter('x'),
+      'key must be under a prefix with the rule counter',
+    ],
+    ['a set handle for a counter', (node) => node.getSet('likes/1'), 'key must be under a prefix with the rule set'],
+    ['a plain read of a counter', (node) => node.get('likes/1'), 'key must be under a non-CRDT rule'],
+    ['a fractional increment', (node) => node.getCounter('likes/1').add(0.5), 'amount must be an integer'],
+    ['an element that is not bytes', (node) => node.getSet('cart/1').add('milk'), 'element must be a Uint8Array'],
     ['a field without a name', (node) => node.getMap('profile/1').set('', bytes('x')), 'name must be 1 to 1024 bytes'],
-  ])('%s is refused', (_what, ask, message) =>
+  ])('%s is rejected', (_what, ask, message) =>
     withThree(async ([node]) => {
       await expect((async () => ask(node))()).rejects.toMatchObject({
         code: 'bad-option',
@@ -200,8 +206,8 @@ describe('in a service', () => {
   );
 });
 
-test('a set takes 256 elements, and can be made smaller when two sides of a partition have made it larger', () => {
-  const hand = new Hand({ prefixes: { '': 'set' } });
+test('a set holds 256 elements, and allows removals after a merge has exceeded that limit', () => {
+  const harness = new Harness({ prefixes: { '': 'set' } });
   const fill = (id, count) => {
     const by = `1.1.0@${id}`;
     const siblings = Array.from({ length: count }, (_, i) => ({ by, count: i + 1, value: bytes(`${id} ${i}`) }));
@@ -214,11 +220,11 @@ test('a set takes 256 elements, and can be made smaller when two sides of a part
       key: 'x',
       record,
     };
-    for (const to of ['n1', 'n2', 'n3']) hand.step(to, { type: 'receive', from: id, message });
-    hand.settle();
+    for (const to of ['n1', 'n2', 'n3']) harness.step(to, { type: 'receive', from: id, message });
+    harness.settle();
   };
   const change = (made) => {
-    const answer = hand.ask('n3', {
+    const answer = harness.ask('n3', {
       type: 'put',
       key: 'x',
       value: made,
@@ -227,52 +233,52 @@ test('a set takes 256 elements, and can be made smaller when two sides of a part
       w: 2,
       standIns: false,
     });
-    hand.settle();
+    harness.settle();
     return answer().outcome;
   };
   fill('n1', 255);
   expect([change(putting(bytes('a'))), change(putting(bytes('b')))]).toEqual(['stored', 'too-many-siblings']);
   fill('n2', 255);
   expect([change(removing(bytes('n1 7'))), change(putting(bytes('b')))]).toEqual(['stored', 'too-many-siblings']);
-  expect(hand.read('n1', 'x').values).toHaveLength(510);
+  expect(harness.read('n1', 'x').values).toHaveLength(510);
 });
 
 test.each([
   ['the deletion of a counter', { before: 10, after: null, sum: 0 }],
-  ['an addition to a deleted counter', { before: null, after: 1, sum: 1 }],
-])('%s counts with what a majority has, also by a node that lags', (_what, { before, after, sum }) => {
+  ['an increment of a deleted counter', { before: null, after: 1, sum: 1 }],
+])('%s applies to the state of a majority, even on a stale node', (_what, { before, after, sum }) => {
   const late = 'n3';
-  const hand = new Hand({ prefixes: { likes: 'counter' } });
+  const harness = new Harness({ prefixes: { likes: 'counter' } });
   const change = (id, amount, w = 2) => {
     const value = amount === null ? null : putting(amountEntry(amount));
-    const answer = hand.ask(id, { type: 'put', key: 'likes', value, context: [], timeMs: 0, w, standIns: false });
-    hand.settle();
+    const answer = harness.ask(id, { type: 'put', key: 'likes', value, context: [], timeMs: 0, w, standIns: false });
+    harness.settle();
     expect(answer()).toEqual({ outcome: 'stored' });
   };
   change(late, 5, 3);
-  hand.part(late);
+  harness.part(late);
   change('n1', before);
-  hand.heal();
+  harness.heal();
   change(late, after);
-  const answer = hand.get('n1', 'likes', { r: 3 });
-  hand.settle();
+  const answer = harness.get('n1', 'likes', { r: 3 });
+  harness.settle();
   expect(countIn(answer().values)).toBe(sum);
 });
 
-test('a set takes an element with stand-ins while two of its three homes are away, as a key with siblings does', () => {
+test('a sloppy quorum adds a set element while two of three replicas are down', () => {
   const nodes = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
-  const hand = new Hand({ nodes, prefixes: { '': 'set' } });
-  const [first, ...away] = hand.home('cart');
-  hand.part(...away);
+  const harness = new Harness({ nodes, prefixes: { '': 'set' } });
+  const [first, ...away] = harness.home('cart');
+  harness.part(...away);
   const add = (item, standIns) => {
     const input = { type: 'put', key: 'cart', value: putting(bytes(item)), context: [], timeMs: 0, w: 2, standIns };
-    const answer = hand.ask(first, input);
-    hand.pass(3_000);
+    const answer = harness.ask(first, input);
+    harness.pass(3_000);
     return answer().outcome;
   };
   expect([add('bread', false), add('milk', true)]).toEqual(['unavailable', 'stored']);
-  hand.stop(first);
-  hand.heal();
-  hand.pass(10_000);
-  expect(hand.read(away[0], 'cart', { r: 2 }).values).toEqual(['milk']);
+  harness.stop(first);
+  harness.heal();
+  harness.pass(10_000);
+  expect(harness.read(away[0], 'cart', { r: 2 }).values).toEqual(['milk']);
 });

@@ -89,6 +89,19 @@ test('deprecated methods, events and status fields work', async () => {
   expect(status.ring).toMatchObject({ standing: 'member', membership: 'member', toMove: 0, pendingTransfers: 0 });
 });
 
+test('openStore accepts a transport under either name, but not two different ones', async () => {
+  const send = vi.fn(async () => ({ type: 'lost', reason: 'test' }));
+  const transport = { isAuthenticated: false, request: send };
+  const line = { isAuthenticated: false, ask: send };
+  for (const options of [{ transport }, { line }]) {
+    const store = clients.openStore({ nodes: { n1: '' }, ...options });
+    expect(await store.put('a', VALUE)).toEqual({ outcome: 'unknown' });
+    store.close();
+  }
+  expect(send).toHaveBeenCalledTimes(2);
+  expect(() => clients.openStore({ nodes: { n1: '' }, transport, line })).toThrow(RangeError);
+});
+
 test('an unknown option prints one warning with a suggestion', async () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   const node = await start({ replicationFactor: 1 });

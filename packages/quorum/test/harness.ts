@@ -1,4 +1,4 @@
-/** Nodes whose messages, disks and clocks go as a test says: for scenarios in which the order matters. */
+/** A manual test harness. The test controls messages, disks and clocks, for scenarios in which order matters. */
 import { MemoryDisk } from '@dsys/wal';
 import { homeOf } from '../src/cluster.js';
 import { quorum } from '../src/index.js';
@@ -7,14 +7,14 @@ import { placeOf } from '../src/ring-transition.js';
 const encode = (text) => (text === null ? null : new TextEncoder().encode(text));
 export const decode = (bytes) => new TextDecoder().decode(bytes);
 
-export class Hand {
+export class Harness {
   now = 0;
   mail = [];
-  /** Nodes on different sides don't hear each other. */
+  /** The partition side of each node. Messages between sides are dropped. */
   sides = new Map();
   nodes = new Map();
   lastRef = 0;
-  /** The release that each node runs, where it isn't this one. */
+  /** The release of each node that does not run the current one. */
   releases = new Map();
 
   constructor(of = {}, options = {}) {
@@ -39,7 +39,7 @@ export class Hand {
   state = (id) => this.nodes.get(id).core.state;
   events = (id) => this.nodes.get(id).events;
 
-  /** Asks, and gives the way to look at the answer. */
+  /** Submits a request, and returns a function that returns its result. */
   ask(id, input) {
     const ref = ++this.lastRef;
     this.step(id, { ref, ...input });
@@ -50,7 +50,7 @@ export class Hand {
   put = (id, key, value, { w = 1, context = [], timeMs = this.now, standIns = false } = {}) =>
     this.ask(id, { type: 'put', key, value: encode(value), context, timeMs, w, standIns });
 
-  /** Reads at once, as far as the nodes hear each other: the values, sorted, and their context. */
+  /** Completes a read among the reachable nodes, and returns the sorted values and their context. */
   read(id, key, options) {
     const answer = this.get(id, key, options);
     this.settle();
@@ -58,21 +58,21 @@ export class Hand {
     return { values: values.map(decode).sort(), seen };
   }
 
-  /** Writes, and waits for the answer. */
+  /** Completes a write and returns its result. */
   write(id, key, value, options) {
     const answer = this.put(id, key, value, options);
     this.settle();
     return answer()?.outcome ?? null;
   }
 
-  /** A message that a test has written comes from where its sender stands now. */
+  /** Adds the sender's current ring position to a handwritten message. */
   placed = (from, message) => ({ at: placeOf(this.state(from).rings), ...message });
 
-  /** Asks for other nodes, and gives the way to look at the answer. */
+  /** Requests a membership change, and returns a function that returns its result. */
   change = (id, ids, { lost = [], instead = false } = {}) =>
     this.ask(id, { type: 'changeNodes', nodes: ids.map((each) => ({ id: each })), lost, instead });
 
-  /** A node that is in no ring yet. */
+  /** Starts a node that is not in any ring yet. */
   join = (id) => this.start(id, new MemoryDisk());
 
   step(id, input) {
@@ -91,7 +91,7 @@ export class Hand {
     }
   }
 
-  /** The letters that wait, of this type, from and to these nodes. */
+  /** Returns the undelivered messages that match the filter. */
   waiting = ({ from, to, type } = {}) =>
     this.mail.filter(
       (letter) =>
@@ -106,7 +106,7 @@ export class Hand {
     return letters;
   }
 
-  /** Letters go through their bytes, as between real nodes. */
+  /** Delivers messages through the codec, as between real nodes. */
   deliver(which) {
     for (const { from, to, message } of this.take(which)) {
       if (this.sides.get(from) !== this.sides.get(to) || !this.nodes.has(to)) continue;
@@ -134,7 +134,7 @@ export class Hand {
     }
   }
 
-  /** Everything is delivered and written, until nothing is left. */
+  /** Delivers all messages and completes all writes, until none remain. */
   settle() {
     do {
       for (const id of this.nodes.keys()) this.flush(id);
@@ -142,10 +142,10 @@ export class Hand {
     } while (this.mail.length > 0 || [...this.nodes.values()].some(({ persists }) => persists.length > 0));
   }
 
-  /** Goes on letter by letter, until this is true. */
+  /** Delivers one message at a time until the condition holds. */
   until(isDone) {
     for (let rounds = 0; !isDone(); rounds++) {
-      if (rounds === 3_000) throw new Error('it never comes to that');
+      if (rounds === 3_000) throw new Error('the condition was not reached');
       for (const id of this.nodes.keys()) if (!isDone()) this.flush(id);
       if (isDone()) return;
       const [letter, ...others] = this.mail;
@@ -160,12 +160,12 @@ export class Hand {
     }
   }
 
-  /** Until this node, or all, are at this step of a change. */
+  /** Runs until the given nodes, by default all, reach this step of a membership change. */
   untilStep(step, ids = [...this.nodes.keys()]) {
     this.until(() => ids.every((id) => this.state(id).rings.step === step));
   }
 
-  /** Time passes, and all nodes do what they owe. */
+  /** Advances time and fires all due timers. */
   pass(ms) {
     const end = this.now + ms;
     for (;;) {
@@ -179,7 +179,7 @@ export class Hand {
     this.now = end;
   }
 
-  /** These nodes hear each other only, and the others too. */
+  /** Partitions these nodes from the others. */
   part(...ids) {
     this.sides = new Map(ids.map((id) => [id, 1]));
   }
@@ -199,7 +199,7 @@ export class Hand {
     this.start(id, this.stop(id), options);
   }
 
-  /** The record of a key on the disk of each node. */
+  /** Returns the durable record of a key on each node. */
   copies = (key) => [...this.nodes.keys()].map((id) => this.state(id).shelves.get(id).get(key) ?? null);
   home = (key) => homeOf(this.state([...this.nodes.keys()][0]).placement, key);
 }

@@ -1,222 +1,225 @@
-/** Nodes come and go while clients write. */
+/** Membership changes under client writes. */
 import { describe, expect, test } from 'vitest';
 import { homeOf } from '../src/cluster.js';
 import { quorum } from '../src/index.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
-const stepsOf = (hand) => [...hand.nodes.keys()].map((id) => hand.state(id).rings.step);
-const versionsOf = (hand) => [...hand.nodes.keys()].map((id) => hand.state(id).rings.now.version);
+const stepsOf = (harness) => [...harness.nodes.keys()].map((id) => harness.state(id).rings.step);
+const versionsOf = (harness) => [...harness.nodes.keys()].map((id) => harness.state(id).rings.now.version);
 
-/** Each key stands on its home, and nowhere else. */
-function expectAtHome(hand, [...ids]) {
-  const { placement } = hand.state(ids[0]);
+/** Checks that each key is on its replicas and on no other node. */
+function expectAtHome(harness, [...ids]) {
+  const { placement } = harness.state(ids[0]);
   expect(placement.ids).toEqual(ids);
   for (const key of KEYS) {
-    const holders = [...hand.nodes.keys()].filter((id) => hand.state(id).shelves.get(id).has(key));
+    const holders = [...harness.nodes.keys()].filter((id) => harness.state(id).shelves.get(id).has(key));
     expect(holders.sort(), key).toEqual([...homeOf(placement, key)].sort());
   }
 }
 
 function filled(options = {}, of = {}) {
-  const hand = new Hand({ nodes: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })), ...of }, options);
-  for (const [i, key] of KEYS.entries()) hand.write(`n${(i % 4) + 1}`, key, `${i}`);
-  return hand;
+  const harness = new Harness({ nodes: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })), ...of }, options);
+  for (const [i, key] of KEYS.entries()) harness.write(`n${(i % 4) + 1}`, key, `${i}`);
+  return harness;
 }
 
-test('a node that leaves sends clients on at once', () => {
-  const hand = new Hand({ nodes: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })), prefixes: { 'likes/': 'counter' } });
-  hand.change('n1', ['n1', 'n2', 'n3']);
-  hand.until(() => hand.state('n4').ringsWanted.standing === 'left');
-  expect(hand.state('n4').rings.standing).toBe('member');
-  const answers = [hand.get('n4', 'x'), hand.put('n4', 'likes/1', null)];
-  hand.flush('n4');
-  expect(hand.events('n4')).toContainEqual({ type: 'left' });
+test('a leaving node fails its pending requests immediately', () => {
+  const harness = new Harness({
+    nodes: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })),
+    prefixes: { 'likes/': 'counter' },
+  });
+  harness.change('n1', ['n1', 'n2', 'n3']);
+  harness.until(() => harness.state('n4').ringsWanted.standing === 'left');
+  expect(harness.state('n4').rings.standing).toBe('member');
+  const answers = [harness.get('n4', 'x'), harness.put('n4', 'likes/1', null)];
+  harness.flush('n4');
+  expect(harness.events('n4')).toContainEqual({ type: 'left' });
   expect(answers.map((answer) => answer())).toEqual([{ outcome: 'unavailable' }, { outcome: 'unavailable' }]);
 });
 
-test('all nodes hear of new addresses, though one of the first has been started with them already', () => {
-  const hand = new Hand();
+test('all nodes learn new addresses, even if one initial member was started with them', () => {
+  const harness = new Harness();
   const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, url: `https://${id}.example/` }));
-  hand.releases.set('n1', quorum({ ...hand.of, nodes }));
-  hand.restart('n1');
-  const changed = hand.ask('n1', { type: 'changeNodes', nodes, lost: [], instead: false });
-  hand.settle();
+  harness.releases.set('n1', quorum({ ...harness.of, nodes }));
+  harness.restart('n1');
+  const changed = harness.ask('n1', { type: 'changeNodes', nodes, lost: [], instead: false });
+  harness.settle();
   expect(changed()).toEqual({ outcome: 'changed' });
-  for (const id of ['n1', 'n2', 'n3']) expect(hand.state(id).rings.now.members).toEqual(nodes);
+  for (const id of ['n1', 'n2', 'n3']) expect(harness.state(id).rings.now.members).toEqual(nodes);
 });
 
-test('a node joins, and has its share of the keys', () => {
-  const hand = filled();
-  hand.join('n5');
-  const changed = hand.change('n2', ['n1', 'n2', 'n3', 'n4', 'n5']);
-  hand.settle();
+test('a joining node receives its share of the keys', () => {
+  const harness = filled();
+  harness.join('n5');
+  const changed = harness.change('n2', ['n1', 'n2', 'n3', 'n4', 'n5']);
+  harness.settle();
   expect(changed()).toEqual({ outcome: 'changed' });
-  expectAtHome(hand, ['n1', 'n2', 'n3', 'n4', 'n5']);
-  expect(hand.state('n5').shelves.get('n5').size).toBeGreaterThan(20);
-  for (const [i, key] of KEYS.entries()) expect(hand.read('n5', key, { r: 3 }).values).toEqual([`${i}`]);
+  expectAtHome(harness, ['n1', 'n2', 'n3', 'n4', 'n5']);
+  expect(harness.state('n5').shelves.get('n5').size).toBeGreaterThan(20);
+  for (const [i, key] of KEYS.entries()) expect(harness.read('n5', key, { r: 3 }).values).toEqual([`${i}`]);
 });
 
-test('a node leaves, and answers nobody any more', () => {
-  const hand = filled();
-  const changed = hand.change('n4', ['n1', 'n2', 'n3']);
-  hand.settle();
+test('a node that has left serves no requests', () => {
+  const harness = filled();
+  const changed = harness.change('n4', ['n1', 'n2', 'n3']);
+  harness.settle();
   expect(changed()).toEqual({ outcome: 'changed' });
-  expectAtHome(hand, ['n1', 'n2', 'n3']);
-  expect(hand.events('n4').at(-1)).toMatchObject({ type: 'ring', step: 'rest' });
-  expect(hand.events('n4')).toContainEqual({ type: 'left' });
-  hand.restart('n4');
-  const [read, write] = [hand.get('n4', 'key 1'), hand.put('n4', 'key 1', 'late')];
-  hand.settle();
+  expectAtHome(harness, ['n1', 'n2', 'n3']);
+  expect(harness.events('n4').at(-1)).toMatchObject({ type: 'ring', step: 'rest' });
+  expect(harness.events('n4')).toContainEqual({ type: 'left' });
+  harness.restart('n4');
+  const [read, write] = [harness.get('n4', 'key 1'), harness.put('n4', 'key 1', 'late')];
+  harness.settle();
   expect([read().outcome, write().outcome]).toEqual(['unavailable', 'unavailable']);
 });
 
-test('a write that one replica alone has confirmed stays when that one leaves', () => {
-  const hand = filled();
-  const [first, ...others] = hand.home('x');
-  hand.part(first);
-  expect(hand.write(first, 'x', 'one')).toBe('stored');
-  hand.heal();
-  hand.change(
+test('a write with W = 1 survives when its only replica leaves', () => {
+  const harness = filled();
+  const [first, ...others] = harness.home('x');
+  harness.part(first);
+  expect(harness.write(first, 'x', 'one')).toBe('stored');
+  harness.heal();
+  harness.change(
     first,
     ['n1', 'n2', 'n3', 'n4'].filter((id) => id !== first),
   );
-  hand.settle();
-  hand.stop(first);
-  expect(hand.read(others[0], 'x').values).toEqual(['one']);
+  harness.settle();
+  harness.stop(first);
+  expect(harness.read(others[0], 'x').values).toEqual(['one']);
 });
 
-test('while a node is away, the change waits for it, and clients do not', () => {
-  const hand = filled();
-  hand.join('n5');
-  const disk = hand.stop('n3');
-  const changed = hand.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']);
-  hand.pass(5_000);
-  expect(stepsOf(hand)).toEqual([1, 1, 1, 1]);
-  const write = hand.put(
-    hand.home('key 1').find((id) => id !== 'n3'),
+test('a node that is down blocks the change but not the clients', () => {
+  const harness = filled();
+  harness.join('n5');
+  const disk = harness.stop('n3');
+  const changed = harness.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']);
+  harness.pass(5_000);
+  expect(stepsOf(harness)).toEqual([1, 1, 1, 1]);
+  const write = harness.put(
+    harness.home('key 1').find((id) => id !== 'n3'),
     'key 1',
     'two',
     { w: 2 },
   );
-  hand.pass(3_000);
+  harness.pass(3_000);
   expect(write()).toEqual({ outcome: 'stored' });
-  hand.start('n3', disk);
-  hand.pass(5_000);
+  harness.start('n3', disk);
+  harness.pass(5_000);
   expect(changed()).toEqual({ outcome: 'changed' });
-  expect(versionsOf(hand)).toEqual([2, 2, 2, 2, 2]);
-  expect(hand.read('n3', 'key 1', { r: 2 }).values).toEqual(['1', 'two']);
+  expect(versionsOf(harness)).toEqual([2, 2, 2, 2, 2]);
+  expect(harness.read('n3', 'key 1', { r: 2 }).values).toEqual(['1', 'two']);
 });
 
-test('nobody waits for a node that an operator has given up, and nobody hears it', () => {
-  const hand = filled();
-  hand.stop('n4');
-  const four = hand.change('n1', ['n1', 'n2', 'n3']);
-  hand.pass(3_000);
+test('a change does not wait for a lost node, and its messages are ignored', () => {
+  const harness = filled();
+  harness.stop('n4');
+  const four = harness.change('n1', ['n1', 'n2', 'n3']);
+  harness.pass(3_000);
   expect(four()).toBeNull();
-  const lost = hand.change('n2', ['n1', 'n2', 'n3'], { lost: ['n4'] });
-  hand.pass(3_000);
+  const lost = harness.change('n2', ['n1', 'n2', 'n3'], { lost: ['n4'] });
+  harness.pass(3_000);
   expect([four()?.outcome, lost()?.outcome]).toEqual(['changed', 'changed']);
-  for (const [i, key] of KEYS.entries()) expect(hand.read('n1', key, { r: 3 }).values).toEqual([`${i}`]);
+  for (const [i, key] of KEYS.entries()) expect(harness.read('n1', key, { r: 3 }).values).toEqual([`${i}`]);
 });
 
-test.each(['n1', 'n2', 'n5'])('%s restarts between the steps, and the change goes on', (id) => {
-  const hand = filled();
-  hand.join('n5');
-  hand.change('n1', ['n1', 'n2', 'n3', 'n5']);
+test.each(['n1', 'n2', 'n5'])('the change continues when %s restarts between steps', (id) => {
+  const harness = filled();
+  harness.join('n5');
+  harness.change('n1', ['n1', 'n2', 'n3', 'n5']);
   const seen = new Set();
-  for (let i = 0; i < 200 && versionsOf(hand).includes(1); i++) {
-    for (const each of hand.nodes.keys()) hand.flush(each);
-    hand.deliver();
-    const { step } = hand.state(id).rings;
-    if (!seen.has(step)) hand.restart(id);
+  for (let i = 0; i < 200 && versionsOf(harness).includes(1); i++) {
+    for (const each of harness.nodes.keys()) harness.flush(each);
+    harness.deliver();
+    const { step } = harness.state(id).rings;
+    if (!seen.has(step)) harness.restart(id);
     seen.add(step);
-    if (hand.mail.length > 0) continue;
-    hand.now += 250;
-    for (const each of hand.nodes.keys()) hand.step(each, { type: 'timeout' });
+    if (harness.mail.length > 0) continue;
+    harness.now += 250;
+    for (const each of harness.nodes.keys()) harness.step(each, { type: 'timeout' });
   }
-  hand.pass(3_000);
+  harness.pass(3_000);
   expect(seen.size).toBeGreaterThan(3);
-  expectAtHome(hand, ['n1', 'n2', 'n3', 'n5']);
+  expectAtHome(harness, ['n1', 'n2', 'n3', 'n5']);
 });
 
-describe('two changes contradict each other', () => {
+describe('two conflicting changes', () => {
   const both = () => {
-    const hand = filled();
-    for (const id of ['n5', 'n6']) hand.join(id);
-    const answers = [hand.change('n1', ['n1', 'n2', 'n3', 'n5']), hand.change('n2', ['n1', 'n2', 'n3', 'n6'])];
-    hand.pass(3_000);
-    return { hand, answers };
+    const harness = filled();
+    for (const id of ['n5', 'n6']) harness.join(id);
+    const answers = [harness.change('n1', ['n1', 'n2', 'n3', 'n5']), harness.change('n2', ['n1', 'n2', 'n3', 'n6'])];
+    harness.pass(3_000);
+    return { harness, answers };
   };
 
-  test('Q6: every node that sees both reports it, and nothing moves', () => {
-    const { hand, answers } = both();
+  test('Q6: every node that sees both reports the conflict, and no data moves', () => {
+    const { harness, answers } = both();
     expect(answers.map((answer) => answer())).toEqual([null, null]);
     for (const id of ['n1', 'n2', 'n3', 'n4'])
       expect(
-        hand.events(id).filter(({ type }) => type === 'conflict'),
+        harness.events(id).filter(({ type }) => type === 'conflict'),
         id,
       ).toHaveLength(1);
-    expect(Math.max(...stepsOf(hand))).toBe(1);
-    expect(hand.write('n3', 'key 1', 'two', { w: 3 })).toBe('stored');
+    expect(Math.max(...stepsOf(harness))).toBe(1);
+    expect(harness.write('n3', 'key 1', 'two', { w: 3 })).toBe('stored');
   });
 
-  test('an operator chooses', () => {
-    const { hand, answers } = both();
-    const chosen = hand.change('n4', ['n1', 'n2', 'n3', 'n6'], { instead: true });
-    hand.pass(3_000);
+  test('an operator can choose one', () => {
+    const { harness, answers } = both();
+    const chosen = harness.change('n4', ['n1', 'n2', 'n3', 'n6'], { instead: true });
+    harness.pass(3_000);
     expect(chosen()).toEqual({ outcome: 'changed' });
     expect(answers.map((answer) => answer()?.outcome)).toEqual(['other-change', 'changed']);
-    expectAtHome(hand, ['n1', 'n2', 'n3', 'n6']);
+    expectAtHome(harness, ['n1', 'n2', 'n3', 'n6']);
   });
 
-  test('a node that was to join can do so later', () => {
-    const hand = filled();
-    hand.join('n5');
-    hand.until(() => hand.state('n5').rings.standing === 'new');
-    hand.part('n4');
-    hand.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']);
-    hand.pass(1_000);
-    expect(hand.state('n5').rings.standing).toBe('member');
-    hand.change('n1', ['n1', 'n2', 'n3', 'n4'], { instead: true });
-    hand.heal();
-    hand.pass(3_000);
-    expect(hand.state('n5').rings.standing).toBe('new');
-    hand.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']);
-    hand.pass(3_000);
-    expectAtHome(hand, ['n1', 'n2', 'n3', 'n4', 'n5']);
+  test('a node from the rejected change can join later', () => {
+    const harness = filled();
+    harness.join('n5');
+    harness.until(() => harness.state('n5').rings.standing === 'new');
+    harness.part('n4');
+    harness.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']);
+    harness.pass(1_000);
+    expect(harness.state('n5').rings.standing).toBe('member');
+    harness.change('n1', ['n1', 'n2', 'n3', 'n4'], { instead: true });
+    harness.heal();
+    harness.pass(3_000);
+    expect(harness.state('n5').rings.standing).toBe('new');
+    harness.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']);
+    harness.pass(3_000);
+    expectAtHome(harness, ['n1', 'n2', 'n3', 'n4', 'n5']);
   });
 
-  test('a change can be given up while not all know it', () => {
-    const hand = filled();
-    const changed = hand.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']); // which never comes
-    hand.pass(1_000);
-    hand.change('n3', ['n1', 'n2', 'n3', 'n4'], { instead: true });
-    hand.pass(3_000);
+  test('a change can be cancelled until all nodes know of it', () => {
+    const harness = filled();
+    const changed = harness.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']); // n5 never starts
+    harness.pass(1_000);
+    harness.change('n3', ['n1', 'n2', 'n3', 'n4'], { instead: true });
+    harness.pass(3_000);
     expect(changed()).toEqual({ outcome: 'other-change' });
-    expect(versionsOf(hand)).toEqual([2, 2, 2, 2]);
+    expect(versionsOf(harness)).toEqual([2, 2, 2, 2]);
   });
 });
 
-test('a change can be asked for at any node as soon as the one before is done at one', () => {
-  const hand = filled();
-  hand.join('n5');
-  const first = hand.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']);
-  hand.until(() => first() !== null);
-  const late = ['n2', 'n3', 'n4', 'n5'].find((id) => hand.state(id).rings.step !== 0);
-  const second = hand.change(late, ['n1', 'n2', 'n3', 'n5']);
-  hand.pass(1_000);
+test('any node accepts the next change once one node has finished the previous change', () => {
+  const harness = filled();
+  harness.join('n5');
+  const first = harness.change('n1', ['n1', 'n2', 'n3', 'n4', 'n5']);
+  harness.until(() => first() !== null);
+  const late = ['n2', 'n3', 'n4', 'n5'].find((id) => harness.state(id).rings.step !== 0);
+  const second = harness.change(late, ['n1', 'n2', 'n3', 'n5']);
+  harness.pass(1_000);
   expect(second()).toEqual({ outcome: 'changed' });
 });
 
-test('old copies go, though the disk had no room to say so', () => {
-  const hand = filled();
-  hand.change('n1', ['n1', 'n2', 'n3']);
-  hand.until(() => hand.state('n4').ringsWanted.step === 0 && hand.state('n4').rings.step === 5);
-  const { disk } = hand.nodes.get('n4');
+test('old copies are dropped even if the disk was full at the first attempt', () => {
+  const harness = filled();
+  harness.change('n1', ['n1', 'n2', 'n3']);
+  harness.until(() => harness.state('n4').ringsWanted.step === 0 && harness.state('n4').rings.step === 5);
+  const { disk } = harness.nodes.get('n4');
   disk.setFull(true);
-  hand.pass(3_000);
+  harness.pass(3_000);
   disk.setFull(false);
-  hand.pass(30_000);
-  expectAtHome(hand, ['n1', 'n2', 'n3']);
+  harness.pass(30_000);
+  expectAtHome(harness, ['n1', 'n2', 'n3']);
 });

@@ -1,10 +1,10 @@
-/** The laws that every protocol keeps, on the store. */
+/** Runs the conformance tests for all protocols on the store. */
 import { below } from '@dsys/core';
 import { protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
 import { quorum } from '../src/index.js';
 
-/** The names that trials give their nodes. */
+/** The node IDs that the conformance tests use. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~', '~Grace~', '~Leslie~'];
 
 const subject = (more = {}, nodeCount = 3) => ({
@@ -37,6 +37,6 @@ const SUBJECTS = {
 };
 
 for (const [name, each] of Object.entries(SUBJECTS))
-  describe(`${name} keep this law`, () => {
+  describe(`conformance: ${name}`, () => {
     for (const { name: law, run } of protocolCases(each, { seeds: 1 })) test(law, run);
   });

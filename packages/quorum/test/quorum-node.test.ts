@@ -33,7 +33,7 @@ async function three(more = {}) {
   return Promise.all(NODES.map(({ id }) => begin(partsOf(id, network, new MemoryDisk(), more))));
 }
 
-test('three nodes keep a cart, with both of two writes that did not know of each other', async () => {
+test('two concurrent writes are both kept as siblings', async () => {
   const [a, b, c] = await three();
   expect(await a.put('cart', bytes('milk'))).toEqual({ outcome: 'stored' });
   expect(await b.put('cart', bytes('bread'))).toEqual({ outcome: 'stored' });
@@ -45,7 +45,7 @@ test('three nodes keep a cart, with both of two writes that did not know of each
   expect(textsOf(await b.get('cart'))).toEqual([]);
 });
 
-test('a node lists the keys that it has, without deleted ones', async () => {
+test('keys() lists the local keys without tombstones', async () => {
   const [a, b] = await three();
   for (const key of ['x', 'y', 'z']) await a.put(key, bytes('one'), { w: 3 });
   await b.delete('y', { context: (await b.get('y')).context, w: 3 });
@@ -53,7 +53,7 @@ test('a node lists the keys that it has, without deleted ones', async () => {
   expect([...b.keys()].sort()).toEqual(['x', 'z']);
 });
 
-test('a node comes back with what it had', async () => {
+test('a restarted node has its data', async () => {
   const disk = new MemoryDisk();
   const alone = { nodes: [{ id: 'n1' }] };
   const node = await begin(partsOf('n1', memoryNetwork(), disk, alone));
@@ -64,7 +64,7 @@ test('a node comes back with what it had', async () => {
   expect(again.status()).toMatchObject({ keys: 1, hints: 0, versionName: '1.1.0@n1', isTrusted: true });
 });
 
-test('operators see the keys and the health of a node', async () => {
+test('the admin API reports the key count and health', async () => {
   const [node] = await three();
   await node.put('x', bytes('one'), { w: 3 });
   const ask = operatorHandler(node);
@@ -77,14 +77,14 @@ describe('a clear error', () => {
   test.each([
     ['R above N', (node) => node.get('x', { r: 4 }), 'r must be 1..3'],
     ['W above N', (node) => node.put('x', bytes('a'), { w: 4 }), 'w must be 1..3'],
-    ['R for a linearizable key', (node) => node.get('account/1', { r: 1 }), 'r must be left out'],
+    ['R for a linearizable key', (node) => node.get('account/1', { r: 1 }), 'r must be omitted'],
     ['an empty key', (node) => node.get(''), 'key must be 1 to 1024 bytes'],
     ['a key that is too long', (node) => node.get('x'.repeat(1_025)), 'key must be 1 to 1024 bytes'],
     ['half a surrogate pair', (node) => node.get('\ud800'), 'key must be 1 to 1024 bytes'],
     ['a value over the maximum', (node) => node.put('x', bytes('12345')), 'value must be at most 4 bytes'],
-    ['a value that is none', (node) => node.put('x', null), 'value must be a Uint8Array'],
-    ['a listener that is none', async (node) => node.on('forgot', null), 'listener must be a function'],
-    ['a time that is none', (node) => node.put('x', bytes('a'), { timestampMs: -1 }), 'timestampMs must be'],
+    ['a value that is not bytes', (node) => node.put('x', null), 'value must be a Uint8Array'],
+    ['a listener that is not a function', async (node) => node.on('forgot', null), 'listener must be a function'],
+    ['a negative timestamp', (node) => node.put('x', bytes('a'), { timestampMs: -1 }), 'timestampMs must be'],
   ])('for %s', async (_what, ask, message) => {
     const more = { prefixes: { 'account/': 'linearizable' }, maxValueBytes: 4 };
     const node = await begin(partsOf('n1', memoryNetwork(), new MemoryDisk(), more));
@@ -92,12 +92,12 @@ describe('a clear error', () => {
   });
 
   test.each([
-    ['n above the nodes', { n: 4 }, 'bad-option'],
+    ['n above the number of nodes', { n: 4 }, 'bad-option'],
     ['a node that is not in the ring', { nodes: [{ id: 'n2' }] }, 'bad-option'],
-    ['a node twice', { nodes: [...NODES, NODES[0]] }, 'bad-option'],
-    ['a hole among the nodes', { nodes: NODES.concat(new Array(1)) }, 'bad-option'],
-    ['a rule that there is not', { prefixes: { x: 'eventually' } }, 'bad-option'],
-    ['values that fit no frame', { maxValueBytes: 16 << 20 }, 'bad-option'],
+    ['a duplicate node', { nodes: [...NODES, NODES[0]] }, 'bad-option'],
+    ['a sparse node array', { nodes: NODES.concat(new Array(1)) }, 'bad-option'],
+    ['an unknown rule', { prefixes: { x: 'eventually' } }, 'bad-option'],
+    ['a value limit that exceeds the frame size', { maxValueBytes: 16 << 20 }, 'bad-option'],
   ])('for %s, and nothing is written', async (_what, more, code) => {
     const parts = partsOf('n1', memoryNetwork(), new MemoryDisk(), more);
     await expect(QuorumNode.bootstrap(parts)).rejects.toMatchObject({ code });
@@ -110,7 +110,7 @@ describe('a clear error', () => {
     await expect(node.put('y', bytes('a'), { context })).rejects.toMatchObject({ code: 'decode-invalid-value' });
   });
 
-  test('for the disk of another cluster, of another ring, of nobody, or one that has begun', async () => {
+  test('for storage that is foreign, mismatched, empty or already initialized', async () => {
     const disk = new MemoryDisk();
     const start = async (how, on, more = {}) => {
       const parts = partsOf('n1', memoryNetwork(), on, { nodes: [NODES[0], NODES[1]], ...more });

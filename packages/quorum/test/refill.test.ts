@@ -4,84 +4,84 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { QuorumNode } from '../src/driver/index.js';
 import { quorumWithRefill } from '../src/protocol.js';
 import { describeRefill, isRefilling } from '../src/refill.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const KEYS = Array.from({ length: 200 }, (_, i) => `key/${i}`);
 
 function filledCluster(cluster = {}) {
-  const hand = new Hand(cluster);
-  for (const key of KEYS) hand.write('n2', key, 'value', { w: 3 });
-  return hand;
+  const harness = new Harness(cluster);
+  for (const key of KEYS) harness.write('n2', key, 'value', { w: 3 });
+  return harness;
 }
 
 /** Starts the node as `QuorumNode` does. */
-function replaceDisk(hand, id, disk = new MemoryDisk()) {
-  if (hand.nodes.has(id)) hand.stop(id);
-  hand.releases.set(id, quorumWithRefill(hand.of));
-  hand.start(id, disk, { incarnation: 2 });
-  hand.step(id, { type: 'timeout' });
+function replaceDisk(harness, id, disk = new MemoryDisk()) {
+  if (harness.nodes.has(id)) harness.stop(id);
+  harness.releases.set(id, quorumWithRefill(harness.of));
+  harness.start(id, disk, { incarnation: 2 });
+  harness.step(id, { type: 'timeout' });
 }
 
-const keyCount = (hand, id) => hand.state(id).shelves.get(id).size;
-const untilRefilled = (hand, id) => hand.until(() => hand.state(id).refill === null);
+const keyCount = (harness, id) => harness.state(id).shelves.get(id).size;
+const untilRefilled = (harness, id) => harness.until(() => harness.state(id).refill === null);
 
 test('replacing every disk in turn loses no key and waits for no timer', () => {
-  const hand = filledCluster();
+  const harness = filledCluster();
   for (const id of IDS) {
-    replaceDisk(hand, id);
-    untilRefilled(hand, id);
-    expect(keyCount(hand, id)).toBe(KEYS.length);
+    replaceDisk(harness, id);
+    untilRefilled(harness, id);
+    expect(keyCount(harness, id)).toBe(KEYS.length);
   }
-  expect(hand.now).toBe(0);
+  expect(harness.now).toBe(0);
 });
 
 test('a node that restarts during its refill finishes the refill', () => {
-  const hand = filledCluster();
-  replaceDisk(hand, 'n1');
-  hand.until(() => keyCount(hand, 'n1') >= 50);
-  replaceDisk(hand, 'n1', hand.stop('n1'));
-  expect(isRefilling(hand.state('n1'))).toBe(true);
-  expect(keyCount(hand, 'n1')).toBeLessThan(KEYS.length);
-  untilRefilled(hand, 'n1');
-  expect(keyCount(hand, 'n1')).toBe(KEYS.length);
+  const harness = filledCluster();
+  replaceDisk(harness, 'n1');
+  harness.until(() => keyCount(harness, 'n1') >= 50);
+  replaceDisk(harness, 'n1', harness.stop('n1'));
+  expect(isRefilling(harness.state('n1'))).toBe(true);
+  expect(keyCount(harness, 'n1')).toBeLessThan(KEYS.length);
+  untilRefilled(harness, 'n1');
+  expect(keyCount(harness, 'n1')).toBe(KEYS.length);
 });
 
 test('a refill waits for an unreachable peer, which may hold the only copy of a write', () => {
-  const hand = filledCluster();
-  hand.part('n3');
-  hand.write('n1', 'rare', 'value', { w: 2 });
-  hand.part('n2');
-  replaceDisk(hand, 'n1');
-  hand.pass(1_000);
-  expect(describeRefill(hand.state('n1'))).toContain('50% verified, 200 keys stored, waiting for n2');
-  hand.heal();
-  untilRefilled(hand, 'n1');
-  expect(keyCount(hand, 'n1')).toBe(KEYS.length + 1);
+  const harness = filledCluster();
+  harness.part('n3');
+  harness.write('n1', 'rare', 'value', { w: 2 });
+  harness.part('n2');
+  replaceDisk(harness, 'n1');
+  harness.pass(1_000);
+  expect(describeRefill(harness.state('n1'))).toContain('50% verified, 200 keys stored, waiting for n2');
+  harness.heal();
+  untilRefilled(harness, 'n1');
+  expect(keyCount(harness, 'n1')).toBe(KEYS.length + 1);
 });
 
 test.each(['sums', 'keys', 'store'])('a refill recovers from lost %s messages', (type) => {
-  const hand = filledCluster();
-  replaceDisk(hand, 'n1');
+  const harness = filledCluster();
+  replaceDisk(harness, 'n1');
   let lost = 0;
-  hand.until(() => {
-    if (lost < 20) lost += hand.take({ type }).length;
-    return hand.state('n1').refill === null;
+  harness.until(() => {
+    if (lost < 20) lost += harness.take({ type }).length;
+    return harness.state('n1').refill === null;
   });
   expect(lost).toBeGreaterThanOrEqual(20);
-  expect(keyCount(hand, 'n1')).toBe(KEYS.length);
+  expect(keyCount(harness, 'n1')).toBe(KEYS.length);
 });
 
 test('a refill finishes when its unreachable peer is declared lost', () => {
-  const hand = filledCluster({ nodes: [...IDS, 'n4'].map((id) => ({ id })) });
-  hand.stop('n4');
-  replaceDisk(hand, 'n1');
-  hand.pass(1_000);
-  expect(isRefilling(hand.state('n1'))).toBe(true);
-  const change = hand.change('n2', IDS, { lost: ['n4'] });
-  hand.pass(3_000);
+  const harness = filledCluster({ nodes: [...IDS, 'n4'].map((id) => ({ id })) });
+  harness.stop('n4');
+  replaceDisk(harness, 'n1');
+  harness.pass(1_000);
+  expect(isRefilling(harness.state('n1'))).toBe(true);
+  const change = harness.change('n2', IDS, { lost: ['n4'] });
+  harness.pass(3_000);
   expect(change()).toEqual({ outcome: 'changed' });
-  expect([hand.state('n1').refill, keyCount(hand, 'n1')]).toEqual([null, KEYS.length]);
+  expect([harness.state('n1').refill, keyCount(harness, 'n1')]).toEqual([null, KEYS.length]);
 });
 
 test('health() is ready after a first bootstrap without one node, but not during a refill', async () => {

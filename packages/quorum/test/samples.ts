@@ -1,4 +1,4 @@
-/** One of each kind of message and record, and more where a field can be absent. Their bytes are frozen. */
+/** A sample of each message and record type, with variants for optional fields. Their bytes are frozen. */
 const value = new Uint8Array([1, 2, 255]);
 const ticket = { incarnation: 1, boot: 2, number: 300 };
 const seen = [

@@ -1,4 +1,4 @@
-/** Blind seeds of each system, and the sights that there must be. */
+/** Randomized simulation of every system, with coverage assertions. */
 import { summaryLines } from '@dsys/sim';
 import { simMatchers } from '@dsys/sim/vitest';
 import { expect, test } from 'vitest';
@@ -7,9 +7,13 @@ import { SYSTEMS, seedsOf } from './seeds.js';
 expect.extend(simMatchers);
 const SEEDS = 250 * Number(process.env['DSYS_SCALE'] ?? 1);
 
-test.each(SYSTEMS)('%s: every promise is kept in many seeds', { timeout: SEEDS * 20_000 }, (name, system, options) => {
-  const began = performance.now();
-  const result = seedsOf(system, options, { from: 1_000, seeds: SEEDS });
-  console.log([name, ...summaryLines(result.totals, performance.now() - began)].join('\n'));
-  expect(result).toHoldUp();
-});
+test.each(SYSTEMS)(
+  '%s: all guarantees hold in many simulation runs',
+  { timeout: SEEDS * 20_000 },
+  (name, system, options) => {
+    const began = performance.now();
+    const result = seedsOf(system, options, { from: 1_000, seeds: SEEDS });
+    console.log([name, ...summaryLines(result.totals, performance.now() - began)].join('\n'));
+    expect(result).toHoldUp();
+  },
+);

@@ -1,8 +1,8 @@
-/** A few blind seeds of each system, and the controls: what broken stores lose, and seeds find. */
+/** A few simulation runs of every system, and controls that check that the simulation detects broken stores. */
 import { expect, test } from 'vitest';
 import { CONTROLS, SYSTEMS, seedsOf } from './seeds.js';
 
-test.each(SYSTEMS)('%s: every promise is kept, whatever fails', (_name, system, options) => {
+test.each(SYSTEMS)('%s: all guarantees hold under faults', (_name, system, options) => {
   expect(seedsOf(system, options, { operations: 300, from: 10, seeds: 4 }).failure).toBeNull();
 });
 

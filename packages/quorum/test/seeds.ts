@@ -1,4 +1,4 @@
-/** The systems that blind seeds run on, and how. */
+/** The simulated systems and their options. */
 import { simulateSeeds } from '@dsys/sim';
 import { RUN } from '../sim/cluster.js';
 import { system as deleted, options as deletedRun } from '../sim/quorum-deleted.system.js';
@@ -27,9 +27,9 @@ export const SYSTEMS = [
   ['nodes that join and leave, and counters and sets', movingMerging, movingMergingRun],
 ];
 
-/** Each loses something that the right ones keep: the system, how it is run, and what seeds find. */
+/** Systems that must fail: the system, its options, and the expected violation. */
 export const CONTROLS = [
-  ['the newest write stays, and clocks differ: an acknowledged write is lost', newest.newest, RUN, 'is lost'],
+  ['last-write-wins with clock skew loses an acknowledged write', newest.newest, RUN, 'is lost'],
   [
     'R + W > N without writing back: a newer value is followed by an older one (Q4)',
     hurried.hurried,
@@ -38,7 +38,7 @@ export const CONTROLS = [
   ],
 ];
 
-/** So many seeds, from the first on; one alone where DSYS_SEED names it. */
+/** Runs `seeds` consecutive seeds starting at `from`, or only the one in DSYS_SEED. */
 export function seedsOf(system, options, { from, seeds, ...run }) {
   const one = process.env['DSYS_SEED'];
   const which = one === undefined ? { from, seeds } : { from: Number(one), seeds: 1 };

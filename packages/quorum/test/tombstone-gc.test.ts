@@ -1,66 +1,66 @@
-/** Deleted keys are forgotten, and nothing brings their values back. */
+/** Tombstones are garbage-collected without resurrecting values. */
 import { expect, test } from 'vitest';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };
 const QUICK = { tombstoneGcIntervalMs: 1_000 };
 
 /** Writes a key and deletes it, on all replicas. */
-function writeAndDelete(hand, id, key = 'x') {
-  hand.write(id, key, 'one', { w: 3 });
-  hand.write(id, key, null, { w: 3, context: hand.read(id, key).seen });
+function writeAndDelete(harness, id, key = 'x') {
+  harness.write(id, key, 'one', { w: 3 });
+  harness.write(id, key, null, { w: 3, context: harness.read(id, key).seen });
 }
-const isForgotten = (hand, key = 'x') => hand.copies(key).every((copy) => copy === null);
+const isForgotten = (harness, key = 'x') => harness.copies(key).every((copy) => copy === null);
 
-test('a deleted key leaves nothing behind, neither in memory nor on disk', () => {
-  const hand = new Hand(FIVE, QUICK);
-  for (let i = 0; i < 30; i++) writeAndDelete(hand, 'a', `key ${i}`);
-  hand.pass(5_000);
-  for (const id of 'abcde') hand.restart(id);
-  for (let i = 0; i < 30; i++) expect(isForgotten(hand, `key ${i}`)).toBe(true);
-  expect(hand.write('b', 'key 3', 'two')).toBe('stored');
-  for (const id of 'abcde') expect(hand.read(id, 'key 3').values).toEqual(['two']);
+test('a collected key leaves nothing in memory or on disk', () => {
+  const harness = new Harness(FIVE, QUICK);
+  for (let i = 0; i < 30; i++) writeAndDelete(harness, 'a', `key ${i}`);
+  harness.pass(5_000);
+  for (const id of 'abcde') harness.restart(id);
+  for (let i = 0; i < 30; i++) expect(isForgotten(harness, `key ${i}`)).toBe(true);
+  expect(harness.write('b', 'key 3', 'two')).toBe('stored');
+  for (const id of 'abcde') expect(harness.read(id, 'key 3').values).toEqual(['two']);
 });
 
-test('a log grows no further than it may where keys are deleted, and there are many nodes', () => {
+test('the log stays bounded under deletes in a large cluster', () => {
   const nodes = Array.from({ length: 12 }, (_, i) => ({ id: `n${i}`, address: `n${i}.shop.example:7000` }));
   const compactAfterBytes = 20_000;
-  const hand = new Hand({ nodes }, { ...QUICK, compactAfterBytes });
+  const harness = new Harness({ nodes }, { ...QUICK, compactAfterBytes });
   const loggedBytes = ({ disk }) => disk.inspect().reduce((sum, { bytes }) => sum + bytes.length, 0);
   let most = 0;
   for (let i = 0; i < 100; i++) {
-    writeAndDelete(hand, `n${i % 12}`, `key ${i}`);
-    hand.pass(2_500);
-    most = Math.max(most, ...[...hand.nodes.values()].map(loggedBytes));
+    writeAndDelete(harness, `n${i % 12}`, `key ${i}`);
+    harness.pass(2_500);
+    most = Math.max(most, ...[...harness.nodes.values()].map(loggedBytes));
   }
   expect(most).toBeLessThan(3 * compactAfterBytes);
 });
 
-test('nor does that of a node which none of these keys has as its home', () => {
-  const hand = new Hand(FIVE, { ...QUICK, compactAfterBytes: 2_000 });
+test('the log stays bounded on a node that replicates none of the deleted keys', () => {
+  const harness = new Harness(FIVE, { ...QUICK, compactAfterBytes: 2_000 });
   const loggedBytes = ({ disk }) => disk.inspect().reduce((sum, { bytes }) => sum + bytes.length, 0);
   for (let i = 0; i < 100; i++) {
-    writeAndDelete(hand, 'a');
-    hand.pass(2_500);
+    writeAndDelete(harness, 'a');
+    harness.pass(2_500);
   }
-  expect(Math.max(...[...hand.nodes.values()].map(loggedBytes))).toBeLessThan(6_000);
+  expect(Math.max(...[...harness.nodes.values()].map(loggedBytes))).toBeLessThan(6_000);
 });
 
-test('a key that was written again stays', () => {
-  const hand = new Hand({}, QUICK);
-  writeAndDelete(hand, 'n1');
-  hand.write('n2', 'x', 'two', { w: 3 });
-  hand.pass(5_000);
-  expect(hand.read('n1', 'x').values).toEqual(['two']);
+test('a key that was rewritten after a delete is not collected', () => {
+  const harness = new Harness({}, QUICK);
+  writeAndDelete(harness, 'n1');
+  harness.write('n2', 'x', 'two', { w: 3 });
+  harness.pass(5_000);
+  expect(harness.read('n1', 'x').values).toEqual(['two']);
 });
 
-test('while a node is away, nothing is forgotten', () => {
-  const hand = new Hand(FIVE, QUICK);
-  writeAndDelete(hand, 'a');
-  hand.part(hand.home('x')[1]);
-  hand.pass(5_000);
-  expect(isForgotten(hand)).toBe(false);
-  hand.heal();
-  hand.pass(10_000);
-  expect(isForgotten(hand)).toBe(true);
+test('no tombstone is collected while a node is down', () => {
+  const harness = new Harness(FIVE, QUICK);
+  writeAndDelete(harness, 'a');
+  harness.part(harness.home('x')[1]);
+  harness.pass(5_000);
+  expect(isForgotten(harness)).toBe(false);
+  harness.heal();
+  harness.pass(10_000);
+  expect(isForgotten(harness)).toBe(true);
 });

@@ -1,17 +1,17 @@
-/** A rolling upgrade to a release that doesn't exist yet. Many orders are tried by `npm run sim -- quorum-upgrades`. */
+/** Rolling upgrades to a mock next release. `npm run sim -- quorum-upgrades` covers many more orders. */
 import { expect, test } from 'vitest';
 import { RUN } from '../sim/cluster.js';
 import { system } from '../sim/quorum-upgrades.system.js';
 import { readDisk } from '../src/index.js';
 import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 import { seedsOf } from './seeds.js';
 
 const { older, newer } = mockUpgrade({ cluster: 'hand', nodes: ['n1', 'n2', 'n3'].map((id) => ({ id })) });
 
-/** A store, and the versions of all messages that its nodes have sent since they were last looked at. */
+/** Returns a cluster, and a way to get the format versions of the messages sent since the last check. */
 function storeOf() {
-  const store = new Hand();
+  const store = new Harness();
   const sent = new Set();
   const noting = (release) => ({
     ...release,
@@ -40,7 +40,7 @@ function storeOf() {
   return { store, restart, use, recordsOf };
 }
 
-test('nodes of two releases serve clients together, and speak the new version once all of them read it', () => {
+test('nodes of two releases serve clients together, and switch versions once all have upgraded', () => {
   const { restart, use, recordsOf } = storeOf();
   for (const id of ['n1', 'n2']) {
     restart(id, newer);
@@ -55,10 +55,10 @@ test('nodes of two releases serve clients together, and speak the new version on
   expect(['n1', 'n2', 'n3'].every((id) => needsNewer(recordsOf(id)))).toBe(true);
 });
 
-test('a node that comes back as the older release is understood again, once it has let a request wait', () => {
+test('peers revert to version 1 after a request to a rolled-back node times out', () => {
   const { store, restart } = storeOf();
   for (const id of ['n1', 'n2', 'n3']) restart(id, newer);
-  // Nothing is written meanwhile: the older release can read the disk.
+  // Nothing is written in between, so the older release can still read the disk.
   for (const id of ['n1', 'n2', 'n3']) store.read(id, 'x', { r: 3 });
   restart('n3', older);
   const answer = store.put('n1', 'y', 'one', { w: 3 });
@@ -69,13 +69,13 @@ test('a node that comes back as the older release is understood again, once it h
   expect(store.write('n1', 'y', 'two', { w: 3 })).toBe('stored');
 });
 
-test('a disk that the next release has written is refused by this one, which says what to do', () => {
+test('this release rejects storage written by the next one, and the error gives the remedy', () => {
   const { store, restart, use, recordsOf } = storeOf();
   for (const id of ['n1', 'n2', 'n3']) restart(id, newer);
   use('first');
   use('second');
   expect(() => restart('n1', older)).toThrow(expect.objectContaining({ code: 'quorum-newer-disk' }));
-  expect(() => readDisk(recordsOf('n2'))).toThrow(/start the newer release again/);
+  expect(() => readDisk(recordsOf('n2'))).toThrow(/Start the node with the newer release/);
   expect(store.state('n2').highestVersion).toBe(2);
 });
 

@@ -4,7 +4,7 @@ import { mergeVersions, withWrite } from '../src/version-vector.js';
 
 const bytes = (...values) => Uint8Array.from(values);
 
-test('a write replaces what its client has seen, and stands beside all else', () => {
+test('a write replaces the siblings in its context and keeps all others', () => {
   const a = withWrite(null, { by: 'x', context: [], value: bytes(1) });
   const ab = withWrite(a, { by: 'x', context: [], value: bytes(2) });
   expect(ab.siblings.map(({ value }) => value[0])).toEqual([1, 2]);
@@ -13,7 +13,7 @@ test('a write replaces what its client has seen, and stands beside all else', ()
   expect(withWrite(ab, { by: 'y', context: ab.seen, value: bytes(4) }).siblings).toHaveLength(1);
 });
 
-/** Replicas that write, now and then with the context of a read of any of them, and merge with each other. */
+/** Random writes, some with the context of a read from any replica, and random merges. */
 const steps = fc.array(
   fc.record({ at: fc.nat(2), from: fc.nat(2), kind: fc.constantFrom('write', 'blind', 'merge') }),
   { maxLength: 30 },
@@ -34,7 +34,7 @@ function play(all) {
   return { replicas: replicas.filter((each) => each !== null), written };
 }
 
-test('merging is the same in any order, and repeating it changes nothing', () => {
+test('merging is order-independent and idempotent', () => {
   fc.assert(
     fc.property(steps, (all) => {
       const { replicas } = play(all);
@@ -52,7 +52,7 @@ test('merging is the same in any order, and repeating it changes nothing', () =>
   );
 });
 
-test('exactly the writes that nobody has replaced are left', () => {
+test('exactly the writes that were not replaced survive', () => {
   fc.assert(
     fc.property(steps, (all) => {
       const { replicas, written } = play(all);

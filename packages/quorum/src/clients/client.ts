@@ -1,14 +1,16 @@
 /**
- * A client of a store on other machines. It asks the node that answered last, and another one where that is silent. A write that
- * may have come to a node is not repeated: it would stand beside itself, and a counter would count it twice.
+ * The remote client. It sends each request to the node that last responded, and fails over to the next node. A write
+ * that may have reached a node is never retried, because it would become its own sibling, or count twice in a counter.
  */
 import { isDecodeError, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import {
   type ClientCredentials,
+  type ClientTransport,
+  customTransport,
   decodeReply,
-  encodeQuestion,
+  encodeRequest,
+  httpTransport,
   type Line,
-  lineOverHttp,
   type Reply,
 } from '@dsys/core/clients';
 import { type Clock, systemClock } from '@dsys/core/driver';
@@ -35,56 +37,85 @@ import {
 import { withOptions } from '../option-names.js';
 import type { CrdtType } from '../prefix-config.js';
 import {
-  type ClientWords,
+  CLIENT_CODEC,
+  type ClientCodec,
   decodeNodes,
-  NODES_QUESTION,
+  MEMBERS_REQUEST,
   type StoreAnswer,
   type StoreRequest,
-  WORDS,
 } from './wire-format.js';
 
-/** How a client is opened. */
+/** Options of {@link openStore}. */
 export interface StoreClientOptions {
   /**
-   * Where clients reach some of the nodes: id to URL. Over `line` the URLs are not looked at. Over TLS the client learns of nodes that
-   * join, where `changeMembers` was given their `url`.
+   * Seed nodes, as a map from node ID to client URL. The URLs are not validated if a custom transport is used. Over
+   * TLS, the client also discovers nodes that join later, if `changeMembers` was given their `url`.
    */
   readonly nodes: Readonly<Record<string, string>>;
-  /** The client's certificate, for nodes that serve clients over mutual TLS. */
+  /**
+   * Client credentials, for nodes that serve clients over mutual TLS.
+   *
+   * @defaultValue none
+   */
   readonly tls?: ClientCredentials;
-  /** Another way to the nodes, such as `lineOver(requestReply(…))`. Default: HTTP to their URLs. */
+  /**
+   * Custom client transport, such as `rpcTransport` from `@dsys/core/clients`.
+   *
+   * @defaultValue HTTP to the URLs in `nodes`
+   */
+  readonly transport?: ClientTransport;
+  /** @deprecated Use `transport`. */
   readonly line?: Line;
-  /** How long the client tries a request, in ms. Default 10,000. */
+  /**
+   * Overall timeout of a request, including retries, in milliseconds.
+   *
+   * @defaultValue 10,000
+   */
   readonly timeoutMs?: number;
   /** @deprecated Use `timeoutMs`. */
   readonly tryMs?: number;
-  /** How long the client waits for one node, in ms: more than the nodes' own `requestTimeoutMs`. Default 4,000. */
+  /**
+   * Timeout of one attempt on one node, in milliseconds. It should exceed the nodes' `requestTimeoutMs`.
+   *
+   * @defaultValue 4,000
+   */
   readonly attemptTimeoutMs?: number;
   /** @deprecated Use `attemptTimeoutMs`. */
   readonly patienceMs?: number;
-  /** Default: the runtime's. */
+  /**
+   * Source of time and timers.
+   *
+   * @defaultValue the system clock
+   */
   readonly clock?: Clock;
 }
 
-/** The nodes have refused the request, and always will: for a key of another rule, say. */
+/**
+ * Thrown when a node rejects a request that no retry can fix, such as a counter update on a key with a different rule.
+ */
 export class RequestRefused extends Error {
   override readonly name: string = 'RequestRefused';
   readonly code = 'request-refused';
 }
 
-/** The same calls as those of a `QuorumNode`. They reject on misuse, and with `RequestRefused`. */
+/**
+ * A remote client with the same read and write methods as `QuorumNode`. The methods reject on invalid arguments, and
+ * with {@link RequestRefused}.
+ */
 export interface StoreClient {
-  /** Reads a key: several values, where writes did not know of each other. */
+  /** Reads a key. Concurrent writes are returned as several values (siblings). */
   get(key: string, options?: GetOptions): Promise<GetResult>;
-  /** `timeMs` is the time of the node that is asked. */
+  /** Writes a value. Under `last-write-wins`, the coordinating node assigns the timestamp. */
   put(key: string, value: Uint8Array, options?: Omit<PutOptions, 'timestampMs' | 'timeMs'>): Promise<PutResult>;
-  /** Deletes a key, as `put` would write it: with the context of a read, or nothing is deleted that others have written. */
+  /**
+   * Deletes a key. Under `siblings`, pass the `context` of a read: only the values that the read returned are deleted.
+   */
   delete(key: string, options?: Omit<PutOptions, 'timestampMs' | 'timeMs'>): Promise<PutResult>;
-  /** The counter under this key, in a range of the rule `counter`. */
+  /** Returns a handle for the counter at `key`. The key's prefix must have the rule `counter`. */
   getCounter(key: string): QuorumCounter;
-  /** The set under this key, in a range of the rule `set`. */
+  /** Returns a handle for the set at `key`. The key's prefix must have the rule `set`. */
   getSet(key: string): QuorumSet;
-  /** The map under this key, in a range of the rule `map`. */
+  /** Returns a handle for the map at `key`. The key's prefix must have the rule `map`. */
   getMap(key: string): QuorumMap;
   /** @deprecated Use {@link StoreClient.getCounter}. */
   counterAt(key: string): QuorumCounter;
@@ -92,23 +123,38 @@ export interface StoreClient {
   setAt(key: string): QuorumSet;
   /** @deprecated Use {@link StoreClient.getMap}. */
   mapAt(key: string): QuorumMap;
-  /** Ends all requests. Writes under way may be answered `unknown`. */
+  /** Aborts all requests and closes the transport. Writes in flight may resolve to `unknown`. */
   close(): void;
 }
 
-/** How often a client asks for the store's nodes. */
+/** Interval between refreshes of the member list. */
 const LEARN_MS = 60_000;
 
 type Unanswered = { readonly outcome: 'unavailable' | 'unknown' };
 
-/** Opens a client. Nothing is sent before the first request. Throws `TypeError` or `RangeError` naming a bad option. */
+/**
+ * Creates a remote client. It does not connect until the first request.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { openStore } from '@dsys/quorum/clients';
+ *
+ * const store = openStore({ nodes: { n1: 'http://localhost:7001', n2: 'http://localhost:7002' } });
+ * const { outcome } = await store.put('cart/42', new TextEncoder().encode('milk'));
+ * console.log(outcome);
+ * store.close();
+ * ```
+ */
 export function openStore(options: StoreClientOptions): StoreClient {
-  return withOptions('openStore', options, OPTION_NAMES, (resolved) => openStoreIn(WORDS, resolved));
+  return withOptions('openStore', options, OPTION_NAMES, (resolved) => openStoreWith(CLIENT_CODEC, resolved));
 }
 
 const OPTION_NAMES: OptionNames<StoreClientOptions> = {
   nodes: true,
   tls: true,
+  transport: true,
+  // `customTransport` needs the original name, because the two options have different interfaces.
   line: true,
   timeoutMs: true,
   tryMs: 'timeoutMs',
@@ -117,48 +163,47 @@ const OPTION_NAMES: OptionNames<StoreClientOptions> = {
   clock: true,
 };
 
-/** The same in a release that reads and writes these words. */
-export function openStoreIn(words: ClientWords, options: StoreClientOptions): StoreClient {
-  const {
-    nodes,
-    tls,
-    line = lineOverHttp(tls),
-    timeoutMs = 10_000,
-    attemptTimeoutMs = 4_000,
-    clock = systemClock(),
-  } = options;
+/** Like `openStore`, with the wire format of a given release. The option names must already be resolved. */
+export function openStoreWith(words: ClientCodec, options: StoreClientOptions): StoreClient {
+  const { nodes, tls, timeoutMs = 10_000, attemptTimeoutMs = 4_000, clock = systemClock() } = options;
   for (const [option, value] of Object.entries({ timeoutMs, attemptTimeoutMs }))
     if (!(value > 0)) throw outOfRange(option, 'more than 0 ms', value);
-  if (typeof line?.ask !== 'function') throw wrongType('line', 'an object with ask', line);
+  if (options.line !== undefined && options.transport !== undefined && !Object.is(options.line, options.transport))
+    throw outOfRange('line', 'omitted or equal to transport, which replaces it', options.line);
+  const custom = customTransport(options);
+  const transport = custom ?? httpTransport(tls);
   if (typeof nodes !== 'object' || nodes === null) throw wrongType('nodes', 'an object of ids and URLs', nodes);
   let places = Object.entries(nodes);
-  if (places.length === 0) throw outOfRange('nodes', 'one node or more', 0);
+  if (places.length === 0) throw outOfRange('nodes', 'a map with at least one node', 0);
   const scheme = tls === undefined ? /^https?:\/\/[^/]/iu : /^https:\/\/[^/]/iu;
   for (const [id, url] of places) {
     if (typeof url !== 'string') throw wrongType(`nodes.${id}`, 'a URL', url);
-    if (options.line === undefined && !(scheme.test(url) && isUrl(url)))
+    if (custom === undefined && !(scheme.test(url) && isUrl(url)))
       throw outOfRange(`nodes.${id}`, tls === undefined ? 'an http or https URL' : 'an https URL', url);
   }
   const closing = new AbortController();
-  /** Ends each request that is under way. The runtime warns of a leak where more than ten listen to one signal. */
+  /**
+   * Abort callbacks of the requests in flight. They do not share one signal, because Node.js warns of a leak above ten
+   * listeners.
+   */
   const requests = new Set<() => void>();
-  /** The versions that nodes have last said they read. */
+  /** The highest format version that each node last reported it can read. */
   const versions = new Map<string, number>();
   let favourite = 0;
-  let learnAt = line.isAuthenticated ? 0 : Number.POSITIVE_INFINITY;
+  let learnAt = transport.isAuthenticated ? 0 : Number.POSITIVE_INFINITY;
 
   /**
-   * Asks the node that has answered which nodes the store has now: one day those that the client was given may all be gone. It follows
-   * the URLs of nodes alone that have proved who they are.
+   * Refreshes the member list from the node that just responded, because all seed nodes may eventually be replaced.
+   * Only URLs from an authenticated node are followed.
    */
   async function maybeLearn(): Promise<void> {
     if (clock.now() < learnAt) return;
     learnAt = clock.now() + LEARN_MS;
-    const reply = await askOne(encodeQuestion({ type: 'propose', bytes: NODES_QUESTION }), closing.signal);
+    const reply = await askOne(encodeRequest({ type: 'propose', bytes: MEMBERS_REQUEST }), closing.signal);
     if (reply.type !== 'answered') return;
     const [last] = places[favourite]!;
     const learned = decodeNodes(reply.bytes).flatMap(({ id, url }): [string, string][] => {
-      const isUsable = url !== null && (options.line !== undefined || scheme.test(url));
+      const isUsable = url !== null && (custom !== undefined || scheme.test(url));
       const known = isUsable ? url : nodes[id];
       return known === undefined ? [] : [[id, known]];
     });
@@ -170,16 +215,16 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
     );
   }
 
-  /** Asks one node, for as long as it may take. */
+  /** Makes one attempt on the current node, bounded by `attemptTimeoutMs`. */
   async function askOne(question: Uint8Array, over: AbortSignal): Promise<Reply | { type: 'unsent' | 'lost' }> {
     const [id, url] = places[favourite]!;
     const asking = new AbortController();
-    const giveUp = () => asking.abort(new Error(`${id} gave no answer in time`));
+    const giveUp = () => asking.abort(new Error(`${id} did not respond in time`));
     const cancel = clock.wakeAfter(attemptTimeoutMs, giveUp);
     over.addEventListener('abort', giveUp);
     try {
       if (over.aborted) return { type: 'unsent' };
-      const heard = await line.ask(id, url, question, asking.signal);
+      const heard = await transport.request(id, url, question, asking.signal);
       return heard.type === 'reply' ? decodeReply(heard.bytes) : heard;
     } catch (error) {
       if (isDecodeError(error)) return { type: 'lost' };
@@ -206,26 +251,26 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
         const from = favourite;
         const [id] = places[from]!;
         const version = Math.min(words.highest, versions.get(id) ?? 1);
-        const question = encodeQuestion({ type: 'propose', bytes: words.encodeRequest({ ...asked, version }) });
+        const question = encodeRequest({ type: 'propose', bytes: words.encodeRequest({ ...asked, version }) });
         const reply = await askOne(question, ending.signal);
         if (reply.type === 'answered') {
           const { answer, reads } = words.decodeAnswer(reply.bytes);
           versions.set(id, reads);
           if (answer.outcome !== 'unavailable') {
-            maybeLearn().catch(() => undefined); // another time, then
+            maybeLearn().catch(() => undefined); // retried at the next refresh
             return answer;
           }
-          // Nothing has happened. This node may be cut off from others that still hear each other.
+          // The request had no effect. This node may be partitioned from a majority, so try the next one.
           isUnavailable = true;
         }
-        // The node may have come back as an older release, which could not read the request.
+        // The node may have been rolled back to a release that cannot decode this version.
         if (reply.type === 'refused' && version > 1 && versions.delete(id)) continue;
         if (reply.type === 'refused') throw new RequestRefused(reply.reason);
         if (favourite === from) favourite = (from + 1) % places.length;
         if (asked.type === 'write' && (reply.type === 'unknown' || reply.type === 'lost'))
           return { outcome: 'unknown' };
         if (tries % places.length < places.length - 1) continue;
-        // All nodes have been asked: they need a moment.
+        // Every node has been tried. Give up, or pause before the next round.
         if (isUnavailable) break;
         await pause(ending.signal);
       }
@@ -293,18 +338,18 @@ export function openStoreIn(words: ClientWords, options: StoreClientOptions): St
     close() {
       closing.abort();
       for (const end of requests) end();
-      line.close?.();
+      transport.close?.();
     },
   };
 }
 
-/** Whether the runtime can read the URL. An older browser does not tell before the first request. */
+/** Whether the URL parses. Older browsers have no `URL.canParse`, so there the first request fails instead. */
 function isUrl(url: string): boolean {
   const { URL } = globalThis as unknown as { readonly URL: { canParse?(url: string): boolean } };
   return URL.canParse?.(url) ?? true;
 }
 
-/** The number of replicas that must answer; 0 leaves it to the node. */
+/** Validates `r` or `w`. Returns 0 if it is omitted, which selects the node's default. */
 function countOf(option: 'r' | 'w', count: number | undefined): number {
   if (count === undefined) return 0;
   if (typeof count !== 'number') throw wrongType(option, 'a number', count);

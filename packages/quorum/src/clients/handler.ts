@@ -4,42 +4,58 @@ import type { QuorumNode } from '../driver/quorum-node.js';
 import type { GetOptions, PutOptions } from '../driver/requests.js';
 import { isServing } from '../ring-transition.js';
 import {
-  type ClientWords,
+  CLIENT_CODEC,
+  type ClientCodec,
   encodeNodes,
-  isNodesQuestion,
+  isMembersRequest,
   type StoreAnswer,
   type StoreRequest,
-  WORDS,
 } from './wire-format.js';
 
-/** The node as `listenForClients` and `doorOf` of `@dsys/core/clients` let clients in. Throws `TypeError` for what is no node. */
+/**
+ * Adapts a node for `listenForClients` and `createClientHandler` from `@dsys/core/clients`, so that it can serve remote
+ * clients.
+ *
+ * @throws TypeError if `node` is not a `QuorumNode`.
+ * @example
+ * ```ts
+ * import { listenForClients } from '@dsys/core/clients';
+ * import { clientAdapter } from '@dsys/quorum/clients';
+ * import type { QuorumNode } from '@dsys/quorum/driver';
+ *
+ * declare const node: QuorumNode;
+ * const listener = await listenForClients({ node: clientAdapter(node), listen: '127.0.0.1:7001' });
+ * console.log(listener.url);
+ * ```
+ */
 export function clientAdapter(node: QuorumNode): NodeForClients {
-  return doorIn(WORDS, node);
+  return clientAdapterWith(CLIENT_CODEC, node);
 }
 
-/** The same in a release that reads and writes these words. */
-export function doorIn(words: ClientWords, node: QuorumNode): NodeForClients {
+/** Like `clientAdapter`, with the wire format of a given release. */
+export function clientAdapterWith(words: ClientCodec, node: QuorumNode): NodeForClients {
   if (typeof node?.getCounter !== 'function') throw wrongType('node', 'a QuorumNode', node);
   return {
     async propose(command, { signal }) {
       const { state } = node['core'];
-      // A node that has left, or is yet to join, sends clients on to the next one.
+      // A node that has left or has not joined yet redirects the client to the next node.
       if (!isServing(state)) return { outcome: 'not-leader' };
-      if (isNodesQuestion(command)) {
+      if (isMembersRequest(command)) {
         const { now, next } = state.rings;
-        // Those that are to follow may not be up yet, and may never be: the change can still be given up.
+        // Report both rings: the new members may not be up yet, and the change can still be cancelled.
         const members = new Map([...now.members, ...(next?.members ?? [])].map((member) => [member.id, member]));
         const nodes = Array.from(members.values(), ({ id, url = null }) => ({ id, url }));
         return { outcome: 'applied', answer: encodeNodes(nodes) };
       }
       const request = words.decodeRequest(command);
       const answer = await answerOf(node, request, signal);
-      // The door tells a client what to do after these two.
+      // The generic client handler has its own replies for these two outcomes.
       if (answer.outcome === 'busy' || answer.outcome === 'unknown') return answer as NodeAnswer;
       const head = { version: request.version ?? 1, reads: words.highest };
       return { outcome: 'applied', answer: words.encodeAnswer(answer as StoreAnswer, head) };
     },
-    read: () => Promise.resolve({ outcome: 'a store has no queries: its clients are those of @dsys/quorum/clients' }),
+    read: () =>
+      Promise.resolve({ outcome: 'a quorum store does not serve queries; use the client from @dsys/quorum/clients' }),
   };
 }
 

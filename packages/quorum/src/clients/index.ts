@@ -1,8 +1,6 @@
 /**
- * Clients of a store on other machines: `openStore` in the client, and `clientAdapter` in each node's service, whose door is that of
- * `@dsys/core/clients`.
- *
- * Start reading at `client.ts`.
+ * Remote access to a store. Call {@link openStore} in the client. On each node, pass {@link clientAdapter} to
+ * `listenForClients` from `@dsys/core/clients`.
  *
  * @module
  */

@@ -1,16 +1,16 @@
 /**
- * Requests and answers of clients, in version 1 of their bytes. They travel as commands and answers of `@dsys/core/clients`.
+ * Wire format of client requests and responses, version 1. They are carried as commands and results of `@dsys/core/clients`.
  *
- *     request   1 │ kind │ rule │ key │ …              rule: 0 whole values │ 1 counter │ 2 set │ 3 map
+ *     request   1 │ kind │ rule │ key │ …              rule: 0 not a CRDT │ 1 counter │ 2 set │ 3 map
  *                  1 read    R, or 0
- *                  2 write   W, or 0 │ whether stand-ins count │ value or change? │ context?
- *     question  1 │ 3                                for the nodes of the store
- *     answer    1 │ highest version that the node reads │ outcome │ where found: how many values │ each │ context
- *               1 │ 5 nodes │ how many │ id and URL? of each
+ *                  2 write   W, or 0 │ sloppy quorum flag │ value or CRDT update? │ context?
+ *     members   1 │ 3                                requests the member list
+ *     response  1 │ highest version that the node reads │ outcome │ if found: count │ values │ context
+ *               1 │ 5 (member list) │ count │ for each: ID │ URL?
  *
- * `?` is `00`, or `01` and the bytes with their length.
+ * `?` marks an optional field: `00`, or `01` followed by length-prefixed bytes.
  *
- * A client asks each node in version 1 until that has said that it reads a newer one, and a node answers in the version in which it was asked.
+ * A client uses version 1 until a node reports that it reads a newer one. A node responds in the version of the request.
  */
 import {
   ByteReader,
@@ -25,7 +25,7 @@ import {
   writeBytes,
   writeList,
   writeNullable,
-  writers,
+  writerPool,
   writeString,
   writeU8,
 } from '@dsys/codec';
@@ -33,12 +33,12 @@ import { readKey, writeKey } from '../codec/fields.js';
 import { MAX_KEY_BYTES, MAX_NODES, MAX_SIBLINGS, MAX_VALUE_BYTES, VERSION } from '../codec/limits.js';
 import type { CrdtType } from '../prefix-config.js';
 
-/** A client's request to one node. `count` is R or W, and 0 leaves it to the node. */
+/** A client's request to one node. `count` is R or W, or 0 for the node's default. */
 export type StoreRequest = {
-  /** The version of its bytes. Default: 1. */
+  /** Format version. The default is 1. */
   readonly version?: number;
   readonly key: string;
-  /** Null for keys whose values don't merge by themselves. */
+  /** The CRDT type, or null for other keys. */
   readonly rule: CrdtType | null;
   readonly count: number;
 } & (
@@ -51,21 +51,22 @@ export type StoreRequest = {
     }
 );
 
-/** The store's nodes, and where clients reach them, as far as one of them was told. */
+/** The members, with their client URLs if known. */
 export type StoreNodes = readonly { readonly id: string; readonly url: string | null }[];
 
+/** A node's response to a client. */
 export type StoreAnswer =
   | { readonly outcome: 'found'; readonly values: readonly Uint8Array[]; readonly context: Uint8Array }
   | { readonly outcome: 'stored' | 'unavailable' | 'too-many-siblings' };
 
-/** The version of an answer's bytes, and the highest one that its node reads. */
+/** Header of a response: its format version, and the highest version that the node reads. */
 export interface AnswerHead {
   readonly version: number;
   readonly reads: number;
 }
 
-/** The requests and answers that a release reads and writes: all versions up to its highest. */
-export interface ClientWords {
+/** The client wire format of one release, covering all versions up to `highest`. */
+export interface ClientCodec {
   readonly highest: number;
   encodeRequest(request: StoreRequest): Uint8Array;
   decodeRequest(bytes: Uint8Array): StoreRequest;
@@ -78,10 +79,11 @@ const OUTCOMES = ['found', 'stored', 'unavailable', 'too-many-siblings'] as cons
 
 const NODES = 3;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 const writeValue = (writer: ByteWriter, value: Uint8Array): void => writeBytes(writer, value, MAX_VALUE_BYTES);
 const readValue = (reader: ByteReader, field: string): Uint8Array => readBytes(reader, field, MAX_VALUE_BYTES);
 
+/** Encodes a request in version 1. */
 export function encodeRequest(request: StoreRequest): Uint8Array {
   const writer = writerFor(0);
   writeU8(writer, VERSION);
@@ -97,7 +99,7 @@ export function encodeRequest(request: StoreRequest): Uint8Array {
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that `encodeRequest` doesn't give. */
+/** Decodes a request. Throws `DecodeError` for invalid bytes. */
 export function decodeRequest(bytes: Uint8Array): StoreRequest {
   const reader = open(bytes);
   const kind = readU8(reader, 'kind');
@@ -120,6 +122,7 @@ export function decodeRequest(bytes: Uint8Array): StoreRequest {
   return request;
 }
 
+/** Encodes a response in version 1. */
 export function encodeAnswer(answer: StoreAnswer, { reads }: Pick<AnswerHead, 'reads'>): Uint8Array {
   const writer = writerFor(0);
   writeU8(writer, VERSION);
@@ -132,7 +135,7 @@ export function encodeAnswer(answer: StoreAnswer, { reads }: Pick<AnswerHead, 'r
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that `encodeAnswer` doesn't give. */
+/** Decodes a response. Throws `DecodeError` for invalid bytes. */
 export function decodeAnswer(bytes: Uint8Array): { readonly answer: StoreAnswer; readonly reads: number } {
   const reader = open(bytes);
   const reads = readU8(reader, 'reads');
@@ -152,14 +155,17 @@ export function decodeAnswer(bytes: Uint8Array): { readonly answer: StoreAnswer;
   return { answer, reads };
 }
 
-/** The words of this release. */
-export const WORDS: ClientWords = { highest: VERSION, encodeRequest, decodeRequest, encodeAnswer, decodeAnswer };
+/** The client wire format of this release. */
+export const CLIENT_CODEC: ClientCodec = { highest: VERSION, encodeRequest, decodeRequest, encodeAnswer, decodeAnswer };
 
-export const NODES_QUESTION: Uint8Array = Uint8Array.of(VERSION, NODES);
+/** The request for the member list. */
+export const MEMBERS_REQUEST: Uint8Array = Uint8Array.of(VERSION, NODES);
 
-export const isNodesQuestion = (bytes: Uint8Array): boolean =>
+/** Whether the bytes are the request for the member list. */
+export const isMembersRequest = (bytes: Uint8Array): boolean =>
   bytes.length === 2 && bytes[0] === VERSION && bytes[1] === NODES;
 
+/** Encodes the member list. */
 export function encodeNodes(nodes: StoreNodes): Uint8Array {
   const writer = writerFor(0);
   writeU8(writer, VERSION);
@@ -171,7 +177,7 @@ export function encodeNodes(nodes: StoreNodes): Uint8Array {
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that `encodeNodes` doesn't give. */
+/** Decodes the member list. Throws `DecodeError` for invalid bytes. */
 export function decodeNodes(bytes: Uint8Array): StoreNodes {
   const reader = open(bytes);
   const outcome = readU8(reader, 'outcome');

@@ -1,9 +1,9 @@
 /**
- * The context of a read as bytes, for clients to keep and to give back with their write:
+ * Encoding of the causal context that a read returns and that the client passes to its next write:
  *
- *     version 1 │ dots that are seen │ XXH32 of the key and these dots, 4 bytes
+ *     version 1 │ version vector │ XXH32 of the key and the vector, 4 bytes
  *
- * The checksum finds a context of another key, which would replace values that its client never saw. It is no signature.
+ * The checksum detects a context from another key, which would replace values that the client never read. It is not a signature.
  */
 import { ByteReader, ByteWriter, readU8, readU32, writeU8, writeU32 } from '@dsys/codec';
 import { xxh32 } from '@dsys/hash';
@@ -11,6 +11,7 @@ import type { Dot } from '../version-vector.js';
 import { readDots, writeDots } from './fields.js';
 import { VERSION } from './limits.js';
 
+/** Encodes the context of a read of `key`. */
 export function encodeContext(key: string, seen: readonly Dot[]): Uint8Array {
   const writer = new ByteWriter();
   writeU8(writer, VERSION);
@@ -19,14 +20,14 @@ export function encodeContext(key: string, seen: readonly Dot[]): Uint8Array {
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that is no context of this key. */
+/** Decodes a context. Throws `DecodeError` if the bytes are invalid or belong to another key. */
 export function decodeContext(key: string, bytes: Uint8Array): readonly Dot[] {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');
   if (version !== VERSION) throw reader.invalid('version', `${VERSION}`, version, 'decode-unknown-version');
   const seen = readDots(reader, 'seen');
   const sum = readU32(reader, 'checksum');
-  if (sum !== sumOf(key, seen)) throw reader.invalid('checksum', 'that of a context of this key', sum);
+  if (sum !== sumOf(key, seen)) throw reader.invalid('checksum', 'the checksum of a context for this key', sum);
   reader.end();
   return seen;
 }

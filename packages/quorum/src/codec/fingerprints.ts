@@ -1,4 +1,7 @@
-/** Records, messages and what a disk holds, as texts that tell apart what a core can tell apart. */
+/**
+ * Fingerprints of messages and storage, for model checking. Two values have the same fingerprint only if a core cannot
+ * distinguish them.
+ */
 import type { Rename } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import type { RingPlan } from '../cluster.js';
@@ -8,14 +11,15 @@ import type { KeyRecord } from '../record.js';
 import { replay } from '../replay.js';
 import type { Rings } from '../ring-transition.js';
 import { type Dot, renamed } from '../version-vector.js';
-import { SPELLING, type Spelling } from './versioned-codec.js';
+import { CODEC, type VersionedCodec } from './versioned-codec.js';
 
 const asItIs: Rename = (id) => id;
 
-/** The fingerprint of a message on its way. */
+/** Returns the fingerprint of a message in flight. */
 export const fingerprintMessage = ({ at, version, reads, ...said }: QuorumMessage, rename: Rename = asItIs): string =>
   `${at.stage} ${version ?? ''}/${reads ?? ''} ${shownSaid(said as MessageBody, rename)}`;
 
+/** Returns the fingerprint of a message body. */
 export function shownSaid(message: MessageBody, rename: Rename): string {
   switch (message.type) {
     case 'update':
@@ -41,13 +45,13 @@ export function shownSaid(message: MessageBody, rename: Rename): string {
   }
 }
 
-/** The state that `recover` finds in these records, however they came about. */
+/** Returns the fingerprint of the state that these log records recover to, regardless of their history. */
 export function fingerprintRecords(
   records: readonly StoredRecord[],
   rename: Rename = asItIs,
-  spelling: Spelling = SPELLING,
+  codec: VersionedCodec = CODEC,
 ): string {
-  const { identity, mark, memory, collected, rings, kept } = replay(records, spelling);
+  const { identity, mark, memory, collected, rings, kept } = replay(records, codec);
   const whose = identity === null ? '' : JSON.stringify([{ ...identity, id: rename(identity.id) }, `${mark}`, memory]);
   const all = Array.from(
     kept.values(),
@@ -62,6 +66,7 @@ export function fingerprintRecords(
   ].join('\n');
 }
 
+/** Returns the fingerprint of a key's record. */
 export function shownRecord(record: KeyRecord | null, rename: Rename): string {
   if (record === null) return '-';
   if (record.type === 'register') {
@@ -72,12 +77,16 @@ export function shownRecord(record: KeyRecord | null, rename: Rename): string {
   return `${shownDots(record.seen, rename)} {${siblings.join(' ')}}`;
 }
 
+/** Returns the fingerprint of the tombstone collection state. */
 export const shownCollected = ({ floor, stampFloor, fences }: GcState, rename: Rename): string =>
   JSON.stringify([floor, stampFloor, fences.map(({ id, upTo }) => [rename(id), upTo])]);
 
-/** Two stores that differ in the names of nodes alone have the same text. */
+/**
+ * Returns the fingerprint of a node's rings. It omits hashes, so that rings that differ only by renaming nodes are
+ * equal.
+ */
 export function shownRings({ now, next, step, choice, lost, standing }: Rings<RingPlan>, rename: Rename): string {
-  // The first ring is that of the cluster, the same in all states.
+  // The first ring comes from the configuration, and is the same in all states.
   const shown = (ring: RingPlan | null) =>
     ring?.version === 1 ? 1 : ring && [ring.version, ring.members.map(({ id, ...more }) => [rename(id), more]).sort()];
   return JSON.stringify([shown(now), shown(next), step, choice, lost.map(rename).sort(), standing]);

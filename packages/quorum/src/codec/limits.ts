@@ -1,27 +1,30 @@
-/** The bounds of version 1: each size is checked before anything is allocated for it. Sizes are bytes. */
+/** Limits of format version 1. Decoders check each size before they allocate. Sizes are in bytes. */
 
-/** The version of messages, records and contexts that this release writes and reads. */
+/** Format version of the messages, records and contexts that this release reads and writes. */
 export const VERSION = 1;
-/** The longest name of a cluster, in UTF-8. */
+/** Maximum length of a cluster name in UTF-8. */
 export const MAX_CLUSTER_BYTES = 64;
+/** Maximum number of members. */
 export const MAX_NODES = 1_000;
-/** How often the nodes of a store can change. */
+/** Maximum ring version, which bounds the number of membership changes. */
 export const MAX_VERSION: number = 2 ** 32;
-/** The longest key, in UTF-8. */
+/** Maximum length of a key in UTF-8. */
 export const MAX_KEY_BYTES = 1_024;
+/** Maximum size of a value. */
 export const MAX_VALUE_BYTES: number = 16 << 20;
-/** The longest name that a node has in versions: its id, and two numbers. */
+/** Maximum length of an actor ID: a node ID and three numbers. */
 export const MAX_NAME_BYTES = 300;
-/** Names in the versions of one key. Each lost disk adds one. */
+/** Maximum number of entries in a key's version vector. Each lost disk adds one. */
 export const MAX_NAMES = 1_024;
+/** Maximum number of siblings in a merged record. */
 export const MAX_SIBLINGS = 4_096;
-/** Elements of a set, or fields of a map, that a change may leave. */
+/** Maximum number of set elements or map fields after an update. */
 export const MAX_ENTRIES = 256;
-/** All that a record has beside its values: names and counts. */
-export const MAX_BESIDE_BYTES: number = 64 << 10;
-/** The highest count in a stamp: each write goes above the one before, and must find room there. */
+/** Maximum size of a record's version metadata. */
+export const MAX_METADATA_BYTES: number = 64 << 10;
+/** Maximum `count` of a timestamp. It leaves headroom below 2^53, because each write must exceed the previous one. */
 export const MAX_COUNT = 9_000_000_000_000_000;
-/** The most copies of a key. */
+/** Maximum replication factor. */
 export const MAX_COPIES = 32;
-/** Keys in one message of the comparison of two replicas. */
+/** Maximum number of keys in one anti-entropy message. */
 export const MAX_KEYS = 65_536;

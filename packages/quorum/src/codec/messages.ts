@@ -1,7 +1,7 @@
 /**
- * Messages as bytes. All begin with the same head:
+ * Wire format of messages between nodes. Every message starts with this header:
  *
- *     version 1 │ highest version that the sender reads │ name of the cluster │ mark of copies and ranges, 8 bytes │ place: stage │ mark of the ring, 8 bytes │ kind
+ *     version 1 │ highest version that the sender reads │ cluster name │ hash of n and prefixes, 8 bytes │ stage │ ring hash, 8 bytes │ kind
  *
  *     1 read      ticket │ key
  *     2 update    ticket │ key │ value │ context, as dots │ 0, or 1 and the record of `over`
@@ -9,17 +9,17 @@
  *     4 found     ticket │ 0, or 1 and record │ count of `above`
  *     5 stored    ticket │ 0, or 1 and count
  *     6 refused   ticket │ 1 full, 2 siblings
- *     7 sums      0, or 1 and branch │ how many │ for each: place │ sum of 6 bytes, little-endian
- *     8 keys      leaf, 2 bytes │ how many │ for each: key │ digest of 6 bytes
- *     9 want      how many │ keys
+ *     7 sums      0, or 1 and branch │ length │ for each: index │ sum of 6 bytes, little-endian
+ *     8 keys      leaf, 2 bytes │ length │ for each: key │ digest of 6 bytes
+ *     9 want      length │ keys
  *     10 collect    ticket │ step, 1..4 │ keys, as in `keys` │ fences
  *     11 collected  ticket │ keys, as in `want` │ ticket of `upTo`
- *     12 ring       ring of `now` │ 0, or 1 and ring of `next` │ choice │ lost: how many │ ids │ whether the sender asks
+ *     12 ring       ring of `now` │ 0, or 1 and ring of `next` │ choice │ lost: length │ IDs │ whether a reply is requested
  *     13 offer      ticket │ keys, as in `keys`
  *     14 move       ticket │ key │ record
  *     15 lacks      ticket │ keys, as in `want`
  *
- * So a node refuses the frames of another cluster, and those of another ring: see `ring-transition.ts`.
+ * The header lets a node reject frames from another cluster or ring. See `ring-transition.ts`.
  */
 import {
   ByteReader,
@@ -41,7 +41,7 @@ import {
   writeFixedBytes,
   writeList,
   writeNullable,
-  writers,
+  writerPool,
   writeString,
   writeU8,
   writeU16,
@@ -98,9 +98,9 @@ const KINDS = [
 const STEPS = ['have', 'stop', 'fence', 'drop'] as const;
 const REASONS = ['full', 'siblings'] as const;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
-/** The bytes of one frame between nodes of this cluster. Throws `EncodeError` for what they could not hold. */
+/** Encodes one frame for a node of this cluster. Throws `EncodeError` if a field exceeds its limit. */
 export function encodeMessage(of: Whose, message: QuorumMessage): Uint8Array {
   const writer = writerFor(0);
   const { reads = VERSION } = message;
@@ -113,7 +113,7 @@ export function encodeMessage(of: Whose, message: QuorumMessage): Uint8Array {
   return writer.finish();
 }
 
-/** The last head of each place: to write it takes longer than all else of a short message. */
+/** Caches the encoded header per ring position, because encoding it costs more than the rest of a short message. */
 const HEADS: WeakMap<RingPosition, { readonly of: Whose; readonly head: Uint8Array }> = /* @__PURE__ */ new WeakMap();
 
 function headOf(of: Whose, at: RingPosition): Uint8Array {
@@ -128,7 +128,10 @@ function headOf(of: Whose, at: RingPosition): Uint8Array {
   return head;
 }
 
-/** Throws `DecodeError` for all that `encodeMessage` doesn't give for this cluster. The bytes must stay as they are. */
+/**
+ * Decodes one frame. Throws `DecodeError` if it is invalid or from another cluster. The bytes must not be modified
+ * afterwards.
+ */
 export function decodeMessage(of: Whose, bytes: Uint8Array): QuorumMessage {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');
@@ -138,7 +141,7 @@ export function decodeMessage(of: Whose, bytes: Uint8Array): QuorumMessage {
   const cluster = readString(reader, 'cluster', MAX_CLUSTER_BYTES);
   if (cluster !== of.cluster) throw reader.invalid('cluster', of.cluster, cluster);
   const rules = readU64(reader, 'mark');
-  if (rules !== of.rules) throw reader.invalid('mark', `${of.rules}: the same n and ranges`, `${rules}`);
+  if (rules !== of.rules) throw reader.invalid('mark', `${of.rules}: the same n and prefixes`, `${rules}`);
   const at = readNested(reader, 'at', readPlace);
   const message = readFields(reader, readU8(reader, 'kind'), at);
   reader.end();
@@ -270,7 +273,7 @@ function readFields(reader: ByteReader, kind: number, at: RingPosition): QuorumM
       const branch = readNullable(reader, 'branch', readU8);
       const sums = readList(reader, 'sums', { maxCount: FAN_OUT, minItemBytes: 7 }, readPlacedSum);
       for (const [i, { place }] of sums.entries())
-        if (i > 0 && sums[i - 1]!.place >= place) throw reader.invalid('sums', 'places that rise', place);
+        if (i > 0 && sums[i - 1]!.place >= place) throw reader.invalid('sums', 'indexes in ascending order', place);
       return { type, at, branch, sums };
     }
     case 'keys':
@@ -309,7 +312,7 @@ function readFields(reader: ByteReader, kind: number, at: RingPosition): QuorumM
     case 'lacks':
       return { type, at, ticket: ticket(), keys: readKeys(reader) };
     default:
-      throw reader.invalid('kind', `a kind of message 1..${KINDS.length}`, kind);
+      throw reader.invalid('kind', `a message kind 1..${KINDS.length}`, kind);
   }
 }
 
@@ -334,7 +337,7 @@ const writePlacedSum: Write<TreeNodeHash> = (writer, { place, sum }) => {
 const readPlacedSum: Read<TreeNodeHash> = (reader) => {
   const place = readU8(reader, 'place');
   const sum = readU48(reader, 'sum');
-  if (sum === 0) throw reader.invalid('sum', 'no sum that is 0', sum);
+  if (sum === 0) throw reader.invalid('sum', 'a nonzero hash', sum);
   return { place, sum };
 };
 

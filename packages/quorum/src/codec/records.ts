@@ -1,12 +1,12 @@
 /**
- * Records of the disk as bytes: `version 1 │ kind`, then
+ * Storage format of log records: `version 1 │ kind`, followed by
  *
- *     1 identity   identity, as `writeIdentity` of core has it │ mark of copies and ranges, 8 bytes │ life │ losses │ whether it has forgotten
+ *     1 identity   identity (`writeIdentity` from core) │ hash of n and prefixes, 8 bytes │ life │ losses │ data loss flag
  *     2 keep       0, or 1 and home │ key │ record
  *     3 drop       home │ key
  *     4 forget     key
- *     5 collected  floor │ stampFloor │ fences: how many │ for each: id │ ticket
- *     6 rings      ring of `now` │ 0, or 1 and ring of `next` │ step, 0..5 │ choice │ lost: how many │ ids │
+ *     5 collected  floor │ stampFloor │ fences: length │ for each: id │ ticket
+ *     6 rings      ring of `now` │ 0, or 1 and ring of `next` │ step, 0..5 │ choice │ lost: length │ IDs │
  *                  standing: 1 new, 2 member, 3 left
  */
 import {
@@ -24,7 +24,7 @@ import {
   type Write,
   writeBool,
   writeNullable,
-  writers,
+  writerPool,
   writeU8,
   writeU64,
   writeVarint,
@@ -53,9 +53,9 @@ import { VERSION } from './limits.js';
 const KINDS = ['identity', 'keep', 'drop', 'forget', 'collected', 'rings'] as const;
 const STANDINGS = ['new', 'member', 'left'] as const;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
-/** The records of one persist, in order. */
+/** Encodes the records of one `persist` output, in order. */
 export const encodeRecords = (records: readonly QuorumRecord[]): Uint8Array[] =>
   records.map((record) => {
     const writer = writerFor(0);
@@ -65,7 +65,7 @@ export const encodeRecords = (records: readonly QuorumRecord[]): Uint8Array[] =>
     return writer.finish();
   });
 
-/** Throws `DecodeError` for all that `encodeRecords` doesn't give. The bytes must stay as they are. */
+/** Decodes a log record. Throws `DecodeError` for invalid bytes. The bytes must not be modified afterwards. */
 export const decodeRecord = (bytes: Uint8Array): QuorumRecord => decodeOfKind(bytes, VERSION, readFields);
 
 function writeFields(writer: ByteWriter, record: QuorumRecord): void {
@@ -127,7 +127,7 @@ function readFields(reader: ByteReader, kind: number): QuorumRecord {
     case 'rings':
       return { type, rings: readNested(reader, 'rings', readRings) };
     default:
-      throw reader.invalid('kind', `a kind of record 1..${KINDS.length}`, kind);
+      throw reader.invalid('kind', `a record kind 1..${KINDS.length}`, kind);
   }
 }
 

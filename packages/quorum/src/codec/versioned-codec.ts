@@ -5,8 +5,11 @@ import { VERSION } from './limits.js';
 import { decodeMessage, encodeMessage } from './messages.js';
 import { decodeRecord, encodeRecords } from './records.js';
 
-/** The bytes that a release reads and writes: all versions up to its highest, each message and record in the version that it names. */
-export interface Spelling {
+/**
+ * The codec of one release. It reads all format versions up to `highest`, and encodes each message or record in the
+ * version that it specifies.
+ */
+export interface VersionedCodec {
   readonly highest: number;
   encodeMessage(of: Placement, message: QuorumMessage): Uint8Array;
   decodeMessage(of: Placement, bytes: Uint8Array): QuorumMessage;
@@ -14,8 +17,8 @@ export interface Spelling {
   decodeRecord(bytes: Uint8Array): QuorumRecord;
 }
 
-/** The spelling of this release. */
-export const SPELLING: Spelling = {
+/** The codec of this release. */
+export const CODEC: VersionedCodec = {
   highest: VERSION,
   encodeMessage,
   decodeMessage,

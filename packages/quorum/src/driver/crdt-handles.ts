@@ -1,4 +1,4 @@
-/** Counters, sets and maps as a client sees them. */
+/** Client handles for the CRDTs: counters, sets and maps. */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkText } from '../check-text.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
@@ -6,64 +6,69 @@ import { amountEntry, countIn, elementsIn, fieldEntry, fieldName, fieldsIn, putt
 import type { QuorumAnswer } from '../types.js';
 import type { GetOptions, GetResult, PutOptions, PutResult } from './requests.js';
 
-/** How a part of a value is changed: as `PutOptions` say. */
+/** Options of a CRDT update. See {@link PutOptions}. */
 export type ChangeOptions = Pick<PutOptions, 'w' | 'sloppyQuorum' | 'standIns' | 'signal'>;
-/** How a value is read: as `GetOptions` say. */
+/** Options of a CRDT read. See {@link GetOptions}. */
 export type ReadOptions = GetOptions;
-/** The answer to a read, with what was found. */
+/** Result of a CRDT read. On success it includes the fields of `What`. */
 export type ReadResult<What> = ({ readonly outcome: 'found' } & What) | Exclude<GetResult, { outcome: 'found' }>;
 
-/** A number that any node adds to. Clients that need it exact must not repeat an addition that was `unknown`. */
+/** A CRDT counter that any node can update. Retrying an `add` whose outcome was `unknown` can count it twice. */
 export interface QuorumCounter {
-  /** Adds an integer, up to 2^40 either way. Default 1. */
+  /** Adds an integer between -2^40 and 2^40. The default amount is 1. */
   add(amount?: number, options?: ChangeOptions): Promise<PutResult>;
-  /** Reads the sum of all additions that are known to the replicas asked. */
+  /** Returns the sum of all updates known to the replicas that responded. */
   read(options?: ReadOptions): Promise<ReadResult<{ readonly count: number }>>;
 }
 
-/** Up to 256 elements. One that is added while another client removes it stays. */
+/** An add-wins CRDT set of up to 256 elements. An element survives a concurrent removal. */
 export interface QuorumSet {
-  /** Adds an element. It is compared by its bytes. */
+  /** Adds an element. Elements are compared by their bytes. */
   add(element: Uint8Array, options?: ChangeOptions): Promise<PutResult>;
-  /** Takes an element out, as far as the replicas asked know of it. */
+  /** Removes an element. An addition that the contacted replicas have not seen is unaffected. */
   remove(element: Uint8Array, options?: ChangeOptions): Promise<PutResult>;
-  /** Reads all elements, each once. */
+  /** Returns all elements, without duplicates. */
   read(options?: ReadOptions): Promise<ReadResult<{ readonly elements: readonly Uint8Array[] }>>;
 }
 
-/** Up to 256 fields. Where two clients write one field at once, the later time counts. A removal never wins over a write that it has not seen. */
+/**
+ * An add-wins CRDT map of up to 256 fields. Concurrent writes to one field are resolved by last-write-wins. A field
+ * survives a concurrent removal.
+ */
 export interface QuorumMap {
-  /** Writes a field, with the time of this node or client. */
+  /** Sets a field. The timestamp comes from the clock of the calling node or client. */
   set(name: string, value: Uint8Array, options?: ChangeOptions): Promise<PutResult>;
-  /** Takes a field out, as far as the replicas asked know of it. */
+  /** Removes a field. A write that the contacted replicas have not seen is unaffected. */
   remove(name: string, options?: ChangeOptions): Promise<PutResult>;
-  /** Reads all fields, by name. */
+  /** Returns all fields, keyed by name. */
   read(options?: ReadOptions): Promise<ReadResult<{ readonly fields: ReadonlyMap<string, Uint8Array> }>>;
 }
 
-/** The core's answer to a read. */
+/** The core's result for a read. */
 export type Found = Extract<QuorumAnswer, { outcome: 'found' }> | Exclude<GetResult, { outcome: 'found' }>;
 
-/** A value of a node, by its parts. */
+/** Low-level access to one CRDT key. The node and the remote client both implement it. */
 export interface Parts {
   read(options?: GetOptions): Promise<Found>;
   change(change: Uint8Array, options?: PutOptions): Promise<PutResult>;
   wallNow(): number;
 }
 
-/** Sums of all replicas stay exact. */
+/** Bounds one increment, so that the sum over all replicas remains a safe integer. */
 const MOST_ADDED = 2 ** 40;
 
+/** Creates a counter handle. */
 export const counterOf = (parts: Parts): QuorumCounter => ({
   async add(amount = 1, options) {
     if (typeof amount !== 'number') throw wrongType('amount', 'a number', amount);
     if (!Number.isInteger(amount) || Math.abs(amount) > MOST_ADDED)
-      throw outOfRange('amount', 'an integer, up to 2^40 either way', amount);
+      throw outOfRange('amount', 'an integer between -2^40 and 2^40', amount);
     return parts.change(putting(amountEntry(amount)), only(options));
   },
   read: (options) => readAs(parts, options, (entries) => ({ count: countIn(entries) })),
 });
 
+/** Creates a set handle. */
 export const setOf = (parts: Parts): QuorumSet => ({
   add: async (element, options) => parts.change(putting(checkBytes('element', element)), only(options)),
   remove: async (element, options) => parts.change(removing(checkBytes('element', element)), only(options)),
@@ -71,6 +76,7 @@ export const setOf = (parts: Parts): QuorumSet => ({
     readAs(parts, options, (entries) => ({ elements: elementsIn(entries).map((each) => new Uint8Array(each)) })),
 });
 
+/** Creates a map handle. */
 export const mapOf = (parts: Parts): QuorumMap => ({
   async set(name, value, options) {
     checkText('name', name, MAX_KEY_BYTES);
@@ -96,7 +102,7 @@ async function readAs<What>(
   return answer.outcome === 'found' ? { outcome: 'found', ...found(answer.values) } : answer;
 }
 
-/** A change has neither a context nor a time of its own. */
+/** Selects the options that apply to a CRDT update, which has no context or timestamp. */
 function only(options: ChangeOptions = {}): PutOptions {
   resolveOptions('CRDT update', options, CHANGE_OPTION_NAMES);
   // Both spellings are passed on, so that a validation error reports the one that the caller wrote.

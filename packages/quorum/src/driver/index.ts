@@ -1,7 +1,5 @@
 /**
- * The store in a service, over any transport and storage: `QuorumNode` is one node of it.
- *
- * Start reading at `quorum-node.ts`.
+ * Runs a store node in your service, over any transport and storage. Start with {@link QuorumNode}.
  *
  * @module
  */

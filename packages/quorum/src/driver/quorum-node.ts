@@ -1,8 +1,7 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { CoreOf, StateMachine } from '@dsys/core';
 import {
-  type AskOptions,
-  beginLog,
+  type CallOptions,
   type Clock,
   type Driver,
   type DriverEvents,
@@ -11,6 +10,7 @@ import {
   LogNode,
   type LogNodeOptions,
   NODE_OPTION_NAMES,
+  startLogDriver,
 } from '@dsys/core/driver';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
@@ -22,7 +22,7 @@ import { MAX_KEY_BYTES } from '../codec/limits.js';
 import type { QuorumCore } from '../core.js';
 import { withOptions } from '../option-names.js';
 import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../options.js';
-import { type CrdtType, checkNodesSuffice, copiesOf, isMerging, ruleOf } from '../prefix-config.js';
+import { type CrdtType, checkNodesSuffice, copiesOf, isCrdt, ruleOf } from '../prefix-config.js';
 import { quorumWithRefill } from '../protocol.js';
 import { isDeleted, mostRecordBytes } from '../record.js';
 import { describeRefill, isRefilling } from '../refill.js';
@@ -52,78 +52,112 @@ import {
   WRITE_OPTION_NAMES,
 } from './requests.js';
 
-/** The cluster, the same on all nodes; this node's id, transport and storage; and its settings. */
+/**
+ * Options of a {@link QuorumNode}: the cluster configuration, this node's ID, transport and storage, and its settings.
+ */
 export interface QuorumNodeOptions
   extends QuorumCluster,
     QuorumOptions,
     Omit<LogNodeOptions<QuorumTypes>, 'stateMachine' | 'commandBytes'> {}
 
-/** The events of a node: those of the store, and those of the driver. */
+/** Events of a {@link QuorumNode}, including the driver's events. */
 export interface QuorumNodeEvents extends Omit<DriverEvents<QuorumTypes>, 'event'> {
-  /** The node has forgotten writes. It has a new name in versions, and doesn't count in linearizable ranges any more. */
+  /**
+   * The node has lost stored writes. It uses a new actor ID, and no longer counts toward quorums for `linearizable`
+   * keys.
+   */
   readonly dataLoss: Omit<Extract<QuorumEvent, { type: 'forgot' }>, 'type'> & { readonly type: 'dataLoss' };
   /** @deprecated Use `dataLoss`. */
   readonly forgot: Extract<QuorumEvent, { type: 'forgot' }>;
-  /** The store's nodes change, and this node has taken a step. */
+  /** This node has reached the next step of a membership change. */
   readonly ringChange: Omit<Extract<QuorumEvent, { type: 'ring' }>, 'type'> & { readonly type: 'ringChange' };
   /** @deprecated Use `ringChange`. */
   readonly ring: Extract<QuorumEvent, { type: 'ring' }>;
-  /** Two rings are to follow, or two stores of one name have met. No data moves until an operator has chosen: see `changeMembers`. */
+  /**
+   * Two different membership changes were requested, or two clusters with the same name have met. No data moves until
+   * an operator calls {@link QuorumNode.changeMembers} with `replacePending`.
+   */
   readonly membershipConflict: Omit<Extract<QuorumEvent, { type: 'conflict' }>, 'type'> & {
     readonly type: 'membershipConflict';
   };
   /** @deprecated Use `membershipConflict`. */
   readonly conflict: Extract<QuorumEvent, { type: 'conflict' }>;
-  /** The node has left the store, and can be closed. It answers nobody any more. */
+  /** The node has left the cluster. It no longer serves requests and can be closed. */
   readonly left: Extract<QuorumEvent, { type: 'left' }>;
 }
 
-/** The nodes of the store, as one of them knows them. */
+/** One node's view of the membership. */
 export interface RingStatus {
-  /** 1, and one more for each change. */
+  /** Version of the current ring. It starts at 1 and increases with each membership change. */
   readonly version: number;
+  /** IDs of the current members. */
   readonly nodes: readonly NodeId[];
-  /** The same with all that `changeMembers` needs of them. */
+  /** The current members, in the form that `changeMembers` accepts. */
   readonly members: readonly QuorumMember[];
-  /** The nodes that are to follow; null where there is no change under way. */
+  /** IDs of the members after the change in progress, or null if there is none. */
   readonly next: readonly NodeId[] | null;
-  /** The same as `members` has them. */
+  /** The members after the change in progress, or null if there is none. */
   readonly nextMembers: readonly QuorumMember[] | null;
+  /** The step of the membership change that this node has reached. */
   readonly step: RingStep;
-  /** How many messages this node has still to send before the new homes have its keys. */
+  /** Number of transfer messages that this node must still deliver to the new replicas of its keys. */
   readonly pendingTransfers: number;
   /** @deprecated Use `pendingTransfers`. */
   readonly toMove: number;
-  /** The nodes of each ring that contradicts these. An operator must choose. */
+  /** Member IDs of each ring that conflicts with this node's rings. An operator must choose one. */
   readonly conflicts: readonly (readonly NodeId[])[];
-  /** Whether the node waits to join, is one of the store, or has left it. */
+  /** Whether the node is waiting to join (`new`), is a `member`, or has `left`. */
   readonly membership: 'new' | 'member' | 'left';
   /** @deprecated Use `membership`. */
   readonly standing: 'new' | 'member' | 'left';
 }
 
-/** Figures as of now: the driver's, and those of the store. */
+/** A snapshot of a node's state, including the driver's statistics. */
 export interface QuorumStatus extends DriverStatus {
+  /** Cluster name. */
   readonly cluster: string;
-  /** How many keys the node has, deleted ones included, and how many it keeps for others. */
+  /** Number of keys on this node, including tombstones. */
   readonly keys: number;
+  /** Number of hints that this node holds for other replicas. */
   readonly hints: number;
-  /** The node's name in the versions that it gives out. */
+  /** The ID under which this node's writes appear in version vectors. */
   readonly actorId: string;
   /** @deprecated Use `actorId`. */
   readonly versionName: string;
-  /** Whether the node counts in linearizable ranges. */
+  /** Whether the node counts toward quorums for `linearizable` keys. It is false once the node has lost its data. */
   readonly countsForLinearizable: boolean;
   /** @deprecated Use `countsForLinearizable`. */
   readonly isTrusted: boolean;
+  /** This node's view of the membership. */
   readonly ring: RingStatus;
 }
 
 /**
- * One node of a store that runs. From the start on, transport and storage are the node's, and closed with it.
+ * A running node of a Dynamo-style store. Any node can coordinate any request. Once started, the node owns its
+ * transport and storage, and closes them when it closes.
  *
- * `bootstrap` begins on an empty disk and `restart` goes on from one that has been used, and neither guesses: a node that lost its
- * disk and quietly began anew would count its writes from 1 again, and new ones would pass for old.
+ * Call {@link QuorumNode.bootstrap} or {@link QuorumNode.join} on the first start, and {@link QuorumNode.restart}
+ * afterwards. The choice is explicit because a node that silently started over after losing its disk would reuse its
+ * version counters, and its new writes would be mistaken for old ones.
+ *
+ * @example
+ * ```ts
+ * import { QuorumNode } from '@dsys/quorum/driver';
+ * import { memoryNetwork } from '@dsys/transport';
+ * import { openMemory } from '@dsys/wal';
+ *
+ * const node = await QuorumNode.bootstrap({
+ *   cluster: 'shop',
+ *   nodes: [{ id: 'n1' }],
+ *   id: 'n1',
+ *   transport: memoryNetwork().join('n1'),
+ *   storage: openMemory(),
+ * });
+ * await node.put('cart/42', new TextEncoder().encode('milk'));
+ * const result = await node.get('cart/42');
+ * if (result.outcome === 'found') console.log(result.values.length); // → 1
+ * await node.close();
+ * ```
  */
 export class QuorumNode {
   private readonly driver: Driver<QuorumTypes>;
@@ -131,26 +165,36 @@ export class QuorumNode {
   private readonly clock: Clock | undefined;
 
   /**
-   * Begins on an empty disk. If it takes the place of one that was lost, `incarnation` must be higher than that one's.
-   * Rejects with `AlreadyBegun` on a disk where this node has begun, and with `RangeError` or `TypeError` naming a bad option.
-   * Then nothing was written, and transport and storage are the caller's to close.
+   * Starts one of the initial members on empty storage. If the storage replaces a lost disk, `incarnation` must be
+   * higher than before. If the call rejects, nothing was written, and the caller must close the transport and storage.
+   *
+   * @throws `AlreadyInitialized` if the storage was already initialized.
+   * @throws RangeError or TypeError if an option is invalid.
    */
   static bootstrap(options: QuorumNodeOptions): Promise<QuorumNode> {
     return QuorumNode.start(options, 'bootstrap');
   }
 
   /**
-   * Goes on from the disk. Rejects with `NotBegun` on an empty one, with `WrongDisk` or `ClusterConfigMismatch` on one of others, with `NewerDisk` on one
-   * that a newer release has written, else as `bootstrap`.
+   * Starts a node from its existing storage. If the call rejects, the caller must close the transport and storage.
+   *
+   * @throws `NotInitialized` if the storage is empty.
+   * @throws `WrongDisk` if the storage belongs to another node or cluster.
+   * @throws `ClusterConfigMismatch` if `nodes`, `n` or `prefixes` do not match the storage.
+   * @throws `NewerDisk` if a newer release wrote the storage.
+   * @throws RangeError or TypeError if an option is invalid.
    */
   static restart(options: QuorumNodeOptions): Promise<QuorumNode> {
     return QuorumNode.start(options, 'restart');
   }
 
   /**
-   * Begins on an empty disk as a node that the store doesn't have yet. Give it the nodes that the store has, as `nodes` and as peers of
-   * its transport. It takes part once one of them is told to `changeMembers`. Its id must be one that the store never had; if its disk is lost, it
-   * joins again with a higher `incarnation`. Rejects as `bootstrap`.
+   * Starts a new node on empty storage. It waits until {@link QuorumNode.changeMembers} is called on a member to add
+   * it.
+   *
+   * List the existing members in `nodes` and as peers of the transport. The ID must never have been used in this
+   * cluster. If the node later loses its disk, call `join` again with a higher `incarnation`. Rejects in the same cases
+   * as {@link QuorumNode.bootstrap}.
    */
   static join(options: QuorumNodeOptions): Promise<QuorumNode> {
     return QuorumNode.start(options, 'join');
@@ -160,9 +204,9 @@ export class QuorumNode {
     const { protocol, options } = withOptions('QuorumNode', given, OPTION_NAMES, (resolved) =>
       configure(resolved, how),
     );
-    const driver = await beginLog<QuorumTypes>(
+    const driver = await startLogDriver<QuorumTypes>(
       { ...given, stateMachine: NO_MACHINE },
-      { how, protocol, options, hasBegun, face: 'QuorumNode' },
+      { how, protocol, options, isInitialized, className: 'QuorumNode' },
     );
     return new QuorumNode(driver, given.clock);
   }
@@ -173,18 +217,23 @@ export class QuorumNode {
     this.face = new LogNode({ driver, stateMachine: NO_MACHINE, events: EVENT_NAMES });
   }
 
-  /** As the transport and the cluster know it. */
+  /** This node's ID in the transport and the cluster. */
   get id(): NodeId {
     return this.driver.id;
   }
 
-  /** Reads a key. Any node can be asked. Rejects only on misuse, and with `NodeClosed` or `NodeFailed` when the node has ended before. */
+  /**
+   * Reads a key from R replicas. Concurrent writes are returned as several values (siblings).
+   *
+   * @throws RangeError or TypeError if an argument is invalid.
+   * @throws `NodeClosed` or `NodeFailed` if the node has stopped.
+   */
   async get(key: string, options: GetOptions = {}): Promise<GetResult> {
     this.checkKey(key, null);
     const answer = await this.read(key, options);
     if (answer.outcome !== 'found') return answer;
     const { values, seen } = answer;
-    // The node goes on telling others its own bytes.
+    // Copy the values, because the node still stores and replicates the originals.
     return {
       outcome: 'found',
       values: values.map((value) => new Uint8Array(value)),
@@ -192,30 +241,50 @@ export class QuorumNode {
     };
   }
 
-  /** Writes a key; the bytes must not change any more. Any node can be asked. Rejects as `get`, and with a `DecodeError` for a context of another key. */
+  /**
+   * Writes a value to W replicas. Do not modify `value` afterwards. Rejects in the same cases as
+   * {@link QuorumNode.get}.
+   *
+   * @throws `DecodeError` if `context` is corrupted or belongs to another key.
+   */
   async put(key: string, value: Uint8Array, options: PutOptions = {}): Promise<PutResult> {
     this.checkKey(key, null);
     if (!(value instanceof Uint8Array)) throw wrongType('value', 'a Uint8Array', value);
     return this.write(key, value, options);
   }
 
-  /** Deletes a key, as `put` would write it: with the context of a read, or nothing is deleted that others have written. */
+  /**
+   * Deletes a key by writing a tombstone. Under `siblings`, pass the `context` of a read: only the values that the read
+   * returned are deleted.
+   */
   async delete(key: string, options: PutOptions = {}): Promise<PutResult> {
     checkText('key', key, MAX_KEY_BYTES);
     return this.write(key, null, options);
   }
 
-  /** The counter under this key, in a range of the rule `counter`. Throws `RangeError` for a key of another. */
+  /**
+   * Returns a handle for the CRDT counter at `key`.
+   *
+   * @throws RangeError if the key's prefix does not have the rule `counter`.
+   */
   getCounter(key: string): QuorumCounter {
     return counterOf(this.partsOf(key, 'counter'));
   }
 
-  /** The set under this key, in a range of the rule `set`. Throws as `getCounter`. */
+  /**
+   * Returns a handle for the CRDT set at `key`.
+   *
+   * @throws RangeError if the key's prefix does not have the rule `set`.
+   */
   getSet(key: string): QuorumSet {
     return setOf(this.partsOf(key, 'set'));
   }
 
-  /** The map under this key, in a range of the rule `map`. Throws as `getCounter`. */
+  /**
+   * Returns a handle for the CRDT map at `key`.
+   *
+   * @throws RangeError if the key's prefix does not have the rule `map`.
+   */
   getMap(key: string): QuorumMap {
     return mapOf(this.partsOf(key, 'map'));
   }
@@ -236,8 +305,8 @@ export class QuorumNode {
   }
 
   /**
-   * The keys that this node has, in no order and without deleted ones. Each key of the store is on `n` nodes, so all nodes together have
-   * every one. A key that comes or goes meanwhile may be among them or not.
+   * Iterates over the keys on this node, in no particular order, skipping tombstones. To list the whole store, combine
+   * the keys of all nodes. A key that is added or deleted during the iteration may or may not appear.
    */
   *keys(): Generator<string, void, undefined> {
     const { id, shelves } = this.core.state;
@@ -245,9 +314,13 @@ export class QuorumNode {
   }
 
   /**
-   * Makes these the store's nodes, while clients go on. Resolves with `changed` once the new ones have all their keys, and nobody needs
-   * those that left. All nodes must be up for that, but for those in `lost`. A call that was answered `unknown` can be repeated.
-   * Rejects with `RangeError` or `TypeError` naming a bad option, else as `get`.
+   * Changes the membership while the store keeps serving requests. Resolves to `changed` once the new replicas have
+   * their keys and the removed nodes are no longer needed.
+   *
+   * All nodes must be up, except those listed in `lost`. After the outcome `unknown`, it is safe to repeat the call.
+   * Rejects in the same cases as {@link QuorumNode.get}.
+   *
+   * @param nodes - The complete new member list.
    */
   async changeMembers(nodes: readonly QuorumMember[], options: ChangeNodesOptions = {}): Promise<ChangeNodesResult> {
     const { lost, instead } = withOptions(
@@ -260,11 +333,11 @@ export class QuorumNode {
       },
     );
     const { members } = ringAfter(this.core.state.rings.now, nodes);
-    if (!Array.isArray(lost)) throw wrongType('lost', 'an array of ids', lost);
+    if (!Array.isArray(lost)) throw wrongType('lost', 'an array of node IDs', lost);
     for (const id of lost) {
       checkNodeId('lost', id);
       if (id === this.id || members.some((member) => member.id === id))
-        throw outOfRange('lost', 'ids of other nodes, which are to be in the store no more', id);
+        throw outOfRange('lost', 'IDs other than this node and the new members', id);
     }
     const answer = await this.driver.ask(
       (ref) => ({ type: 'changeNodes', ref, nodes: members, lost, instead }),
@@ -279,8 +352,8 @@ export class QuorumNode {
   }
 
   /**
-   * This node's part of a backup. The backup of a store has the parts of all its nodes, one behind the other, asked for at the same time:
-   * `openStoreBackup` reads it, and `restoreStore` makes a new store of it.
+   * Streams this node's part of a backup. For a full backup, call this on all nodes at the same time and concatenate
+   * the parts. Read the result with `openStoreBackup`, and restore it with {@link restoreStore}.
    */
   async backup(): Promise<QuorumBackupResult> {
     const { state } = this.core;
@@ -288,7 +361,7 @@ export class QuorumNode {
     return state.rings.step === REST ? { outcome: 'backed-up', bytes: backUp(state) } : { outcome: 'other-change' };
   }
 
-  /** Figures as of now. */
+  /** Returns a snapshot of the node's state and statistics. */
   status(): QuorumStatus {
     const { state } = this.core;
     const actorId = nameOf(state);
@@ -318,7 +391,11 @@ export class QuorumNode {
     return { ...health, ready: false, reasons: [...health.reasons, { code: 'lagging', detail }] };
   }
 
-  /** Calls `listener` at each event of this name, and returns the way to stop. Throws `TypeError` for a name that there is not. */
+  /**
+   * Subscribes to an event, and returns a function that unsubscribes.
+   *
+   * @throws TypeError if the event name is unknown.
+   */
   on<K extends keyof QuorumNodeEvents>(name: K, listener: (event: QuorumNodeEvents[K]) => void): () => void {
     if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
     const output = CORE_EVENTS.get(name);
@@ -326,9 +403,9 @@ export class QuorumNode {
     return this.face.on(output, (event) => listener({ ...event, type: name } as QuorumNodeEvents[K]));
   }
 
-  /** Resolves once the node takes more requests after it was `busy`, or has ended. */
+  /** Resolves when the node accepts requests again after `busy` (backpressure), or when it stops. */
   waitForCapacity(): Promise<void> {
-    return this.driver.room();
+    return this.driver.waitForCapacity();
   }
 
   /** @deprecated Use {@link QuorumNode.waitForCapacity}. */
@@ -336,7 +413,10 @@ export class QuorumNode {
     return this.waitForCapacity();
   }
 
-  /** Ends the node, with its transport and storage. Calls that wait are answered `unknown`. `abandon` waits for no disk. */
+  /**
+   * Stops the node and closes its transport and storage. Pending requests resolve to `unknown`. With `abandon`, the
+   * call does not wait for the disk.
+   */
   close(options: CloseOptions = {}): Promise<void> {
     // The driver rejects a value that is not an options object.
     if (typeof options === 'object' && options !== null && !Array.isArray(options))
@@ -344,7 +424,7 @@ export class QuorumNode {
     return this.driver.close(options);
   }
 
-  /** As `close()`, for `await using`. */
+  /** Calls {@link QuorumNode.close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -367,12 +447,16 @@ export class QuorumNode {
     };
   }
 
-  /** Values that merge by themselves are read and changed by their parts. */
+  /** Checks that the key's rule matches the method: CRDT keys need a handle, and other keys need `get` and `put`. */
   private checkKey(key: string, expected: CrdtType | null): void {
     checkText('key', key, MAX_KEY_BYTES);
     const rule = ruleOf(this.core.state.placement, key);
-    if ((isMerging(rule) ? rule : null) !== expected)
-      throw outOfRange('key', `one of a range of ${expected ?? 'whole values'}`, `${key} (${rule})`);
+    if ((isCrdt(rule) ? rule : null) !== expected)
+      throw outOfRange(
+        'key',
+        `${expected === null ? 'under a non-CRDT rule (for CRDTs, use getCounter, getSet or getMap)' : `under a prefix with the rule ${expected}`}`,
+        `${key} (${rule})`,
+      );
   }
 
   private async write(key: string, value: Uint8Array | null, options: PutOptions): Promise<PutResult> {
@@ -397,16 +481,16 @@ export class QuorumNode {
     return answer as PutResult;
   }
 
-  /** The number of replicas that must answer, or 0 for a majority. */
+  /** Validates `r` or `w`. Returns 0 if it is omitted, which selects a majority. */
   private countOf(option: 'r' | 'w', key: string, count: number | undefined): number {
     const { placement } = this.core.state;
     if (count === undefined) return 0;
     if (typeof count !== 'number') throw wrongType(option, 'a number', count);
     if (ruleOf(placement, key) === 'linearizable')
-      throw outOfRange(option, 'left out for a linearizable key: a majority answers', count);
+      throw outOfRange(option, 'omitted for a linearizable key, which always uses a majority', count);
     const copies = copiesOf(placement, key);
     if (!Number.isInteger(count) || count < 1 || count > copies)
-      throw outOfRange(option, `1..${copies}, the copies of a key`, count);
+      throw outOfRange(option, `1..${copies} (the replication factor of the key)`, count);
     return count;
   }
 
@@ -458,8 +542,8 @@ function configure(given: QuorumNodeOptions, how: 'bootstrap' | 'join' | 'restar
 }
 
 function notReadyReason(state: QuorumState): string | null {
-  if (state.rings.standing === 'left') return 'the node has left the store';
-  if (!isServing(state)) return 'the node waits to join the store';
+  if (state.rings.standing === 'left') return 'the node has left the cluster';
+  if (!isServing(state)) return 'the node is waiting to join the cluster';
   return isRefilling(state) ? describeRefill(state) : null;
 }
 
@@ -480,34 +564,40 @@ const ringStatusOf = ({ rings, moving, conflicts }: QuorumState): RingStatus => 
 const transfersOf = (moving: QuorumState['moving']): number =>
   moving === null ? 0 : moving.tasks.length + moving.sent.size;
 
-/** The last day of a `Date`. Stamps count on from there. */
+/** The maximum value of a `Date`. Retried writes can still increment a timestamp beyond it. */
 const LAST_DATE_MS = 8_640_000_000_000_000;
 
-/** The key of a record, and the head of a frame. */
+/** Space reserved for a record's key and the frame header. */
 const HEAD_BYTES = 2_048;
 
 /**
- * Merged from all replicas, a record may be as large as all of them together, and more after a disk was lost. It must fit a frame
- * and a record of the log all the same, and four of them one write: one that doesn't would end the node.
+ * Returns `maxValueBytes`, checked against the limits of the transport and storage. A record merged from all replicas
+ * can be N times that size, and 2N times after a disk loss. It must still fit in one frame and one log record, and four
+ * records must fit in one append; otherwise the node would fail.
  */
 function valueBytesFor(given: QuorumNodeOptions): number {
   const { maxValueBytes, transport, storage } = given;
   const n = checkCluster(given).mostCopies;
   const largest = Math.min(transport?.maxFrameBytes, storage?.maxRecordBytes, Math.floor(storage?.maxAppendBytes / 4));
   const most = Math.floor((largest - HEAD_BYTES - mostRecordBytes(1, 0)) / (2 * n));
-  if (Number.isNaN(most)) return maxValueBytes ?? 0; // the driver says what is missing
-  if (most < 1) throw outOfRange('transport and storage', 'frames and records of 128 KiB', `${largest} bytes`);
+  if (Number.isNaN(most)) return maxValueBytes ?? 0; // the driver reports the missing transport or storage
+  if (most < 1)
+    throw outOfRange(
+      'transport and storage',
+      'configured for frames and records of at least 128 KiB',
+      `${largest} bytes`,
+    );
   if (maxValueBytes === undefined) return Math.max(0, Math.min(most, settingsOf({}).maxValueBytes));
   if (maxValueBytes > most)
     throw outOfRange(
       'maxValueBytes',
-      `at most ${most}: 2n of them must fit a frame and a record of the log`,
+      `at most ${most}, because 2n values must fit in one frame and one log record`,
       maxValueBytes,
     );
   return maxValueBytes;
 }
 
-/** A store of keys is no log: there is nothing to apply. */
+/** The driver requires a state machine, but the store has no replicated log to apply. */
 const NO_MACHINE: StateMachine = {
   apply: (entries) => entries.map(() => new Uint8Array(0)),
   async *snapshot() {
@@ -517,6 +607,6 @@ const NO_MACHINE: StateMachine = {
 };
 
 /** Whether the disk had the node's identity before this start. */
-const hasBegun = (core: CoreOf<QuorumTypes>): boolean => (core as QuorumCore).state.hadBegun;
+const isInitialized = (core: CoreOf<QuorumTypes>): boolean => (core as QuorumCore).state.hadBegun;
 
-const asked = ({ signal }: AskOptions): AskOptions => (signal === undefined ? {} : { signal });
+const asked = ({ signal }: CallOptions): CallOptions => (signal === undefined ? {} : { signal });

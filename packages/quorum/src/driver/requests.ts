@@ -1,36 +1,54 @@
-/** The requests of clients, and a node's answers. */
+/** Options and results of client requests. */
 import type { OptionNames } from '@dsys/codec';
-import type { AskOptions, Busy } from '@dsys/core/driver';
+import type { Busy, CallOptions } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 
-/** How a key is read. */
-export interface GetOptions extends AskOptions {
-  /** How many replicas must answer, `1..n`. Default: a majority. To be left out for linearizable keys. */
+/** Options of a read. */
+export interface GetOptions extends CallOptions {
+  /**
+   * Read quorum: the number of replicas that must respond, from 1 to N. Not allowed for `linearizable` keys.
+   *
+   * @defaultValue a majority of N
+   */
   readonly r?: number;
 }
 
-/** How a key is written. */
-export interface PutOptions extends AskOptions {
-  /** How many replicas must have it on disk, `1..n`. Default: a majority. To be left out for linearizable keys. */
+/** Options of a write or delete. */
+export interface PutOptions extends CallOptions {
+  /**
+   * Write quorum: the number of replicas that must have the write on disk, from 1 to N. Not allowed for `linearizable`
+   * keys.
+   *
+   * @defaultValue a majority of N
+   */
   readonly w?: number;
   /**
-   * The context of the read whose values this write replaces. Without one the value stands beside those that are there. Only
-   * keys with siblings look at it.
+   * Causal context from a read. The write replaces the values that the read returned. Without a context, the value
+   * becomes an additional sibling. Only the rule `siblings` uses it.
+   *
+   * @defaultValue none
    */
   readonly context?: Uint8Array;
   /**
-   * Whether copies count that other nodes keep for replicas that are away. Then R + W > N promises nothing. Nobody stands in while
-   * keys move to other nodes. Default false.
+   * Enables a sloppy quorum: copies on fallback nodes count toward W, and are delivered later by hinted handoff. Reads
+   * may then miss the write even if R + W > N. Has no effect during rebalancing or on `linearizable` keys.
+   *
+   * @defaultValue `false`
    */
   readonly sloppyQuorum?: boolean;
   /** @deprecated Use `sloppyQuorum`. */
   readonly standIns?: boolean;
-  /** The time of the write, for keys of which the newest stays. Default: that of the node's wall clock. */
+  /**
+   * Timestamp of the write under `last-write-wins`, in milliseconds since 1970.
+   *
+   * @defaultValue the node's wall clock
+   */
   readonly timestampMs?: number;
   /** @deprecated Use `timestampMs`. */
   readonly timeMs?: number;
 }
 
+/** All options of a read. */
 export const GET_OPTION_NAMES: OptionNames<GetOptions> = { r: true, signal: true };
 
 /** The write options of a remote client, which cannot choose the timestamp. */
@@ -42,63 +60,74 @@ export const WRITE_OPTION_NAMES: OptionNames<Omit<PutOptions, 'timestampMs' | 't
   signal: true,
 };
 
-/** The answer to a read. */
+/** Result of a read. */
 export type GetResult =
-  /** No value: there is nothing under this key. Several: concurrent writes. `context` is for the write that replaces them. */
+  /**
+   * The read succeeded. `values` is empty if the key does not exist, and has several entries after concurrent writes.
+   * Pass `context` to the write that replaces them.
+   */
   | { readonly outcome: 'found'; readonly values: readonly Uint8Array[]; readonly context: Uint8Array }
-  /** Too few replicas have answered in time. */
+  /** Too few replicas responded in time. */
   | { readonly outcome: 'unavailable' }
-  /** The question got lost, or was aborted. */
+  /** The request was lost or aborted. */
   | { readonly outcome: 'unknown' }
   | Busy;
 
-/** The answer to a write, or to a deletion. */
+/** Result of a write or delete. */
 export type PutResult =
   | { readonly outcome: 'stored' }
-  /** Nothing was written: too few replicas have answered in time. */
+  /** Too few replicas responded in time. Nothing was written. */
   | { readonly outcome: 'unavailable' }
-  /** Nothing was written: the key has too many concurrent values. Read it, and write with the context. */
+  /** The key is at its sibling or size limit. Nothing was written. Read the key, then write with its context. */
   | { readonly outcome: 'too-many-siblings' }
-  /** Too few replicas have confirmed the write in time, or it was aborted. It may be there, come yet, or never. */
+  /**
+   * Too few replicas acknowledged the write in time, or it was aborted. It may have taken effect, or may do so later.
+   */
   | { readonly outcome: 'unknown' }
   | Busy;
 
-/** How the nodes of a store are changed. */
-export interface ChangeNodesOptions extends AskOptions {
+/** Options of a membership change. */
+export interface ChangeNodesOptions extends CallOptions {
   /**
-   * Nodes that are gone for good: the change doesn't wait for them. Writes that they alone had confirmed are lost, and they are not
-   * heard any more if they come back. They can be named while the change is under way, unless a node that leaves
-   * would take the last copy of a key with it: then the answer is `other-change`.
+   * Nodes that have failed permanently. The change does not wait for them, and their messages are ignored if they
+   * return. Writes that only they acknowledged are lost.
+   *
+   * Nodes can also be declared lost during a change. The outcome is `other-change` if a leaving node would then hold
+   * the last copy of a key.
+   *
+   * @defaultValue `[]`
    */
   readonly lost?: readonly NodeId[];
   /**
-   * Whether these nodes take the place of others that were to follow: to choose between two changes that contradict each other, or to give
-   * one up. Impossible once all nodes know that change.
+   * Replaces a pending change, either to resolve a conflict between two changes or to cancel one. This is possible only
+   * until all nodes know of the pending change.
+   *
+   * @defaultValue `false`
    */
   readonly replacePending?: boolean;
   /** @deprecated Use `replacePending`. */
   readonly instead?: boolean;
 }
 
-/** The answer to a change of nodes. */
+/** Result of a membership change. */
 export type ChangeNodesResult =
   | { readonly outcome: 'changed' }
-  /** Another change is under way, or has taken the place of this one. */
+  /** Another change is in progress, or has replaced this one. */
   | { readonly outcome: 'other-change' }
-  /** This node is not in the store: ask another one. */
+  /** This node is not a member. Call another node. */
   | { readonly outcome: 'unavailable' }
-  /** The call was aborted, or the node has ended. The change goes on. */
+  /** The call was aborted, or the node stopped. The change continues. */
   | { readonly outcome: 'unknown' }
   | Busy;
 
-/** A node's part of a backup, or why there is none. */
+/** A node's part of a backup, or the reason why it is not available. */
 export type QuorumBackupResult =
   | {
       readonly outcome: 'backed-up';
-      /** Everything that the node had on disk when it was asked. */
+      /** Everything that the node had on disk at the time of the call. */
       readonly bytes: AsyncIterable<Uint8Array>;
     }
-  /** The nodes of the store change: ask again once they have. */
+  /** A membership change is in progress. Retry after it finishes. */
   | { readonly outcome: 'other-change' }
-  /** This node is not in the store. */
+  /** This node is not a member. */
   | { readonly outcome: 'unavailable' };

@@ -1,4 +1,4 @@
-/** The disk of a new store's first node, made from a backup. */
+/** Creates the storage of a new cluster's first node from a backup. */
 import { resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
@@ -7,17 +7,31 @@ import { checkCluster, identityOf, planOf, type QuorumMember } from '../cluster.
 import { encodeRecords } from '../codec/records.js';
 import { firstRings } from '../ring-transition.js';
 
-/** A new store, and its only node. Others can join once it runs. */
+/** The single-node cluster that a restore creates. More nodes can join once it runs. */
 export interface RestoreTarget {
-  /** Another name than that of the store that was backed up, so that nodes of the two never talk to each other. */
+  /** Name of the new cluster. It must differ from the old name, so that old and new nodes never exchange data. */
   readonly cluster: string;
+  /** The only initial member. */
   readonly member: QuorumMember;
 }
 
 /**
- * Writes a backup to an empty storage, as a store of its own. `QuorumNode.restart` goes on from there, with `nodes: [member]` and the `n`, `ranges`
- * and `maxValueBytes` of the old store. Rejects with `RangeError` for a storage that holds something and for the old name. After any failure nothing that
- * was written is of use: throw the storage away.
+ * Writes a backup to empty storage, as the only node of a new cluster. Then start the node with
+ * {@link QuorumNode.restart}, passing `nodes: [member]` and the `n`, `prefixes` and `maxValueBytes` of the old cluster.
+ * If the restore fails, discard the storage.
+ *
+ * @throws RangeError if the storage is not empty, or if the cluster name equals the name in the backup.
+ * @example
+ * ```ts
+ * import { createReadStream } from 'node:fs';
+ * import { openStoreBackup } from '@dsys/quorum';
+ * import { restoreStore } from '@dsys/quorum/driver';
+ * import type { Storage } from '@dsys/wal';
+ *
+ * declare const emptyStorage: Storage;
+ * const backup = await openStoreBackup(createReadStream('shop.backup'));
+ * await restoreStore(emptyStorage, { cluster: 'shop-restored', member: { id: 'n1' } }, backup);
+ * ```
  */
 export async function restoreStore(storage: Storage, target: RestoreTarget, backup: StoreBackup): Promise<void> {
   if (!(backup?.records instanceof Map)) throw wrongType('backup', 'a StoreBackup', backup);
@@ -32,7 +46,7 @@ export async function restoreStore(storage: Storage, target: RestoreTarget, back
       const record = inNewStore(old, id);
       if (record !== null) yield* encodeRecords([{ type: 'keep', home: null, key, record }]);
     }
-    // The identity comes last: a crash before it leaves a disk that is nobody's.
+    // The identity is written last, so that no node can restart from a partial restore.
     const identity = identityOf(placement, id, 1);
     yield* encodeRecords([
       { type: 'rings', rings },

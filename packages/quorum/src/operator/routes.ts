@@ -1,16 +1,17 @@
 /**
- * The routes of a node of the store; `@dsys/core/operator` has the frame round them.
+ * Routes of the admin API. `@dsys/core/operator` provides the router.
  *
- *     GET  status       keys, hints, peers and health           200
- *     GET  live, ready  for probes                              200, or 503 with the reasons
- *     GET  backup       the node's part of a backup             200
- *     POST nodes        { nodes, lost?, instead? }              200 when they are the store's nodes, and have their keys
+ *     GET  status       keys, hints, peers and health          200
+ *     GET  live, ready  health probes                          200, or 503 with the reasons
+ *     GET  backup       the node's part of a backup            200
+ *     POST nodes        { nodes, lost?, replacePending? }      200 when the membership change has finished
  *
- * A refusal by the store is 409, 503 or 504, with `outcome` as `changeMembers` and `backup` have it.
+ * If the store rejects a request, the status is 409, 503 or 504, and the body has the `outcome` of `changeMembers` or `backup`.
  */
 import { wrongType } from '@dsys/codec';
 import type { Health } from '@dsys/core/driver';
 import {
+  type AdminRequest,
   BadRequest,
   backupReply,
   handlerFor,
@@ -21,7 +22,6 @@ import {
   type OutgoingReply,
   outcomeReply,
   probes,
-  type Question,
   type Reply,
   type Routes,
 } from '@dsys/core/operator';
@@ -29,7 +29,7 @@ import type { QuorumMember } from '../cluster.js';
 import type { QuorumNode, QuorumStatus } from '../driver/quorum-node.js';
 import type { ChangeNodesOptions } from '../driver/requests.js';
 
-/** The answer to `GET status`: plain data, to which later releases may add. */
+/** The JSON response of `GET status`. Later releases may add fields. */
 export interface OperatorStatus
   extends Pick<
     QuorumStatus,
@@ -46,19 +46,51 @@ export interface OperatorStatus
     | 'ring'
     | 'outstanding'
     | 'peers'
+    | 'warnings'
     | 'troubles'
   > {
+  /** Identifies this document type. */
   readonly kind: 'dsys-quorum-status';
+  /** Format version of this document. */
   readonly version: 1;
+  /** Liveness and readiness. */
   readonly health: Health;
 }
 
-/** The face for `createServer` of `node:http` and `node:https`: `(request, response) => …`. Imports nothing of Node's. */
+/**
+ * Returns a request listener that serves the admin API. Pass it to `http.createServer` or `https.createServer`.
+ *
+ * The routes are `GET status`, `GET live`, `GET ready`, `GET backup`, and `POST nodes` with the body `{ nodes, lost?,
+ * replacePending? }`.
+ *
+ * @example
+ * ```ts
+ * import { createServer } from 'node:http';
+ * import type { QuorumNode } from '@dsys/quorum/driver';
+ * import { operatorListener } from '@dsys/quorum/operator';
+ *
+ * declare const node: QuorumNode;
+ * createServer(operatorListener(node)).listen(9001, '127.0.0.1');
+ * ```
+ */
 export function operatorListener(node: QuorumNode): (request: IncomingRequest, response: OutgoingReply) => void {
   return listenerFor(routesOf(node));
 }
 
-/** The face for servers that speak `Request` and `Response`: Deno, Bun, workers, and frameworks of Node. Never rejects. */
+/**
+ * Returns a Fetch API handler with the same routes as {@link operatorListener}, for Deno, Bun, workers and Node.js
+ * frameworks. The handler never rejects.
+ *
+ * @example
+ * ```ts
+ * import type { QuorumNode } from '@dsys/quorum/driver';
+ * import { operatorHandler } from '@dsys/quorum/operator';
+ *
+ * declare const node: QuorumNode;
+ * const response = await operatorHandler(node)(new Request('http://localhost/status'));
+ * console.log(await response.json());
+ * ```
+ */
 export function operatorHandler(node: QuorumNode): (request: Request) => Promise<Response> {
   return handlerFor(routesOf(node));
 }
@@ -69,14 +101,14 @@ function routesOf(node: QuorumNode): Routes {
     status: { GET: () => jsonReply(200, statusOf(node)) },
     ...probes(node),
     backup: { GET: async () => backupReply(await node.backup()) },
-    nodes: { POST: (question) => changeNodes(node, question) },
+    nodes: { POST: (request) => changeNodes(node, request) },
   };
 }
 
-async function changeNodes(node: QuorumNode, question: Question): Promise<Reply> {
-  const { nodes, lost, replacePending, instead } = await jsonOf(question);
+async function changeNodes(node: QuorumNode, request: AdminRequest): Promise<Reply> {
+  const { nodes, lost, replacePending, instead } = await jsonOf(request);
   try {
-    const options = { lost, replacePending, instead, signal: question.signal } as ChangeNodesOptions;
+    const options = { lost, replacePending, instead, signal: request.signal } as ChangeNodesOptions;
     return outcomeReply(await node.changeMembers(nodes as readonly QuorumMember[], options), ['changed']);
   } catch (error) {
     if (error instanceof Error && (error as { code?: unknown }).code === 'bad-option')
@@ -86,7 +118,7 @@ async function changeNodes(node: QuorumNode, question: Question): Promise<Reply>
 }
 
 function statusOf(node: QuorumNode): OperatorStatus {
-  const { id, cluster, state, boot, keys, hints, actorId, countsForLinearizable, ring, outstanding, peers, troubles } =
+  const { id, cluster, state, boot, keys, hints, actorId, countsForLinearizable, ring, outstanding, peers, warnings } =
     node.status();
   return {
     kind: 'dsys-quorum-status',
@@ -104,7 +136,8 @@ function statusOf(node: QuorumNode): OperatorStatus {
     ring,
     outstanding,
     peers,
-    troubles,
+    warnings,
+    troubles: warnings,
     health: node.health(),
   };
 }

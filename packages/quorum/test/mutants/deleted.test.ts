@@ -1,158 +1,158 @@
-/** Faults that bring deleted values back, or lose values that are written after a deletion, each by a run in which it does harm. */
+/** Regression scenarios for bugs that resurrect deleted values or lose writes after a delete. */
 import { expect, test } from 'vitest';
 import { putting, removing } from '../../src/crdt.js';
-import { Hand } from '../harness.js';
+import { Harness } from '../harness.js';
 
 const QUICK = { tombstoneGcIntervalMs: 1_000 };
-const read = (hand, id) => hand.read(id, 'x', { r: 3 }).values;
+const read = (harness, id) => harness.read(id, 'x', { r: 3 }).values;
 
-const isForgotten = (hand) => hand.copies('x').every((copy) => copy === null);
-const remove = (hand, id) => hand.write(id, 'x', null, { w: 3, context: hand.read(id, 'x', { r: 3 }).seen });
+const isForgotten = (harness) => harness.copies('x').every((copy) => copy === null);
+const remove = (harness, id) => harness.write(id, 'x', null, { w: 3, context: harness.read(id, 'x', { r: 3 }).seen });
 
-test('Q2: a deleted key is not forgotten while a replica is away that has its value', () => {
-  const hand = new Hand({}, QUICK);
-  hand.write('n1', 'x', 'one', { w: 3 });
-  const { seen } = hand.read('n1', 'x');
-  hand.part('n3');
-  hand.write('n1', 'x', null, { w: 2, context: seen });
-  hand.pass(5_000);
-  hand.heal();
-  hand.pass(20_000);
-  expect(read(hand, 'n2')).toEqual([]);
-  expect(isForgotten(hand)).toBe(true);
+test('Q2: a tombstone is not collected while a replica with the old value is down', () => {
+  const harness = new Harness({}, QUICK);
+  harness.write('n1', 'x', 'one', { w: 3 });
+  const { seen } = harness.read('n1', 'x');
+  harness.part('n3');
+  harness.write('n1', 'x', null, { w: 2, context: seen });
+  harness.pass(5_000);
+  harness.heal();
+  harness.pass(20_000);
+  expect(read(harness, 'n2')).toEqual([]);
+  expect(isForgotten(harness)).toBe(true);
 });
 
-test('Q2: a deleted key is not forgotten while its value is kept for another node', () => {
-  const hand = new Hand(
+test('Q2: a tombstone is not collected while a hint has the old value', () => {
+  const harness = new Harness(
     { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) },
     { ...QUICK, handoffIntervalMs: 50_000 },
   );
-  const [first, , away] = hand.home('x');
-  hand.part(away);
-  hand.put(first, 'x', 'one', { w: 3, standIns: true });
-  hand.pass(3_000);
-  hand.heal();
-  remove(hand, first);
-  hand.pass(5_000);
-  expect(isForgotten(hand)).toBe(false);
-  hand.pass(120_000);
-  expect(read(hand, first)).toEqual([]);
-  expect(isForgotten(hand)).toBe(true);
+  const [first, , away] = harness.home('x');
+  harness.part(away);
+  harness.put(first, 'x', 'one', { w: 3, standIns: true });
+  harness.pass(3_000);
+  harness.heal();
+  remove(harness, first);
+  harness.pass(5_000);
+  expect(isForgotten(harness)).toBe(false);
+  harness.pass(120_000);
+  expect(read(harness, first)).toEqual([]);
+  expect(isForgotten(harness)).toBe(true);
 });
 
-/** A copy of the value has left for n3, and comes only after the key was deleted and forgotten. */
+/** Delays a record for n3 until the key has been deleted and its tombstone collected. */
 function withLateCopy() {
-  const hand = new Hand({}, QUICK);
-  hand.put('n1', 'x', 'one', { w: 1 });
-  hand.flush('n1');
-  const late = hand.take({ to: 'n3', type: 'store' });
+  const harness = new Harness({}, QUICK);
+  harness.put('n1', 'x', 'one', { w: 1 });
+  harness.flush('n1');
+  const late = harness.take({ to: 'n3', type: 'store' });
   expect(late).toHaveLength(1);
-  remove(hand, 'n1');
-  hand.pass(10_000);
-  expect(isForgotten(hand)).toBe(true);
-  return { hand, late };
+  remove(harness, 'n1');
+  harness.pass(10_000);
+  expect(isForgotten(harness)).toBe(true);
+  return { harness, late };
 }
 
-test('Q2: a message on its way does not bring a forgotten value back', () => {
-  const { hand, late } = withLateCopy();
-  hand.mail.push(...late);
-  hand.settle();
-  expect(read(hand, 'n1')).toEqual([]);
+test('Q2: a delayed message does not resurrect a value after collection', () => {
+  const { harness, late } = withLateCopy();
+  harness.mail.push(...late);
+  harness.settle();
+  expect(read(harness, 'n1')).toEqual([]);
 });
 
-test('Q2: a message on its way does not bring a forgotten value back after a restart either', () => {
-  const { hand, late } = withLateCopy();
-  hand.restart('n3');
-  hand.mail.push(...late);
-  hand.settle();
-  expect(read(hand, 'n1')).toEqual([]);
+test('Q2: a delayed message does not resurrect a value after collection and a restart', () => {
+  const { harness, late } = withLateCopy();
+  harness.restart('n3');
+  harness.mail.push(...late);
+  harness.settle();
+  expect(read(harness, 'n1')).toEqual([]);
 });
 
-test('Q2: a copy that a stand-in has offered twice does not bring a forgotten value back', () => {
+test('Q2: a hint that was sent twice does not resurrect a value after collection', () => {
   const nodes = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
-  const hand = new Hand({ nodes }, { ...QUICK, handoffIntervalMs: 10, antiEntropyIntervalMs: 50_000 });
-  const [first, , away] = hand.home('x');
-  const standIn = nodes.map(({ id }) => id).find((id) => !hand.home('x').includes(id));
+  const harness = new Harness({ nodes }, { ...QUICK, handoffIntervalMs: 10, antiEntropyIntervalMs: 50_000 });
+  const [first, , away] = harness.home('x');
+  const standIn = nodes.map(({ id }) => id).find((id) => !harness.home('x').includes(id));
   const wake = (id, ms) => {
-    hand.now += ms;
-    hand.step(id, { type: 'timeout' });
+    harness.now += ms;
+    harness.step(id, { type: 'timeout' });
   };
-  hand.write(first, 'x', 'one', { w: 3 });
-  const [record] = hand.copies('x').filter((copy) => copy !== null);
-  const sentAt = { incarnation: 1, boot: 1, number: hand.state(first).lastNumber };
+  harness.write(first, 'x', 'one', { w: 3 });
+  const [record] = harness.copies('x').filter((copy) => copy !== null);
+  const sentAt = { incarnation: 1, boot: 1, number: harness.state(first).lastNumber };
   const copy = { type: 'store', ticket: null, sentAt, home: away, key: 'x', record };
-  remove(hand, first);
+  remove(harness, first);
   wake(first, 1_000);
-  // The questions and answers of two steps.
-  for (let i = 0; i < 4; i++) hand.deliver();
-  const fences = hand.take({ type: 'collect' });
+  // The requests and responses of two phases.
+  for (let i = 0; i < 4; i++) harness.deliver();
+  const fences = harness.take({ type: 'collect' });
   expect(fences.map(({ message }) => message.step)).toEqual(Array(4).fill('fence'));
-  hand.mail.push({ from: first, to: standIn, message: copy }); // All have said that they keep none: this one comes late.
-  hand.settle();
+  harness.mail.push({ from: first, to: standIn, message: copy }); // This copy arrives after all nodes have confirmed that they hold none.
+  harness.settle();
   wake(standIn, 10);
-  const late = hand.take({ type: 'store' });
+  const late = harness.take({ type: 'store' });
   expect(late).toHaveLength(1);
   wake(standIn, 10);
-  hand.settle();
+  harness.settle();
   wake(standIn, 1_100);
-  hand.mail.push(...fences);
-  hand.settle();
-  expect(isForgotten(hand)).toBe(true);
-  hand.mail.push(...late);
-  hand.settle();
-  expect(read(hand, first)).toEqual([]);
+  harness.mail.push(...fences);
+  harness.settle();
+  expect(isForgotten(harness)).toBe(true);
+  harness.mail.push(...late);
+  harness.settle();
+  expect(read(harness, first)).toEqual([]);
 });
 
-test('Q2: a change on its way does not bring the elements back over which it was made', () => {
+test('Q2: a delayed CRDT update does not resurrect the elements that it was based on', () => {
   const nodes = ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id }));
-  const hand = new Hand({ nodes, prefixes: { '': 'set' } }, QUICK);
-  const [first] = hand.home('x');
-  const outside = nodes.map(({ id }) => id).find((id) => !hand.home('x').includes(id));
-  const put = (id, change) => hand.ask(id, { type: 'put', key: 'x', value: change, context: [], timeMs: 0, w: 3 });
+  const harness = new Harness({ nodes, prefixes: { '': 'set' } }, QUICK);
+  const [first] = harness.home('x');
+  const outside = nodes.map(({ id }) => id).find((id) => !harness.home('x').includes(id));
+  const put = (id, change) => harness.ask(id, { type: 'put', key: 'x', value: change, context: [], timeMs: 0, w: 3 });
   const [milk, bread] = ['milk', 'bread'].map((text) => new TextEncoder().encode(text));
   put(first, putting(milk));
-  hand.settle();
+  harness.settle();
   put(outside, putting(bread));
-  hand.deliver({ type: 'read' });
-  hand.deliver({ type: 'found' });
-  const late = hand.take({ type: 'update' });
+  harness.deliver({ type: 'read' });
+  harness.deliver({ type: 'found' });
+  const late = harness.take({ type: 'update' });
   expect(late).toHaveLength(1);
   put(first, removing(milk));
-  hand.pass(10_000);
-  expect(isForgotten(hand)).toBe(true);
-  hand.mail.push(...late);
-  hand.settle();
-  expect(read(hand, first)).toEqual([]);
+  harness.pass(10_000);
+  expect(isForgotten(harness)).toBe(true);
+  harness.mail.push(...late);
+  harness.settle();
+  expect(read(harness, first)).toEqual([]);
 });
 
-test('Q1: what a node writes after it has forgotten a key is new to a replica that has not', () => {
-  const hand = new Hand({}, QUICK);
-  hand.write('n1', 'x', 'one', { w: 3 });
-  remove(hand, 'n1');
-  const { deliver } = hand;
-  hand.deliver = function (which) {
+test('Q1: a write after collection is new to a replica that still has the tombstone', () => {
+  const harness = new Harness({}, QUICK);
+  harness.write('n1', 'x', 'one', { w: 3 });
+  remove(harness, 'n1');
+  const { deliver } = harness;
+  harness.deliver = function (which) {
     this.mail = this.mail.filter(({ to, message }) => to !== 'n3' || message.step !== 'drop');
     deliver.call(this, which);
   };
-  hand.pass(1_100);
-  expect(hand.copies('x').map((copy) => copy === null)).toEqual([true, true, false]);
-  hand.restart('n1');
-  hand.write('n1', 'x', 'two', { w: 3 });
-  expect(read(hand, 'n2')).toEqual(['two']);
+  harness.pass(1_100);
+  expect(harness.copies('x').map((copy) => copy === null)).toEqual([true, true, false]);
+  harness.restart('n1');
+  harness.write('n1', 'x', 'two', { w: 3 });
+  expect(read(harness, 'n2')).toEqual(['two']);
 });
 
-test('Q2: the deletion of a linearizable key takes no later write with it, where a replica has not forgotten it', () => {
-  const hand = new Hand({ prefixes: { '': 'linearizable' } }, QUICK);
-  for (const text of ['one', 'two', null]) hand.write('n1', 'x', text);
-  const { deliver } = hand;
-  hand.deliver = function (which) {
+test('Q2: an uncollected tombstone of a linearizable key does not override a later write', () => {
+  const harness = new Harness({ prefixes: { '': 'linearizable' } }, QUICK);
+  for (const text of ['one', 'two', null]) harness.write('n1', 'x', text);
+  const { deliver } = harness;
+  harness.deliver = function (which) {
     this.mail = this.mail.filter(({ to, message }) => to !== 'n3' || message.step !== 'drop');
     deliver.call(this, which);
   };
-  hand.pass(1_100);
-  expect(hand.copies('x').map((copy) => copy === null)).toEqual([true, true, false]);
-  hand.part('n3');
-  expect(hand.write('n1', 'x', 'three')).toBe('stored');
-  hand.heal();
-  expect(read(hand, 'n3')).toEqual(['three']);
+  harness.pass(1_100);
+  expect(harness.copies('x').map((copy) => copy === null)).toEqual([true, true, false]);
+  harness.part('n3');
+  expect(harness.write('n1', 'x', 'three')).toBe('stored');
+  harness.heal();
+  expect(read(harness, 'n3')).toEqual(['three']);
 });

@@ -1,161 +1,162 @@
-/** The known faults of quorum stores, each by the run in which it does harm. */
+/** Regression scenarios for known bugs of quorum stores. */
 import { MemoryDisk } from '@dsys/wal';
 import { expect, test } from 'vitest';
 import { quorum } from '../../src/index.js';
-import { decode, Hand } from '../harness.js';
+import { decode, Harness } from '../harness.js';
 import { MESSAGES } from '../samples.js';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };
 const LINEARIZABLE = { prefixes: { '': 'linearizable' } };
 
-test('Q1: what a node writes after it has lost its disk is new to all', () => {
-  const hand = new Hand();
-  hand.write('n1', 'x', 'one', { w: 3 });
-  hand.write('n1', 'x', 'two', { w: 3, context: hand.read('n1', 'x').seen });
-  hand.stop('n1');
-  hand.start('n1', new MemoryDisk(), { incarnation: 2 });
-  hand.pass(100);
-  hand.write('n1', 'x', 'three', { w: 3 });
-  for (const id of ['n1', 'n2', 'n3']) expect(hand.read(id, 'x', { r: 3 }).values).toEqual(['three', 'two']);
+test('Q1: a write after a disk loss is new to all replicas', () => {
+  const harness = new Harness();
+  harness.write('n1', 'x', 'one', { w: 3 });
+  harness.write('n1', 'x', 'two', { w: 3, context: harness.read('n1', 'x').seen });
+  harness.stop('n1');
+  harness.start('n1', new MemoryDisk(), { incarnation: 2 });
+  harness.pass(100);
+  harness.write('n1', 'x', 'three', { w: 3 });
+  for (const id of ['n1', 'n2', 'n3']) expect(harness.read(id, 'x', { r: 3 }).values).toEqual(['three', 'two']);
 });
 
-test('Q1: a node on an older copy of its disk takes a new name as soon as it hears of its own later writes', () => {
-  const hand = new Hand();
-  const copy = hand.nodes.get('n1').disk.clone();
-  for (const key of ['x', 'y']) hand.write('n1', key, 'one', { w: 3 });
-  hand.stop('n1');
+test('Q1: a node on an old copy of its disk changes its actor ID when it receives its own later writes', () => {
+  const harness = new Harness();
+  const copy = harness.nodes.get('n1').disk.clone();
+  for (const key of ['x', 'y']) harness.write('n1', key, 'one', { w: 3 });
+  harness.stop('n1');
   copy.crash();
-  hand.start('n1', copy);
-  hand.read('n2', 'x', { r: 3 }); // and mends n1
-  expect(hand.events('n1')).toEqual([{ type: 'forgot', reason: 'outdated' }]);
-  hand.write('n1', 'y', 'two', { w: 3 });
-  expect(hand.read('n2', 'y').values).toEqual(['one', 'two']);
+  harness.start('n1', copy);
+  harness.read('n2', 'x', { r: 3 }); // triggers read repair of n1
+  expect(harness.events('n1')).toEqual([{ type: 'forgot', reason: 'outdated' }]);
+  harness.write('n1', 'y', 'two', { w: 3 });
+  expect(harness.read('n2', 'y').values).toEqual(['one', 'two']);
 });
 
-test('Q1: nobody hears of a write that its replica can still forget', () => {
-  const hand = new Hand();
-  const write = hand.put('n1', 'x', 'one');
+test('Q1: a write is not sent to other nodes before it is durable', () => {
+  const harness = new Harness();
+  const write = harness.put('n1', 'x', 'one');
   expect(write()).toBeNull();
-  expect(hand.mail).toEqual([]);
-  hand.restart('n1');
-  hand.write('n1', 'x', 'two', { w: 3 });
-  expect(hand.read('n2', 'x').values).toEqual(['two']);
+  expect(harness.mail).toEqual([]);
+  harness.restart('n1');
+  harness.write('n1', 'x', 'two', { w: 3 });
+  expect(harness.read('n2', 'x').values).toEqual(['two']);
 });
 
-test('Q2: a deleted key stays deleted when a replica comes back that still has its value', () => {
-  const hand = new Hand();
-  hand.write('n1', 'x', 'one', { w: 3 });
-  const { seen } = hand.read('n1', 'x');
-  hand.part('n3');
-  hand.write('n1', 'x', null, { w: 2, context: seen });
-  for (const id of ['n1', 'n2']) hand.restart(id);
-  hand.heal();
-  expect(hand.read('n2', 'x', { r: 3 }).values).toEqual([]);
-  hand.pass(20_000);
-  for (const id of ['n1', 'n2', 'n3']) expect(hand.read(id, 'x').values).toEqual([]);
+test('Q2: a deleted key stays deleted when a replica with the old value returns', () => {
+  const harness = new Harness();
+  harness.write('n1', 'x', 'one', { w: 3 });
+  const { seen } = harness.read('n1', 'x');
+  harness.part('n3');
+  harness.write('n1', 'x', null, { w: 2, context: seen });
+  for (const id of ['n1', 'n2']) harness.restart(id);
+  harness.heal();
+  expect(harness.read('n2', 'x', { r: 3 }).values).toEqual([]);
+  harness.pass(20_000);
+  for (const id of ['n1', 'n2', 'n3']) expect(harness.read(id, 'x').values).toEqual([]);
 });
 
-test('Q3: no stand-in counts for the majority of a linearizable key', () => {
-  const hand = new Hand({ ...FIVE, ...LINEARIZABLE });
-  const [first, ...others] = hand.home('x');
-  const write = hand.put(first, 'x', 'one', { standIns: true });
-  hand.deliver({ type: 'read' });
-  hand.part(...others);
-  // The answers to `read` were on their way before.
-  for (const { from, to, message } of hand.take({ type: 'found' })) hand.step(to, { type: 'receive', from, message });
-  hand.pass(3_000);
+test('Q3: fallback nodes never count toward the majority of a linearizable key', () => {
+  const harness = new Harness({ ...FIVE, ...LINEARIZABLE });
+  const [first, ...others] = harness.home('x');
+  const write = harness.put(first, 'x', 'one', { standIns: true });
+  harness.deliver({ type: 'read' });
+  harness.part(...others);
+  // The responses to `read` were already in flight.
+  for (const { from, to, message } of harness.take({ type: 'found' }))
+    harness.step(to, { type: 'receive', from, message });
+  harness.pass(3_000);
   expect(write()).toEqual({ outcome: 'unknown' });
 });
 
-test('Q3: copies of stand-ins count only where the client says so', () => {
-  const hand = new Hand(FIVE);
-  const [first, ...others] = hand.home('x');
-  hand.part(...others);
-  const [strict, sloppy] = [false, true].map((standIns) => hand.put(first, 'x', 'one', { w: 2, standIns }));
-  hand.pass(3_000);
+test('Q3: fallback nodes count only if the client requests a sloppy quorum', () => {
+  const harness = new Harness(FIVE);
+  const [first, ...others] = harness.home('x');
+  harness.part(...others);
+  const [strict, sloppy] = [false, true].map((standIns) => harness.put(first, 'x', 'one', { w: 2, standIns }));
+  harness.pass(3_000);
   expect([strict().outcome, sloppy().outcome]).toEqual(['unknown', 'stored']);
 });
 
-test('Q4: what one reader has seen, the next one sees', () => {
-  const hand = new Hand(LINEARIZABLE);
-  hand.write('n1', 'x', 'one');
-  // The next write comes to n1 alone.
-  hand.put('n1', 'x', 'two');
-  hand.deliver({ type: 'read' });
-  hand.deliver({ type: 'found' });
-  hand.take({ type: 'store' });
-  hand.flush('n1');
-  const first = hand.get('n1', 'x');
-  hand.deliver({ to: 'n2', type: 'read' });
-  hand.deliver({ from: 'n2', type: 'found' });
+test('Q4: a linearizable read never returns an older value than an earlier read', () => {
+  const harness = new Harness(LINEARIZABLE);
+  harness.write('n1', 'x', 'one');
+  // The next write reaches only n1.
+  harness.put('n1', 'x', 'two');
+  harness.deliver({ type: 'read' });
+  harness.deliver({ type: 'found' });
+  harness.take({ type: 'store' });
+  harness.flush('n1');
+  const first = harness.get('n1', 'x');
+  harness.deliver({ to: 'n2', type: 'read' });
+  harness.deliver({ from: 'n2', type: 'found' });
   const isAnswered = first() !== null;
-  if (!isAnswered) hand.settle();
+  if (!isAnswered) harness.settle();
   expect(new TextDecoder().decode(first().values[0])).toBe('two');
-  hand.mail = [];
-  hand.part('n1');
-  expect(hand.read('n3', 'x').values).toEqual(['two']);
+  harness.mail = [];
+  harness.part('n1');
+  expect(harness.read('n3', 'x').values).toEqual(['two']);
 });
 
 test('Q5: a write without a context replaces nothing', () => {
-  const hand = new Hand();
-  hand.write('n1', 'x', 'one', { w: 3 });
-  hand.write('n1', 'x', 'two', { w: 3 });
-  hand.write('n2', 'x', null, { w: 3 });
-  expect(hand.read('n3', 'x').values).toEqual(['one', 'two']);
+  const harness = new Harness();
+  harness.write('n1', 'x', 'one', { w: 3 });
+  harness.write('n1', 'x', 'two', { w: 3 });
+  harness.write('n2', 'x', null, { w: 3 });
+  expect(harness.read('n3', 'x').values).toEqual(['one', 'two']);
 });
 
-test('Q6: a node refuses what nodes of another ring say, and reports it', () => {
-  const hand = new Hand();
-  const other = new Hand({ nodes: ['n1', 'n2', 'n4'].map((id) => ({ id })) });
+test('Q6: a node rejects messages from another ring and reports the conflict', () => {
+  const harness = new Harness();
+  const other = new Harness({ nodes: ['n1', 'n2', 'n4'].map((id) => ({ id })) });
   other.put('n2', 'x', 'one', { w: 3 });
   other.flush('n2');
   const [{ message }] = other.take({ to: 'n1', type: 'store' });
-  hand.mail.push({ from: 'n2', to: 'n1', message });
-  hand.settle();
-  expect(hand.read('n1', 'x').values).toEqual([]);
-  hand.mail.push({ from: 'n2', to: 'n1', message: { type: 'ring', ...other.state('n2').rings, asks: false } });
-  hand.settle();
+  harness.mail.push({ from: 'n2', to: 'n1', message });
+  harness.settle();
+  expect(harness.read('n1', 'x').values).toEqual([]);
+  harness.mail.push({ from: 'n2', to: 'n1', message: { type: 'ring', ...other.state('n2').rings, asks: false } });
+  harness.settle();
   const rings = [
     ['n1', 'n2', 'n3'],
     ['n1', 'n2', 'n4'],
   ];
-  expect(hand.events('n1')).toEqual([{ type: 'conflict', version: 1, nodes: rings }]);
+  expect(harness.events('n1')).toEqual([{ type: 'conflict', version: 1, nodes: rings }]);
 });
 
-test('Q6: a node refuses what nodes with other rules say', () => {
+test('Q6: a node rejects messages from nodes with other rules', () => {
   const of = (n) => quorum({ cluster: 'rings', ...FIVE, n });
   const frame = of(3).encodeMessage(MESSAGES.store);
   expect(of(3).decodeMessage(frame)).toEqual(MESSAGES.store);
-  expect(() => of(4).decodeMessage(frame)).toThrow('the same n and ranges');
+  expect(() => of(4).decodeMessage(frame)).toThrow('the same n and prefixes');
 });
 
-test('Q6: a node does not go on with another ring than that of its disk', () => {
-  const hand = new Hand();
-  const disk = hand.stop('n1');
-  hand.protocol = quorum({ ...hand.of, n: 2 });
-  expect(() => hand.start('n1', disk)).toThrow('another ring');
+test('Q6: a node does not restart with a ring that differs from its storage', () => {
+  const harness = new Harness();
+  const disk = harness.stop('n1');
+  harness.protocol = quorum({ ...harness.of, n: 2 });
+  expect(() => harness.start('n1', disk)).toThrow('different nodes, n or prefixes');
 });
 
 test('Q8: with n = 4, neither half of a partition accepts a linearizable write', () => {
-  const hand = new Hand({ nodes: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })), n: 4, ...LINEARIZABLE });
-  hand.part('n1', 'n2');
-  const writes = [hand.put('n1', 'x', 'left'), hand.put('n3', 'x', 'right')];
-  hand.pass(3_000);
+  const harness = new Harness({ nodes: ['n1', 'n2', 'n3', 'n4'].map((id) => ({ id })), n: 4, ...LINEARIZABLE });
+  harness.part('n1', 'n2');
+  const writes = [harness.put('n1', 'x', 'left'), harness.put('n3', 'x', 'right')];
+  harness.pass(3_000);
   expect(writes.map((write) => write().outcome)).toEqual(['unavailable', 'unavailable']);
 });
 
 test('Q9: a response to a request from before a restart does not complete a new request', () => {
-  const hand = new Hand();
-  for (const key of ['a', 'c']) hand.write('n2', key, `value of ${key}`, { w: 3 });
-  hand.get('n1', 'a', { r: 2 });
-  hand.deliver({ type: 'read' });
-  const stale = hand.take({ type: 'found' });
-  hand.restart('n1');
-  const read = hand.get('n1', 'c', { r: 2 });
-  expect(hand.waiting({ type: 'read' })[0].message.ticket.number).toBe(stale[0].message.ticket.number);
-  hand.mail.push(...stale);
-  hand.deliver({ type: 'found' });
+  const harness = new Harness();
+  for (const key of ['a', 'c']) harness.write('n2', key, `value of ${key}`, { w: 3 });
+  harness.get('n1', 'a', { r: 2 });
+  harness.deliver({ type: 'read' });
+  const stale = harness.take({ type: 'found' });
+  harness.restart('n1');
+  const read = harness.get('n1', 'c', { r: 2 });
+  expect(harness.waiting({ type: 'read' })[0].message.ticket.number).toBe(stale[0].message.ticket.number);
+  harness.mail.push(...stale);
+  harness.deliver({ type: 'found' });
   expect(read()).toBeNull();
-  hand.settle();
+  harness.settle();
   expect(read().values.map(decode)).toEqual(['value of c']);
 });
