@@ -5,5 +5,6 @@ export default library({
   driver: 'src/driver/index.ts',
   operator: 'src/operator/index.ts',
   'etcd-trace': 'src/etcd-trace.ts',
+  'upgrade-testing': 'src/upgrade-testing.ts',
   rehearsal: 'src/rehearsal.ts',
 });

@@ -4,7 +4,7 @@
  */
 import { Bench } from '@dsys/bench-kit';
 import type { Input, Output } from '@dsys/core';
-import { type RaftWords, raft } from '@dsys/raft';
+import { type RaftTypes, raft } from '@dsys/raft';
 
 const bench = new Bench('raft', { peers: [], from: import.meta.url });
 const IDS = ['n1', 'n2', 'n3'];
@@ -13,7 +13,7 @@ const voters = IDS.map((id) => ({ id, incarnation: 1, address: '' }));
 
 function cluster() {
   const protocol = raft({ cluster: 'bench' });
-  const queue: { readonly to: string; readonly input: Input<RaftWords> }[] = [];
+  const queue: { readonly to: string; readonly input: Input<RaftTypes> }[] = [];
   let head = 0;
   let steps = 0;
   let now = 0;
@@ -31,7 +31,7 @@ function cluster() {
       return [id, core] as const;
     }),
   );
-  function perform(id: string, outputs: readonly Output<RaftWords>[]): void {
+  function perform(id: string, outputs: readonly Output<RaftTypes>[]): void {
     for (const output of outputs) {
       if (output.type === 'send') {
         const input = { type: 'receive', from: id, message: output.message } as const;
@@ -46,7 +46,7 @@ function cluster() {
       }
     }
   }
-  function step(id: string, input: Input<RaftWords>): void {
+  function step(id: string, input: Input<RaftTypes>): void {
     steps++;
     perform(id, cores.get(id)!.step(input, now));
   }

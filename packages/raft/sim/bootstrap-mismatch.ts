@@ -1,6 +1,6 @@
 /** Clusters of one name that were begun apart: some first members are told other `members` than the rest. */
 import type { Monitor, System, World } from '@dsys/sim';
-import type { LogEntry, RaftOptions, RaftWords } from '../src/index.js';
+import type { LogEntry, RaftOptions, RaftTypes } from '../src/index.js';
 import { raftSystem } from './cluster.js';
 import { votesAreDurable } from './elections.js';
 import { isSame } from './entries.js';
@@ -24,7 +24,7 @@ interface Reign {
 }
 
 /** The law: no two nodes that follow one leader ever answer `readable` with different states. */
-export const followersAreAlike: Monitor<RaftWords, readonly Reign[]> = {
+export const followersAreAlike: Monitor<RaftTypes, readonly Reign[]> = {
   name: 'who follows one leader has the same data',
   init: [],
   sometimes: Object.values(SIGHTS),
@@ -58,7 +58,7 @@ export const followersAreAlike: Monitor<RaftWords, readonly Reign[]> = {
 };
 
 /** Some node leads, and nodes that follow one leader have applied the same. */
-function eachInOneMind(world: World<RaftWords, Op>): string | null {
+function eachInOneMind(world: World<RaftTypes, Op>): string | null {
   const nodes = [...world.nodes.values()].filter((node) => node.executor !== null && node.isUp);
   const states = nodes.map(({ executor, machine, work }) => ({ machine, work, ...stateOf(executor!.core) }));
   if (!states.some(({ role }) => role === 'leader')) return 'Nobody leads.';
@@ -76,7 +76,7 @@ export function toldOtherwise(
   name: string,
   told: Readonly<Record<string, readonly string[]>>,
   options: Partial<RaftOptions> = {},
-): System<RaftWords, Op> {
+): System<RaftTypes, Op> {
   const ids = Object.keys(told);
   const system = raftSystem({
     name,
@@ -93,7 +93,7 @@ export function toldOtherwise(
         outgoing: null,
         learners: [],
       },
-      drawnNumber: 7_919 * (ids.indexOf(id) + 1) + start.boot,
+      initialClusterUid: 7_919 * (ids.indexOf(id) + 1) + start.boot,
     }),
     atPeace: eachInOneMind,
   };

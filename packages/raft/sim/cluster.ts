@@ -1,7 +1,7 @@
 /** A Raft cluster as a system to be run in a world. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, Profile, Range, Show, SimulateOptions, System, Workload } from '@dsys/sim';
-import type { Configuration, RaftOptions, RaftWords } from '../src/index.js';
+import type { Configuration, RaftOptions, RaftTypes } from '../src/index.js';
 import { inOneMind } from './convergence.js';
 import { preVoteSightings, quorumSightings, sightings, splitVotes } from './coverage.js';
 import { oneLeaderATerm, votersKnowWhoVotes, votesAreDurable } from './elections.js';
@@ -34,17 +34,17 @@ export interface ClusterOptions {
   /** How many of the nodes, counted from the last, only learn. Default 0. */
   readonly learners?: number;
   /** The clients' work. Default: read, write, compare, and ask twice. */
-  readonly workload?: Workload<RaftWords, Op>;
+  readonly workload?: Workload<RaftTypes, Op>;
   /** Options that differ from `SMALL`, on all nodes or on one. */
   readonly options?: Partial<RaftOptions>;
   readonly optionsOf?: (id: string) => Partial<RaftOptions>;
   /** Default: Raft without a fault. */
-  readonly protocol?: Protocol<RaftWords>;
+  readonly protocol?: Protocol<RaftTypes>;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
-  readonly monitors?: readonly Monitor<RaftWords, any>[];
+  readonly monitors?: readonly Monitor<RaftTypes, any>[];
   /** More monitors, beside those. */
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
-  readonly more?: readonly Monitor<RaftWords, any>[];
+  readonly more?: readonly Monitor<RaftTypes, any>[];
 }
 
 /** Everything is small, so that logs are compacted, snapshots sent in chunks, and windows full. */
@@ -70,7 +70,7 @@ export function raftSystem({
   protocol = RAFT,
   monitors,
   more = [],
-}: ClusterOptions = {}): System<RaftWords, Op> {
+}: ClusterOptions = {}): System<RaftTypes, Op> {
   const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
   const members = ids.map((id) => ({ id, incarnation: 1, address: '' }));
   const bootstrap = {
@@ -118,9 +118,9 @@ export function membersSystem({
   more = [],
 }: Omit<ClusterOptions, 'nodes' | 'learners' | 'optionsOf' | 'workload'> & {
   readonly nodes?: readonly string[];
-  readonly workload?: Workload<RaftWords, MembersOp>;
+  readonly workload?: Workload<RaftTypes, MembersOp>;
   readonly bootstrap?: Configuration;
-} = {}): System<RaftWords, MembersOp> {
+} = {}): System<RaftTypes, MembersOp> {
   const founders = [...bootstrap.voters, ...bootstrap.learners].map(({ id }) => id);
   return {
     name,
@@ -187,7 +187,7 @@ export const runOf = (
 });
 
 /** How a trace shows a node. */
-export const SHOW: Show<RaftWords> = {
+export const SHOW: Show<RaftTypes> = {
   core(core) {
     const { role, term, votedFor, log, commitIndex, appliedIndex, durable } = stateOf(core);
     const vote = votedFor === null ? '' : ` for ${votedFor}`;

@@ -1,5 +1,5 @@
 import type { SimNode, System, World } from '@dsys/sim';
-import type { RaftState, RaftWords } from '../src/index.js';
+import type { RaftState, RaftTypes } from '../src/index.js';
 import { configurationAt } from '../src/membership.js';
 import { hasQuorum } from '../src/quorum.js';
 import { stateOf } from './variants.js';
@@ -12,7 +12,7 @@ const UNDER_WAY = 32;
  * Faults have ended a while ago: a majority runs, and all running nodes follow one leader and have its entries. Returns
  * the first fault, or null.
  */
-export const inOneMind: NonNullable<System<RaftWords, Op>['atPeace']> = (world: World<RaftWords, Op>) => {
+export const inOneMind: NonNullable<System<RaftTypes, Op>['atPeace']> = (world: World<RaftTypes, Op>) => {
   const nodes = [...world.nodes.values()].filter((node) => node.executor !== null && node.isUp);
   if (2 * nodes.length <= world.nodes.size) return `Only ${nodes.map(({ id }) => id).join(' and ')} run.`;
   const states = nodes.map((node) => stateOf(node.executor!.core));
@@ -47,9 +47,9 @@ export const inOneMind: NonNullable<System<RaftWords, Op>['atPeace']> = (world: 
  * configuration that may be in force.
  */
 export function amongThoseWho<Op>(
-  stay: (node: SimNode<RaftWords>) => boolean,
-  atPeace: NonNullable<System<RaftWords, Op>['atPeace']>,
-): NonNullable<System<RaftWords, Op>['atPeace']> {
+  stay: (node: SimNode<RaftTypes>) => boolean,
+  atPeace: NonNullable<System<RaftTypes, Op>['atPeace']>,
+): NonNullable<System<RaftTypes, Op>['atPeace']> {
   return (world) => {
     const nodes = new Map([...world.nodes].filter(([, node]) => stay(node)));
     for (const { executor } of nodes.values()) {

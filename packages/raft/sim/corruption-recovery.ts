@@ -1,6 +1,6 @@
 /** A monitor of nodes whose disks have lost durable records: its law, and the sights that some seeds must show. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { RaftEvent, RaftMessage, RaftState, RaftWords } from '../src/index.js';
+import type { RaftEvent, RaftMessage, RaftState, RaftTypes } from '../src/index.js';
 import { stateOf } from './variants.js';
 
 const SIGHTS = {
@@ -50,7 +50,7 @@ const UNKNOWN: Known = {
  * A node in doubt votes for nobody, stands for nothing, acknowledges no entry and confirms no leader. The rules for the
  * end of its doubt are in `docs/decisions/0030-raft-corruption-recovery.md`.
  */
-export const doubtIsKept: Monitor<RaftWords, Nodes> = {
+export const doubtIsKept: Monitor<RaftTypes, Nodes> = {
   name: 'a node in doubt claims nothing',
   init: {},
   sometimes: Object.values(SIGHTS),

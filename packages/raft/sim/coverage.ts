@@ -1,6 +1,6 @@
 /** Events that should happen sometimes: seeds without any of them have proven nothing. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { RaftEvent, RaftState, RaftWords } from '../src/index.js';
+import type { RaftEvent, RaftState, RaftTypes } from '../src/index.js';
 import { hasQuorum } from '../src/quorum.js';
 import { ofNode, withNode } from './by-node.js';
 import { stateOf } from './variants.js';
@@ -24,7 +24,7 @@ const SIGHTS = {
 type Durable = readonly { readonly node: string; readonly lastIndex: number }[];
 
 /** Breaks nothing. */
-export const sightings: Monitor<RaftWords, Durable> = {
+export const sightings: Monitor<RaftTypes, Durable> = {
   name: 'what there is to be seen',
   init: [],
   sometimes: Object.values(SIGHTS),
@@ -80,7 +80,7 @@ interface Candidates {
 }
 
 /** Sees when two nodes stand for election in one term. */
-export const splitVotes: Monitor<RaftWords, Candidates> = {
+export const splitVotes: Monitor<RaftTypes, Candidates> = {
   name: 'who stands for election',
   init: { term: 0, nodes: [] },
   sometimes: [SPLIT],
@@ -105,7 +105,7 @@ export const splitVotes: Monitor<RaftWords, Candidates> = {
 const REFUSED = 'a pre-vote is refused';
 
 /** For clusters that ask before they stand. */
-export const preVoteSightings: Monitor<RaftWords, null> = {
+export const preVoteSightings: Monitor<RaftTypes, null> = {
   name: 'who is refused a vote beforehand',
   init: null,
   sometimes: [REFUSED],
@@ -127,7 +127,7 @@ const NO_MAJORITY = 'a leader steps down since it hears no majority';
 /**
  * For clusters whose leaders check that they are heard: a leader that no majority hears sends no more heartbeats (R27).
  */
-export const quorumSightings: Monitor<RaftWords, null> = {
+export const quorumSightings: Monitor<RaftTypes, null> = {
   name: 'a leader that hears no majority steps down',
   init: null,
   sometimes: [NO_MAJORITY],

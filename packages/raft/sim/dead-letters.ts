@@ -8,7 +8,7 @@
  * own disk.
  */
 import type { Frame, World } from '@dsys/sim';
-import type { AppendEntries, AppendEntriesResult, RaftMessage, RaftState, RaftWords } from '../src/index.js';
+import type { AppendEntries, AppendEntriesResult, RaftMessage, RaftState, RaftTypes } from '../src/index.js';
 import { RAFT, stateOf } from './variants.js';
 
 export interface LettersOptions {
@@ -19,7 +19,7 @@ export interface LettersOptions {
 }
 
 /** Takes the dead frames out of the network. */
-export function dropDeadLetters<Op>(world: World<RaftWords, Op>, options: LettersOptions): void {
+export function dropDeadLetters<Op>(world: World<RaftTypes, Op>, options: LettersOptions): void {
   const durableTerm = (id: string): number => {
     const { executor } = world.nodes.get(id)!;
     return executor === null ? 0 : stateOf(executor.core).durable.term;

@@ -1,13 +1,13 @@
 /** Monitors of elections and votes. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { RaftRecord, RaftWords } from '../src/index.js';
+import type { RaftRecord, RaftTypes } from '../src/index.js';
 import { diskName, ofNode, withNode } from './by-node.js';
 import { stateOf } from './variants.js';
 
 type Elected = readonly (readonly [term: number, node: string])[];
 
 /** Election Safety (Raft §5.2). A node that is elected a second time in a term forgot its vote, or said it too early: that is a breach, too. */
-export const oneLeaderATerm: Monitor<RaftWords, Elected> = {
+export const oneLeaderATerm: Monitor<RaftTypes, Elected> = {
   name: 'at most one leader is elected in a term',
   init: [],
   only: ['event'],
@@ -36,7 +36,7 @@ function elect(elected: Elected, term: number, node: string, report: Report): El
 }
 
 /** A node that has voted and knows no voters is of no use any more (R19). */
-export const votersKnowWhoVotes: Monitor<RaftWords, null> = {
+export const votersKnowWhoVotes: Monitor<RaftTypes, null> = {
   name: 'whoever has voted knows who votes',
   init: null,
   only: ['recover'],
@@ -71,7 +71,7 @@ type Voters = readonly Voter[];
  * One vote a term, said when it is durable (Raft §5.2; a candidate's own among them). The law doesn't fit variants
  * whose core is told too early that a write is durable.
  */
-export const votesAreDurable: Monitor<RaftWords, Voters> = {
+export const votesAreDurable: Monitor<RaftTypes, Voters> = {
   name: 'a vote is durable before it is said, and one a term',
   init: [],
   only: ['crashed', 'recover', 'persisted', 'refused', 'persist', 'send'],

@@ -1,7 +1,7 @@
 /** Clusters whose nodes hear late of one another: reads, leases and snapshots. `npm run sim -- NAME` runs one of them. */
 
 import type { SystemModule, Workload } from '@dsys/sim';
-import type { RaftWords } from '../src/index.js';
+import type { RaftTypes } from '../src/index.js';
 import { ms, RUN, raftSystem, runOf, SHOW } from './cluster.js';
 import { inOneMind } from './convergence.js';
 import { stateOf } from './variants.js';
@@ -25,7 +25,7 @@ const CUT_OFF = {
 };
 
 /** Commands are as long as a snapshot: a node that lacks two of them is sent a snapshot. */
-const long: Workload<RaftWords, Op> = {
+const long: Workload<RaftTypes, Op> = {
   ...readers,
   input(op, ref, diskOf) {
     const input = readers.input(op, ref, diskOf);

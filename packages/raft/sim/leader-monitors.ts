@@ -1,7 +1,7 @@
 /** Monitors of leaders: their beliefs about followers, their first commits, and their successors; and of timers. */
 import type { Output } from '@dsys/core';
 import type { Monitor } from '@dsys/sim';
-import type { RaftWords } from '../src/index.js';
+import type { RaftTypes } from '../src/index.js';
 import { ofNode, withNode } from './by-node.js';
 import { stateOf } from './variants.js';
 
@@ -19,7 +19,7 @@ interface Belief {
 }
 
 /** `matchIndex` increases monotonically, and the next entry to send is behind it (Raft Figure 2; R16). */
-export const matchesRise: Monitor<RaftWords, readonly Belief[]> = {
+export const matchesRise: Monitor<RaftTypes, readonly Belief[]> = {
   name: 'what a follower has matched stays so',
   init: [],
   only: ['receive'],
@@ -56,7 +56,7 @@ interface Reign {
 }
 
 /** Copies are counted of entries of the leader's own term alone: until one of those is committed, nothing more is (Raft §5.4.2; R2). */
-export const ownTermFirst: Monitor<RaftWords, readonly Reign[]> = {
+export const ownTermFirst: Monitor<RaftTypes, readonly Reign[]> = {
   name: 'a leader commits an entry of its own term first',
   init: [],
   only: ['stepped'],
@@ -84,7 +84,7 @@ interface Successor {
  * Thesis §3.10: a leader that hands over takes nothing new, or its successor would never have all; and the successor
  * says that it was told to stand, or nodes that hear the leader pass it over (R39).
  */
-export const successorsAreHelped: Monitor<RaftWords, readonly Successor[]> = {
+export const successorsAreHelped: Monitor<RaftTypes, readonly Successor[]> = {
   name: 'who is to lead is helped to',
   init: [],
   observe(successors, event, report) {
@@ -110,7 +110,7 @@ export const successorsAreHelped: Monitor<RaftWords, readonly Successor[]> = {
   },
 };
 
-const isCandidacy = (output: Output<RaftWords>): boolean =>
+const isCandidacy = (output: Output<RaftTypes>): boolean =>
   output.type === 'event' && output.event.type === 'role' && output.event.role === 'candidate';
 
 /** Most times in a row that a timer may go off and be due again at once: one step may leave work to the next. */
@@ -125,7 +125,7 @@ interface Alarm {
 }
 
 /** A timer that went off is set anew, or the node does nothing else any more. */
-export const timersAreSet: Monitor<RaftWords, readonly Alarm[]> = {
+export const timersAreSet: Monitor<RaftTypes, readonly Alarm[]> = {
   name: 'a timer that went off is set anew',
   init: [],
   only: ['stepped'],

@@ -1,14 +1,14 @@
 /** The law behind leases (thesis §6.4.1): a node that has heard a leader votes for no other for a while. */
 import type { Input } from '@dsys/core';
 import type { Monitor } from '@dsys/sim';
-import type { RaftState, RaftWords } from '../src/index.js';
+import type { RaftState, RaftTypes } from '../src/index.js';
 import { ofNode, withNode } from './by-node.js';
 import { stateOf } from './variants.js';
 
 const BY_LEASE = 'a leader answers a read at once, by its lease';
 
 /** For clusters with leases. */
-export const leaseSightings: Monitor<RaftWords, null> = {
+export const leaseSightings: Monitor<RaftTypes, null> = {
   name: 'who reads by a lease',
   init: null,
   sometimes: [BY_LEASE],
@@ -24,7 +24,7 @@ export const leaseSightings: Monitor<RaftWords, null> = {
  * For clusters with leases whose clocks don't jump: an answer comes late, and says nothing about the time since its
  * round began (R11).
  */
-export const leasesBeginWithRounds: Monitor<RaftWords, null> = {
+export const leasesBeginWithRounds: Monitor<RaftTypes, null> = {
   name: 'a lease begins before any round that no majority has answered',
   init: null,
   observe(_none, event, report) {
@@ -54,7 +54,7 @@ const NEW: Follower = { node: '', heardAt: Number.NEGATIVE_INFINITY, heardFrom: 
  * For clusters with leases whose clocks don't jump. The law holds over crashes too. A node that was told to stand gets
  * votes at once (R10).
  */
-export const leasesAreKept: Monitor<RaftWords, readonly Follower[]> = {
+export const leasesAreKept: Monitor<RaftTypes, readonly Follower[]> = {
   name: 'who hears a leader helps nobody else to power',
   init: [],
   observe(followers, event, report) {
@@ -78,11 +78,11 @@ export const leasesAreKept: Monitor<RaftWords, readonly Follower[]> = {
 };
 
 /** Whether an append, or a part of a snapshot, came from the leader of the term. */
-const hasHeard = ({ leader }: Readonly<RaftState>, input: Input<RaftWords> | null): boolean =>
+const hasHeard = ({ leader }: Readonly<RaftState>, input: Input<RaftTypes> | null): boolean =>
   input?.type === 'receive' &&
   input.from === leader &&
   (input.message.type === 'appendEntries' || input.message.type === 'installSnapshot');
 
 /** Whether leadership was handed over: the candidate says so, or is this node itself. */
-const isHandedOver = ({ isSuccessor }: Readonly<RaftState>, input: Input<RaftWords>): boolean =>
+const isHandedOver = ({ isSuccessor }: Readonly<RaftState>, input: Input<RaftTypes>): boolean =>
   isSuccessor || (input.type === 'receive' && input.message.type === 'requestVote' && input.message.transfer);

@@ -1,6 +1,6 @@
 /** The laws of logs: the other four properties of Figure 3, and that a quorum has committed entries on disk. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { Member, RaftRecord, RaftState, RaftWords } from '../src/index.js';
+import type { Member, RaftRecord, RaftState, RaftTypes } from '../src/index.js';
 import { diskName, ofNode, withNode } from './by-node.js';
 import { hasBehind, isSame, type Place, placeBehind, termIn, type WrittenShelf, writtenAt } from './entries.js';
 import { Shelf } from './persistent-array.js';
@@ -52,7 +52,7 @@ const FRESH: Seen = {
  * committed only once a majority of the voters in the leader's configuration has it on disk. Leader Completeness goes
  * by the term in which an entry was committed: a leader of an earlier term may be elected later.
  */
-export const logsAgree: Monitor<RaftWords, Logs> = {
+export const logsAgree: Monitor<RaftTypes, Logs> = {
   name: 'logs agree, and what is committed stays',
   init: { nodes: [], written: new Shelf(), committed: new Shelf(), elected: [] },
   only: ['stepped'],

@@ -1,7 +1,7 @@
 /** Clients that also change the members and hand leadership over, and the monitors of that. */
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, Report, System, Workload, World } from '@dsys/sim';
-import type { Configuration, Member, RaftEvent, RaftState, RaftWords } from '../src/index.js';
+import type { Configuration, Member, RaftEvent, RaftState, RaftTypes } from '../src/index.js';
 import { majority } from '../src/quorum.js';
 import { diskName, ofNode, withNode } from './by-node.js';
 import { stateOf } from './variants.js';
@@ -31,7 +31,7 @@ interface Unrest {
   readonly pool?: readonly string[];
   /** The least number of voters in a target, which has up to four. */
   readonly leastVoters?: number;
-  readonly of?: Workload<RaftWords, Op>;
+  readonly of?: Workload<RaftTypes, Op>;
 }
 
 /** Clients that change members, and hand leadership over. */
@@ -41,7 +41,7 @@ export const membersWorkload = ({
   pool = POOL,
   leastVoters = 2,
   of = workload,
-}: Unrest = {}): Workload<RaftWords, MembersOp> => ({
+}: Unrest = {}): Workload<RaftTypes, MembersOp> => ({
   next(random, client, count, isPeaceful) {
     const op = of.next(random, client, count, isPeaceful);
     if (op.f === 'add') return op; // The second of a pair must follow its first.
@@ -90,7 +90,7 @@ export const judgeMembers = (history: readonly HistoryEvent[]): Judgement =>
  * Thesis §4.1, and the conditions that make it sound: the last configuration is committed, so is an entry of the
  * leader's own term (R1), and majorities meet (R13).
  */
-export const oneChangeAtATime: Monitor<RaftWords, null> = {
+export const oneChangeAtATime: Monitor<RaftTypes, null> = {
   name: 'one change of membership at a time',
   init: null,
   only: ['event'],
@@ -134,7 +134,7 @@ interface Campaign {
  * Raft §5.2 and §6, counted anew: a majority of the voters elects, and a majority of the former voters while they
  * decide too.
  */
-export const majoritiesElect: Monitor<RaftWords, readonly Campaign[]> = {
+export const majoritiesElect: Monitor<RaftTypes, readonly Campaign[]> = {
   name: 'who leads was elected by all majorities that it needs',
   init: [],
   only: ['receive', 'event'],
@@ -181,7 +181,7 @@ const SIGHTS = {
  * Breaks nothing. Its state is the index of the newest committed configuration: a node that learns of that one hears of
  * the present members.
  */
-export const memberSightings: Monitor<RaftWords, number> = {
+export const memberSightings: Monitor<RaftTypes, number> = {
   name: 'what there is to be seen of members',
   init: 0,
   sometimes: Object.values(SIGHTS),
@@ -236,8 +236,8 @@ const UNDER_WAY = 32;
  * Faults have ended a while ago. All voters run, follow one leader and have its entries, unless leadership or members
  * change at this very moment. Other nodes may be behind, but have no other entries than the rest.
  */
-export const membersInOneMind: NonNullable<System<RaftWords, MembersOp>['atPeace']> = (
-  world: World<RaftWords, MembersOp>,
+export const membersInOneMind: NonNullable<System<RaftTypes, MembersOp>['atPeace']> = (
+  world: World<RaftTypes, MembersOp>,
 ) => {
   const nodes = [...world.nodes.values()];
   const down = nodes.find((node) => node.executor === null || !node.isUp);

@@ -1,12 +1,12 @@
 import type { Monitor } from '@dsys/sim';
-import type { RaftWords } from '../src/index.js';
+import type { RaftTypes } from '../src/index.js';
 import { stateOf } from './variants.js';
 
 /**
  * A leader whose disk has room takes a command again once nothing waits any more: otherwise it would be busy for ever
  * (R22).
  */
-export const busyForAReason: Monitor<RaftWords, null> = {
+export const busyForAReason: Monitor<RaftTypes, null> = {
   name: 'who is busy has something that waits',
   init: null,
   only: ['propose'],

@@ -1,6 +1,6 @@
 /** Monitors of members and of removed members: the log decides who they are, and removed members disturb nobody. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { Configuration, RaftEvent, RaftState, RaftWords } from '../src/index.js';
+import type { Configuration, RaftEvent, RaftState, RaftTypes } from '../src/index.js';
 import { stateOf } from './variants.js';
 
 /** The members that were committed at each index, as text. */
@@ -10,7 +10,7 @@ type Committed = Readonly<Record<number, string>>;
  * The last configuration in the log is in force, committed or not (Raft §6); a committed configuration is the same
  * everywhere.
  */
-export const membersAreOfTheLog: Monitor<RaftWords, Committed> = {
+export const membersAreOfTheLog: Monitor<RaftTypes, Committed> = {
   name: 'who takes part is what the log says',
   init: {},
   observe(committed, event, report) {
@@ -51,7 +51,7 @@ type Led = Readonly<Record<string, number | undefined>>;
  * A removed member deposes no leader by its answers, and does not stand once it knows that it is out (R29, thesis
  * §4.2.3); a leader that has left, and hands over in vain, leads no longer (R31).
  */
-export const outsidersKeepQuiet: Monitor<RaftWords, Led> = {
+export const outsidersKeepQuiet: Monitor<RaftTypes, Led> = {
   name: 'who takes no part disturbs nobody',
   init: {},
   observe(led, event, report) {

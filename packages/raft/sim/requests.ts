@@ -1,13 +1,13 @@
 /** A monitor of the questions that followers ask before they read (thesis §6.4), and of the leader's answers. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { RaftState, RaftWords, ReadIndex } from '../src/index.js';
+import type { RaftState, RaftTypes, ReadIndex } from '../src/index.js';
 import { memberOf } from '../src/quorum.js';
 import { stateOf } from './variants.js';
 
-type Stepped = Extract<Parameters<Monitor<RaftWords>['observe']>[1], { readonly type: 'stepped' }>;
+type Stepped = Extract<Parameters<Monitor<RaftTypes>['observe']>[1], { readonly type: 'stepped' }>;
 
 /** Each start of each disk counts its questions anew: an answer to one start means nothing to the next (R8, R43). */
-export const questionsAreTheirOwn: Monitor<RaftWords, null> = {
+export const questionsAreTheirOwn: Monitor<RaftTypes, null> = {
   name: 'each start of a node asks for itself',
   init: null,
   observe(_none, event, report) {

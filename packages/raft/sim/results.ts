@@ -1,8 +1,8 @@
 import type { Monitor } from '@dsys/sim';
-import type { RaftWords } from '../src/index.js';
+import type { RaftTypes } from '../src/index.js';
 
 /** A command of a session has one result, however often it is asked for (thesis §6.3). */
-export const oneResult: Monitor<RaftWords, Readonly<Record<string, readonly [key: string, value: string]>>> = {
+export const oneResult: Monitor<RaftTypes, Readonly<Record<string, readonly [key: string, value: string]>>> = {
   name: 'a command of a session has one result',
   init: {},
   sometimes: ['a command of a session is answered twice'],

@@ -183,7 +183,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     system: raftSystem({
       name: 'raft-numbered',
       options: { electionTimeoutMs: { min: 50, max: 150 }, heartbeatMs: 20, preVote: false },
-      optionsOf: (id) => ({ drawnNumber: 1_000 + id.charCodeAt(1) }),
+      optionsOf: (id) => ({ initialClusterUid: 1_000 + id.charCodeAt(1) }),
     }),
     // Some seeds crash before anything is committed.
     options: runOf(

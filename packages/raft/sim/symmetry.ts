@@ -11,11 +11,11 @@ import { permutations } from '@dsys/check';
 import type { Rename } from '@dsys/core';
 import type { SimNode, World } from '@dsys/sim';
 import type { NodeId } from '@dsys/transport';
-import type { RaftWords } from '../src/index.js';
+import type { RaftTypes } from '../src/index.js';
 import { stateOf } from './variants.js';
 
 /** The text of a state, which is the same for the same state in other names. */
-export function fingerprintOfAlike<Op>(world: World<RaftWords, Op>): string {
+export function fingerprintOfAlike<Op>(world: World<RaftTypes, Op>): string {
   const looks = new Map<NodeId, string>();
   for (const node of world.nodes.values()) looks.set(node.id, looksOf(world, node));
   const ids = [...looks.keys()].sort((a, b) =>
@@ -30,7 +30,7 @@ export function fingerprintOfAlike<Op>(world: World<RaftWords, Op>): string {
 }
 
 /** The looks of a node as text, without names, so that renaming doesn't change them. */
-function looksOf<Op>(world: World<RaftWords, Op>, { id, executor, state, disk }: SimNode<RaftWords>): string {
+function looksOf<Op>(world: World<RaftTypes, Op>, { id, executor, state, disk }: SimNode<RaftTypes>): string {
   let sent = 0;
   let coming = 0;
   for (const { from, to } of world.network.inOrder())

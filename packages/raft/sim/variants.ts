@@ -2,14 +2,14 @@
 import type { CoreOf, Output, Protocol } from '@dsys/core';
 import { coreBehind, intercept } from '@dsys/core/testing';
 import { applyCommitted } from '../src/commit.js';
-import { type RaftCore, type RaftState, type RaftWords, raft } from '../src/index.js';
+import { type RaftCore, type RaftState, type RaftTypes, raft } from '../src/index.js';
 import { majority } from '../src/quorum.js';
 
 /** Raft without a fault. */
-export const RAFT: Protocol<RaftWords> = /* @__PURE__ */ raft({ cluster: 'sim' });
+export const RAFT: Protocol<RaftTypes> = /* @__PURE__ */ raft({ cluster: 'sim' });
 
 /** Broken: a node that comes back has forgotten its vote. */
-export const forgetful: Protocol<RaftWords> = {
+export const forgetful: Protocol<RaftTypes> = {
   ...RAFT,
   recover(options, recovery, records, now) {
     const recovered = RAFT.recover(options, recovery, records, now);
@@ -21,7 +21,7 @@ export const forgetful: Protocol<RaftWords> = {
 };
 
 /** Broken: a node takes a write of its term and vote for durable as soon as it has asked for it. */
-export const hasty: Protocol<RaftWords> = /* @__PURE__ */ afterwards((core, outputs, now) => {
+export const hasty: Protocol<RaftTypes> = /* @__PURE__ */ afterwards((core, outputs, now) => {
   const last = outputs.findLast((output) => output.type === 'persist');
   if (last?.type !== 'persist' || last.writes.some(({ type }) => type !== 'hardState')) return outputs;
   return [...outputs, ...core.step({ type: 'persisted', id: last.id, position: 0 }, now)];
@@ -31,13 +31,13 @@ export const hasty: Protocol<RaftWords> = /* @__PURE__ */ afterwards((core, outp
  * Broken (R2): a leader commits every entry that a majority has, entries of former terms by themselves too (Raft
  * §5.4.2, Figure 8).
  */
-export const careless: Protocol<RaftWords> = /* @__PURE__ */ afterwards((core, outputs, now) => {
+export const careless: Protocol<RaftTypes> = /* @__PURE__ */ afterwards((core, outputs, now) => {
   const index = commonTo(core.state, majority(core.state.configuration.voters.length));
   return index === null ? outputs : committing(core, index, outputs, now);
 });
 
 /** Broken (R12): a leader takes one node less than a majority for enough. */
-export const lax: Protocol<RaftWords> = /* @__PURE__ */ afterwards((core, outputs, now) => {
+export const lax: Protocol<RaftTypes> = /* @__PURE__ */ afterwards((core, outputs, now) => {
   const index = commonTo(core.state, majority(core.state.configuration.voters.length) - 1);
   return index === null || core.state.log.termAt(index) !== core.state.term
     ? outputs
@@ -60,7 +60,7 @@ function commonTo(
   return index > commitIndex ? index : null;
 }
 
-function committing(core: RaftCore, index: number, outputs: Output<RaftWords>[], now: number): Output<RaftWords>[] {
+function committing(core: RaftCore, index: number, outputs: Output<RaftTypes>[], now: number): Output<RaftTypes>[] {
   const state = core.state as RaftState;
   state.commitIndex = index;
   const more = [...outputs];
@@ -70,12 +70,12 @@ function committing(core: RaftCore, index: number, outputs: Output<RaftWords>[],
 
 /** Raft with something done after each step of the right core, which may change its outputs. */
 function afterwards(
-  act: (core: RaftCore, outputs: Output<RaftWords>[], now: number) => Output<RaftWords>[],
-): Protocol<RaftWords> {
-  return intercept<RaftWords, RaftCore>(RAFT, {
+  act: (core: RaftCore, outputs: Output<RaftTypes>[], now: number) => Output<RaftTypes>[],
+): Protocol<RaftTypes> {
+  return intercept<RaftTypes, RaftCore>(RAFT, {
     step: (core, input, now) => act(core, core.step(input, now), now),
   });
 }
 
 /** The state of any of these cores. */
-export const stateOf = (core: CoreOf<RaftWords>): Readonly<RaftState> => (coreBehind(core) as RaftCore).state;
+export const stateOf = (core: CoreOf<RaftTypes>): Readonly<RaftState> => (coreBehind(core) as RaftCore).state;

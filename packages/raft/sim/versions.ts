@@ -4,9 +4,9 @@
  */
 import { below, type Input, seededRandom, split } from '@dsys/core';
 import type { Monitor, NodeStart, Profile, Report, SimNode, System } from '@dsys/sim';
-import type { RaftMessage, RaftOptions, RaftState, RaftWords, Version } from '../src/index.js';
+import type { RaftMessage, RaftOptions, RaftState, RaftTypes, Version } from '../src/index.js';
 import { allMembers } from '../src/quorum.js';
-import { needsNewer, type TwoReleases, twoReleases } from '../src/rehearsal.js';
+import { type MockUpgrade, mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { AT_FIRST } from '../src/version.js';
 import { ofNode, withNode } from './by-node.js';
 import { ms } from './cluster.js';
@@ -17,7 +17,7 @@ import { stateOf } from './variants.js';
  * The older release ignores frames that were on their way to the newer one. `nobodyIsToldMore` checks that no node
  * *sends* it a frame that it can't read.
  */
-export const RELEASES: TwoReleases = /* @__PURE__ */ twoReleases({ cluster: 'sim' });
+export const RELEASES: MockUpgrade = /* @__PURE__ */ mockUpgrade({ cluster: 'sim' });
 
 /** The software that an operator wants a node to run from this start on. */
 type Plan = 'newer' | 'newer, speaking version 1' | 'older';
@@ -29,7 +29,7 @@ function planOf(id: string, { boot, records }: NodeStart): Plan {
 }
 
 /** Older software that is refused by its disk gives way to the newer one, which prepares the way back. */
-const software: NonNullable<System<RaftWords>['software']> = (id, start) =>
+const software: NonNullable<System<RaftTypes>['software']> = (id, start) =>
   planOf(id, start) === 'older' && !needsNewer(start.records) ? RELEASES.older : RELEASES.newer;
 
 const versionOptions = (id: string, start: NodeStart): Partial<RaftOptions> =>
@@ -83,9 +83,9 @@ interface Speaker {
   readonly disk: Version;
 }
 
-type Matters = (s: RaftState, input: Input<RaftWords> | null, to: string, message: RaftMessage) => boolean;
+type Matters = (s: RaftState, input: Input<RaftTypes> | null, to: string, message: RaftMessage) => boolean;
 
-const tellingNoMore = (matters: Matters): Monitor<RaftWords, readonly Speaker[]> => ({
+const tellingNoMore = (matters: Matters): Monitor<RaftTypes, readonly Speaker[]> => ({
   name: 'nobody is told what it can’t read',
   init: [],
   sometimes: Object.values(SIGHTS),
@@ -144,7 +144,7 @@ function checkStep(speakers: readonly Speaker[], s: RaftState, { spoken, readabl
 }
 
 /** A node that runs older software is told nothing that it can’t read. */
-export const nobodyIsToldMore: Monitor<RaftWords, readonly Speaker[]> = tellingNoMore(() => true);
+export const nobodyIsToldMore: Monitor<RaftTypes, readonly Speaker[]> = tellingNoMore(() => true);
 
 const QUESTIONS: readonly RaftMessage['type'][] = ['preVote', 'requestVote', 'readIndex'];
 
@@ -153,20 +153,20 @@ const QUESTIONS: readonly RaftMessage['type'][] = ['preVote', 'requestVote', 're
  * lowered. Its questions and late acknowledgements may be lost. Leaders know better, and an answer has the version of
  * its question.
  */
-export const nobodyIsAnsweredMore: Monitor<RaftWords, readonly Speaker[]> = tellingNoMore(
+export const nobodyIsAnsweredMore: Monitor<RaftTypes, readonly Speaker[]> = tellingNoMore(
   ({ role }, input, to, { type }) =>
     role === 'leader' || (input?.type === 'receive' && input.from === to && !QUESTIONS.includes(type)),
 );
 
 /** Whether the node can't follow until it is started as the newer release again. */
-function isLeftBehind({ executor }: SimNode<RaftWords>): boolean {
+function isLeftBehind({ executor }: SimNode<RaftTypes>): boolean {
   if (executor === null) return false;
   const { missedVersion, highestVersion } = stateOf(executor.core);
   return missedVersion > highestVersion;
 }
 
 /** The same cluster, whose nodes are started as either release. */
-export const ofTwoReleases = <Op>(cluster: System<RaftWords, Op>): System<RaftWords, Op> => ({
+export const ofTwoReleases = <Op>(cluster: System<RaftTypes, Op>): System<RaftTypes, Op> => ({
   ...cluster,
   software,
   options: (id, start) => ({ ...cluster.options(id, start), ...versionOptions(id, start) }),

@@ -3,7 +3,7 @@
  * its new disk.
  */
 import type { Monitor } from '@dsys/sim';
-import type { RaftWords } from '../src/index.js';
+import type { RaftTypes } from '../src/index.js';
 import { memberOf } from '../src/quorum.js';
 import { stateOf } from './variants.js';
 
@@ -18,7 +18,7 @@ const SIGHTS = {
  * A node with a new disk makes no use of its former one's promises: it neither votes nor stands until the new disk was
  * named.
  */
-export const newDisksAreNamed: Monitor<RaftWords, null> = {
+export const newDisksAreNamed: Monitor<RaftTypes, null> = {
   name: 'who has lost its disk votes for nobody until the new one is named',
   init: null,
   sometimes: Object.values(SIGHTS),

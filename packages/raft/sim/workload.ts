@@ -2,7 +2,7 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Workload } from '@dsys/sim';
-import { decodeResult, type RaftWords } from '../src/index.js';
+import { decodeResult, type RaftTypes } from '../src/index.js';
 import { bytesOf, type Command, KEYS, SESSIONS, valueIn } from './store.js';
 
 /** Commands are proposed; reads are asked for on any node, and read its state machine once it answers `readable`. */
@@ -11,7 +11,7 @@ export type Op = Command | { readonly f: 'read'; readonly key: number };
 /** So few values that a `cas` finds the one that it expects now and then, and so many that an old value shows. */
 const VALUES = 12;
 
-export const workload: Workload<RaftWords, Op> = {
+export const workload: Workload<RaftTypes, Op> = {
   next(random, client, count) {
     const place = client % SESSIONS;
     const pair = count >> 1;
@@ -53,7 +53,7 @@ export const workload: Workload<RaftWords, Op> = {
 };
 
 /** Clients that mostly read, of two keys, and never write the same twice in a while: an old value shows. */
-export const readers: Workload<RaftWords, Op> = {
+export const readers: Workload<RaftTypes, Op> = {
   ...workload,
   next(random) {
     const key = below(random, 2);
@@ -63,7 +63,7 @@ export const readers: Workload<RaftWords, Op> = {
 
 const drawValue = (random: Random): number => 1 + below(random, VALUES);
 
-function resultOf(op: Op, result: Uint8Array): ReturnType<Workload<RaftWords, Op>['outcome']> {
+function resultOf(op: Op, result: Uint8Array): ReturnType<Workload<RaftTypes, Op>['outcome']> {
   switch (op.f) {
     case 'cas':
       return { type: 'ok', value: result[0] === 1 ? [op.from, op.to] : false };

@@ -19,7 +19,7 @@ const hostOf = (address: string): string =>
 const isEveryInterface = (host: string): boolean => /^(?:::ffff:)?0\.0\.0\.0$|^[0:]*::[0:]*$|^(?:0+:){7}0+$/.test(host);
 
 /** Whether the address leads every machine to itself: `127.0.0.1:7001`, `localhost:7001`, `0.0.0.0:7001`, `[::1]:7001`. */
-export function isOwnMachine(address: string): boolean {
+export function isLocalAddress(address: string): boolean {
   const host = hostOf(address);
   return isEveryInterface(host) || /^(?:::ffff:)?127(?:\.\d{1,3}){3}$|^[0:]*:0*1$|^(?:.+\.)?localhost\.?$/.test(host);
 }
@@ -28,7 +28,7 @@ export function isOwnMachine(address: string): boolean {
  * The address in the form that other nodes are told. An address of every interface becomes that of the own machine,
  * where dialling it leads.
  */
-export function toldAddress(address: string): string {
+export function advertisedAddress(address: string): string {
   const host = hostOf(address);
   if (!isEveryInterface(host)) return address;
   const own = host.includes('.') ? '127.0.0.1' : '::1';
@@ -36,10 +36,10 @@ export function toldAddress(address: string): string {
 }
 
 /** Names the members that not all others can reach, and the remedy; null where each address leads everywhere. */
-export function addressTrouble(members: readonly Pick<Member, 'id' | 'address'>[]): string | null {
+export function checkAddresses(members: readonly Pick<Member, 'id' | 'address'>[]): string | null {
   if (!Array.isArray(members)) throw wrongType('members', 'an array of members', members);
-  const own = members.filter(({ address }) => isOwnMachine(address));
-  const far = members.find(({ address }) => address !== '' && !isOwnMachine(address));
+  const own = members.filter(({ address }) => isLocalAddress(address));
+  const far = members.find(({ address }) => address !== '' && !isLocalAddress(address));
   if (own.length === 0 || far === undefined) return null;
   const { id } = own[0]!;
   const names = own.map((member) => `${member.id} (${member.address})`).join(', ');

@@ -77,19 +77,19 @@ import { hearPeer, onAppendResult, replicate, sendHeartbeats } from './replicati
 import { send, tellMatch } from './send.js';
 import { onInstallSnapshotResult, onSnapshotRead } from './snapshots.js';
 import { cloneState, type Outputs, type RaftState } from './state.js';
-import type { RaftWords } from './types.js';
+import type { RaftTypes } from './types.js';
 import { hearVersion, settleVersion } from './upgrading.js';
 import { speakInVersion } from './version.js';
 
 /** See the top of `core.ts`. Made by the protocol's `recover`. */
-export class RaftCore implements CoreOf<RaftWords> {
+export class RaftCore implements CoreOf<RaftTypes> {
   private readonly s: RaftState;
 
   constructor(state: RaftState) {
     this.s = stateWith(state); // A copy by `{ ...state }` lacks the leader's fields.
   }
 
-  step(input: Input<RaftWords>, now: number): Output<RaftWords>[] {
+  step(input: Input<RaftTypes>, now: number): Output<RaftTypes>[] {
     const { s } = this;
     const out: Outputs = [];
     take(s, input, now, out);
@@ -137,7 +137,7 @@ export class RaftCore implements CoreOf<RaftWords> {
   }
 }
 
-function take(s: RaftState, input: Input<RaftWords>, now: number, out: Outputs): void {
+function take(s: RaftState, input: Input<RaftTypes>, now: number, out: Outputs): void {
   switch (input.type) {
     case 'receive':
       return receive(s, input.from, input.message, now, out);

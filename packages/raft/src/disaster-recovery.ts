@@ -7,7 +7,7 @@
  *     survivor        1 2 3 4 5 6 7              committed up to 5, as far as it knows
  *     new cluster     1 2 3 4 5 6 7 8            8: the survivor alone votes. 6 and 7 are committed now, whatever they were
  */
-import { optionsOf, outOfRange } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { StoredRecord } from '@dsys/wal';
 import { encodeConfiguration } from './codec/configuration.js';
 import { decodeVersion } from './codec/version.js';
@@ -36,8 +36,16 @@ export interface SurvivorOptions {
   readonly acceptDamage?: boolean;
 }
 
+const SURVIVOR_OPTION_NAMES: OptionNames<SurvivorOptions> = {
+  to: true,
+  member: true,
+  appliedIndex: true,
+  isDamaged: true,
+  acceptDamage: true,
+};
+
 /** The records of the new cluster's first node, and the entries that may be lost or newly committed. */
-export interface Survived {
+export interface RecoveryResult {
   /** The records to append, through `encodeRecords`, to an empty log. */
   readonly records: readonly RaftRecord[];
   /** The snapshot to copy under its name before the records are appended; null where there is none. */
@@ -88,9 +96,14 @@ function withoutNumber({ snapshot, entries }: Past): LogEntry[] {
  * cluster must never run again beside it. Throws `DamagedSurvivor`, `ImpossibleLog`, and `RangeError` or `TypeError` for bad
  * options.
  */
-export function recoverFromSurvivor(stored: readonly StoredRecord[], options: SurvivorOptions): Survived {
+export function recoverFromSurvivor(stored: readonly StoredRecord[], options: SurvivorOptions): RecoveryResult {
   checkRecords('stored', stored);
-  const { member, appliedIndex = 0, isDamaged = false, acceptDamage = false } = optionsOf(options);
+  const {
+    member,
+    appliedIndex = 0,
+    isDamaged = false,
+    acceptDamage = false,
+  } = resolveOptions('recoverFromSurvivor', options, SURVIVOR_OPTION_NAMES);
   const { cluster, group } = checkGroup(options.to);
   const sole: Configuration = { voters: [member], outgoing: null, learners: [] };
   withDefaults({ bootstrap: sole });

@@ -1,5 +1,5 @@
 /** The state of a node as its disk has it, for people who look at the disk while the node doesn't run. */
-import { optionsOf } from '@dsys/codec';
+import { resolveOptions } from '@dsys/codec';
 import type { StoredRecord } from '@dsys/wal';
 import { decodeConfiguration } from './codec/configuration.js';
 import type { Configuration } from './configuration.js';
@@ -37,7 +37,8 @@ export interface DiskState {
 export function readDisk(records: readonly StoredRecord[], options: { readonly isDamaged?: boolean } = {}): DiskState {
   checkRecords('records', records);
   // `disks.map(readDisk)` hands each index on in the place of the options.
-  const { isDamaged = false } = typeof options === 'number' ? {} : optionsOf(options);
+  const { isDamaged = false } =
+    typeof options === 'number' ? {} : resolveOptions('readDisk', options, { isDamaged: true });
   const past = replay(records, isDamaged);
   const { identity, term, votedFor, snapshot, entries, doubtIndex } = past;
   const before = snapshot?.index ?? 0;

@@ -27,7 +27,7 @@ import type { NodeId } from '@dsys/transport';
 import type { Configuration, Member } from './configuration.js';
 import type { RaftMessage } from './message.js';
 import type { RaftState } from './state.js';
-import type { RaftWords } from './types.js';
+import type { RaftTypes } from './types.js';
 
 /** One event, with etcd's names for fields and roles. Servers are called as here; nobody is "0". */
 export interface EtcdEvent {
@@ -94,8 +94,8 @@ export const etcdView = (s: Readonly<RaftState>): EtcdView => ({
 /** One step of one node. `input` is null where it started; `before` is then not looked at. */
 export interface EtcdStep {
   readonly id: NodeId;
-  readonly input: Input<RaftWords> | null;
-  readonly outputs: readonly Output<RaftWords>[];
+  readonly input: Input<RaftTypes> | null;
+  readonly outputs: readonly Output<RaftTypes>[];
   readonly before: EtcdView;
   readonly after: EtcdView;
 }
@@ -157,7 +157,7 @@ export class EtcdTrace {
   }
 
   /** A candidate asks for votes once its own is durable: there it hears itself, too. */
-  #ownVote(id: NodeId, outputs: readonly Output<RaftWords>[], after: EtcdView, tell: Tell): boolean {
+  #ownVote(id: NodeId, outputs: readonly Output<RaftTypes>[], after: EtcdView, tell: Tell): boolean {
     const view: EtcdView = { ...after, role: 'StateCandidate' };
     const vote = bare('MsgVoteResp', after.term, id, id);
     tell('SendRequestVoteResponse', view, vote);
@@ -226,7 +226,7 @@ const RPC = {
 
 const idOf = ({ id }: Member): NodeId => id;
 
-const requestOf = (outputs: readonly Output<RaftWords>[]): boolean =>
+const requestOf = (outputs: readonly Output<RaftTypes>[]): boolean =>
   outputs.some((output) => output.type === 'send' && output.message.type === 'requestVote');
 
 const bare = (type: EtcdMessage['type'], term: number, from: NodeId, to: NodeId): EtcdMessage => ({

@@ -21,7 +21,7 @@ export {
   sessionMachine,
   withSessions,
 } from '@dsys/core/sessions';
-export { addressTrouble, isOwnMachine, toldAddress } from './addresses.js';
+export { advertisedAddress, checkAddresses, isLocalAddress } from './addresses.js';
 export { type Backup, encodeBackupHead, openBackup, WrongBackup } from './backup.js';
 export type { Pace } from './catch-up-throttle.js';
 export { decodeConfiguration, encodeConfiguration } from './codec/configuration.js';
@@ -30,7 +30,13 @@ export { decodeRecord, encodeRecords } from './codec/records.js';
 export type { Configuration, Member } from './configuration.js';
 export { RaftCore } from './core.js';
 export type { Doubt } from './corruption-recovery.js';
-export { DamagedSurvivor, recoverFromSurvivor, type Survived, type SurvivorOptions } from './disaster-recovery.js';
+export { addressTrouble, isOwnMachine, type RaftWords, type Survived, toldAddress } from './deprecated.js';
+export {
+  DamagedSurvivor,
+  type RecoveryResult,
+  recoverFromSurvivor,
+  type SurvivorOptions,
+} from './disaster-recovery.js';
 export { type DiskState, readDisk } from './disk.js';
 export type { EntryKind, LogEntry } from './entry.js';
 export type { Leading } from './leader-state.js';
@@ -73,5 +79,5 @@ export type {
   Transfer,
   Waiting,
 } from './state.js';
-export type { RaftAnswer, RaftEvent, RaftInput, RaftWords, Refused, Role } from './types.js';
+export type { RaftAnswer, RaftEvent, RaftInput, RaftTypes, Refused, Role } from './types.js';
 export type { Version, VersionAt } from './version.js';

@@ -1,4 +1,4 @@
-import { ByteWriter, outOfRange, writeString, wrongType } from '@dsys/codec';
+import { ByteWriter, type OptionNames, outOfRange, resolveOptions, writeString, wrongType } from '@dsys/codec';
 import { checkNodeId } from '@dsys/transport';
 import { MOST_NUMBERS } from './cluster-uid.js';
 import { MAX_ADDRESS_BYTES, MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_MEMBERS } from './codec/limits.js';
@@ -78,15 +78,61 @@ export interface RaftOptions {
    * The number that this node gives its cluster if it is the first to lead it: drawn for each start, 1 to 2²⁰−1. It tells two
    * clusters of one name apart. Default null: none is given, as in worlds and by hand.
    */
+  readonly initialClusterUid?: number | null;
+  /** @deprecated Use `initialClusterUid`. */
   readonly drawnNumber?: number | null;
 }
 
-/** All options, with the defaults filled in. */
-export type Settings = Required<RaftOptions>;
+/** The names in {@link RaftGroup}. */
+export const GROUP_OPTION_NAMES: OptionNames<RaftGroup> = { cluster: true, group: true };
+
+/** The options that users of `RaftNode` can set. The node computes the others. */
+export type TuningOptions = Omit<RaftOptions, 'bootstrap' | 'initialClusterUid' | 'drawnNumber' | 'entryBytes'>;
+
+/** The names in {@link TuningOptions}. */
+export const TUNING_OPTION_NAMES: OptionNames<TuningOptions> = {
+  incarnation: true,
+  seed: true,
+  electionTimeoutMs: true,
+  heartbeatMs: true,
+  preVote: true,
+  checkQuorum: true,
+  leaseReads: true,
+  appendBytes: true,
+  windowBytes: true,
+  uncommittedBytes: true,
+  commandBytes: true,
+  snapshotAfterBytes: true,
+  keepBytes: true,
+  chunkBytes: true,
+  hungDiskMs: true,
+  acceptLoss: true,
+  maxVersion: true,
+};
+
+const RAFT_OPTION_NAMES: OptionNames<RaftOptions> = {
+  ...TUNING_OPTION_NAMES,
+  bootstrap: true,
+  entryBytes: true,
+  initialClusterUid: true,
+  drawnNumber: 'initialClusterUid',
+};
+
+/** Likely mistakes, mostly the names that other Raft libraries use. */
+export const RAFT_SUGGESTIONS: Readonly<Record<string, string>> = {
+  electionTick: 'electionTimeoutMs',
+  maxSizePerMsg: 'appendBytes',
+  maxInflightBytes: 'windowBytes',
+  snapshotThreshold: 'snapshotAfterBytes',
+  trailingLogs: 'keepBytes',
+};
+
+/** All options with their defaults applied. `drawnNumber` holds the value of `initialClusterUid`. */
+export type Settings = Required<Omit<RaftOptions, 'initialClusterUid'>>;
 
 /** Fills in the defaults, and sorts the members of `bootstrap`. Throws `RangeError` or `TypeError` naming the option. */
-export function withDefaults(options: RaftOptions): Settings {
-  if (typeof options !== 'object' || options === null) throw wrongType('options', 'an object', options);
+export function withDefaults(given: RaftOptions): Settings {
+  const options = resolveOptions('raft', given, RAFT_OPTION_NAMES, { suggestions: RAFT_SUGGESTIONS });
   const electionTimeoutMs = spanOf(options.electionTimeoutMs ?? { min: 300, max: 600 });
   const { min } = electionTimeoutMs;
   const settings: Settings = {
@@ -112,7 +158,7 @@ export function withDefaults(options: RaftOptions): Settings {
     hungDiskMs: integer('hungDiskMs', options.hungDiskMs, min, 1),
     acceptLoss: flag('acceptLoss', options.acceptLoss ?? false),
     maxVersion: options.maxVersion == null ? null : integer('maxVersion', options.maxVersion, 1, 1, 255),
-    drawnNumber: options.drawnNumber == null ? null : integer('drawnNumber', options.drawnNumber, 1, 1, MOST_NUMBERS),
+    drawnNumber: clusterUidOf(options.initialClusterUid ?? null, given),
   };
   if (settings.heartbeatMs * 2 >= min)
     throw outOfRange('heartbeatMs', `less than half of electionTimeoutMs.min, which is ${min}`, settings.heartbeatMs);
@@ -144,6 +190,15 @@ function integer(
   if (typeof value !== 'number') throw wrongType(option, 'a number', value);
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
   throw outOfRange(option, max === Number.MAX_SAFE_INTEGER ? `an integer from ${min}` : `${min}..${max}`, value);
+}
+
+/** Validates `initialClusterUid`. `error.option` is the name used in `given`, because programs compare it. */
+function clusterUidOf(uid: number | null, given: RaftOptions): number | null {
+  try {
+    return uid === null ? null : integer('initialClusterUid', uid, 1, 1, MOST_NUMBERS);
+  } catch (error) {
+    throw given.drawnNumber === undefined ? error : Object.assign(error as Error, { option: 'drawnNumber' });
+  }
 }
 
 function flag(option: string, value: boolean | undefined): boolean {

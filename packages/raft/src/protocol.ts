@@ -1,20 +1,23 @@
+import { resolveOptions } from '@dsys/codec';
 import { inPieces, type Protocol } from '@dsys/core';
 import { fingerprintMessage, fingerprintRecords } from './codec/fingerprints.js';
 import { SPELLING, type Spelling } from './codec/versioned-codec.js';
-import { checkGroup, type RaftGroup } from './options.js';
+import { checkGroup, GROUP_OPTION_NAMES, type RaftGroup } from './options.js';
 import { recovering } from './recover.js';
-import type { RaftWords } from './types.js';
+import type { RaftTypes } from './types.js';
 
 /**
  * Raft between the nodes of one group. `@dsys/core`'s driver runs it, a world of `@dsys/sim`, or code of your own.
  * Throws `RangeError` or `TypeError` for a bad group.
  */
-export function raft(of: RaftGroup): Protocol<RaftWords> {
-  return raftOf(of, SPELLING);
+export function raft(of: RaftGroup): Protocol<RaftTypes> {
+  const protocol = raftOf(of, SPELLING);
+  resolveOptions('raft', of, GROUP_OPTION_NAMES);
+  return protocol;
 }
 
 /** The same with the bytes of another release: see `Spelling`. */
-export function raftOf(of: RaftGroup, spelling: Spelling): Protocol<RaftWords> {
+export function raftOf(of: RaftGroup, spelling: Spelling): Protocol<RaftTypes> {
   const group = checkGroup(of);
   return {
     name: 'raft',

@@ -30,7 +30,7 @@ import { hasQuorum } from './quorum.js';
 import { ImpossibleLog, logOf, type Past, type ReadsRecords, replaying, THIS_RELEASE } from './replay.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 import type { Outputs, RaftState } from './state.js';
-import type { RaftWords } from './types.js';
+import type { RaftTypes } from './types.js';
 import { AT_FIRST, speakInVersion } from './version.js';
 
 /** The disk is of another node, cluster or incarnation. */
@@ -62,7 +62,7 @@ export function* recovering(
   recovery: Recovery,
   records: readonly StoredRecord[],
   spelling: ReadsRecords = THIS_RELEASE,
-): Recovering<RaftWords> {
+): Recovering<RaftTypes> {
   const settings = withDefaults(options);
   const { id } = recovery;
   const identity: Identity = { cluster: of.cluster, group: of.group, id, incarnation: settings.incarnation };

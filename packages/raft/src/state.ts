@@ -14,11 +14,11 @@ import type { Settings } from './options.js';
 import type { Identity } from './record.js';
 import type { Mark } from './replay.js';
 import type { SnapshotPoint } from './snapshot-point.js';
-import type { RaftWords, Role } from './types.js';
+import type { RaftTypes, Role } from './types.js';
 import type { VersionAt } from './version.js';
 
 /** The outputs of a step. */
-export type Outputs = Output<RaftWords>[];
+export type Outputs = Output<RaftTypes>[];
 
 /** The state of the disk, now or once a write is durable. */
 export interface Saved {

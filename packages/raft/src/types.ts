@@ -149,7 +149,7 @@ export type RaftInput =
   | { readonly type: 'takeSnapshot' };
 
 /** The words of this protocol. */
-export type RaftWords = {
+export type RaftTypes = {
   options: RaftOptions;
   message: RaftMessage;
   writes: readonly RaftRecord[];

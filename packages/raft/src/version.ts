@@ -21,7 +21,7 @@ import type { RaftMessage } from './message.js';
 import type { Progress } from './progress.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 import type { Outputs, RaftState } from './state.js';
-import type { RaftWords } from './types.js';
+import type { RaftTypes } from './types.js';
 
 /** The version that nodes write to each other and to their disks, and the highest that each must be able to read. */
 export interface Version {
@@ -119,7 +119,7 @@ export function doubtfulVersion(s: RaftState, { speaks, matchIndex }: Progress):
  * Puts the messages and records of a step into the version in force; this ends the step. In the first version nothing
  * need be done: a message that names no version is of that one.
  */
-export function speakInVersion(s: RaftState, input: Input<RaftWords> | null, out: Outputs): void {
+export function speakInVersion(s: RaftState, input: Input<RaftTypes> | null, out: Outputs): void {
   const { spoken: version } = s.version;
   if (version === FIRST_VERSION) return;
   for (let i = out.length - 1; i >= 0; i--) {
@@ -134,7 +134,7 @@ export function speakInVersion(s: RaftState, input: Input<RaftWords> | null, out
 type Send = Extract<Outputs[number], { type: 'send' }>;
 
 /** The message in this version for nodes that are known to read it, and unchanged for the others. */
-function inVersion(s: RaftState, input: Input<RaftWords> | null, output: Send, version: number): Send[] {
+function inVersion(s: RaftState, input: Input<RaftTypes> | null, output: Send, version: number): Send[] {
   const message: RaftMessage = { ...output.message, version };
   const to = [output.to].flat();
   const able = to.filter((id) => (s.role === 'leader' ? hasVersion(s, id) : !asksInLess(s, input, id)));
@@ -161,5 +161,5 @@ function hasVersion(s: RaftState, id: string): boolean {
  * know the version in force, and answer messages. A node that was away, and removed meanwhile, may have missed that the
  * version was lowered. If it answered in the former one, an older leader would never learn from where to feed it.
  */
-const asksInLess = (s: RaftState, input: Input<RaftWords> | null, id: string): boolean =>
+const asksInLess = (s: RaftState, input: Input<RaftTypes> | null, id: string): boolean =>
   input?.type === 'receive' && input.from === id && (input.message.version ?? FIRST_VERSION) < s.version.spoken;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { addressTrouble, isOwnMachine, toldAddress } from '../src/index.js';
+import { advertisedAddress, checkAddresses, isLocalAddress } from '../src/index.js';
 
 describe('an address', () => {
   test.each([
@@ -16,7 +16,7 @@ describe('an address', () => {
     '[0:0:0:0:0:0:0:0]:7001',
     'ws://127.0.0.1:7001/raft',
     'wss://user@localhost/raft',
-  ])('%s leads every machine to itself', (address) => expect(isOwnMachine(address)).toBe(true));
+  ])('%s leads every machine to itself', (address) => expect(isLocalAddress(address)).toBe(true));
 
   test.each([
     '10.0.0.1:7001',
@@ -29,7 +29,7 @@ describe('an address', () => {
     '[2001:db8::]:7001',
     'wss://n1.example.org/127.0.0.1',
     '',
-  ])('%s does not', (address) => expect(isOwnMachine(address)).toBe(false));
+  ])('%s does not', (address) => expect(isLocalAddress(address)).toBe(false));
 
   test.each([
     ['0.0.0.0:7001', '127.0.0.1:7001'],
@@ -38,11 +38,11 @@ describe('an address', () => {
     ['10.0.0.0:7001', '10.0.0.0:7001'],
     ['n1', 'n1'],
     ['', ''],
-  ])('%s is told to others as %s', (address, told) => expect(toldAddress(address)).toBe(told));
+  ])('%s is told to others as %s', (address, told) => expect(advertisedAddress(address)).toBe(told));
 });
 
 test('members on one machine, or on the network, are fine; of a mixture the way out is named', () => {
-  const at = (...addresses: string[]) => addressTrouble(addresses.map((address, i) => ({ id: `n${i + 1}`, address })));
+  const at = (...addresses: string[]) => checkAddresses(addresses.map((address, i) => ({ id: `n${i + 1}`, address })));
   expect(at('127.0.0.1:1', 'localhost:2', '0.0.0.0:3')).toBeNull();
   expect(at('10.0.0.1:1', 'n2:1')).toBeNull();
   expect(at('', '127.0.0.1:1')).toBeNull();

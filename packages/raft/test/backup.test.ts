@@ -1,7 +1,7 @@
 /** A cluster is backed up while it runs, and another is made of the file. */
 import { inChunks } from '@dsys/machine-kit';
 import { type Backup, openBackup, recoverFromSurvivor, WrongBackup, withSessions } from '@dsys/raft';
-import { foundCluster, RaftNode } from '@dsys/raft/driver';
+import { RaftNode, restoreCluster } from '@dsys/raft/driver';
 import { MemoryDisk, openMemory, WalError } from '@dsys/wal';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { asStateMachine, bytesOf, Diary, text } from './counter.js';
@@ -42,7 +42,7 @@ test('a backup has all that was committed, whoever is asked for it, and becomes 
   expect(survived).toMatchObject({ newlyCommitted: null, wasDamaged: false });
   const disk = new MemoryDisk();
   const storage = openMemory(disk);
-  await foundCluster(storage, survived, backup.bytes);
+  await restoreCluster(storage, survived, backup.bytes);
   await storage.close();
 
   const diary = new Diary();
@@ -75,7 +75,7 @@ test('no node starts on a disk whose founding a crash cut off, wherever that was
     const disk = new MemoryDisk();
     const storage = openMemory(disk);
     storage.hang(1); // the snapshot is there, the records are on their way
-    const founding = foundCluster(storage, survived, snapshots.read(survived.snapshot!.name));
+    const founding = restoreCluster(storage, survived, snapshots.read(survived.snapshot!.name));
     await cluster.pass(1);
     expect(disk.inFlight).toBe(4);
     storage.crash({ survivors });

@@ -10,9 +10,9 @@ class Apart extends Hand {
     super(count, options, []);
   }
 
-  begin(id: string, voters: string, drawnNumber: number | null, options: Partial<RaftOptions> = {}): void {
+  begin(id: string, voters: string, initialClusterUid: number | null, options: Partial<RaftOptions> = {}): void {
     const bootstrap = { voters: members(voters), outgoing: null, learners: [] };
-    this.start(id, { bootstrap, drawnNumber, ...options });
+    this.start(id, { bootstrap, initialClusterUid, ...options });
     this.persist(id);
   }
 
@@ -153,7 +153,7 @@ describe('within one cluster', () => {
     hand.elect('n1');
     hand.propose('n1', 'before');
     hand.settle();
-    for (const id of hand.ids) hand.start(id, { drawnNumber: 5_000, entryBytes: 4_000 });
+    for (const id of hand.ids) hand.start(id, { initialClusterUid: 5_000, entryBytes: 4_000 });
     hand.elect('n2');
     for (let i = 0; i < 3; i++) hand.heartbeat('n2');
     const { settledNumber, log } = hand.state('n1');
@@ -166,11 +166,11 @@ describe('within one cluster', () => {
   test('G2: no number is given while a member says nothing, as those of the first release: their snapshots would forget it', () => {
     const hand = new Hand(3);
     hand.elect('n1');
-    for (const id of ['n1', 'n2']) hand.start(id, { drawnNumber: 5_000, entryBytes: 4_000 });
+    for (const id of ['n1', 'n2']) hand.start(id, { initialClusterUid: 5_000, entryBytes: 4_000 });
     hand.elect('n2');
     for (let i = 0; i < 5; i++) hand.heartbeat('n2');
     expect(hand.state('n2').version.clusterNumber).toBe(0);
-    hand.start('n3', { drawnNumber: 5_000, entryBytes: 4_000 });
+    hand.start('n3', { initialClusterUid: 5_000, entryBytes: 4_000 });
     for (let i = 0; i < 3; i++) hand.heartbeat('n2');
     expect(hand.state('n3').settledNumber).toBeGreaterThan(0);
   });
@@ -186,7 +186,7 @@ describe('within one cluster', () => {
     hand.startWith('n3', { type: 'snapshot', snapshot: { ...snapshot!, name: 'taken-2' } });
     hand.now += 1000;
     hand.start('n1');
-    hand.start('n3', { drawnNumber: 999 });
+    hand.start('n3', { initialClusterUid: 999 });
     hand.elect('n3');
     for (let i = 0; i < 3; i++) hand.heartbeat('n3');
     for (const id of hand.ids)

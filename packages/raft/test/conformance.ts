@@ -2,17 +2,17 @@
 import { below } from '@dsys/core';
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
-import { type Member, type RaftOptions, type RaftWords, raft } from '../src/index.js';
+import { type Member, type RaftOptions, type RaftTypes, raft } from '../src/index.js';
 
 /** A test for each law and each of these clusters. */
-export function testLaws(subjects: Readonly<Record<string, ProtocolUnderTest<RaftWords>>>): void {
+export function testLaws(subjects: Readonly<Record<string, ProtocolUnderTest<RaftTypes>>>): void {
   for (const [name, each] of Object.entries(subjects))
     describe(`${name} keep this law`, () => {
       for (const { name: law, run } of protocolCases(each, { seeds: 1 })) test(law, run);
     });
 }
 
-export function subject(options: Partial<RaftOptions> = {}, nodeCount = 3): ProtocolUnderTest<RaftWords> {
+export function subject(options: Partial<RaftOptions> = {}, nodeCount = 3): ProtocolUnderTest<RaftTypes> {
   return {
     protocol: raft({ cluster: 'laws' }),
     nodeCount,
@@ -32,7 +32,7 @@ export function subject(options: Partial<RaftOptions> = {}, nodeCount = 3): Prot
 }
 
 /** Three begin, and are asked for all or for two of them all the time. */
-export function changing(): ProtocolUnderTest<RaftWords> {
+export function changing(): ProtocolUnderTest<RaftTypes> {
   let ids: readonly string[] = [];
   const member = (id: string): Member => ({ id, incarnation: 1, address: 'somewhere' });
   const inner = subject({ snapshotAfterBytes: 200, keepBytes: 50 });

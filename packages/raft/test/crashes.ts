@@ -4,7 +4,7 @@
  */
 import { named, type SimNode, Simulation } from '@dsys/sim';
 import type { MembersOp } from '../sim/members.js';
-import type { RaftWords } from '../src/index.js';
+import type { RaftTypes } from '../src/index.js';
 import type { RaftSystem, Run } from './seeds.js';
 
 export interface Crashes {
@@ -24,12 +24,12 @@ export const crashEverywhere = (system: RaftSystem, run: Run, seed: number, forU
     tailUs: 0,
   }).crashes();
 
-class CrashesEverywhere extends Simulation<RaftWords, MembersOp> {
+class CrashesEverywhere extends Simulation<RaftTypes, MembersOp> {
   private worlds = 0;
   private wrong: string | null = null;
-  private readonly writing = new Set<SimNode<RaftWords>>();
+  private readonly writing = new Set<SimNode<RaftTypes>>();
 
-  override flushing(node: SimNode<RaftWords>): void {
+  override flushing(node: SimNode<RaftTypes>): void {
     super.flushing(node);
     this.writing.add(node);
   }

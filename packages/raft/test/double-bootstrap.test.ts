@@ -1,6 +1,6 @@
 /** What operators see of clusters that were begun apart, and of a leader whose entries nobody takes: nodes that run. */
 import { openBackup, recoverFromSurvivor } from '@dsys/raft';
-import { foundCluster } from '@dsys/raft/driver';
+import { restoreCluster } from '@dsys/raft/driver';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { bytesOf } from './counter.js';
@@ -16,6 +16,8 @@ test('a cluster that was begun twice: the node that refuses a leader is not read
   const alone = await cluster.bootstrap('n1', { members: [{ id: 'n1' }] });
   const refused: unknown[] = [];
   alone.on('otherCluster', (event) => refused.push(event));
+  const mismatches: unknown[] = [];
+  alone.on('clusterMismatch', (event) => mismatches.push(event));
   await cluster.until(() => alone.health().ready);
   expect(await cluster.during(alone.propose(bytesOf('old')))).toMatchObject({ outcome: 'applied' });
   const others = [await cluster.bootstrap('n2'), await cluster.bootstrap('n3')];
@@ -24,6 +26,8 @@ test('a cluster that was begun twice: the node that refuses a leader is not read
   const [{ clusterNumber }, own] = [others[0]!.status(), alone.status().clusterNumber];
   expect(others[1]!.status().clusterNumber).toBe(clusterNumber);
   expect(refused[0]).toMatchObject({ type: 'otherCluster', clusterNumber, own });
+  expect(mismatches[0]).toMatchObject({ type: 'clusterMismatch', clusterUid: clusterNumber, ownClusterUid: own });
+  expect(alone.status().clusterUid).toBe(own);
   const [reason] = alone.health().reasons;
   expect(reason).toMatchObject({ code: 'other-cluster' });
   expect(reason!.detail).toContain(
@@ -46,7 +50,7 @@ test('a backup that is restored becomes a cluster with a number of its own', asy
   const member = { id: 'n2', incarnation: 1, address: '' };
   const disk = new MemoryDisk();
   const storage = openMemory(disk);
-  await foundCluster(storage, recoverFromSurvivor(records, { to: { cluster: 'second' }, member }), bytes);
+  await restoreCluster(storage, recoverFromSurvivor(records, { to: { cluster: 'second' }, member }), bytes);
   await storage.close();
   const restored = await cluster.restart('n2', { cluster: 'second', storage: openMemory(disk) });
   expect(restored.status().clusterNumber).toBeNull();

@@ -14,10 +14,10 @@ import { oneLeaderATerm } from '../sim/elections.js';
 import { logsAgree } from '../sim/logs.js';
 import { type MembersOp, memberOf, oneChangeAtATime } from '../sim/members.js';
 import { stateOf } from '../sim/variants.js';
-import type { RaftState, RaftWords } from '../src/index.js';
+import type { RaftState, RaftTypes } from '../src/index.js';
 import { BOUNDED } from './exploring.js';
 
-export type MembersWorld = World<RaftWords, MembersOp>;
+export type MembersWorld = World<RaftTypes, MembersOp>;
 
 /** From when on, and how far. */
 export interface MembersSpace {

@@ -22,7 +22,7 @@ import { logsAgree } from '../sim/logs.js';
 import { fingerprintOfAlike } from '../sim/symmetry.js';
 import { stateOf } from '../sim/variants.js';
 import type { Op } from '../sim/workload.js';
-import type { RaftOptions, RaftState, RaftWords } from '../src/index.js';
+import type { RaftOptions, RaftState, RaftTypes } from '../src/index.js';
 
 /** How large a space is. */
 export interface Space {
@@ -36,7 +36,7 @@ export interface Space {
   readonly heartbeats?: number;
   /** Flushes take no time: smaller, and what is said too early is not found. */
   readonly fused?: boolean;
-  readonly protocol?: Protocol<RaftWords>;
+  readonly protocol?: Protocol<RaftTypes>;
   /** Where it begins: the names of actions after the bootstrap. What is on its way then is lost. */
   readonly after?: (world: RaftWorld) => void;
   /** Entries go out one in a message. */
@@ -50,7 +50,7 @@ export interface Space {
   readonly maxStates: number;
 }
 
-export type RaftWorld = World<RaftWords, Op>;
+export type RaftWorld = World<RaftTypes, Op>;
 
 /** No draw, no pre-vote and no timers but those of elections and heartbeats; everything fits into one message. */
 export const BOUNDED: Partial<RaftOptions> = {
@@ -156,7 +156,7 @@ export function withDeadLetters(space: Space): Record<'few' | 'all', { states: n
 const ASKED = 'a command is asked for';
 
 /** Counts commands: how many there were decides whether another can come, and so is part of a state. */
-const asked: Monitor<RaftWords, number> = {
+const asked: Monitor<RaftTypes, number> = {
   name: 'commands',
   init: 0,
   observe(count, event, report) {
@@ -169,7 +169,7 @@ const asked: Monitor<RaftWords, number> = {
 };
 
 /** What shows only while it happens: counted in the states that it was on the way to. */
-const happens: Monitor<RaftWords, null> = {
+const happens: Monitor<RaftTypes, null> = {
   name: 'what happens',
   init: null,
   observe(_none, event, report) {

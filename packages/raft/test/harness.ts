@@ -11,16 +11,16 @@ import {
   type RaftMessage,
   type RaftOptions,
   type RaftRecord,
-  type RaftWords,
+  type RaftTypes,
   raft,
 } from '../src/index.js';
-import { twoReleases } from '../src/rehearsal.js';
+import { mockUpgrade } from '../src/upgrade-testing.js';
 
 const GROUP = { cluster: 'hand' };
 /** This release. */
-export const THIS: Protocol<RaftWords> = raft(GROUP);
+export const THIS: Protocol<RaftTypes> = raft(GROUP);
 /** The one after it. */
-export const NEXT: Protocol<RaftWords> = twoReleases(GROUP).newer;
+export const NEXT: Protocol<RaftTypes> = mockUpgrade(GROUP).newer;
 
 export interface Letter {
   readonly from: string;
@@ -31,14 +31,14 @@ export interface Letter {
 class HandNode {
   core!: RaftCore;
   /** The release that it runs. */
-  software: Protocol<RaftWords>;
+  software: Protocol<RaftTypes>;
   records: StoredRecord[] = [];
   snapshots = new Map<string, Uint8Array>();
   /** Bytes for which its disk has room in a snapshot that comes. */
   snapshotRoom = Number.POSITIVE_INFINITY;
   writing: { readonly id: number; readonly writes: readonly RaftRecord[]; readonly compactTo: number | undefined }[] =
     [];
-  outputs: Output<RaftWords>[] = [];
+  outputs: Output<RaftTypes>[] = [];
   answers = new Map<number, string>();
   applied: string[] = [];
   nextPosition = 1;
@@ -46,7 +46,7 @@ class HandNode {
   /** Records from this position on are lost. */
   rottenFrom: number | null = null;
 
-  constructor(software: Protocol<RaftWords>) {
+  constructor(software: Protocol<RaftTypes>) {
     this.software = software;
   }
 }
@@ -57,7 +57,7 @@ export class Hand {
   readonly nodes: ReadonlyMap<string, HandNode>;
   wire: Letter[] = [];
   /** Is told of each step before its outputs are performed. */
-  watch: ((id: string, input: Input<RaftWords>, outputs: readonly Output<RaftWords>[]) => void) | null = null;
+  watch: ((id: string, input: Input<RaftTypes>, outputs: readonly Output<RaftTypes>[]) => void) | null = null;
   private readonly options: Partial<RaftOptions>;
   private readonly ownOptions = new Map<string, Partial<RaftOptions>>();
   private lastRef = 0;
@@ -115,7 +115,7 @@ export class Hand {
   }
 
   /** It is started again as this release; or throws, and stays as it was. */
-  install(id: string, software: Protocol<RaftWords>, options?: Partial<RaftOptions>): void {
+  install(id: string, software: Protocol<RaftTypes>, options?: Partial<RaftOptions>): void {
     const node = this.nodes.get(id)!;
     const before = node.software;
     node.software = software;
@@ -146,7 +146,7 @@ export class Hand {
     this.start(id, options);
   }
 
-  step(id: string, input: Input<RaftWords>): Output<RaftWords>[] {
+  step(id: string, input: Input<RaftTypes>): Output<RaftTypes>[] {
     const outputs = this.core(id).step(input, this.now);
     this.watch?.(id, input, outputs);
     this.perform(id, outputs);
@@ -190,7 +190,7 @@ export class Hand {
     return this.wire.splice(at, 1)[0]!;
   }
 
-  deliver({ from, to, message }: Letter): Output<RaftWords>[] {
+  deliver({ from, to, message }: Letter): Output<RaftTypes>[] {
     const bytes = this.nodes.get(from)!.software.encodeMessage(message);
     return this.step(to, { type: 'receive', from, message: this.nodes.get(to)!.software.decodeMessage(bytes) });
   }
@@ -253,7 +253,7 @@ export class Hand {
   }
 
   /** All that a node was answered, in full. */
-  answer(id: string, ref: number): Output<RaftWords> | undefined {
+  answer(id: string, ref: number): Output<RaftTypes> | undefined {
     return this.nodes.get(id)!.outputs.find((output) => output.type === 'answer' && output.ref === ref);
   }
 
@@ -286,9 +286,9 @@ export class Hand {
     return this.nodes.get(id)!.applied;
   }
 
-  private perform(id: string, outputs: readonly Output<RaftWords>[]): void {
+  private perform(id: string, outputs: readonly Output<RaftTypes>[]): void {
     const node = this.nodes.get(id)!;
-    const then: Input<RaftWords>[] = [];
+    const then: Input<RaftTypes>[] = [];
     for (const output of outputs) {
       node.outputs.push(output);
       switch (output.type) {
@@ -364,8 +364,8 @@ const infoOf = (name: string, bytes: Uint8Array) => ({
 });
 
 /** The types of what was asked for, for a glance. */
-export const typesOf = (outputs: readonly Output<RaftWords>[]): string[] => outputs.map(({ type }) => type);
+export const typesOf = (outputs: readonly Output<RaftTypes>[]): string[] => outputs.map(({ type }) => type);
 
 /** What was sent, in order. */
-export const sentBy = (outputs: readonly Output<RaftWords>[]): RaftMessage[] =>
+export const sentBy = (outputs: readonly Output<RaftTypes>[]): RaftMessage[] =>
   outputs.flatMap((output) => (output.type === 'send' ? [output.message] : []));

@@ -1,6 +1,6 @@
 /** Members change on real nodes: drivers on one clock, with transports that reach their peers and nobody else. */
 import { Driver, ManualClock } from '@dsys/core/driver';
-import { type Member, type RaftAnswer, type RaftCore, type RaftWords, raft } from '@dsys/raft';
+import { type Member, type RaftAnswer, type RaftCore, type RaftTypes, raft } from '@dsys/raft';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
@@ -13,7 +13,7 @@ class Cluster {
   readonly clock = new ManualClock();
   readonly network = memoryNetwork();
   readonly diaries = new Map<string, Diary>();
-  readonly running = new Map<string, Driver<RaftWords>>();
+  readonly running = new Map<string, Driver<RaftTypes>>();
 
   async start(id: string, isFounder: boolean, incarnation = 1): Promise<void> {
     const diary = new Diary();

@@ -6,9 +6,9 @@ import { systems as changing } from '../sim/membership.systems.js';
 import { systems as founders } from '../sim/static.systems.js';
 import * as three from '../sim/system.js';
 import { judge } from '../sim/workload.js';
-import type { RaftWords } from '../src/index.js';
+import type { RaftTypes } from '../src/index.js';
 
-export type RaftSystem = System<RaftWords, MembersOp>;
+export type RaftSystem = System<RaftTypes, MembersOp>;
 export type Run = Omit<SimulateSeedsOptions, 'seeds' | 'from'>;
 
 /** Seeds that are over within a second. */

@@ -5,7 +5,7 @@ import {
   decodeResult,
   encodeCommand,
   type RaftOptions,
-  type RaftWords,
+  type RaftTypes,
   raft,
   withSessions,
 } from '@dsys/raft';
@@ -22,7 +22,7 @@ class Cluster {
   readonly network = memoryNetwork();
   readonly disks = new Map(IDS.map((id) => [id, new MemoryDisk()]));
   readonly diaries = new Map<string, Diary>();
-  readonly running = new Map<string, Driver<RaftWords>>();
+  readonly running = new Map<string, Driver<RaftTypes>>();
 
   async start(id: string): Promise<void> {
     const diary = new Diary();

@@ -1,12 +1,12 @@
 /** Three nodes driven by hand: a clock that is set, frames in one queue, disks that are done when they are told so. */
 import type { Input, Output } from '@dsys/core';
-import { type RaftCore, type RaftMessage, type RaftWords, raft } from '@dsys/raft';
+import { type RaftCore, type RaftMessage, type RaftTypes, raft } from '@dsys/raft';
 import { GROUP, THREE } from './samples.js';
 
 export interface Seen {
   readonly id: string;
-  readonly input: Input<RaftWords> | null;
-  readonly outputs: readonly Output<RaftWords>[];
+  readonly input: Input<RaftTypes> | null;
+  readonly outputs: readonly Output<RaftTypes>[];
   /** As it is after the step. */
   readonly core: RaftCore;
 }
@@ -39,7 +39,7 @@ export class Trio {
     }
   }
 
-  step(id: string, input: Input<RaftWords>): void {
+  step(id: string, input: Input<RaftTypes>): void {
     const core = this.cores.get(id)!;
     this.#before(id, core);
     const outputs = core.step(input, this.now);
@@ -61,7 +61,7 @@ export class Trio {
     this.settle();
   }
 
-  #perform(id: string, outputs: readonly Output<RaftWords>[]): void {
+  #perform(id: string, outputs: readonly Output<RaftTypes>[]): void {
     for (const output of outputs) {
       if (output.type === 'send')
         for (const to of typeof output.to === 'string' ? [output.to] : output.to)

@@ -3,7 +3,7 @@
  * written as its index and term, 7.3; what a node does in a step is set in below what happened to it.
  */
 import type { Input, Output } from '@dsys/core';
-import type { Configuration, LogEntry, RaftEvent, RaftMessage, RaftRecord, RaftWords } from '../src/index.js';
+import type { Configuration, LogEntry, RaftEvent, RaftMessage, RaftRecord, RaftTypes } from '../src/index.js';
 import type { Hand } from './harness.js';
 
 export class Transcript {
@@ -36,7 +36,7 @@ export class Transcript {
   }
 }
 
-function happened(id: string, input: Input<RaftWords>): string[] {
+function happened(id: string, input: Input<RaftTypes>): string[] {
   switch (input.type) {
     case 'receive':
       return [`${input.from} → ${id}  ${said(input.message)}`];
@@ -59,7 +59,7 @@ function happened(id: string, input: Input<RaftWords>): string[] {
   }
 }
 
-function done(output: Output<RaftWords>): string[] {
+function done(output: Output<RaftTypes>): string[] {
   switch (output.type) {
     case 'send':
       return [`     sends ${[output.to].flat().join(' ')}  ${said(output.message)}`];

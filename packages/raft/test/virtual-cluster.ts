@@ -3,12 +3,12 @@ import { GENTLE, named, Simulation } from '@dsys/sim';
 import { type ClusterOptions, RUN, raftSystem } from '../sim/cluster.js';
 import { stateOf } from '../sim/variants.js';
 import type { Op } from '../sim/workload.js';
-import type { RaftState, RaftWords } from '../src/index.js';
+import type { RaftState, RaftTypes } from '../src/index.js';
 
 const FOR_EVER_US = 10_000_000_000;
 
 /** See the top of `virtual-cluster.ts`. Nobody asks for anything. */
-export class Stage extends Simulation<RaftWords, Op> {
+export class Stage extends Simulation<RaftTypes, Op> {
   constructor(seed: number, { options, ...cluster }: ClusterOptions = {}) {
     super(raftSystem({ ...cluster, options: { ...options, seed } }), {
       ...RUN,

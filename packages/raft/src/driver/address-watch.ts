@@ -1,15 +1,15 @@
 import type { Driver, Log } from '@dsys/core/driver';
-import { addressTrouble } from '../addresses.js';
+import { checkAddresses } from '../addresses.js';
 import type { Configuration } from '../configuration.js';
 import type { RaftCore } from '../core.js';
-import type { RaftWords } from '../types.js';
+import type { RaftTypes } from '../types.js';
 
 /** Says in the log when members can't reach one another at their addresses: at the start, and when members change. */
-export function watchAddresses(driver: Driver<RaftWords>, log: Log | undefined): void {
+export function watchAddresses(driver: Driver<RaftTypes>, log: Log | undefined): void {
   if (log === undefined) return;
   let known: string | null = null;
   const look = ({ voters, learners }: Configuration): void => {
-    const trouble = addressTrouble([...voters, ...learners]);
+    const trouble = checkAddresses([...voters, ...learners]);
     const isNews = trouble !== null && trouble !== known;
     known = trouble;
     if (isNews)

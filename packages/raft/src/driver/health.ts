@@ -1,7 +1,7 @@
 /** How a node is, for people and for probes. */
 import type { DriverStatus, Health, HealthReason, HealthWarning } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import { addressTrouble } from '../addresses.js';
+import { checkAddresses } from '../addresses.js';
 import type { Configuration } from '../configuration.js';
 import type { RaftCore } from '../core.js';
 import type { Role } from '../types.js';
@@ -36,6 +36,8 @@ export interface RaftStatus extends DriverStatus {
    */
   readonly version: Version;
   /** Tells the cluster from another one of its name. Null until this node knows it, and where the first release has always led. */
+  readonly clusterUid: number | null;
+  /** @deprecated Use `clusterUid`. */
   readonly clusterNumber: number | null;
 }
 
@@ -68,6 +70,7 @@ export function statusOf(driver: DriverStatus, core: RaftCore): RaftStatus {
   const s = core.state;
   const isRunning = driver.state === 'running';
   const now = nowOf(driver, core);
+  const clusterUid = s.settledNumber === 0 ? null : s.settledNumber;
   return {
     ...driver,
     cluster: s.identity.cluster,
@@ -87,7 +90,8 @@ export function statusOf(driver: DriverStatus, core: RaftCore): RaftStatus {
         : [],
     isInDoubt: s.doubt !== null,
     version: { spoken: s.version.spoken, readable: s.version.readable },
-    clusterNumber: s.settledNumber === 0 ? null : s.settledNumber,
+    clusterUid,
+    clusterNumber: clusterUid,
   };
 }
 
@@ -102,9 +106,9 @@ export function withLeader(health: Health, driver: DriverStatus, core: RaftCore)
     ...reasonsOf(core.state, nowOf(driver, core)).filter(({ code }) => !known.includes(code)),
   ];
   const { voters, learners } = core.state.configuration;
-  const trouble = addressTrouble([...voters, ...learners]);
+  const problem = checkAddresses([...voters, ...learners]);
   const warnings =
-    trouble === null ? health.warnings : [...health.warnings, { code: 'addresses', detail: trouble } as const];
+    problem === null ? health.warnings : [...health.warnings, { code: 'addresses', detail: problem } as const];
   return { live: true, ready: reasons.length === 0, reasons, warnings };
 }
 

@@ -7,11 +7,13 @@
  */
 export type { ProposeOptions, ReadResult } from '@dsys/core/driver';
 export type { BackupResult } from './backup.js';
-export { AlreadyBegun, NotBegun } from './errors.js';
+export { AlreadyBegun, foundCluster, NotBegun } from './deprecated.js';
+export { AlreadyInitialized, NotInitialized } from './errors.js';
 export type { RaftHealth, RaftHealthReason, RaftHealthWarning, RaftStatus } from './health.js';
 export type { BootstrapOptions, FirstMember, RestartOptions } from './options.js';
 export {
   type ChangeResult,
+  type ClusterMismatchEvent,
   type OpenResult,
   type ProposeRefusal,
   type ProposeResult,
@@ -19,4 +21,4 @@ export {
   type RaftNodeEvents,
   type TransferResult,
 } from './raft-node.js';
-export { foundCluster, WrongSnapshot } from './restore.js';
+export { restoreCluster, WrongSnapshot } from './restore.js';

@@ -1,17 +1,24 @@
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
-import type { LogNodeOptions } from '@dsys/core/driver';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { LOG_NODE_OPTION_NAMES, type LogNodeOptions } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import { toldAddress } from '../addresses.js';
+import { advertisedAddress } from '../addresses.js';
 import type { Configuration, Member } from '../configuration.js';
 import type { Target } from '../membership-plan.js';
-import { type RaftGroup, type RaftOptions, withDefaults } from '../options.js';
-import type { RaftWords } from '../types.js';
+import {
+  GROUP_OPTION_NAMES,
+  RAFT_SUGGESTIONS,
+  type RaftGroup,
+  type RaftOptions,
+  TUNING_OPTION_NAMES,
+  type TuningOptions,
+} from '../options.js';
+import type { RaftTypes } from '../types.js';
 
 /** A node that has run before needs its id, its parts, and the options of `raft` for tuning. Its members are on its disk. */
 export interface RestartOptions
   extends RaftGroup,
-    Omit<RaftOptions, 'bootstrap' | 'drawnNumber' | 'entryBytes'>,
-    LogNodeOptions<RaftWords> {}
+    Omit<RaftOptions, 'bootstrap' | 'initialClusterUid' | 'drawnNumber' | 'entryBytes'>,
+    LogNodeOptions<RaftTypes> {}
 
 /** One of the nodes with which a cluster begins. */
 export interface FirstMember {
@@ -33,11 +40,11 @@ export interface BootstrapOptions extends RestartOptions {
 
 /** The configuration with which all first members begin. Throws `RangeError` or `TypeError` naming the option. */
 export function firstConfiguration(options: BootstrapOptions): Configuration {
-  const { id, incarnation = 1, members } = optionsOf(options);
+  const { id, incarnation = 1, members } = options;
   if (!Array.isArray(members)) throw wrongType('members', 'an array of members', members);
   const voters = members.map((member: FirstMember) => {
     if (typeof member !== 'object' || member === null) throw wrongType('members', '{ id, address }', member);
-    return { id: member.id, incarnation: member.incarnation ?? 1, address: told(member.address ?? '') };
+    return { id: member.id, incarnation: member.incarnation ?? 1, address: advertised(member.address ?? '') };
   });
   const self = voters.find((member) => member.id === id);
   if (self === undefined)
@@ -52,12 +59,14 @@ export function firstConfiguration(options: BootstrapOptions): Configuration {
 }
 
 /** The core refuses an address that is no text. */
-const told = (address: string): string => (typeof address === 'string' ? toldAddress(address) : address);
+const advertised = (address: string): string => (typeof address === 'string' ? advertisedAddress(address) : address);
 
 /** The same members with addresses that others may be told. The core refuses a target that is none. */
-export function toldTarget(target: Target): Target {
+export function advertisedTarget(target: Target): Target {
   const listed = (members: readonly Member[]): readonly Member[] =>
-    Array.isArray(members) ? members.map((member) => member && { ...member, address: told(member.address) }) : members;
+    Array.isArray(members)
+      ? members.map((member) => member && { ...member, address: advertised(member.address) })
+      : members;
   return target && { ...target, voters: listed(target.voters), learners: listed(target.learners) };
 }
 
@@ -70,8 +79,28 @@ export function entryBytesOf({ storage, transport }: RestartOptions): number | n
   return Number.isSafeInteger(most) && most > 0 ? most : null;
 }
 
-/** The options of the core. Its defaults have a name for each of them, so there is no second list. */
-export function tuningOf(options: RestartOptions): Partial<RaftOptions> {
-  const names = Object.keys(withDefaults({ bootstrap: null })) as (keyof RestartOptions)[];
+const NODE_OPTION_NAMES: OptionNames<BootstrapOptions> = {
+  ...LOG_NODE_OPTION_NAMES,
+  ...GROUP_OPTION_NAMES,
+  ...TUNING_OPTION_NAMES,
+  members: true,
+};
+
+const SUGGESTIONS = {
+  ...RAFT_SUGGESTIONS,
+  clusterId: 'cluster',
+  fsm: 'stateMachine',
+  nodes: 'members',
+  peers: 'members',
+};
+
+/** Warns about unknown options. `members` is always accepted, so that one object can serve all three start methods. */
+export function checkOptionNames(options: RestartOptions): void {
+  resolveOptions('RaftNode', options as BootstrapOptions, NODE_OPTION_NAMES, { suggestions: SUGGESTIONS });
+}
+
+/** Picks the options that are passed through to the core. */
+export function tuningOf(options: RestartOptions): TuningOptions {
+  const names = Object.keys(TUNING_OPTION_NAMES) as (keyof TuningOptions)[];
   return Object.fromEntries(names.filter((name) => options[name] !== undefined).map((name) => [name, options[name]]));
 }

@@ -1,8 +1,9 @@
-import { optionsOf } from '@dsys/codec';
+import { resolveOptions } from '@dsys/codec';
 import type { CoreOf, Ref } from '@dsys/core';
 import {
   type AskOptions,
   beginLog,
+  CALL_OPTION_NAMES,
   type Driver,
   type DriverEvents,
   LogNode,
@@ -11,28 +12,30 @@ import {
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
+import { SPELLING } from '../codec/versioned-codec.js';
 import type { RaftCore } from '../core.js';
 import { hasRoom } from '../leader.js';
 import type { Target } from '../membership-plan.js';
 import type { RaftOptions } from '../options.js';
-import { raft } from '../protocol.js';
-import type { RaftAnswer, RaftEvent, RaftWords } from '../types.js';
+import { raftOf } from '../protocol.js';
+import type { RaftAnswer, RaftEvent, RaftTypes } from '../types.js';
 import { watchAddresses } from './address-watch.js';
 import { type BackupResult, backUp } from './backup.js';
-import { drawNumber } from './cluster-uid.js';
-import { AlreadyBegun, NotBegun } from './errors.js';
+import { randomClusterUid } from './cluster-uid.js';
+import { AlreadyInitialized, NotInitialized } from './errors.js';
 import { type RaftHealth, type RaftStatus, statusOf, withLeader } from './health.js';
 import {
+  advertisedTarget,
   type BootstrapOptions,
+  checkOptionNames,
   entryBytesOf,
   firstConfiguration,
   type RestartOptions,
-  toldTarget,
   tuningOf,
 } from './options.js';
 
 /** The events of a node: Raft's own, and those of the driver: `failed`, `closing`, `disk`, `rejected`, `trouble`. */
-export interface RaftNodeEvents extends Omit<DriverEvents<RaftWords>, 'event'> {
+export interface RaftNodeEvents extends Omit<DriverEvents<RaftTypes>, 'event'> {
   /** The node became leader, candidate or follower, or learned which node leads. */
   readonly role: Extract<RaftEvent, { type: 'role' }>;
   readonly snapshot: Extract<RaftEvent, { type: 'snapshot' }>;
@@ -43,10 +46,24 @@ export interface RaftNodeEvents extends Omit<DriverEvents<RaftWords>, 'event'> {
   readonly transfer: Extract<RaftEvent, { type: 'transfer' }>;
   /** The node's disk has lost durable records, or the node is being made whole again. */
   readonly damage: Extract<RaftEvent, { type: 'damage' }>;
-  /** A leader of another cluster of this name was refused: somebody began the cluster twice. */
+  /** This node rejected a leader of a different cluster with the same name. The cluster was bootstrapped twice. */
+  readonly clusterMismatch: ClusterMismatchEvent;
+  /** @deprecated Use `clusterMismatch`. */
   readonly otherCluster: Extract<RaftEvent, { type: 'otherCluster' }>;
   /** Another version of the bytes is spoken, or is to be read; or this release can't follow. */
   readonly version: Extract<RaftEvent, { type: 'version' }>;
+}
+
+/** A leader of a different cluster with the same name was rejected. */
+export interface ClusterMismatchEvent {
+  /** The name of the event. */
+  readonly type: 'clusterMismatch';
+  /** The ID of the rejected leader. */
+  readonly id: NodeId;
+  /** The UID of that leader's cluster, or 0 if the leader sent none. */
+  readonly clusterUid: number;
+  /** The UID of this node's cluster. */
+  readonly ownClusterUid: number;
 }
 
 /** The outcome of a change of members. After `unknown` ask the next leader for the same: that does no harm. */
@@ -88,20 +105,22 @@ export type OpenResult = OpenResultOf<ProposeRefusal>;
  * costs a round of heartbeats that all reads of the moment share, on a follower a question to the leader too. From the
  * start on, transport and storage belong to the node, and are closed with it.
  */
-export class RaftNode extends LogNode<RaftWords, ProposeRefusal, RaftNodeEvents> {
+export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents> {
   private readonly snapshots: Storage['snapshots'];
 
   /**
-   * Begins a new cluster together with the other `members`, each of which does the same, once. Rejects with `AlreadyBegun`
+   * Begins a new cluster together with the other `members`, each of which does the same, once. Rejects with `AlreadyInitialized`
    * on a disk where this node has begun, with `WrongDisk` on one of another node or cluster, with `RangeError` or
    * `TypeError` naming a bad option; transport and storage are then the caller's to close, and nothing was written.
    */
   static async bootstrap(options: BootstrapOptions): Promise<RaftNode> {
+    checkOptionNames(options);
     return RaftNode.start(options, 'bootstrap', firstConfiguration(options));
   }
 
-  /** Goes on from the disk: its members, term and log are there. Rejects with `NotBegun` on an empty one; else as `bootstrap`. */
+  /** Goes on from the disk: its members, term and log are there. Rejects with `NotInitialized` on an empty one; else as `bootstrap`. */
   static async restart(options: RestartOptions): Promise<RaftNode> {
+    checkOptionNames(options);
     return RaftNode.start(options, 'restart', null);
   }
 
@@ -112,6 +131,7 @@ export class RaftNode extends LogNode<RaftWords, ProposeRefusal, RaftNodeEvents>
    * Rejects as `bootstrap`.
    */
   static async join(options: RestartOptions): Promise<RaftNode> {
+    checkOptionNames(options);
     return RaftNode.start(options, 'join', null);
   }
 
@@ -120,19 +140,19 @@ export class RaftNode extends LogNode<RaftWords, ProposeRefusal, RaftNodeEvents>
     how: 'bootstrap' | 'join' | 'restart',
     bootstrap: RaftOptions['bootstrap'],
   ): Promise<RaftNode> {
-    const protocol = raft(optionsOf(options));
+    const protocol = raftOf(options, SPELLING);
     const settings = {
       ...tuningOf(options),
       bootstrap,
-      drawnNumber: drawNumber(options),
+      initialClusterUid: randomClusterUid(options),
       entryBytes: entryBytesOf(options),
     };
-    const errors = { AlreadyBegun, NotBegun };
+    const errors = { AlreadyBegun: AlreadyInitialized, NotBegun: NotInitialized };
     const driver = await beginLog(options, { how, protocol, options: settings, hasBegun, face: 'RaftNode', errors });
     return new RaftNode(driver, options);
   }
 
-  private constructor(driver: Driver<RaftWords>, { storage, stateMachine, log }: RestartOptions) {
+  private constructor(driver: Driver<RaftTypes>, { storage, stateMachine, log }: RestartOptions) {
     super({ driver, stateMachine, events: EVENTS, hasRoom: () => hasRoom(this.core.state) });
     watchAddresses(driver, log);
     this.snapshots = storage.snapshots;
@@ -143,8 +163,8 @@ export class RaftNode extends LogNode<RaftWords, ProposeRefusal, RaftNodeEvents>
    * caught up. Resolves when all is done and committed, or with why it is not. After an abort the change goes on.
    */
   async changeMembers(target: Target, options: AskOptions = {}): Promise<ChangeResult> {
-    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: toldTarget(target) }) as const;
-    const answer = (await this.driver.ask(make, options)) as ChangeResult;
+    const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: advertisedTarget(target) }) as const;
+    const answer = (await this.driver.ask(make, callOptions(options))) as ChangeResult;
     if (answer.outcome !== 'not-caught-up') return answer;
     const known = this.driver.status().troubles.filter(({ peer }) => answer.members.includes(peer));
     return { ...answer, reasons: Object.fromEntries(known.map(({ peer, detail }) => [peer, detail])) };
@@ -152,21 +172,21 @@ export class RaftNode extends LogNode<RaftWords, ProposeRefusal, RaftNodeEvents>
 
   /** Gives up a change of members whose last step is not in the log yet. A learner that was to vote stays one. */
   async cancelChange(options: AskOptions = {}): Promise<ChangeResult> {
-    return (await this.driver.ask((ref) => ({ type: 'cancelChange', ref }), options)) as ChangeResult;
+    return (await this.driver.ask((ref) => ({ type: 'cancelChange', ref }), callOptions(options))) as ChangeResult;
   }
 
   /** Hands leadership to this voter. Meanwhile proposals are answered `transferring`; after the longest election timeout it is given up. */
   async transferLeadership(to: NodeId, options: AskOptions = {}): Promise<TransferResult> {
-    return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to }), options)) as TransferResult;
+    return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to }), callOptions(options))) as TransferResult;
   }
 
   /**
    * A file with all that was committed when this was called, for a new cluster: `openBackup`, `recoverFromSurvivor` and
-   * `foundCluster` make one of it. Works on leaders and followers, and takes a snapshot for it if the newest is older.
+   * `restoreCluster` make one of it. Works on leaders and followers, and takes a snapshot for it if the newest is older.
    */
-  backup(options: AskOptions = {}): Promise<BackupResult> {
+  async backup(options: AskOptions = {}): Promise<BackupResult> {
     const { driver, snapshots } = this;
-    return backUp({ node: this, state: () => this.core.state, snapshots, ended: driver.ended }, options);
+    return backUp({ node: this, state: () => this.core.state, snapshots, ended: driver.ended }, callOptions(options));
   }
 
   /** Figures as of now. */
@@ -182,10 +202,26 @@ export class RaftNode extends LogNode<RaftWords, ProposeRefusal, RaftNodeEvents>
     return withLeader(this.driver.health(), this.driver.status(), this.core);
   }
 
+  /**
+   * Subscribes to one of the {@link RaftNodeEvents}.
+   *
+   * @returns A function that unsubscribes.
+   * @throws TypeError if the event name is unknown.
+   */
+  override on<K extends keyof RaftNodeEvents>(name: K, listener: (event: RaftNodeEvents[K]) => void): () => void {
+    if (name !== 'clusterMismatch' || typeof listener !== 'function') return super.on(name, listener);
+    const notify = listener as (event: ClusterMismatchEvent) => void;
+    return super.on('otherCluster', ({ id, clusterNumber, own }) =>
+      notify({ type: 'clusterMismatch', id, clusterUid: clusterNumber, ownClusterUid: own }),
+    );
+  }
+
   private get core(): RaftCore {
     return this.driver.core as RaftCore;
   }
 }
+
+const callOptions = (options: AskOptions): AskOptions => resolveOptions('RaftNode', options, CALL_OPTION_NAMES);
 
 const EVENTS = [
   'role',
@@ -202,7 +238,7 @@ const EVENTS = [
  * Whether a node has begun on this disk. A first write that a crash cut short has no entry, and its node has sent
  * nothing: it begins again.
  */
-function hasBegun(core: CoreOf<RaftWords>): boolean {
+function hasBegun(core: CoreOf<RaftTypes>): boolean {
   const { durable, snapshot, doubt } = (core as RaftCore).state;
   return durable.lastIndex > 0 || snapshot !== null || durable.term > 1 || doubt !== null;
 }

@@ -3,7 +3,7 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import { appendAll } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
 import { encodeRecords } from '../codec/records.js';
-import type { Survived } from '../disaster-recovery.js';
+import type { RecoveryResult } from '../disaster-recovery.js';
 import type { RaftRecord } from '../record.js';
 
 /** A snapshot that was copied is not the one that its record names. */
@@ -17,9 +17,9 @@ export class WrongSnapshot extends Error {
  * gives the bytes of `survived.snapshot`. Rejects with `RangeError` for a storage that holds something, and with
  * `WrongSnapshot`. After any failure nothing that was written is of use: throw the storage away.
  */
-export async function foundCluster(
+export async function restoreCluster(
   storage: Storage,
-  survived: Pick<Survived, 'records' | 'snapshot'>,
+  survived: Pick<RecoveryResult, 'records' | 'snapshot'>,
   snapshot: AsyncIterable<Uint8Array> | null,
 ): Promise<void> {
   if (typeof storage?.status !== 'function') throw wrongType('storage', 'a storage', storage);
@@ -47,7 +47,7 @@ export async function foundCluster(
 function withoutNumber({
   records,
   snapshot,
-}: Pick<Survived, 'records' | 'snapshot'>): Pick<Survived, 'records' | 'snapshot'> {
+}: Pick<RecoveryResult, 'records' | 'snapshot'>): Pick<RecoveryResult, 'records' | 'snapshot'> {
   if (snapshot === null) return { records, snapshot };
   const renamed = { ...snapshot, name: `founding-${snapshot.index}` };
   return {

@@ -52,7 +52,10 @@ function routesOf(node: RaftNode): Routes {
     ...probes({ health: () => node.health() }),
     backup: { GET: async ({ signal }) => backupReply(await node.backup({ signal })) },
     members: { POST: (question) => changeMembers(node, question) },
-    cancel: { POST: async (question) => (await jsonOf(question)) && answer(await node.cancelChange(question)) },
+    cancel: {
+      POST: async (question) =>
+        (await jsonOf(question)) && answer(await node.cancelChange({ signal: question.signal })),
+    },
     transfer: { POST: (question) => transfer(node, question) },
   };
 }
@@ -64,7 +67,7 @@ async function changeMembers(node: RaftNode, question: Question): Promise<Reply>
   // has made since.
   if (from !== undefined && shown(from) !== shown(members))
     return jsonReply(409, { outcome: 'members-changed', members });
-  return answer(await node.changeMembers({ voters, learners } as Target, question));
+  return answer(await node.changeMembers({ voters, learners } as Target, { signal: question.signal }));
 }
 
 /** The same text for the same members, in whatever order a program writes their fields, and whether or not it writes null. */
@@ -81,7 +84,7 @@ const shown = (members: unknown): string =>
 async function transfer(node: RaftNode, question: Question): Promise<Reply> {
   const { to } = await jsonOf(question);
   if (typeof to !== 'string') throw new BadRequest(400, 'to must be the id of a voter');
-  return answer(await node.transferLeadership(to, question));
+  return answer(await node.transferLeadership(to, { signal: question.signal }));
 }
 
 const answer = (result: { readonly outcome: string }): Reply => outcomeReply(result, ['changed', 'transferred']);

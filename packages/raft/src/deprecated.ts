@@ -1,0 +1,16 @@
+/** Deprecated names of the main entry point. */
+import { advertisedAddress, checkAddresses, isLocalAddress } from './addresses.js';
+import type { RecoveryResult } from './disaster-recovery.js';
+import type { RaftTypes } from './types.js';
+
+/** @deprecated Use {@link RaftTypes}. */
+export type RaftWords = RaftTypes;
+/** @deprecated Use {@link RecoveryResult}. */
+export type Survived = RecoveryResult;
+
+/** @deprecated Use {@link advertisedAddress}. */
+export const toldAddress: typeof advertisedAddress = advertisedAddress;
+/** @deprecated Use {@link isLocalAddress}. */
+export const isOwnMachine: typeof isLocalAddress = isLocalAddress;
+/** @deprecated Use {@link checkAddresses}. */
+export const addressTrouble: typeof checkAddresses = checkAddresses;
