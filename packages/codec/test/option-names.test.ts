@@ -3,7 +3,7 @@ import { resolveOptions } from '../src/index.js';
 
 const NAMES = { n: true, requestTimeoutMs: true, waitMs: 'requestTimeoutMs', maxHints: true };
 
-let warn;
+let warn = vi.fn();
 beforeEach(() => {
   warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
 });
