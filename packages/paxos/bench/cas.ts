@@ -1,7 +1,8 @@
 /**
- * Registers without a leader beside logs with one: three nodes in one process each, with network and disks in memory, and values
- * of 256 bytes under 1,000 keys. Clients have one request under way. A log is asked at its leader, registers at the nodes in
- * turn: without contention each key at one of them, with it each key at all. Rates go by processor time, as in `multi.ts`.
+ * Compares CASPaxos with leader-based logs. Each cluster has three nodes in one process, an in-memory network and
+ * storage, and 256-byte values under 1,000 keys. Each client has one request in flight. Logs receive requests at the
+ * leader. CASPaxos receives each key at one node (no contention) or at all nodes (contention). Rates are per second of
+ * CPU time, as in `multi.ts`.
  */
 import { Bench } from '@dsys/bench-kit';
 import { CasRegister, MultiPaxosNode } from '@dsys/paxos/driver';
@@ -11,7 +12,7 @@ import { openMemory } from '@dsys/wal';
 import { takeTurns } from './turns.js';
 
 const IDS = ['n1', 'n2', 'n3'];
-/** Each workload has keys of its own: those that several nodes have changed carry more. */
+/** Each workload has separate keys, because keys changed by several nodes carry a longer ballot history. */
 const keysOf = (whose: string): string[] => Array.from({ length: 1_000 }, (_, i) => `${whose}-${i}`);
 const [OWN, SHARED, FEW] = [keysOf('own'), keysOf('shared'), keysOf('few')];
 const VALUE = new Uint8Array(256).fill(7);
@@ -20,7 +21,7 @@ const TURNS = { turns: quick ? 8 : 25, warmUp: 4 };
 const REQUESTS = 10_000;
 const EMPTY = new Uint8Array(0);
 
-/** Takes commands and keeps nothing. */
+/** A no-op state machine. */
 const nothing = {
   apply: (entries: readonly unknown[]): Uint8Array[] => entries.map(() => EMPTY),
   async *snapshot(): AsyncGenerator<Uint8Array> {},
@@ -38,7 +39,7 @@ const partsOf = (network: ReturnType<typeof memoryNetwork>, id: string, seed: nu
   storage: openMemory(),
 });
 
-/** The leader of three nodes of either class: they take the same options. */
+/** Starts three nodes of either class and returns the leader. */
 async function leaderOf<N extends MultiPaxosNode | RaftNode>(bootstrap: (options: never) => Promise<N>): Promise<N> {
   const network = memoryNetwork();
   const all = await Promise.all(
@@ -56,8 +57,8 @@ async function leaderOf<N extends MultiPaxosNode | RaftNode>(bootstrap: (options
 }
 
 /**
- * So many clients ask so many times, each time for something else. Returns how many requests were answered `unknown`: a change that got lost among
- * those of many others. Throws for any other answer than that it was applied.
+ * Runs the given number of clients and requests. Returns the number of `unknown` outcomes, which heavy contention can
+ * cause. Throws on any other outcome than `applied`.
  */
 async function load(
   clients: number,
@@ -70,7 +71,7 @@ async function load(
     while (next < requests) {
       const { outcome } = await ask(next++, own);
       if (outcome === 'unknown') unknown++;
-      else if (outcome !== 'applied') throw new Error(`a request was answered ${outcome}`);
+      else if (outcome !== 'applied') throw new Error(`a request returned ${outcome}`);
     }
   };
   await Promise.all(Array.from({ length: clients }, (_, own) => client(own)));
@@ -108,8 +109,8 @@ async function compare(): Promise<void> {
     Object.keys(contenders).map((contender, i) => ({
       contender,
       'changes/s': Math.round((REQUESTS * TURNS.turns) / seconds[i]!),
-      'beside Raft': `${(seconds.at(-1)! / seconds[i]!).toFixed(2)} x`,
-      'answered unknown, of a million': Math.round(
+      'relative to Raft': `${(seconds.at(-1)! / seconds[i]!).toFixed(2)} x`,
+      'unknown outcomes per million': Math.round(
         (unknowns[i]! / (REQUESTS * 1.25 * (TURNS.turns + TURNS.warmUp))) * 1_000_000,
       ),
     })),

@@ -1,6 +1,6 @@
 /**
- * So many callers of one proposer of gryadka, as `examples/lin-kv/load.ts` has them: 256 bytes each under one of 10,000 keys, for so
- * many seconds, after as many that are not counted; then one line of JSON.
+ * Load generator for one gryadka proposer, matching `examples/lin-kv/load.ts`: 256-byte values under 10,000 keys. It
+ * warms up for the given duration, measures for the same duration, and prints one line of JSON.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -21,7 +21,7 @@ interface Proposer {
   ): Promise<{ readonly status: 'OK' | 'NO' | 'UNKNOWN' }>;
 }
 
-// It is written as CommonJS, and its `main` names a file that is not there.
+// The package is CommonJS, and its `main` points to a missing file.
 const require = createRequire(import.meta.url);
 const { AcceptorClient } = require('gryadka/src/AcceptorClient.js') as { AcceptorClient: new (of: object) => Acceptor };
 const { Proposer } = require('gryadka/src/Proposer.js') as {
@@ -43,13 +43,13 @@ for (const port of ports.split(',')) {
   );
   acceptors.push(acceptor);
 }
-// Each run is a proposer of its own.
+// Each run uses a new proposer ID.
 const proposer = new Proposer(new Cache(Date.now() % 2 ** 31), acceptors, { read: 2, write: 2 });
 const value = 'x'.repeat(256);
 
 const turn = promisify(setImmediate);
 
-/** A key that another caller is at, or that a former proposer had, is refused: the caller asks again. */
+/** Retries if the key is locked by another caller or was last used by an earlier proposer. */
 async function put(): Promise<void> {
   const key = `k${Math.floor(Math.random() * 10_000)}`;
   while (

@@ -1,6 +1,6 @@
 /**
- * npm gryadka, the other CASPaxos for Node: its acceptors are Redis servers, and its proposer lives in the program that asks. The server
- * is the one that `REDIS_SERVER` names, or `redis-server` or `valkey-server` on the PATH.
+ * gryadka from npm, another CASPaxos implementation for Node.js. Its acceptors are Redis servers, and its proposer runs
+ * in the client. The server binary is `REDIS_SERVER`, or `redis-server` or `valkey-server` on the PATH.
  */
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
@@ -16,7 +16,10 @@ function redisServer(): string | null {
   return (named === undefined ? found : [named]).find((path) => existsSync(path)) ?? null;
 }
 
-/** Three Redis servers on loopback that sync each write; none where there is no server, which is said in a line. */
+/**
+ * Three Redis servers on loopback that sync every write. If there is no server binary, prints a notice and returns
+ * nothing.
+ */
 export function gryadka(): Service[] {
   const server = redisServer();
   if (server !== null) return [{ name: 'gryadka', start: (folder) => start(server, folder) }];

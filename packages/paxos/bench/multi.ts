@@ -1,7 +1,7 @@
 /**
- * Two logs that run, one kept by Paxos and one by Raft: three nodes in one process each, with network and disks in memory. Clients
- * have one command of 256 bytes under way. Rates go by processor time: nothing here waits for anything else, and other programs on the
- * machine don't count.
+ * Compares Multi-Paxos with Raft. Each cluster has three nodes in one process with an in-memory network and storage.
+ * Each client has one 256-byte command in flight. Nothing waits for I/O, so rates are per second of CPU time, which
+ * excludes other programs on the machine.
  */
 import { Bench } from '@dsys/bench-kit';
 import { MultiPaxosNode } from '@dsys/paxos/driver';
@@ -24,14 +24,14 @@ const TURNS = { turns: quick ? 10 : 30, warmUp: 4 };
 const COMMANDS = 20_000;
 const EMPTY = new Uint8Array(0);
 
-/** Takes commands and keeps nothing. */
+/** A no-op state machine. */
 const nothing = {
   apply: (entries: readonly unknown[]): Uint8Array[] => entries.map(() => EMPTY),
   async *snapshot(): AsyncGenerator<Uint8Array> {},
   async restore(): Promise<void> {},
 };
 
-/** Three nodes of either class: they take the same options. */
+/** Starts three nodes of either class. */
 async function start<N extends MultiPaxosNode | RaftNode>(bootstrap: (options: never) => Promise<N>): Promise<Log> {
   const network = memoryNetwork();
   const parts = {
@@ -54,13 +54,13 @@ async function start<N extends MultiPaxosNode | RaftNode>(bootstrap: (options: n
   return { leader, nodes };
 }
 
-/** So many clients propose so many commands. Throws when one is not applied. */
+/** Runs the given number of clients and commands. Throws if a command is not applied. */
 async function load({ leader }: Log, clients: number, commands: number): Promise<void> {
   let left = commands;
   const client = async (): Promise<void> => {
     while (left-- > 0) {
       const { outcome } = await leader.propose(COMMAND);
-      if (outcome !== 'applied') throw new Error(`a command was answered ${outcome}`);
+      if (outcome !== 'applied') throw new Error(`a command returned ${outcome}`);
     }
   };
   await Promise.all(Array.from({ length: clients }, client));
@@ -81,7 +81,7 @@ async function compare(): Promise<void> {
       clients,
       'MultiPaxosNode, commands/s': Math.round((commands * TURNS.turns) / paxos),
       'RaftNode, commands/s': Math.round((commands * TURNS.turns) / raft),
-      'beside Raft (wanted: 0.9)': `${(raft / paxos).toFixed(2)} x`,
+      'relative to Raft (target: 0.9)': `${(raft / paxos).toFixed(2)} x`,
     });
   }
   bench.table(TITLE, rows);

@@ -1,7 +1,6 @@
 /**
- * The cost of one decision: Paxos, a fast round, and beside them an entry of Raft, whose leader is elected already. Paxos has no
- * leader, so it prepares each decision anew, and each has an instance with three nodes of its own. The time to make them is
- * counted.
+ * Measures the cost of one decision in single-decree Paxos, Fast Paxos, and Raft with an elected leader. Every Paxos
+ * decision uses a new three-node instance, whose creation is included in the time.
  */
 import { Bench } from '@dsys/bench-kit';
 import type { Output } from '@dsys/core';
@@ -18,7 +17,7 @@ const fast = paxos({ name: 'bench', acceptors: IDS, fast: true });
 const instanceOf = (protocol: typeof classic) =>
   new Cluster(protocol, {}, (output) => output.type === 'event' && output.event.type === 'chosen');
 
-/** Other entries than these are the leader's own. */
+/** Ignores the leader's internal entries. */
 const hasApplied = (output: Output<RaftWords>): boolean =>
   output.type === 'apply' && output.entries.some(({ bytes }) => bytes === VALUE);
 
@@ -36,7 +35,7 @@ const rows = [
   ['Raft, with a leader', ledRaft().decide(VALUE)],
 ] as const;
 bench.table(
-  'one decision among three nodes, in message delays (wanted: 2 for a fast round, from client to learner)',
+  'one decision among three nodes, in message delays (target: 2 for a fast round, from client to learner)',
   rows.map(([protocol, { messages, answered, known }]) => ({
     protocol,
     messages,

@@ -1,6 +1,6 @@
 /**
- * Three bare cores in rounds: what was sent in one round arrives in the next, and disks are done at once. So the rounds are the
- * message delays, and they are counted alike for every protocol.
+ * Runs three cores in lockstep rounds. A message sent in one round arrives in the next, and writes are instantaneous,
+ * so rounds count message delays in the same way for every protocol.
  */
 import type { CoreOf, Input, Output, Protocol, Vocabulary } from '@dsys/core';
 
@@ -24,7 +24,7 @@ export class Cluster<V extends Vocabulary> {
   private isAnswered = false;
   private readonly knowing = new Set<string>();
 
-  /** `knows`: the output by which a node tells that it knows the decision. */
+  /** `knows` recognizes the output with which a node reports the decision. */
   constructor(protocol: Protocol<V>, options: V['options'], knows: (output: Output<V>) => boolean) {
     this.knows = knows;
     for (const id of IDS) {
@@ -35,7 +35,7 @@ export class Cluster<V extends Vocabulary> {
     }
   }
 
-  /** n1 stands for election, in a protocol that has leaders. */
+  /** Elects n1, in a protocol that has leaders. */
   elect(): void {
     this.step('n1', { type: 'timeout' }, this.cores.get('n1')!.deadline()!);
     while (this.round() > 0);
@@ -76,7 +76,7 @@ export class Cluster<V extends Vocabulary> {
     }
   }
 
-  /** Delivers all that was sent, and says how much that was. */
+  /** Delivers all sent messages and returns their number. */
   private round(): number {
     const arriving = this.sent;
     this.sent = [];

@@ -1,6 +1,6 @@
 /**
- * Three processes each, over TCP, with disks that are synced, and clients that have one request under way: `examples/lin-kv` with both logs
- * and with registers, and beside them etcd and npm gryadka, where these are there.
+ * Benchmarks three-process clusters over TCP with synced disks and one request in flight per client: `examples/lin-kv`
+ * with Multi-Paxos, Raft and CASPaxos, and etcd and gryadka if they are installed.
  */
 import { Bench } from '@dsys/bench-kit';
 import { compareServed, etcd, startLinKv } from '@dsys/bench-kit/served';

@@ -1,12 +1,12 @@
 /**
- * Contenders take many short turns in one process, and the processor time of each is added up. The garbage that the others have left is
- * collected before each turn: one collection takes as long as a turn, and would fall on anybody. V8 then begins with little room for
- * new objects, so the first quarter of a turn is not counted.
+ * Interleaves the contenders in many short turns in one process, and sums each one's CPU time. Garbage is collected
+ * before each turn, because a collection takes as long as a turn and would be charged to an arbitrary contender. V8
+ * then starts with a small young generation, so the first quarter of a turn is not counted.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-/** The seconds in which each contender did all of its requests, in their order. The first turns only warm up, and are not counted. */
+/** Returns each contender's total CPU seconds, in order, excluding the warm-up turns. */
 export async function takeTurns(
   contenders: readonly ((requests: number) => Promise<void>)[],
   { requests, turns, warmUp }: { readonly requests: number; readonly turns: number; readonly warmUp: number },

@@ -1,6 +1,5 @@
 /**
- * A map that is never changed, as the states of monitors have to be: `with` gives another one. Registers of one time share a
- * part, and only parts with a change are copied:
+ * A persistent map for monitor state: `with` returns a new map. Keys of the same generation share a bucket, and only changed buckets are copied:
  *
  *     12.0  12.1  12.3  │  13.0  13.2  │  14.1
  */

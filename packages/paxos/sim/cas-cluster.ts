@@ -1,4 +1,4 @@
-/** Nodes that keep registers, as a system for seeds. */
+/** A CASPaxos cluster as a simulated system. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System } from '@dsys/sim';
 import { type CasGroup, type CasOptions, type CasPaxosCore, type CasTypes, casPaxos } from '../src/index.js';
@@ -13,16 +13,16 @@ import {
 import { casSightings, changesFollow, disksHold } from './cas-monitors.js';
 import { type CasOp, CHANGES, CLIENTS, casWorkload } from './cas-work.js';
 
-/** The parts of a cluster that differ from the plain one. */
+/** Overrides for the default cluster. */
 export interface CasClusterOptions {
   readonly name?: string;
   readonly nodes?: readonly string[];
   readonly options?: CasOptions;
-  /** Default: the right one. */
+  /** Default: the correct protocol. */
   readonly protocol?: (of: CasGroup) => Protocol<CasTypes>;
 }
 
-/** Everything is small, so that disks are compacted and messages are split. */
+/** Small limits that force compaction and message splitting. */
 const SMALL: CasOptions = {
   ballotTimeoutMs: 150,
   retryMs: { min: 10, max: 200 },
@@ -46,14 +46,14 @@ export const casSystem = ({
   monitors: [changesFollow, disksHold, casSightings],
 });
 
-/** The registers of `casMembersSystem`. */
+/** The cluster configuration of `casMembersSystem`. */
 export const CAS_MEMBERS_GROUP: CasGroup = {
   cluster: 'sim',
   members: CAS_FOUNDERS.map((id) => ({ id })),
   changes: CHANGES,
 };
 
-/** Nodes of which some begin, and clients that change the members. */
+/** A pool of nodes, some of them initial members, with clients that change the membership. */
 export const casMembersSystem = ({
   name = 'cas-members',
   options = {},
@@ -72,7 +72,7 @@ export const casMembersSystem = ({
   atPeace: casMembersAtPeace,
 });
 
-/** How they are run. A change takes two flushes and four messages, each up to a `scaleUs` long. */
+/** Simulation options. A change takes two flushes and four messages, each up to `scaleUs` long. */
 export const CAS_RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   scaleUs: 100_000,
   clients: CLIENTS,
@@ -83,7 +83,7 @@ export const CAS_RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   tailUs: 2_000_000,
 };
 
-/** How a trace shows a node. */
+/** Formats a node for traces. */
 export const CAS_SHOW: Show<CasTypes> = {
   core(core) {
     const { slots, works, floor, members } = (core as CasPaxosCore).state;

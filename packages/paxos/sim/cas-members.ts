@@ -1,17 +1,17 @@
-/** Clients that also change the members, and the monitors of that. */
+/** Workload and monitors for CASPaxos reconfiguration. */
 import { below } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, System, Workload } from '@dsys/sim';
 import type { CasMembers, CasPaxosCore, CasTypes } from '../src/index.js';
 import { type CasOp, casJudge, casWorkload } from './cas-work.js';
 
-/** The voters of a target are ids. */
+/** A register operation, or a membership change to the given IDs. */
 export type CasMembersOp = CasOp | { readonly f: 'change'; readonly voters: readonly string[] };
 
-/** The nodes that may be members, and those that begin. */
+/** All nodes that can become members. The first three are the initial members. */
 export const CAS_POOL: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 export const CAS_FOUNDERS: readonly string[] = CAS_POOL.slice(0, 3);
 
-/** So many of a hundred requests are for other members. In peace none is. */
+/** Percentage of requests that are membership changes. There are none in the fault-free phase. */
 const CHANGES = 4;
 
 export const casMembersWorkload: Workload<CasTypes, CasMembersOp> = {
@@ -38,7 +38,7 @@ export const casMembersWorkload: Workload<CasTypes, CasMembersOp> = {
   },
 };
 
-/** Registers are linearizable, under any members. */
+/** Checks that the registers are linearizable across reconfigurations. */
 export const casMembersJudge = (history: readonly HistoryEvent[]): Judgement =>
   casJudge(history.filter(({ f }) => f !== 'change'));
 
@@ -49,7 +49,7 @@ const SIGHTS = {
   back: 'a node is let in again',
 } as const;
 
-/** Every node knows the same members for an era. */
+/** Checks that all nodes agree on each epoch's configuration. */
 export const casMembersAgree: Monitor<CasTypes, Readonly<Record<number, string>>> = {
   name: 'an era has one list of members, on every node',
   init: {},
@@ -85,7 +85,9 @@ function see({ voters, next, era }: CasMembers, isAsked: boolean, sometimes: (wh
   if (era > 2 && next.some(({ id, since }) => since === era && CAS_FOUNDERS.includes(id))) sometimes(SIGHTS.back);
 }
 
-/** Faults have ended a while ago: no change is left half-way, and all members know of the last. */
+/**
+ * Convergence check after the fault-free phase: no change is incomplete, and all members know the latest configuration.
+ */
 export const casMembersAtPeace: NonNullable<System<CasTypes, CasMembersOp>['atPeace']> = (world) => {
   const states = [...world.nodes.values()].flatMap(({ executor }) =>
     executor === null ? [] : [(executor.core as CasPaxosCore).state],

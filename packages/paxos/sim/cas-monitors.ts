@@ -1,4 +1,4 @@
-/** The promises of CASPaxos, looked at after each event. They take no core's word for it, but messages and records. */
+/** CASPaxos invariants, checked after each event against messages and records rather than the cores' own claims. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
 import { goesOn, hasQuorum } from '../src/cas/members.js';
 import { comesFrom, isSameValue, nextBallot } from '../src/cas/vote.js';
@@ -29,24 +29,24 @@ const stateOf = ({ core }: Stepped): CasPaxosCore['state'] => (core as CasPaxosC
 
 const nameOf = (ballot: Ballot): string => `${ballot.round}.${ballot.incarnation}.${ballot.boot}.${ballot.id}`;
 
-/** A ballot in which acceptors were asked to vote, and those whose disks have the vote. */
+/** A ballot in phase 2, and the acceptors whose votes are durable. */
 interface Poll {
   readonly vote: CasVote;
-  /** Those that were asked. */
+  /** The configuration of the ballot. */
   readonly members: CasMembers;
   readonly voters: readonly string[];
 }
 
-/** The polls of a key that matter yet: the last that was decided, and those above it. */
+/** A key's relevant ballots: the last chosen one and all higher ones. */
 type Polls = readonly Poll[];
 
-/** The polls by key, and the writes of each node on their way to its disk. */
+/** The ballots by key, and each node's in-flight writes. */
 interface Course {
   readonly polls: ByKey<Polls>;
   readonly writes: ReadonlyMap<string, Disk['writes']>;
 }
 
-/** A quorum's votes decide, whether or not any node ever learns of it. */
+/** A value is chosen once a quorum has voted for it, whether or not any node learns that. */
 export const changesFollow: Monitor<CasTypes, Course> = {
   name: 'each value is made from the one that was decided before it',
   init: { polls: new ByKey(), writes: new Map() },
@@ -103,7 +103,7 @@ function asked(
   return [...polls, { vote, members, voters: [] }];
 }
 
-/** Marked by a voter that there is not, so that a poll stays decided. */
+/** A sentinel voter that permanently marks a ballot as chosen. */
 const DECIDED = '(a quorum)';
 const isDecided = ({ voters }: Poll): boolean => voters.includes(DECIDED);
 
@@ -114,7 +114,7 @@ function decided(polls: Polls, key: string, vote: CasVote, report: Report): Poll
   }
   return polls.flatMap((each) => {
     if (isOf(each.vote, vote)) return [{ ...each, voters: [...each.voters, DECIDED] }];
-    // Older polls can't be decided any more, but for what a later value was made from.
+    // Older ballots can still be chosen only if a later value derives from them.
     return compareBallots(each.vote.ballot, vote.ballot) < 0 ? [] : [each];
   });
 }
@@ -124,9 +124,9 @@ function checkFollows(key: string, later: CasVote, earlier: CasVote, report: Rep
     report.broken(`${key}: ballot ${nameOf(later.ballot)} leaves out ${nameOf(earlier.ballot)}, which was decided.`);
 }
 
-/** The latest ballots of an acceptor's disk, by key, and the writes on their way there. */
+/** An acceptor's latest durable ballots by key, and its in-flight writes. */
 interface Disk {
-  /** The era of the members that it names. */
+  /** The configuration epoch on disk. */
   readonly era: number;
   readonly promised: ByKey<Ballot>;
   readonly voted: ByKey<Ballot>;
@@ -158,7 +158,7 @@ export const disksHold: Monitor<CasTypes, ReadonlyMap<string, Disk>> = {
   },
 };
 
-/** Writes that were under way may have survived, or not. All others must have. */
+/** After a restart, in-flight writes may or may not have survived. All durable ones must have. */
 function comeBack({ era, promised }: Disk, s: CasPaxosCore['state'], report: Report): Disk {
   const isKept = s.members.era === era || goesOn(era, s.members, s.id, s.settings.incarnation);
   for (const [key, ballot] of isKept ? promised : []) {
@@ -188,7 +188,7 @@ function written(disk: Disk, id: number): Disk {
     for (const record of write.records) {
       if (record.type === 'identity' && record.members.era > era) {
         const { identity, members } = record;
-        // A disk that is let in begins anew: its promises were to other members.
+        // A newly added node discards its promises from earlier configurations.
         if (!goesOn(era, members, identity.id, identity.incarnation)) {
           promised = voted = new ByKey();
           after.promised.clear();
@@ -217,7 +217,7 @@ const DROPPED = 'all drop a deleted key';
 const AGAIN = 'a deleted key is written again';
 const COMPACTED = 'the disk is compacted';
 
-/** Sights without which a green run proves little. */
+/** Coverage assertions, which show that a passing run exercised the interesting cases. */
 export const casSightings: Monitor<CasTypes, ReadonlySet<string>> = {
   name: 'sightings',
   init: new Set(),

@@ -1,4 +1,4 @@
-/** Nodes of registers that are started as this release and as the next one, in any order. */
+/** CASPaxos nodes that upgrade to a mock next release and roll back in any order. */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
 import type { CasGroup, CasPaxosCore, CasTypes } from '../src/index.js';
@@ -8,7 +8,7 @@ const SPOKEN = 'a message of version 2 is delivered';
 const WRITTEN = 'a record of version 2 is written';
 const BACK = 'a node goes back to the older release';
 
-/** The nodes that have last run the newer release. */
+/** The state is the list of nodes that last ran the newer release. */
 export const casVersions: Monitor<CasTypes, readonly string[]> = {
   name: 'versions',
   init: [],
@@ -26,7 +26,7 @@ export const casVersions: Monitor<CasTypes, readonly string[]> = {
   },
 };
 
-/** The same system, where each start of a node draws the release, as far as its disk allows. */
+/** Makes each node start as a random release that can read its storage. */
 export function ofTwoCasReleases<Op>(
   of: CasGroup,
   make: (protocol: () => System<CasTypes, Op>['protocol']) => System<CasTypes, Op>,

@@ -1,7 +1,7 @@
 /**
- * The work of clients in simulated registers. Some registers are written, compared and deleted, with so few values that a
- * comparison finds the expected one now and then. The others are appended to, by a change function of the user's own: a
- * change that is made twice, or lost, stays to be seen.
+ * Client workload for CASPaxos simulations. Some registers are written, compared and deleted, with few enough values
+ * that comparisons sometimes succeed. The others use a custom append function, which makes duplicated or lost changes
+ * visible.
  */
 import { keyValue, linearizable } from '@dsys/check';
 import { below } from '@dsys/core';
@@ -10,13 +10,13 @@ import { pairOf } from '../src/cas/change.js';
 import { type CasTypes, type Changes, encodeRequest } from '../src/index.js';
 import { textOf } from './decisions.js';
 
-/** An operation on one register. Its values are texts. */
+/** An operation on one register, with string values. */
 export type CasOp =
   | { readonly f: 'read' | 'delete'; readonly key: string }
   | { readonly f: 'write' | 'append'; readonly key: string; readonly value: string }
   | { readonly f: 'cas'; readonly key: string; readonly from: string | null; readonly to: string };
 
-/** The user's own. */
+/** The custom change functions. */
 export const CHANGES: Changes = {
   append: (value, argument) => new Uint8Array([...(value ?? []), ...argument]),
 };
@@ -24,12 +24,12 @@ export const CHANGES: Changes = {
 const KEYS = 2;
 const VALUES = 4;
 /**
- * Clients go on to new registers after so many requests each, and an unknown answer counts as some: the search for an order
- * of a history takes twice as long for each of them.
+ * Each client moves to new registers after this many requests. An unknown outcome counts as several, because each one
+ * doubles the linearizability checker's search time.
  */
 const REQUESTS = 8;
 const UNKNOWN_COUNTS = 3;
-/** So many clients ask at a time. One with an unknown answer goes on under a new name, which is higher by this. */
+/** Number of concurrent clients. After an unknown outcome, a client continues under its ID plus this number. */
 export const CLIENTS = 8;
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -81,5 +81,5 @@ function requestOf(op: CasOp): Uint8Array {
   }
 }
 
-/** Each register is linearizable by itself. */
+/** Checks each register for linearizability. */
 export const casJudge = (history: readonly HistoryEvent[]): Judgement => linearizable(history, keyValue);

@@ -1,4 +1,4 @@
-/** Registers kept by CASPaxos. `npm run sim -- cas`, `cas-five`, `cas-members`, `cas-upgrades` */
+/** CASPaxos scenarios: `npm run sim -- cas`, `cas-five`, `cas-members`, `cas-upgrades`. */
 import type { SystemModule } from '@dsys/sim';
 import { CAS_MEMBERS_GROUP, CAS_RUN, CAS_SHOW, casMembersSystem, casSystem } from './cas-cluster.js';
 import { casMembersJudge } from './cas-members.js';
@@ -7,24 +7,24 @@ import { casJudge } from './cas-work.js';
 
 const run = { options: CAS_RUN, judge: casJudge, show: CAS_SHOW } as unknown as Omit<SystemModule, 'system'>;
 
-/** Clients ask nodes that are no members too, so it takes longer until enough is acknowledged. */
+/** Clients also contact non-members, so reaching enough acknowledged requests takes longer. */
 const MEMBERS_RUN = { ...CAS_RUN, maxUs: 20_000_000 };
 
 export const systems: Readonly<Record<string, SystemModule>> = {
   cas: { ...run, system: casSystem() as SystemModule['system'] },
-  /** Five nodes, of which two may be away. */
+  /** Five nodes, of which two may be down. */
   'cas-five': {
     ...run,
     system: casSystem({ name: 'cas-five', nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] }) as SystemModule['system'],
   },
-  /** A pool of five, of which three begin; clients change the members. */
+  /** A pool of five nodes with three initial members. Clients change the membership. */
   'cas-members': {
     ...run,
     options: MEMBERS_RUN,
     judge: casMembersJudge,
     system: casMembersSystem() as unknown as SystemModule['system'],
   } as SystemModule,
-  /** Nodes that are started as this release and as the next one, while members change. */
+  /** Upgrades and rollbacks during membership changes. */
   'cas-upgrades': {
     ...run,
     options: MEMBERS_RUN,

@@ -1,4 +1,4 @@
-/** Nodes that decide one instance after the other, as a system for seeds. */
+/** A simulated system that decides a sequence of single-decree instances. */
 import { below } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import { type PaxosInstance, paxos } from '../src/index.js';
@@ -13,11 +13,11 @@ export interface Proposal {
   readonly value: string;
 }
 
-/** The parts of a cluster that differ from the plain one. */
+/** Overrides for the default cluster. */
 export interface ClusterOptions {
   readonly name: string;
   readonly of?: PaxosInstance;
-  /** Default: the right one. */
+  /** Default: the correct protocol. */
   readonly protocol?: (of: PaxosInstance) => ReturnType<typeof paxos>;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly more?: readonly Monitor<RowWords, any>[];
@@ -45,7 +45,7 @@ export function rowSystem({
   };
 }
 
-/** All clients go through the instances, each at its own pace. Now and then one asks about an old instance. */
+/** Each client proposes in successive instances at its own pace, and occasionally revisits an old one. */
 const workload: Workload<RowWords, Proposal> = {
   next(random, client, count, isPeaceful) {
     const place = below(random, 8) === 0 ? below(random, count + 1) : count;
@@ -64,8 +64,8 @@ const workload: Workload<RowWords, Proposal> = {
 };
 
 /**
- * How they are run. A decision takes two flushes and four messages, each up to a `scaleUs` long: faults that come more often
- * than that leave nothing to break.
+ * Simulation options. A decision takes two flushes and four messages, each up to `scaleUs` long. More frequent faults
+ * would prevent all progress.
  */
 export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   scaleUs: 100_000,
@@ -74,11 +74,11 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   peaceThinkUs: 300_000,
   tolerated: { spacing: [100, 250, 600, 1_500] },
   maxUs: 30_000_000,
-  // Two ballots that come to nothing, one that settles it, and the time until all have asked for the decision.
+  // Allows for two failed ballots, one successful ballot, and all nodes querying for the decision.
   tailUs: 1_500_000,
 };
 
-/** How a trace says what messages and nodes have. */
+/** Formats messages and nodes for traces. */
 export const SHOW: Show<RowWords> = {
   message: ({ instance, it }) => `${instance}: ${paxos({ name: 'shown', acceptors: ['n1'] }).fingerprintMessage(it)}`,
   core: (core) => `${(core as Row).cores.size} instances`,

@@ -1,4 +1,4 @@
-/** Sights without which a green run proves little: what should happen sometimes, did. */
+/** Coverage assertions, which show that a passing run exercised the interesting cases. */
 import type { Monitor, System } from '@dsys/sim';
 import type { Proposal } from './cluster.js';
 import { textOf } from './decisions.js';
@@ -60,10 +60,16 @@ export const fastSightings: Monitor<RowWords, null> = {
   fingerprint: () => '',
 };
 
-/** Instances from this one on are asked about once faults have ended: they are under way. Those from before must settle. */
+/**
+ * The first instance used in the fault-free phase. These may still be in progress at the end, but all earlier ones must
+ * converge.
+ */
 export const IN_PEACE = 500_000;
 
-/** Faults have ended a while ago: a decision that one node knows is known to all that have heard of the instance. */
+/**
+ * Convergence check after the fault-free phase: a decision known to one node is known to every node that has seen the
+ * instance.
+ */
 export const allDecided: NonNullable<System<RowWords, Proposal>['atPeace']> = (world) => {
   const rows = Array.from(world.nodes.values(), ({ id, executor }) => ({ id, row: executor?.core as Row | undefined }));
   const decided = new Set<number>();

@@ -1,20 +1,20 @@
 /**
- * Frames that can't matter any more, for exploration on a network that only grows: each that stays on its way doubles what
- * there is to visit. A frame is dead if it would change nothing, now and ever after, also when its receiver crashes; so all
- * is judged by what is durable there.
+ * State-space reduction for model checking. Every frame left in the network doubles the number of states, so dead
+ * frames are removed. A frame is dead if it can never have an effect, even after its receiver crashes. The test
+ * therefore uses only the receiver's durable state.
  */
 import type { Frame, World } from '@dsys/sim';
 import { compareBallots, type PaxosMessage, type PaxosState, type PaxosTypes } from '../src/index.js';
 import { stateOf } from './instance.js';
 
 export interface LettersOptions {
-  /** Some node may yet lose what is not on its disk. */
+  /** Whether a node can still crash and lose non-durable state. */
   readonly mayCrash: boolean;
-  /** Proposers may yet begin a ballot above those that they hear of. */
+  /** Whether proposers can still start higher ballots. */
   readonly mayRetry: boolean;
 }
 
-/** Takes them out. */
+/** Removes all dead frames from the network. */
 export function dropDeadLetters<Op>(world: World<PaxosTypes, Op>, options: LettersOptions): void {
   const stateAt = (id: string) => stateOf(world.nodes.get(id)!.executor!.core);
   for (const frame of world.network.inOrder()) {
@@ -34,7 +34,7 @@ function isDead(
   const { chosen } = mayCrash ? to.durable : to.saved;
   const isSenderDecided = (mayCrash ? sender.durable : sender.saved).chosen !== null;
   const isRequest = message.type === 'prepare' || message.type === 'accept' || message.type === 'learn';
-  // Requests are answered with the decision, which is of use to senders without it.
+  // A request triggers a response with the decision, which matters to a sender that does not know it.
   if (chosen !== null) return !isRequest || isSenderDecided;
   switch (message.type) {
     case 'prepare':
@@ -42,7 +42,7 @@ function isDead(
       if (promised === null) return false;
       const order = compareBallots(message.ballot, promised);
       if (order < 0) return !mayRetry;
-      // Answered: the answer is on its way, or has come.
+      // The response is already in flight or delivered.
       return order === 0 && (message.type === 'prepare' || vote?.ballot === promised);
     }
     case 'promise':
@@ -60,7 +60,7 @@ function isDead(
   }
 }
 
-/** Frames of all forks share their bytes. */
+/** Decoding cache. Forked states share frame bytes. */
 const READ = /* @__PURE__ */ new WeakMap<Uint8Array, PaxosMessage>();
 
 function messageIn<Op>(world: World<PaxosTypes, Op>, { bytes }: Frame): PaxosMessage {

@@ -1,11 +1,11 @@
-/** The two promises of Paxos (Paxos Made Simple §2.1), as nodes tell them to their users. */
+/** The agreement and validity properties of Paxos (Paxos Made Simple §2.1), checked on the nodes' outputs. */
 import type { Monitor } from '@dsys/sim';
 import type { PaxosTypes } from '../src/index.js';
 
 /** A value as text. */
 export const textOf = (value: Uint8Array): string => new TextDecoder().decode(value);
 
-/** The values that nodes have called chosen in this step. */
+/** Returns the values that a node reported as chosen in this step. */
 function chosenIn(event: Parameters<Monitor<PaxosTypes>['observe']>[1]): string[] {
   if (event.type !== 'stepped') return [];
   return event.outputs.flatMap((output) =>

@@ -1,4 +1,4 @@
-/** One instance of Paxos as a system to be run in a world: clients propose values that differ. */
+/** One Paxos instance as a simulated system in which clients propose distinct values. */
 import type { CoreOf, Protocol } from '@dsys/core';
 import { coreBehind } from '@dsys/core/testing';
 import type { Monitor, System, Workload } from '@dsys/sim';
@@ -10,12 +10,12 @@ export type Op = string;
 
 export const THREE: PaxosInstance = { name: 'world', acceptors: ['n1', 'n2', 'n3'] };
 
-/** The parts of the system that differ from the plain one. */
+/** Overrides for the default system. */
 export interface InstanceOptions {
   readonly name?: string;
   readonly of?: PaxosInstance;
   readonly options?: PaxosOptions;
-  /** Default: the right one. */
+  /** Default: the correct protocol. */
   readonly protocol?: Protocol<PaxosTypes>;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly monitors?: readonly Monitor<PaxosTypes, any>[];
@@ -51,5 +51,5 @@ const proposals = (proposers: readonly string[]): Workload<PaxosTypes, Op> => ({
   },
 });
 
-/** The state of a core, or of the one behind a planted fault. */
+/** Returns a core's state, unwrapping any injected bug. */
 export const stateOf = (core: CoreOf<PaxosTypes>): PaxosCore['state'] => (coreBehind(core) as PaxosCore).state;

@@ -1,6 +1,6 @@
 /**
- * Notes of monitors, by instance. States of monitors are shared by forks, so a change makes a new book: in pages, it shares
- * all but one of them with the old.
+ * Per-instance monitor state as a persistent, paged map. Forked simulations share it, so an update copies one page and
+ * shares the rest.
  */
 export type Book<T> = ReadonlyMap<number, ReadonlyMap<number, T>>;
 
@@ -10,7 +10,7 @@ const pageOf = (instance: number): number => Math.floor(instance / ENTRIES_A_PAG
 
 export const entryOf = <T>(book: Book<T>, instance: number): T | undefined => book.get(pageOf(instance))?.get(instance);
 
-/** The book with this entry in place of the one that was there. */
+/** Returns a copy with this instance's entry replaced. */
 export function withEntry<T>(book: Book<T>, instance: number, entry: T): Book<T> {
   const page = pageOf(instance);
   return new Map(book).set(page, new Map(book.get(page)).set(instance, entry));

@@ -1,4 +1,4 @@
-/** The promises of Paxos over a row of instances (Paxos Made Simple §2.1 and §2.2). */
+/** Paxos invariants for a sequence of instances (Paxos Made Simple §2.1 and §2.2). */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
 import { type Ballot, compareBallots, hasQuorum, type PaxosRecord, type PaxosState, type Vote } from '../src/index.js';
 import { textOf } from './decisions.js';
@@ -54,7 +54,7 @@ interface Poll {
   readonly voters: readonly string[];
 }
 
-/** A quorum's votes decide, whether or not any node ever learns of it. */
+/** A value is chosen once a quorum has voted for it, whether or not any node learns that. */
 export const votesAgree: Monitor<RowWords, Book<readonly Poll[]>> = {
   name: 'quorums vote for one value',
   init: new Map(),
@@ -92,7 +92,7 @@ function isChosen({ vote, voters }: Poll, { instance }: Readonly<PaxosState>): b
   return quorums !== null && hasQuorum(quorums, (acceptor) => voters.includes(acceptor));
 }
 
-/** The highest ballots of an acceptor: on its disk, on the way there, and said. Of one instance. */
+/** An acceptor's highest ballots in one instance: durable, in flight, and sent. */
 interface Memory {
   readonly durable: Ballot | null;
   readonly writes: readonly { readonly id: number; readonly ballot: Ballot }[];
@@ -101,12 +101,12 @@ interface Memory {
 
 const EMPTY: Memory = { durable: null, writes: [], said: null };
 
-/** The memories of one instance, by acceptor. An acceptor that knows the decision has none that matters. */
+/** The ballots of one instance by acceptor. Acceptors that know the decision are omitted. */
 type Memories = ReadonlyMap<string, Memory>;
 
 const NO_MEMORIES: Memories = new Map();
 
-/** The monitor counts for itself what a disk must have: it takes no core's word for it. */
+/** Tracks the expected disk contents independently of the cores. */
 export const memoriesLast: Monitor<RowWords, Book<Memories>> = {
   name: 'a ballot is on the disk before an acceptor speaks of it, and is not forgotten',
   init: new Map(),
@@ -143,7 +143,7 @@ export const memoriesLast: Monitor<RowWords, Book<Memories>> = {
       }
       if (output.type !== 'send') continue;
       const { instance, it } = output.message;
-      // The coordinator votes before it asks for votes in its ballot, which belongs to no start of its disk.
+      // The coordinator must vote before it requests votes, because its ballot has no boot number.
       const isOfCoordinator = it.type === 'accept' && it.ballot.round === 1 && it.ballot.boot === 0;
       if (it.type !== 'promise' && it.type !== 'accepted' && !isOfCoordinator) continue;
       const { durable } = of(instance) ?? EMPTY;
@@ -155,7 +155,7 @@ export const memoriesLast: Monitor<RowWords, Book<Memories>> = {
   },
 };
 
-/** A node has started, with what has survived of its writes. Where it knows the decision it speaks of no ballot any more. */
+/** Checks a restarted node's recovered ballots. They are irrelevant if it knows the decision. */
 function comeBack(
   memories: Book<Memories>,
   { node, core }: Extract<Event, { type: 'stepped' }>,

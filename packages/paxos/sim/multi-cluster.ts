@@ -1,4 +1,4 @@
-/** Nodes that keep a log, as a system for seeds. */
+/** A Multi-Paxos cluster as a simulated system. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import { type MultiPaxosGroup, type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../src/index.js';
@@ -7,7 +7,7 @@ import { inOneMind, sightings, slotsAgree } from './multi-logs.js';
 import { FOUNDERS, type MembersOp, membersAgree, membersInOneMind, membersWorkload, POOL } from './multi-members.js';
 import { type Op, store, workload } from './multi-store.js';
 
-/** The parts of a cluster that differ from the plain one. */
+/** Overrides for the default cluster. */
 export interface LogOptions {
   readonly name?: string;
   readonly nodes?: readonly string[];
@@ -16,11 +16,11 @@ export interface LogOptions {
   readonly isMachineDurable?: boolean;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly more?: readonly Monitor<MultiPaxosTypes, any>[];
-  /** Default: the right one. */
+  /** Default: the correct protocol. */
   readonly protocol?: (of: MultiPaxosGroup) => Protocol<MultiPaxosTypes>;
 }
 
-/** Everything is small, so that promises have pages, logs are compacted, and windows are full. */
+/** Small limits that force paged promises, compaction and full windows. */
 const SMALL: MultiPaxosOptions = {
   electionTimeoutMs: { min: 150, max: 300 },
   heartbeatMs: 40,
@@ -55,10 +55,10 @@ export function logSystem({
   };
 }
 
-/** The log of `membersSystem`. */
+/** The cluster configuration of `membersSystem`. */
 export const GROUP: MultiPaxosGroup = { cluster: 'sim', members: FOUNDERS.map((id) => ({ id, address: id })) };
 
-/** Nodes of which some begin the log, and clients that change its members. */
+/** A pool of nodes, some of them initial members, with clients that change the membership. */
 export function membersSystem({
   name = 'multi-paxos-members',
   options = {},
@@ -87,7 +87,10 @@ export function membersSystem({
   };
 }
 
-/** How they are run: faults leave room for elections between them, and clients think, so that few requests are in vain. */
+/**
+ * Simulation options. Faults are spaced to allow elections, and clients pause between requests so that few of them
+ * fail.
+ */
 export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   scaleUs: 200_000,
   clients: 8,
@@ -99,7 +102,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   tailUs: 4_000_000,
 };
 
-/** How a trace shows a node. */
+/** Formats a node for traces. */
 export const SHOW: Show<MultiPaxosTypes> = {
   core(core) {
     const { role, promised, log, storedIndex, chosenIndex, appliedIndex } = stateOf(core);

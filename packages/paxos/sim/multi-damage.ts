@@ -1,4 +1,4 @@
-/** The monitor of damaged disks: a node that has forgotten what it said is no voter until the members name it anew. */
+/** Checks that a node with a corrupted log does not vote until it is readmitted. */
 import type { Monitor } from '@dsys/sim';
 import type { MultiPaxosTypes } from '../src/index.js';
 import { partsOf } from '../src/multi/members.js';

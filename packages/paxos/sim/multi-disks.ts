@@ -1,4 +1,4 @@
-/** The monitor of disks: what a node says of its votes is there, and what is there is said. It takes no core's word for it. */
+/** Checks that the votes a node reports match its disk, which this monitor tracks independently of the cores. */
 import type { Monitor, Report } from '@dsys/sim';
 import {
   type Ballot,
@@ -15,16 +15,16 @@ import { partsOf } from '../src/multi/members.js';
 
 export const stateOf = (core: unknown): Readonly<LogState> => (core as MultiPaxosCore).state;
 
-/** The disk of a node. Everything up to `base` is on it, and the node knows it as chosen. */
+/** A node's disk. All slots up to `base` are durable and known to be chosen. */
 interface Disk {
   readonly promised: Ballot | null;
   readonly base: number;
   readonly votes: ReadonlyMap<number, SlotEntry>;
   readonly writes: readonly { readonly id: number; readonly records: readonly LogRecord[] }[];
   readonly chosenIndex: number;
-  /** The last slot that the node knew to be chosen before it started again. It may have said so, and a leader that hears it late is right to count it. */
+  /** The node's chosen index before its last restart. A leader may validly count a delayed acknowledgement of it. */
   readonly knownIndex: number;
-  /** The disk before it was lost or damaged. What it said then was true. */
+  /** The disk before it was lost or corrupted. Its acknowledgements were valid when sent. */
   readonly former: Disk | null;
 }
 
@@ -80,21 +80,21 @@ function written(disk: Disk, id: number, chosenIndex: number): Disk {
   return { ...disk, promised, base: settle(votes, base, chosenIndex), votes, writes, chosenIndex };
 }
 
-/** The same disk, whose node has learned that more is chosen. */
+/** Returns the disk updated to a higher chosen index. */
 function settled(disk: Disk, chosenIndex: number): Disk {
   if (disk.base >= chosenIndex || !disk.votes.has(disk.base + 1)) return { ...disk, chosenIndex };
   const votes = new Map(disk.votes);
   return { ...disk, base: settle(votes, disk.base, chosenIndex), votes, chosenIndex };
 }
 
-/** Drops the votes that are chosen, with all before them: they need not be looked at any more. Returns the last of them. */
+/** Drops the chosen prefix of the votes, which needs no further checks, and returns its last slot. */
 function settle(votes: Map<number, SlotEntry>, base: number, chosenIndex: number): number {
   let last = base;
   while (last < chosenIndex && votes.delete(last + 1)) last++;
   return last;
 }
 
-/** Writes that were under way may have survived, or not. All others must have. */
+/** After a restart, in-flight writes may or may not have survived. All durable ones must have. */
 function comeBack(disk: Disk, s: Readonly<LogState>, report: Report): Disk {
   if (disk.promised !== null && (s.promised === null || compareBallots(s.promised, disk.promised) < 0))
     report.broken(`${s.id} has forgotten that it promised a ballot of round ${disk.promised.round}.`);
@@ -145,8 +145,8 @@ function checkSaid({ promised, base, votes }: Disk, node: string, message: LogMe
 }
 
 /**
- * A leader takes a slot for chosen once a quorum of phase 2 has its vote, or knows it as chosen. A member may have voted again since,
- * for a later leader: that one has found the same value.
+ * A leader may consider a slot chosen only if a phase 2 quorum has voted for it or knows that it is chosen. A later
+ * vote for a newer leader also counts, because that leader recovered the same value.
  */
 function checkQuorum(disks: ReadonlyMap<string, Disk>, s: Readonly<LogState>, from: number, report: Report): void {
   for (let index = Math.max(from, s.log.baseIndex) + 1; index <= s.chosenIndex; index++) {

@@ -1,4 +1,4 @@
-/** Shows that leases are used. Whether they hold, the judge of the clients' reads finds out. */
+/** Coverage assertion that leases are used. The linearizability checker verifies their safety. */
 import type { Monitor } from '@dsys/sim';
 import type { MultiPaxosTypes } from '../src/index.js';
 import { stateOf } from './multi-disks.js';

@@ -1,4 +1,4 @@
-/** The promise of every replicated log, as state machines see it; and sights without which a green run proves little. */
+/** Checks that all state machines apply the same log, and provides coverage assertions. */
 import type { Monitor, SimNode, System } from '@dsys/sim';
 import { compareBallots, type LogState, type MultiPaxosTypes, type SlotEntry } from '../src/index.js';
 import { stateOf } from './multi-disks.js';
@@ -7,12 +7,12 @@ import type { Op } from './multi-store.js';
 interface Logs {
   /** The value of each slot, as text. */
   readonly values: readonly string[];
-  /** How far each state machine has come; none for a node that has just started. */
+  /** Each state machine's applied index. Undefined for a node that has just started. */
   readonly handed: Readonly<Record<string, number | undefined>>;
 }
 
 const NOOP = 'noop';
-/** With the time, by which sessions expire: that has to be the same everywhere too (P21). */
+/** Includes the timestamp, which must also agree because sessions expire by it. */
 const textOf = ({ timeMs, bytes }: Pick<SlotEntry, 'timeMs' | 'bytes'>): string => `${bytes.join()} at ${timeMs}`;
 
 export const slotsAgree: Monitor<MultiPaxosTypes, Logs> = {
@@ -44,7 +44,7 @@ export const slotsAgree: Monitor<MultiPaxosTypes, Logs> = {
     }
     return values === logs.values && handed === logs.handed ? logs : { values, handed };
   },
-  // How far state machines are is in their nodes.
+  // The applied indexes are already part of the nodes' fingerprints.
   fingerprint: ({ values }) => values.join(';'),
 };
 
@@ -71,7 +71,7 @@ export const sightings: Monitor<MultiPaxosTypes, null> = {
     const s = stateOf(event.core);
     if (event.input?.type === 'refused') report.sometimes(SIGHTS.full);
     for (const output of event.outputs) {
-      // Those of a node's own are installed at each start.
+      // A node also installs its own snapshot at each start, which does not count.
       if (output.type === 'install' && output.name.startsWith('received')) report.sometimes(SIGHTS.installed);
       else if (output.type === 'send' && output.message.type === 'promise' && output.message.next !== null)
         report.sometimes(SIGHTS.pages);
@@ -97,10 +97,13 @@ function* recoveredBy({ log, chosenIndex, agreedIndex, promised }: Readonly<LogS
   }
 }
 
-/** Clients go on asking, so followers may be behind by so many slots. */
+/** Allowed follower lag in slots, because clients keep sending requests. */
 const UNDER_WAY = 32;
 
-/** Faults have ended a while ago: all nodes run, follow one leader, and have equal state machines where they have come as far. */
+/**
+ * Convergence check after the fault-free phase: all nodes run and follow one leader, and state machines with equal
+ * applied indexes are equal.
+ */
 export const inOneMind: NonNullable<System<MultiPaxosTypes, Op>['atPeace']> = (world) => {
   const nodes = [...world.nodes.values()];
   const down = nodes.find(({ executor }) => executor === null);

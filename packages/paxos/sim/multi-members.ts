@@ -1,4 +1,4 @@
-/** Clients that also change the members and the leader, and the monitors of that. */
+/** Workload and monitors for Multi-Paxos reconfiguration and leadership transfer. */
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, System, Workload } from '@dsys/sim';
 import { compareBallots, type LogState, type MultiPaxosTypes } from '../src/index.js';
@@ -11,11 +11,14 @@ export type MembersOp =
   | { readonly f: 'change'; readonly voters: readonly string[]; readonly learners: readonly string[] }
   | { readonly f: 'transfer'; readonly to: string };
 
-/** The nodes that may be members, and those that begin. */
+/** All nodes that can become members. The first three are the initial members. */
 export const POOL: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 export const FOUNDERS: readonly string[] = POOL.slice(0, 3);
 
-/** How many of a hundred requests are for other members, in a target of `leastVoters` to four, or for another leader. In peace there are none. */
+/**
+ * Percentages of requests that change the membership (to between `leastVoters` and four voters) or transfer leadership.
+ * There are none in the fault-free phase.
+ */
 interface Unrest {
   readonly changes?: number;
   readonly transfers?: number;
@@ -29,7 +32,7 @@ export const membersWorkload = ({
 }: Unrest = {}): Workload<MultiPaxosTypes, MembersOp> => ({
   next(random, client, count, isPeaceful) {
     const op = workload.next(random, client, count, isPeaceful);
-    if (op.f === 'add' || isPeaceful) return op; // The second of a pair follows its first.
+    if (op.f === 'add' || isPeaceful) return op; // Keep the two requests of a pair together.
     const kind = below(random, 100);
     if (kind < changes) return drawTarget(random, leastVoters);
     return kind < changes + transfers ? { f: 'transfer', to: POOL[below(random, POOL.length)]! } : op;
@@ -64,7 +67,7 @@ function drawTarget(random: Random, leastVoters: number): MembersOp {
   return { f: 'change', voters: drawn.slice(0, count).sort(), learners };
 }
 
-/** Registers are linearizable, under any members. */
+/** Checks that the registers are linearizable across reconfigurations. */
 export const judgeMembers = (history: readonly HistoryEvent[]): Judgement =>
   judge(history.filter(({ f }) => f !== 'change' && f !== 'transfer'));
 
@@ -77,7 +80,7 @@ const SIGHTS = {
   both: 'a leader is elected by old members and new ones',
 } as const;
 
-/** Every node knows the same members for a slot. */
+/** Checks that all nodes agree on each slot's configuration. */
 export const membersAgree: Monitor<MultiPaxosTypes, Readonly<Record<number, string>>> = {
   name: 'a slot has one list of members, on every node',
   init: {},
@@ -118,7 +121,7 @@ function see(
 
 const NEW_DISK = 'a new disk votes';
 
-/** Shows that a node whose disk was lost leads again, where disks are lost. */
+/** Coverage assertion that a node becomes leader after losing its disk. */
 export const newDisks: Monitor<MultiPaxosTypes, null> = {
   name: 'disks that are lost',
   init: null,
@@ -133,10 +136,13 @@ export const newDisks: Monitor<MultiPaxosTypes, null> = {
   fingerprint: () => '',
 };
 
-/** Clients go on asking, so followers may be behind by so many slots. */
+/** Allowed follower lag in slots, because clients keep sending requests. */
 const UNDER_WAY = 32;
 
-/** Faults have ended a while ago: all voters of today follow one leader, and have its slots. Others may know less, and nothing else. */
+/**
+ * Convergence check after the fault-free phase: all current voters follow one leader and have its slots. Other nodes
+ * may lag but must not diverge.
+ */
 export const membersInOneMind: NonNullable<System<MultiPaxosTypes, MembersOp>['atPeace']> = (world) => {
   const nodes = [...world.nodes.values()];
   const down = nodes.find(({ executor }) => executor === null);
@@ -146,7 +152,7 @@ export const membersInOneMind: NonNullable<System<MultiPaxosTypes, MembersOp>['a
     .filter(({ role }) => role === 'leader')
     .sort((a, b) => compareBallots(b.promised!, a.promised!));
   if (leader === undefined) return `Nobody leads: ${states.map(shown).join('; ')}.`;
-  // A change that was asked for in the last moment of unrest may be under way.
+  // A change requested just before the fault-free phase may still be in progress.
   if (leader.leading!.change !== null) return null;
   const { from, members } = leader.eras.at(-1)!;
   if (from > leader.chosenIndex + 1) return `The members of slot ${from} do not come: ${states.map(shown).join('; ')}.`;

@@ -1,4 +1,7 @@
-/** Logs kept by Paxos. `npm run sim -- multi-paxos`, `multi-paxos-flexible`, `-members`, `-wiped`, `-damage`, `-durable`, `-leases`, `-suspended`, `-upgrades` */
+/**
+ * Multi-Paxos scenarios: `npm run sim -- multi-paxos`, with the suffixes `-flexible`, `-members`, `-wiped`, `-damage`,
+ * `-durable`, `-leases`, `-suspended` and `-upgrades`.
+ */
 import type { SystemModule } from '@dsys/sim';
 import { GROUP, logSystem, membersSystem, RUN, SHOW } from './multi-cluster.js';
 import { damageIsKept } from './multi-damage.js';
@@ -13,7 +16,7 @@ const run = { options: RUN, judge, show: SHOW } as unknown as Omit<SystemModule,
 
 const ms = (min: number, max: number) => [min * 1_000, max * 1_000];
 
-/** In two thirds of the seeds a disk rots every other moment, and is back at once. */
+/** In two thirds of the seeds, a disk is corrupted frequently and its node restarts immediately. */
 const damage = {
   ...RUN,
   tailUs: 8_000_000,
@@ -34,7 +37,7 @@ const damage = {
   },
 };
 
-/** Links stand still longer than a suspension lasts: the node that wakes up hears nothing of its successor for a while. */
+/** Links stall for longer than a suspend lasts, so a resumed leader does not immediately learn of its successor. */
 const suspended = {
   ...RUN,
   thinkUs: 20_000,
@@ -74,9 +77,11 @@ export const systems: Readonly<Record<string, SystemModule>> = {
       isMachineDurable: true,
     }) as SystemModule['system'],
   },
-  /** A pool of five, of which three begin; clients change the members. */
+  /** A pool of five nodes with three initial members. Clients change the membership. */
   'multi-paxos-members': { ...run, judge: judgeMembers, system: membersSystem() as SystemModule['system'] },
-  /** The same, and one node after the other loses its disk. With two voters no disk may be lost. */
+  /**
+   * As above, and nodes lose their disks one at a time. A configuration with two voters cannot tolerate a lost disk.
+   */
   'multi-paxos-wiped': {
     ...run,
     judge: judgeMembers,
@@ -94,7 +99,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
       more: [newDisks],
     }) as SystemModule['system'],
   },
-  /** Three nodes, of which the disk of one rots, over and over. */
+  /** Three nodes, one of which suffers repeated log corruption. */
   'multi-paxos-damage': {
     ...run,
     options: damage as unknown as SystemModule['options'],
@@ -104,7 +109,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
       more: [damageIsKept],
     }) as SystemModule['system'],
   },
-  /** The same, where state machines are durable by themselves: they may have more than is left of the log. */
+  /** As above, with durable state machines, which can be ahead of the remaining log. */
   'multi-paxos-durable': {
     ...run,
     options: damage as unknown as SystemModule['options'],
@@ -115,11 +120,11 @@ export const systems: Readonly<Record<string, SystemModule>> = {
       more: [damageIsKept],
     }) as SystemModule['system'],
   },
-  /** Reads by leases while members change, and clocks drift within their bound. */
+  /** Lease reads during reconfigurations, with clock drift within the bound. */
   'multi-paxos-leases': {
     ...run,
     judge: judgeMembers,
-    // Two clocks may differ most if one is a tenth slow and the other a tenth fast: 1 − 0.2 is less than 0.9 / 1.1.
+    // The worst case is one clock 10% slow and another 10% fast: 1 − 0.2 is less than 0.9 / 1.1.
     options: { ...RUN, tolerated: { ...RUN.tolerated, clocks: false, driftPpm: 100_000 } },
     system: membersSystem({
       name: 'multi-paxos-leases',
@@ -127,7 +132,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
       more: [leaseSightings],
     }) as SystemModule['system'],
   },
-  /** Reads by leases on machines that are suspended: their clocks stand still, and the others elect another leader meanwhile. */
+  /** Lease reads with system suspends: a leader's clock stops while the other nodes elect a successor. */
   'multi-paxos-suspended': {
     ...run,
     options: suspended as unknown as SystemModule['options'],
@@ -137,7 +142,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
       more: [leaseSightings],
     }) as SystemModule['system'],
   },
-  /** Nodes that are started as this release and as the next one, while members change. */
+  /** Upgrades and rollbacks during membership changes. */
   'multi-paxos-upgrades': {
     ...run,
     judge: judgeMembers,

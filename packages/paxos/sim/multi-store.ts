@@ -1,6 +1,7 @@
 /**
- * The work of clients in simulated logs: registers that they read, write and compare, and tokens under sessions, each asked for
- * twice. The sessions are open from the beginning, since requests in a world may not depend on earlier answers.
+ * Client workload for Multi-Paxos simulations: reads, writes and compare-and-sets on registers, and session commands
+ * with tokens, each sent twice. Sessions are opened in advance, because simulated requests cannot depend on earlier
+ * responses.
  */
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type Entry } from '@dsys/core';
@@ -23,10 +24,10 @@ export type Op =
 
 const KEYS = 6;
 const SESSIONS = 8;
-/** So few values that a `cas` finds the expected one now and then. */
+/** Few enough values that a `cas` sometimes succeeds. */
 const VALUES = 12;
 
-/** The values of all keys, and behind them the last token of each session. */
+/** The values of all keys, followed by the last token of each session. */
 class Registers implements SynchronousMachine {
   values: Uint16Array = new Uint16Array(KEYS + SESSIONS + 1);
 
@@ -34,7 +35,7 @@ class Registers implements SynchronousMachine {
     return entries.map(({ bytes: [at = 0, value = 0, other] }) => {
       const isEqual = at >= KEYS || other === undefined || this.values[at] === other;
       const next = at < KEYS ? value : (value << 8) | other!;
-      // A node that throws ends the run.
+      // Throwing fails the simulation run.
       if (at >= KEYS && this.values[at] === next) throw new Error(`token ${next} was applied twice`);
       if (isEqual) this.values[at] = next;
       return Uint8Array.of(isEqual ? 1 : 0);
@@ -80,7 +81,7 @@ function bytesOf(op: Exclude<Op, { f: 'read' }>): Uint8Array {
 export const workload: Workload<MultiPaxosTypes, Op> = {
   next(random, client, count) {
     const place = client % SESSIONS;
-    // The second of a pair asks for the same command again, whatever became of the first.
+    // The second request of a pair repeats the first, whatever its outcome.
     const pair = count >> 1;
     if ((pair + place) % 4 === 0) return { f: 'add', session: place + 1, sequence: pair + 1 };
     const key = below(random, KEYS);
@@ -105,7 +106,7 @@ export const workload: Workload<MultiPaxosTypes, Op> = {
   },
 };
 
-/** Registers are linearizable, each by itself. The state machine looks after the tokens. */
+/** Checks each register for linearizability. The state machine checks the tokens. */
 export const judge = (history: readonly HistoryEvent[]): Judgement =>
   linearizable(
     history.filter(({ f }) => f !== 'add'),

@@ -1,4 +1,4 @@
-/** Nodes of a log that are started as this release and as the next one, in any order. */
+/** Multi-Paxos nodes that upgrade to a mock next release and roll back in any order. */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
 import type { MultiPaxosGroup, MultiPaxosTypes } from '../src/index.js';
@@ -9,7 +9,7 @@ const SPOKEN = 'a message of version 2 is delivered';
 const WRITTEN = 'a record of version 2 is written';
 const BACK = 'a node goes back to the older release';
 
-/** The nodes that have last run the newer release. */
+/** The state is the list of nodes that last ran the newer release. */
 export const versions: Monitor<MultiPaxosTypes, readonly string[]> = {
   name: 'versions',
   init: [],
@@ -27,7 +27,7 @@ export const versions: Monitor<MultiPaxosTypes, readonly string[]> = {
   },
 };
 
-/** The same system, where each start of a node draws the release, as far as its disk allows. */
+/** Makes each node start as a random release that can read its storage. */
 export function ofTwoReleases<Op>(
   of: MultiPaxosGroup,
   make: (protocol: () => System<MultiPaxosTypes, Op>['protocol']) => System<MultiPaxosTypes, Op>,

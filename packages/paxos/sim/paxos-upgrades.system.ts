@@ -1,4 +1,4 @@
-/** Three nodes that are started as this release and as the next one, in any order. `npm run sim -- paxos-upgrades` */
+/** Three nodes that upgrade to a mock next release and roll back in any order. `npm run sim -- paxos-upgrades` */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
 import type { PaxosInstance } from '../src/index.js';
@@ -16,7 +16,7 @@ const NEWER = rowOf(newer);
 const SPOKEN = 'a message of version 2 is delivered';
 const BACK = 'a node goes back to the older release';
 
-/** The nodes that have last run the newer release. */
+/** The state is the list of nodes that last ran the newer release. */
 const versions: Monitor<RowWords, readonly string[]> = {
   name: 'versions',
   init: [],

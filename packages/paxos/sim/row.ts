@@ -1,7 +1,7 @@
 /**
- * Many instances between the same nodes, one after the other: a single decision is over before faults have met it, and a row
- * of them is under way at every fault. All instances of a node share its disk, its clock and its crashes; apart from that
- * each is the plain core.
+ * Runs a sequence of instances on the same nodes. A single decision finishes before most faults occur, whereas a
+ * sequence always has an instance in progress. A node's instances share its disk, clock and crashes, but are otherwise
+ * unmodified cores.
  */
 import { ByteReader, ByteWriter, readBytes, readVarint, writeBytes, writeVarint } from '@dsys/codec';
 import type { Answer, CoreOf, Input, Output, Protocol, Recovered, Rename } from '@dsys/core';
@@ -9,7 +9,7 @@ import type { StoredRecord } from '@dsys/wal';
 import type { PaxosEvent, PaxosMessage, PaxosOptions, PaxosRecord, PaxosTypes } from '../src/index.js';
 import { stateOf } from './instance.js';
 
-/** Something of one instance. */
+/** A value tagged with its instance. */
 interface Of<T> {
   readonly instance: number;
   readonly it: T;
@@ -27,16 +27,15 @@ export type RowWords = {
 type Begin = (instance: number, now: number) => Recovered<PaxosTypes>;
 
 /**
- * A node with its instances, each begun when somebody first speaks of it. Most of them are settled: their decision is on the
- * disk, so nothing changes them any more, and forks share them. Looking at those alone that go on makes seeds three times as
- * quick.
+ * A node whose instances are created on first use. Most are settled: their decision is durable, so they are immutable
+ * and shared between forks. Stepping only the active instances makes simulation three times as fast.
  */
 export class Row implements CoreOf<RowWords> {
-  /** The instances that go on. */
+  /** The active instances. */
   readonly cores: Map<number, CoreOf<PaxosTypes>>;
-  /** The others. Null for one that nobody has asked about since the node's start. */
+  /** The settled instances. `null` if an instance has not been accessed since the node started. */
   settled: ReadonlyMap<number, CoreOf<PaxosTypes> | null>;
-  /** The instances that the last step was about. */
+  /** The instances that the last step affected. */
   touched: readonly number[] = [];
   private readonly begin: Begin;
   private writes: readonly (Of<number> & { readonly id: number })[] = [];
@@ -98,7 +97,7 @@ export class Row implements CoreOf<RowWords> {
     this.cores.delete(instance);
   }
 
-  /** The core of an instance, begun if it is not there. */
+  /** Returns an instance's core, creating it if necessary. */
   find(instance: number, now: number, out: Output<RowWords>[]): CoreOf<PaxosTypes> {
     const known = this.cores.get(instance) ?? this.settled.get(instance);
     if (known) return known;
@@ -108,7 +107,7 @@ export class Row implements CoreOf<RowWords> {
     return core;
   }
 
-  /** Hands on the outputs of an instance. Compactions are left out: they would free what others have written. */
+  /** Forwards an instance's outputs. Compaction is disabled, because it would free the records of other instances. */
   private say(instance: number, outputs: readonly Output<PaxosTypes>[], out: Output<RowWords>[]): void {
     for (const output of outputs) {
       if (output.type === 'send') out.push({ ...output, message: { instance, it: output.message } });
@@ -146,16 +145,16 @@ export class Row implements CoreOf<RowWords> {
   }
 }
 
-/** Its decision is on the disk, and nothing is under way. */
+/** Whether the decision is durable and nothing is pending. */
 function isSettled(core: CoreOf<PaxosTypes>): boolean {
   const { saved, durable, inFlight } = stateOf(core);
   return saved.chosen !== null && saved === durable && inFlight.length === 0;
 }
 
-/** The kind of the record that has a decision. */
+/** The record kind of a decision. */
 const CHOSEN = 4;
 
-/** The records of all instances on a disk, without the numbers of these. */
+/** Returns the records of all instances without their instance numbers. */
 export const recordsIn = (records: readonly StoredRecord[]): StoredRecord[] =>
   records.map(({ position, bytes }) => ({ position, bytes: readOnce(bytes).it }));
 
@@ -173,7 +172,7 @@ export function rowOf(inner: Protocol<PaxosTypes>): Protocol<RowWords> {
         own.push({ position, bytes: it });
         byInstance.set(instance, own);
       }
-      // Instances draw numbers of their own.
+      // Each instance gets a separate random seed.
       const begin = (instance: number, at: number) =>
         inner.recover(
           { ...options, seed: 1_000 * instance + (options.seed ?? 0) },
@@ -204,7 +203,7 @@ export function writeOf(instance: number, bytes: Uint8Array): Uint8Array {
   return writer.finish();
 }
 
-/** Records are read again at every start. */
+/** Decoding cache, because records are read at every start. */
 const READ = /* @__PURE__ */ new WeakMap<Uint8Array, Of<Uint8Array>>();
 
 function readOnce(bytes: Uint8Array): Of<Uint8Array> {

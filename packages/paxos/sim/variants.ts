@@ -1,9 +1,9 @@
-/** The protocol with one fault each, which explorers and seeds must find. */
+/** Protocol variants with one injected bug each, which model checking and simulation must detect. */
 import type { Protocol } from '@dsys/core';
 import { intercept } from '@dsys/core/testing';
 import { type PaxosInstance, type PaxosTypes, paxos } from '../src/index.js';
 
-/** Broken: an acceptor that comes back has forgotten what it promised, and knows its votes alone. */
+/** Injected bug: a restarted acceptor recovers its votes but not its promises. */
 export function forgetful(of: PaxosInstance): Protocol<PaxosTypes> {
   const protocol = paxos(of);
   return {
@@ -20,7 +20,7 @@ export function forgetful(of: PaxosInstance): Protocol<PaxosTypes> {
   };
 }
 
-/** Broken: a node takes every write for durable at once. */
+/** Injected bug: a node treats every write as durable immediately. */
 export const hasty = (of: PaxosInstance): Protocol<PaxosTypes> =>
   intercept(paxos(of), {
     step(core, input, now) {
@@ -32,7 +32,7 @@ export const hasty = (of: PaxosInstance): Protocol<PaxosTypes> =>
     },
   });
 
-/** Broken: a proposer that has a quorum's promises proposes its own value, whatever they report. */
+/** Injected bug: a proposer ignores the reported votes and proposes its own value. */
 export function selfish(of: PaxosInstance): Protocol<PaxosTypes> {
   const protocol = paxos(of);
   return {

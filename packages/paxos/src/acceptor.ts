@@ -1,8 +1,8 @@
 /**
- * The acceptor: the memory of Paxos (Paxos Made Simple §2.2). It promises to take part in no lower ballot than the highest
- * that it was asked about, and votes at most once in a ballot.
+ * The acceptor (Paxos Made Simple §2.2). It rejects ballots below the highest one it has promised, and votes at most
+ * once per ballot.
  *
- * Promises and votes are only noted here. They are said in `answer`, which looks at nothing but the disk.
+ * The handlers only update memory. `answer` sends promises and votes, and reads only the durable state.
  */
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots, isFast, isRecovery } from './ballot.js';
@@ -19,12 +19,13 @@ export function onPrepare(s: PaxosState, from: NodeId, ballot: Ballot, out: Outp
 export function onAccept(s: PaxosState, from: NodeId, vote: Vote, out: Outputs): void {
   if (!mayVote(s) || isDecided(s, from, out) || isRefused(s, from, vote.ballot, out)) return;
   const latest = s.saved.vote;
-  // In the fast round two values can ask for the vote of one ballot. The first one has it, also after a restart (P9).
+  // In the fast round, different values can arrive for the same ballot. The first one keeps the vote, even across a
+  // restart.
   if (latest !== null && compareBallots(vote.ballot, latest.ballot) === 0) answerAgain(s, out);
   else s.saved = { ...s.saved, promised: vote.ballot, vote };
 }
 
-/** Says what the disk holds: a vote in the highest ballot that was joined, or else the promise of that ballot. */
+/** Sends the durable state: the vote in the highest promised ballot if there is one, otherwise the promise. */
 export function answer({ id, instance, durable }: PaxosState, out: Outputs): void {
   const { promised, vote } = durable;
   if (promised === null) return;
@@ -33,7 +34,8 @@ export function answer({ id, instance, durable }: PaxosState, out: Outputs): voi
     return;
   }
   const { ballot, value } = vote;
-  // The coordinator asks for votes in its ballot after its own is durable: after a restart it can't ask for another value.
+  // The coordinator sends `accept` only after its own vote is durable, so it cannot propose another value after a
+  // restart.
   if (isRecovery(ballot) && ballot.id === id) {
     const others = instance.acceptors.filter((acceptor) => acceptor !== id);
     out.push({ type: 'send', to: others, message: { type: 'accept', ballot, value } });
@@ -42,16 +44,16 @@ export function answer({ id, instance, durable }: PaxosState, out: Outputs): voi
   out.push({ type: 'send', to, message: { type: 'accepted', ballot, value } });
 }
 
-/** The answer got lost, or will come from the disk. */
+/** Handles a duplicate request. Resends the response unless a pending write will trigger it. */
 function answerAgain(s: PaxosState, out: Outputs): void {
   if (s.inFlight.length === 0 && s.saved === s.durable) answer(s, out);
 }
 
-/** In the fast round no proposer collects the votes, so that everybody learns two message delays after a proposal. */
+/** Fast-round votes go directly to all learners, so that they learn the value two message delays after the proposal. */
 const listenersToVotes = ({ audience, coordinator }: PaxosState['instance']): readonly NodeId[] =>
   audience.includes(coordinator) ? audience : [...audience, coordinator];
 
-/** Once the decision is known, no ballot is needed: whoever asks is told. */
+/** Responds with the decision if it is known. */
 function isDecided(s: PaxosState, from: NodeId, out: Outputs): boolean {
   const value = s.saved.chosen;
   if (value === null) return false;
@@ -59,7 +61,10 @@ function isDecided(s: PaxosState, from: NodeId, out: Outputs): boolean {
   return true;
 }
 
-/** A refusal names the ballot that the proposer has to pass. It claims nothing that a crash could undo, so it leaves at once. */
+/**
+ * Rejects a stale ballot and reports the ballot to exceed. A rejection does not affect safety, so it does not wait for
+ * the disk.
+ */
 function isRefused(s: PaxosState, from: NodeId, ballot: Ballot, out: Outputs): boolean {
   const { promised } = s.saved;
   if (promised === null || compareBallots(ballot, promised) >= 0) return false;

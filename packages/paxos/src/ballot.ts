@@ -1,32 +1,37 @@
 /**
- * Ballots: numbers that two proposers never share (Paxos Made Simple §2.2).
+ * Ballot numbers, which must be unique across proposers (Paxos Made Simple §2.2).
  *
  *     (round, incarnation, boot, id)      compared from left to right
  *
- * A proposer that was refused takes a higher `round`. The other three make its ballots its own: `boot` counts the starts
- * of its disk, so a proposer that restarts needs no record of the ballots that it has used, and `incarnation` tells a
- * replaced disk, which counts from 1 again, from the old one. An integer such as `round · n + place` would repeat as soon
- * as members change.
+ * A rejected proposer picks a higher `round`. The other fields make the ballot unique. `boot` counts starts on the same
+ * storage, so a proposer does not have to persist the ballots it has used. `incarnation` distinguishes replacement
+ * storage, whose `boot` restarts at 1. A single integer such as `round · n + index` would repeat after a membership
+ * change.
  *
- * Two ballots belong to no start of a proposer, and lie below all that do:
+ * Two special ballots have no boot number and sort below all others:
  *
- *     (0, 0, 0, '')      the fast round, in which each acceptor votes for the first value that reaches it
- *     (1, 0, 0, id)      the coordinator's, which settles a collision in the fast round
+ *     (0, 0, 0, '')      the fast round, in which each acceptor votes for the first value it receives
+ *     (1, 0, 0, id)      the coordinator's recovery from a collision in the fast round
  */
 import { wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 
-/** A proposer's number for one attempt. Plain data, compared with `compareBallots`. */
+/** A ballot number, which identifies one attempt by one proposer. Compare ballots with {@link compareBallots}. */
 export interface Ballot {
+  /** The most significant part. A proposer raises it to exceed competing ballots. */
   readonly round: number;
-  /** Which disk of the proposer it is: a person raises it when the disk was replaced. */
+  /** Generation number of the proposer's storage, which the operator increases after replacing the disk. */
   readonly incarnation: number;
-  /** Counts the starts of that disk, from 1. */
+  /** Number of starts on that storage, from 1. */
   readonly boot: number;
+  /** The proposer's ID. */
   readonly id: NodeId;
 }
 
-/** Below 0 when `a` is lower than `b`, 0 when they are one ballot. Ids compare by UTF-16 units, in every runtime alike. */
+/**
+ * Returns a negative number if `a` is lower than `b`, 0 if they are equal, and a positive number otherwise. IDs are
+ * compared by UTF-16 code units, so the order is the same in every runtime.
+ */
 export function compareBallots(a: Ballot, b: Ballot): number {
   if (typeof a?.round !== 'number') throw wrongType('a', 'a ballot', a);
   if (typeof b?.round !== 'number') throw wrongType('b', 'a ballot', b);
@@ -37,12 +42,12 @@ export function compareBallots(a: Ballot, b: Ballot): number {
   return a.id < b.id ? -1 : 1;
 }
 
-/** The only fast round. Nothing can have been chosen before it, so nobody has to prepare it. */
+/** The only fast round. Nothing can have been chosen before it, so it needs no phase 1. */
 export const FAST_BALLOT: Ballot = { round: 0, incarnation: 0, boot: 0, id: '' };
 
 export const isFast = ({ round }: Ballot): boolean => round === 0;
 
-/** The ballot directly above the fast round: no acceptor can have voted between the two. */
+/** The ballot immediately after the fast round. No acceptor can have voted between the two. */
 export const recoveryBallot = (coordinator: NodeId): Ballot => ({ round: 1, incarnation: 0, boot: 0, id: coordinator });
 
 export const isRecovery = ({ round, boot }: Ballot): boolean => round === 1 && boot === 0;

@@ -1,47 +1,56 @@
 /**
- * The value that a coordinator may propose, once a quorum has promised: the step on which all safety of Paxos rests.
+ * The value selection rule that a proposer applies after phase 1. The safety of Paxos depends on it.
  *
- * Each promise reports the acceptor's latest vote. Only votes of the highest ballot reported matter; call it k.
+ * Each promise reports the acceptor's latest vote. Only the votes in the highest reported ballot, k, matter.
  *
- *     no vote at all                nothing can have been chosen: any value is free
- *     k was classic                 its votes are all for one value: that one (Paxos Made Simple §2.2, P2c)
- *     k was fast, votes differ      the value that may have been chosen in k, if there is one (Fast Paxos §2.2, O4)
+ *     no votes                      nothing can have been chosen: propose any value
+ *     k was classic                 all its votes have the same value: propose it (Paxos Made Simple §2.2, P2c)
+ *     k was fast, votes differ      propose the value that may have been chosen in k, if any (Fast Paxos §2.2, O4)
  *
- * **O4**: v may have been chosen in k if some fast quorum R exists whose members, as far as they are in the quorum Q that
- * has promised, all voted v. The acceptors outside Q may have voted v too, and nobody can know. With 4 acceptors and fast
+ * **O4**: let Q be the quorum that promised. A value v may have been chosen in k if there is a fast quorum R such that
+ * every member of both R and Q voted for v. The votes of acceptors outside Q are unknown. With 4 acceptors and fast
  * quorums of 3:
  *
- *     n1 x   n2 x   n3 y   n4 ?        x: {n1, n2, n4} may have chosen it. y: {n3, n4} is too few. So x.
- *     n1 x   n2 y   n3 z   n4 ?        No value can reach three votes: any value is free.
+ *     n1 x   n2 x   n3 y   n4 ?        {n1, n2, n4} may have chosen x; {n3, n4} is too small for y. Propose x.
+ *     n1 x   n2 y   n3 z   n4 ?        No value can have three votes. Propose any value.
  *
- * The rule is stated with sets. Counting ("a value with 2 votes") goes wrong as soon as more than a smallest quorum answers.
+ * The rule uses sets because a fixed vote count ("a value with 2 votes") is wrong when more than a minimal quorum
+ * responds.
  */
 import { assert, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from './ballot.js';
 import { hasQuorum, type QuorumSystem } from './quorums.js';
 
-/** An acceptor's latest vote, as its promise reports it. */
+/** An acceptor's vote: the value that it accepted in a ballot. */
 export interface Vote {
   readonly ballot: Ballot;
   readonly value: Uint8Array;
 }
 
-/** The result of phase 1. `choice.value ?? own` may always be proposed. */
+/** The result of phase 1. It is always safe to propose `choice.value ?? ownValue`. */
 export interface Choice {
-  /** Nothing can have been chosen in an earlier ballot: any value may be proposed. */
+  /** Whether any value may be proposed, because nothing can have been chosen in an earlier ballot. */
   readonly isFree: boolean;
   /**
-   * The value to propose. While `isFree`, one with the most votes in a fast round that nobody won, so that no client's
-   * value is dropped without need; null if there is no vote.
+   * The value to propose, or `null` if there are no votes. If `isFree` is true after a collision, this is a value with
+   * the most votes, so that client values are not dropped unnecessarily.
    */
   readonly value: Uint8Array | null;
 }
 
 /**
- * Which value may be proposed after these promises, each with the acceptor's latest vote or null. They must come from a
- * quorum of phase 1; more are welcome. `fast` has the quorums of fast rounds. Without it there are none, and votes of one
- * ballot for two values are a fault of the protocol.
+ * Selects the value to propose in phase 2 (rule P2c of Paxos, and rule O4 of Fast Paxos).
+ *
+ * @param promises - Each acceptor's latest vote, or `null`. Must include at least a phase 1 quorum.
+ * @param fast - The fast quorums. If omitted, two different values in one ballot fail an assertion.
+ * @example
+ * ```ts
+ * import { choose, type Vote } from '@dsys/paxos';
+ *
+ * const vote = { ballot: { round: 1, incarnation: 1, boot: 1, id: 'n1' }, value: Uint8Array.of(7) };
+ * const { value } = choose(new Map<string, Vote | null>([['n1', vote], ['n2', null]])); // vote.value
+ * ```
  */
 export function choose(promises: ReadonlyMap<NodeId, Vote | null>, fast: QuorumSystem | null = null): Choice {
   if (typeof promises?.get !== 'function') throw wrongType('promises', 'a Map of acceptors and votes', promises);
@@ -53,10 +62,7 @@ export function choose(promises: ReadonlyMap<NodeId, Vote | null>, fast: QuorumS
   return { isFree: possible.length === 0, value: possible[0] ?? mostVoted(values) };
 }
 
-/**
- * The values that satisfy O4 in the highest ballot reported: those for which some fast quorum voted, as far as its members
- * have promised. At most one, if the sizes are right.
- */
+/** Returns the values that satisfy O4 in the highest reported ballot. With valid quorum sizes, there is at most one. */
 export function possiblyChosen(promises: ReadonlyMap<NodeId, Vote | null>, fast: QuorumSystem): Uint8Array[] {
   return latestVotes(promises)
     .filter(({ voters }) => hasQuorum(fast, (acceptor) => voters.has(acceptor) || !promises.has(acceptor)))

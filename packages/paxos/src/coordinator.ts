@@ -1,11 +1,11 @@
 /**
- * The coordinator settles a collision, a fast round in which acceptors have voted for different values: the *coordinated
- * recovery* of Fast Paxos.
+ * Coordinated recovery (Fast Paxos): resolves a collision, in which acceptors voted for different values in the fast
+ * round.
  *
- * Its ballot is the one directly above the fast round, so a vote of the fast round says as much as a promise: the acceptor
- * can't have voted between the two. That saves `prepare` and `promise`. In return the ballot belongs to no start of the
- * coordinator, and must never carry two values. So the coordinator votes first, and only once its own vote is durable does it
- * ask the others (`answer` in acceptor.ts). An acceptor that has forgotten something coordinates nothing.
+ * The coordinator's ballot immediately follows the fast round, so no acceptor can have voted in between and a
+ * fast-round vote serves as a promise. This skips phase 1. However, the ballot does not include the coordinator's boot
+ * number, and must still never carry two values. The coordinator therefore votes first and sends `accept` only after
+ * its own vote is durable (`answer` in acceptor.ts). An acceptor that has lost state never coordinates.
  */
 import { isFast, recoveryBallot } from './ballot.js';
 import { choose } from './choose.js';

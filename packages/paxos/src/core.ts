@@ -1,14 +1,14 @@
 /**
- * A node of one Paxos instance. Its parts are in files of their own:
+ * The state machine of a single-decree Paxos node. Each role has its own file:
  *
- *     proposer.ts      gets a value chosen
+ *     proposer.ts      runs ballots
  *     acceptor.ts      promises and votes
- *     learner.ts       finds out what was chosen
- *     coordinator.ts   settles a collision in the fast round
- *     durability.ts    what is on disk, and on its way there
+ *     learner.ts       learns the chosen value
+ *     coordinator.ts   recovers from a collision in the fast round
+ *     durability.ts    tracks durable and in-flight writes
  *
- * Which parts a node plays says the instance. The parts of one node talk as those of different nodes do, with the same
- * messages; only that these need no network.
+ * The instance determines a node's roles. Roles on the same node exchange the same messages as remote ones, but within
+ * one step.
  */
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
@@ -24,7 +24,10 @@ import type { Outputs, PaxosState } from './state.js';
 import type { PaxosTypes } from './types.js';
 import { hearVersion, speakInVersion } from './version.js';
 
-/** See the top of `core.ts`. Made by the protocol's `recover`. */
+/**
+ * The deterministic state machine of a single-decree Paxos node. It does no I/O. Created by `recover` on the protocol
+ * that {@link paxos} returns.
+ */
 export class PaxosCore implements CoreOf<PaxosTypes> {
   private readonly s: PaxosState;
 
@@ -50,7 +53,7 @@ export class PaxosCore implements CoreOf<PaxosTypes> {
   }
 
   /**
-   * All of it, to be looked at: by monitors, and by whoever draws it.
+   * The complete state, for monitors and visualizations. Read-only.
    *
    * @internal
    */
@@ -83,7 +86,7 @@ function take(s: PaxosState, input: Input<PaxosTypes>, now: number, out: Outputs
       return;
     case 'refused':
       return onWriteRefused(s, input.id, now);
-    default: // There is no state machine, and there are no snapshots.
+    default: // This protocol has no state machine or snapshots.
       return;
   }
 }
@@ -119,10 +122,10 @@ function onTimeout(s: PaxosState, now: number, out: Outputs): void {
   askForDecision(s, now, out);
 }
 
-/** Takes out what this node has said to itself, and lets it hear that in the same step. */
+/** Delivers messages addressed to this node within the same step, and returns the remaining outputs. */
 function hearOneself(s: PaxosState, said: Outputs): Outputs {
   const outside: Outputs = [];
-  // Hearing a message may make the node say more: `said` grows meanwhile.
+  // Handling a message can append to `said` during the iteration.
   for (const output of said) {
     if (output.type !== 'send') {
       outside.push(output);

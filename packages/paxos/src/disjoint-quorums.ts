@@ -1,22 +1,27 @@
 /**
- * Do two quorum systems always meet? Paxos is safe only if each quorum of phase 1 has an acceptor in common with each
- * quorum of phase 2: that acceptor tells the new proposer what an older one may have chosen.
+ * Quorum intersection checks. Paxos is safe only if every phase 1 quorum shares an acceptor with every phase 2 quorum,
+ * because that acceptor reports to a new proposer what an earlier ballot may have chosen.
  *
- * Sets that contain a quorum are quorums. So two quorums miss each other exactly if the members can be dealt out to two
- * sides, with a quorum of phase 1 on the one and a quorum of phase 2 on the other.
+ * A superset of a quorum is a quorum. Disjoint quorums therefore exist exactly if the members can be partitioned into
+ * two sides, one containing a phase 1 quorum and the other a phase 2 quorum.
  */
 import type { NodeId } from '@dsys/transport';
 import { checkQuorumSystem } from './quorum-checks.js';
 import { type Grid, hasQuorum, type Listed, membersOf, type QuorumSystem } from './quorums.js';
 import { dealtByWeight, isWeighed } from './weighted-intersection.js';
 
-/** A quorum of each phase, without a member in common. */
+/** A phase 1 quorum and a phase 2 quorum that share no member. */
 export interface DisjointQuorums {
+  /** The phase 1 quorum. */
   readonly phase1: readonly NodeId[];
+  /** The phase 2 quorum. */
   readonly phase2: readonly NodeId[];
 }
 
-/** Two systems that can't serve one instance of Paxos together: `phase1` and `phase2` could choose two values. */
+/**
+ * The quorum systems of the two phases do not intersect, so Paxos could choose two values. `phase1` and `phase2` are a
+ * counterexample.
+ */
 export class NonIntersectingQuorums extends RangeError implements DisjointQuorums {
   override readonly name: string = 'QuorumsMissEachOther';
   readonly code = 'quorums-miss-each-other';
@@ -25,7 +30,7 @@ export class NonIntersectingQuorums extends RangeError implements DisjointQuorum
 
   constructor({ phase1, phase2 }: DisjointQuorums) {
     super(
-      `every quorum of phase 1 must meet every quorum of phase 2: ${named(phase1)} and ${named(phase2)} have no member in common`,
+      `every phase 1 quorum must intersect every phase 2 quorum: ${named(phase1)} and ${named(phase2)} have no member in common`,
     );
     this.phase1 = phase1;
     this.phase2 = phase2;
@@ -33,19 +38,40 @@ export class NonIntersectingQuorums extends RangeError implements DisjointQuorum
 }
 
 /**
- * Throws `NonIntersectingQuorums`, which names a quorum of each, unless the two systems can serve the two phases of Paxos;
- * `bad-option` for what is no quorum system. Takes milliseconds for 100 members, and about a second at the limit of 1,000.
+ * Checks that two quorum systems are safe for the two phases of Paxos. Takes milliseconds for 100 members, and about a
+ * second at the limit of 1,000.
+ *
+ * @param phase2 - Defaults to `phase1`.
+ * @throws {@link NonIntersectingQuorums} with a counterexample if the systems do not intersect.
+ * @throws `RangeError` or `TypeError` with code `bad-option` if an argument is not a valid quorum system.
+ * @example
+ * ```ts
+ * import { checkQuorums } from '@dsys/paxos';
+ *
+ * const members = ['a', 'b', 'c', 'd', 'e'];
+ * checkQuorums({ kind: 'counted', members, needed: 4 }, { kind: 'counted', members, needed: 2 });
+ * ```
  */
 export function checkQuorums(phase1: QuorumSystem, phase2: QuorumSystem = phase1): void {
   const missed = disjointQuorums(phase1, phase2);
   if (missed !== null) throw new NonIntersectingQuorums(missed);
 }
 
-/** Does every quorum of the one system have a member in common with every quorum of the other? */
+/**
+ * Returns whether every quorum of `phase1` shares a member with every quorum of `phase2`.
+ *
+ * @example
+ * ```ts
+ * import { intersects } from '@dsys/paxos';
+ *
+ * const rows = [['a', 'b'], ['c', 'd']];
+ * intersects({ kind: 'grid', rows, quorum: 'row' }, { kind: 'grid', rows, quorum: 'column' }); // true
+ * ```
+ */
 export const intersects = (phase1: QuorumSystem, phase2: QuorumSystem): boolean =>
   disjointQuorums(phase1, phase2) === null;
 
-/** Two quorums that miss each other, neither with a member too many; null if the systems intersect. */
+/** Returns two minimal quorums that share no member, or `null` if the systems intersect. */
 export function disjointQuorums(phase1: QuorumSystem, phase2: QuorumSystem): DisjointQuorums | null {
   checkQuorumSystem(phase1, 'phase1');
   checkQuorumSystem(phase2, 'phase2');
@@ -56,9 +82,9 @@ export function disjointQuorums(phase1: QuorumSystem, phase2: QuorumSystem): Dis
   return { phase1: smallestWithin(phase1, side), phase2: smallestWithin(phase2, rest) };
 }
 
-/** Members with a quorum of `phase1`, while all others together still have one of `phase2`. */
+/** Finds a set that contains a `phase1` quorum and whose complement contains a `phase2` quorum. */
 function sideWithout(phase1: QuorumSystem, phase2: QuorumSystem): readonly NodeId[] | null {
-  // A grid or a list has few quorums that matter: each of them is held against the other system.
+  // A grid or a list has few minimal quorums, so test each one against the other system.
   if (!isWeighed(phase1)) return quorumsOf(phase1).find((quorum) => hasQuorumWithout(phase2, quorum)) ?? null;
   if (isWeighed(phase2)) return dealtByWeight(phase1, phase2);
   const other = quorumsOf(phase2).find((quorum) => hasQuorumWithout(phase1, quorum));
@@ -70,7 +96,7 @@ function hasQuorumWithout(system: QuorumSystem, quorum: readonly NodeId[]): bool
   return hasQuorum(system, (member) => !taken.has(member));
 }
 
-/** Drops each member that the quorum doesn't need. */
+/** Reduces a quorum to a minimal one. */
 function smallestWithin(system: QuorumSystem, members: readonly NodeId[]): NodeId[] {
   const kept = new Set(members);
   for (const member of members) {
@@ -80,7 +106,7 @@ function smallestWithin(system: QuorumSystem, members: readonly NodeId[]): NodeI
   return [...kept];
 }
 
-/** Quorums such that each quorum of the system contains one of them. */
+/** Enumerates quorums such that every quorum of the system contains one of them. */
 function quorumsOf(system: Grid | Listed): readonly (readonly NodeId[])[] {
   if (system.kind === 'listed') return system.quorums;
   const { rows, quorum } = system;
@@ -90,7 +116,7 @@ function quorumsOf(system: Grid | Listed): readonly (readonly NodeId[])[] {
   return rows.flatMap((row) => columns.map((column) => [...row, ...column]));
 }
 
-/** Ten names are enough to find the fault. */
+/** Formats at most ten members for an error message. */
 function named(members: readonly NodeId[]): string {
   const more = members.length > 10 ? `, and ${members.length - 10} more` : '';
   return `{${members.slice(0, 10).join(', ')}${more}}`;

@@ -1,4 +1,4 @@
-/** The state of a node as its disk has it, for people who look at the disk while the node doesn't run. */
+/** Offline inspection of a single-decree node's storage. */
 import { wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
@@ -7,25 +7,37 @@ import type { Vote } from './choose.js';
 import { SPELLING } from './codec/versioned-codec.js';
 import { replay } from './replay.js';
 
-/** A node as it would come back. */
+/** The state that a single-decree node would recover from its storage. */
 export interface DiskState {
-  /** The node that has begun on this disk, `cluster` being the name of the instance; null where none has. */
+  /** The node that owns this storage, or `null` if it is uninitialized. `cluster` is the instance name. */
   readonly identity: Identity | null;
-  /** The value that was chosen, if this node has learned it. With it, or after damage, the two below are null. */
+  /** The chosen value, or `null` if this node has not learned it. */
   readonly decision: Uint8Array | null;
-  /** The highest ballot in which the acceptor takes part. */
+  /** The highest promised ballot. `null` once the decision is known or state has been lost. */
   readonly promised: Ballot | null;
-  /** The acceptor's latest vote. */
+  /** The acceptor's latest vote. `null` once the decision is known or state has been lost. */
   readonly vote: Vote | null;
-  /** Records were lost once, so the acceptor never votes again. */
+  /** Whether records were ever lost. If so, the acceptor never votes again. */
   readonly hasLostState: boolean;
   /** @deprecated Use `hasLostState`. */
   readonly hasForgotten: boolean;
 }
 
 /**
- * Reads the records of `Storage.load`, up to the damage if there is any. Throws `NewerDisk`, and `OtherLog` for records that no
- * Paxos node has written.
+ * Summarizes the storage of a stopped `PaxosNode`.
+ *
+ * @param records - The records from `Storage.load`, which end at the first corruption.
+ * @throws {@link NewerDisk} if a newer release wrote the records.
+ * @throws `WrongProtocolLog` if another protocol wrote them.
+ * @example
+ * ```ts
+ * import { readDisk } from '@dsys/paxos';
+ * import type { StoredRecord } from '@dsys/wal';
+ *
+ * declare const records: StoredRecord[];
+ *
+ * const { decision, promised } = readDisk(records);
+ * ```
  */
 export function readDisk(records: readonly StoredRecord[]): DiskState {
   if (typeof records !== 'object' || typeof records?.[Symbol.iterator] !== 'function')

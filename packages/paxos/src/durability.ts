@@ -1,17 +1,17 @@
-/** Keeps track of what is on disk, and on its way there. Messages leave elsewhere: see `answer` in acceptor.ts. */
+/** Tracks durable and in-flight writes. `answer` in acceptor.ts sends the messages that depend on them. */
 import type { Position } from '@dsys/wal';
 import { compareBallots } from './ballot.js';
 import { identityOf } from './instance.js';
 import type { PaxosRecord } from './record.js';
 import type { Outputs, PaxosState, Saved } from './state.js';
 
-/** An empty disk. */
+/** The state of empty storage. */
 export const NOTHING: Saved = { hasIdentity: false, hasForgotten: false, promised: null, vote: null, chosen: null };
 
-/** After so many rounds the node writes all that it has, and frees the records before. */
+/** The log is compacted once per this many rounds. */
 const ROUNDS_KEPT = 64;
 
-/** Asks for what the disk was not yet asked to hold. */
+/** Issues a write for all changes since the last one. */
 export function persistChanges(s: PaxosState, out: Outputs): void {
   const { saved } = s;
   const last = s.inFlight.at(-1)?.saved ?? s.durable;
@@ -19,12 +19,12 @@ export function persistChanges(s: PaxosState, out: Outputs): void {
   const compactTo = freeable(s, last);
   const writes = recordsBetween(s, compactTo === null ? last : NOTHING);
   s.inFlight = [...s.inFlight, { id: ++s.lastId, saved }];
-  // A promise finds room on a full disk; a value may be as large as what has filled it.
+  // Essential writes succeed on a nearly full disk. Values are not essential, because they can be large.
   const essential = writes.every(({ type }) => type !== 'vote' && type !== 'chosen');
   out.push({ type: 'persist', id: s.lastId, writes, essential, ...(compactTo !== null && { compactTo }) });
 }
 
-/** Up to where records are of no use any more once all is written anew; null when that is not worth it. */
+/** Returns the position to compact to after rewriting the state, or `null` if no compaction is due. */
 function freeable({ saved, resumeAt, position }: PaxosState, last: Saved): Position | null {
   if (!last.hasIdentity) return resumeAt;
   const periodOf = ({ promised }: Saved) => Math.floor((promised?.round ?? 0) / ROUNDS_KEPT);
@@ -47,7 +47,7 @@ function recordsBetween({ instance, id, settings, saved }: PaxosState, last: Sav
   return records;
 }
 
-/** All writes up to `id` are durable. Whether that is news. */
+/** Marks all writes up to `id` as durable. Returns whether the durable state changed. */
 export function onPersisted(s: PaxosState, id: number, position: Position): boolean {
   const done = s.inFlight.findLast((each) => each.id <= id);
   if (done === undefined) return false;
@@ -58,8 +58,9 @@ export function onPersisted(s: PaxosState, id: number, position: Position): bool
 }
 
 /**
- * The disk was full for this write and all behind it, and nobody has heard of them. Promises and votes are forgotten, as in a
- * crash: a vote that waited for room would keep back later promises, which need none. All else is tried again after a while.
+ * Handles a full disk, which rejected this write and all later ones. No message depends on them yet, so their promises
+ * and votes are rolled back as in a crash. Otherwise a vote waiting for space would block later promises, which still
+ * fit. Other records are retried later.
  */
 export function onWriteRefused(s: PaxosState, id: number, now: number): void {
   s.inFlight = s.inFlight.filter((each) => each.id < id);

@@ -1,7 +1,5 @@
 /**
- * How many acceptors a fast round needs. In a fast round acceptors vote for what clients send them, so votes can split,
- * and a coordinator that hears a classic quorum must see which value may have been chosen. It does if a classic quorum
- * and *two* fast ones always have an acceptor in common (Lamport, *Fast Paxos*, 2006, §2.2):
+ * Quorum sizes for Fast Paxos. In a fast round, votes can split between values, and a coordinator must determine from a classic quorum which value may have been chosen. This requires that any classic quorum and any *two* fast quorums share an acceptor (Lamport, *Fast Paxos*, 2006, §2.2):
  *
  *     classic + 2 · fast > 2n
  *
@@ -13,16 +11,27 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import { MAX_QUORUM_MEMBERS } from './quorum-checks.js';
 import { majorityOf } from './quorums.js';
 
-/** How many acceptors are a quorum, in each kind of round. */
+/** Quorum sizes for Fast Paxos. */
 export interface FastQuorumSizes {
+  /** Number of acceptors in a classic quorum: a majority. */
   readonly classic: number;
+  /** Number of acceptors in a fast quorum: ⌈3n/4⌉. */
   readonly fast: number;
 }
 
-/** The smallest fast quorum beside classic majorities, for 1 to 1,000 acceptors. */
+/**
+ * Returns the classic and fast quorum sizes for 1 to 1,000 acceptors.
+ *
+ * @example
+ * ```ts
+ * import { fastQuorumSizes } from '@dsys/paxos';
+ *
+ * fastQuorumSizes(5); // { classic: 3, fast: 4 }
+ * ```
+ */
 export function fastQuorumSizes(acceptorCount: number): FastQuorumSizes {
   if (typeof acceptorCount !== 'number') throw wrongType('acceptorCount', 'a number', acceptorCount);
   if (!Number.isInteger(acceptorCount) || acceptorCount < 1 || acceptorCount > MAX_QUORUM_MEMBERS)
-    throw outOfRange('acceptorCount', `an integer of 1 to ${MAX_QUORUM_MEMBERS}`, acceptorCount);
+    throw outOfRange('acceptorCount', `an integer from 1 to ${MAX_QUORUM_MEMBERS}`, acceptorCount);
   return { classic: majorityOf(acceptorCount), fast: Math.ceil((3 * acceptorCount) / 4) };
 }

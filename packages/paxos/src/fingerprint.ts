@@ -1,7 +1,7 @@
 /**
- * All of a node that can affect what it will do, as text. Times are relative to now, writes are numbered back from the last,
- * nodes come in the order of their new names. Left out are positions of records, which decide what a compaction frees and
- * not what it leaves, and the generator where no draw can matter.
+ * State fingerprint for model checking: everything that can affect the node's behavior. Times are relative to `now`,
+ * write IDs are relative to the last write, and nodes are sorted after renaming. Record positions are omitted because
+ * they affect only how much compaction frees. The random generator is omitted when it has no effect.
  */
 import type { Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -18,7 +18,7 @@ export function fingerprintState(s: PaxosState, now: number, rename: Rename = (i
     writeAgainAt === null ? '' : `@${writeAgainAt - now}`,
   ].join(' ');
   const head = `${rename(s.id)} ${fingerprintSaved(saved, rename)} | ${disk}`;
-  // With the decision known, nothing else is looked at.
+  // Once the decision is known, the remaining state has no effect.
   if (saved.chosen !== null) return head;
   const { min, max } = s.settings.retryMs;
   const { a, b, c, counter } = s.random;

@@ -1,5 +1,8 @@
 /**
- * Paxos for services that must agree once: a single decision over any quorums, with fast rounds.
+ * The Paxos family of consensus algorithms: single-decree Paxos, Fast Paxos, Multi-Paxos and CASPaxos.
+ *
+ * This entry point has the protocols without I/O, the quorum systems, and readers for storage and backups. To run a
+ * node, use `@dsys/paxos/driver`.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * An instance of Paxos decides one value. Its name, its acceptors and its quorums are fixed for good: nodes that differ in
- * them could choose two values, so each frame and each disk says to which instance it belongs.
+ * A Paxos instance decides one value. Its name, acceptors and quorums never change. Nodes that disagree on them could
+ * choose two values, so every frame and every disk identifies its instance.
  */
 import { ByteWriter, type OptionNames, outOfRange, requireOptions, writeString, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
@@ -11,19 +11,35 @@ import { fastQuorumSizes } from './fast-quorums.js';
 import { checkQuorumSystem } from './quorum-checks.js';
 import { membersOf, type QuorumSystem } from './quorums.js';
 
-/** Says who decides, and how many are enough. Plain data, the same on all nodes. */
+/** Configuration of one single-decree Paxos instance. Must be the same on all nodes. */
 export interface PaxosInstance {
-  /** Tells this decision from others between the same nodes. 1 to 64 bytes of UTF-8. */
+  /** Name that distinguishes this instance from others on the same nodes. 1 to 64 bytes of UTF-8. */
   readonly name: string;
-  /** The nodes that vote. */
+  /** IDs of the nodes that vote, 1 to 1,000. */
   readonly acceptors: readonly NodeId[];
-  /** The nodes that can be asked to propose. Default: the acceptors. */
+  /**
+   * IDs of the nodes that may propose.
+   *
+   * @defaultValue `acceptors`
+   */
   readonly proposers?: readonly NodeId[];
-  /** The nodes that are told the decision, beside the proposers. Default: the acceptors. */
+  /**
+   * IDs of the nodes that are notified of the decision, in addition to the proposers.
+   *
+   * @defaultValue `acceptors`
+   */
   readonly learners?: readonly NodeId[];
-  /** Acceptors that are enough to prepare a ballot, and to choose a value in it. Default: majorities. */
+  /**
+   * Quorum systems for phase 1 (prepare) and phase 2 (accept). They must intersect.
+   *
+   * @defaultValue majorities of `acceptors`
+   */
   readonly quorums?: { readonly phase1: QuorumSystem; readonly phase2: QuorumSystem };
-  /** Begin with a fast round, in which a value is chosen in two message delays. Needs the default quorums. Default false. */
+  /**
+   * Enables Fast Paxos, which chooses an uncontended value in two message delays. Cannot be combined with `quorums`.
+   *
+   * @defaultValue false
+   */
   readonly fast?: boolean;
 }
 
@@ -37,7 +53,7 @@ export const INSTANCE_NAMES: OptionNames<PaxosInstance> = {
 };
 
 /**
- * An instance with its defaults. All lists are in the order of the ids.
+ * A validated instance with defaults applied. All lists are sorted by ID.
  *
  * @internal
  */
@@ -45,21 +61,21 @@ export interface Instance {
   readonly name: string;
   readonly acceptors: readonly NodeId[];
   readonly proposers: readonly NodeId[];
-  /** All nodes that are told the decision. */
+  /** All nodes that are notified of the decision: proposers and learners. */
   readonly audience: readonly NodeId[];
   readonly phase1: QuorumSystem;
   readonly phase2: QuorumSystem;
-  /** The quorums of the fast round; null without one. */
+  /** The fast quorums, or `null` if Fast Paxos is disabled. */
   readonly fast: QuorumSystem | null;
-  /** The acceptor that settles a collision in the fast round. */
+  /** The acceptor that recovers from a collision in the fast round. */
   readonly coordinator: NodeId;
-  /** A checksum of all that acceptors must agree on beforehand, 32 bits. */
+  /** Configuration hash: a 32-bit checksum of the acceptors, the quorums and `fast`. */
   readonly mark: number;
 }
 
 /**
- * Fills in the defaults. Throws `RangeError` or `TypeError` naming the field, and `NonIntersectingQuorums`. `called` has other names
- * for two of the fields, where the caller's options have others.
+ * Validates an instance and applies defaults. Throws `RangeError`, `TypeError` or `NonIntersectingQuorums`. `called`
+ * overrides the option names used in error messages.
  */
 export function checkInstance(
   of: PaxosInstance,
@@ -73,13 +89,14 @@ export function checkInstance(
   if (proposers.length === 0) throw outOfRange('proposers', 'at least one node', 'none');
   const learners = nodesOf('learners', of.learners ?? acceptors);
   if (typeof fast !== 'boolean') throw wrongType('fast', 'true or false', fast);
-  if (fast && quorums !== undefined) throw outOfRange('fast', 'false where quorums are given', fast);
+  if (fast && quorums !== undefined) throw outOfRange('fast', 'false if quorums is set', fast);
   const majority: QuorumSystem = { kind: 'majority', members: acceptors };
   const { phase1, phase2 } = quorums === undefined ? { phase1: majority, phase2: majority } : requireOptions(quorums);
   for (const [phase, system] of Object.entries({ phase1, phase2 })) {
     checkQuorumSystem(system, `quorums.${phase}`);
     for (const member of membersOf(system))
-      if (!acceptors.includes(member)) throw outOfRange(`quorums.${phase}`, 'made of acceptors', member);
+      if (!acceptors.includes(member))
+        throw outOfRange(`quorums.${phase}`, 'a quorum system whose members are all acceptors', member);
   }
   checkQuorums(phase1, phase2);
   const needed = fastQuorumSizes(acceptors.length).fast;
@@ -96,7 +113,7 @@ export function checkInstance(
   };
 }
 
-/** The name on a node's disk. */
+/** Returns the identity stored on a node's disk. */
 export const identityOf = ({ name }: Instance, id: NodeId, incarnation: number): Identity => ({
   cluster: name,
   group: 0,
@@ -126,7 +143,7 @@ function nodesOf(option: string, nodes: readonly NodeId[]): NodeId[] {
 
 const sorted = (ids: Iterable<NodeId>): NodeId[] => [...ids].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
 
-/** The same system has the same text, in whatever order its members are listed. Rows of a grid stay in their order. */
+/** Returns a canonical form that does not depend on member order. Grid rows keep their order. */
 function inOrder(system: QuorumSystem): unknown {
   switch (system.kind) {
     case 'majority':
@@ -142,7 +159,7 @@ function inOrder(system: QuorumSystem): unknown {
   }
 }
 
-/** FNV-1a over UTF-16 units. It finds a slip of the people who configure nodes, not an attack. */
+/** FNV-1a over UTF-16 code units. It detects misconfiguration, not tampering. */
 function markOf(text: string): number {
   let mark = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) mark = Math.imul(mark ^ text.charCodeAt(i), 0x01000193);

@@ -1,6 +1,6 @@
 /**
- * The learner: a value is chosen once a quorum has voted for it in one ballot (Paxos Made Simple §2.3). A ballot's proposer
- * collects its votes and tells the others; votes of the fast round go to everybody.
+ * The learner. A value is chosen once a quorum has voted for it in one ballot (Paxos Made Simple §2.3). A ballot's
+ * proposer collects the votes and notifies the other nodes. Fast-round votes go directly to all learners.
  */
 import { assert } from '@dsys/codec';
 import type { Ref } from '@dsys/core';
@@ -26,7 +26,7 @@ export function onAccepted(s: PaxosState, from: NodeId, vote: Vote, out: Outputs
   out.push({ type: 'send', to: others, message: { type: 'chosen', value: vote.value } });
 }
 
-/** Takes a value that is chosen, and forgets all that only served to find it. */
+/** Records the chosen value and discards the ballot state. */
 export function learn(s: PaxosState, value: Uint8Array, out: Outputs): void {
   const { chosen } = s.saved;
   if (chosen !== null) {
@@ -35,14 +35,14 @@ export function learn(s: PaxosState, value: Uint8Array, out: Outputs): void {
   }
   s.saved = { ...s.saved, promised: null, vote: null, chosen: value };
   for (const ref of refsOf(s.waiting)) out.push({ type: 'answer', ref, answer: { outcome: 'chosen', value } });
-  out.push({ type: 'event', event: { type: 'chosen', value: value.slice() } }); // a listener may change what it is given
+  out.push({ type: 'event', event: { type: 'chosen', value: value.slice() } }); // Copy, because a listener may modify the array.
   s.waiting = null;
   s.own = null;
   s.attempt = null;
   s.votes = NO_VOTES;
 }
 
-/** A user waits for the decision. A node that was not interested before begins to ask. */
+/** Registers a request for the decision. A node that is not a learner starts querying its peers. */
 export function waitForDecision(s: PaxosState, ref: Ref, now: number, out: Outputs): void {
   const { chosen } = s.saved;
   if (chosen !== null) {
@@ -53,7 +53,7 @@ export function waitForDecision(s: PaxosState, ref: Ref, now: number, out: Outpu
   s.waiting = { ref, before: s.waiting };
 }
 
-/** Asks all nodes that may know, this one too. The decision comes back, or votes that may add up to it. */
+/** Queries all nodes, including this one. They respond with the decision or with their latest vote. */
 export function askForDecision(s: PaxosState, now: number, out: Outputs): void {
   s.learnAt = now + s.settings.learnIntervalMs;
   const { acceptors, audience } = s.instance;
@@ -67,7 +67,7 @@ export function onLearn({ saved, durable }: PaxosState, from: NodeId, out: Outpu
     out.push({ type: 'send', to: [from], message: { type: 'accepted', ...durable.vote } });
 }
 
-/** When this node next asks for the decision; null if it knows it, or doesn't want to. */
+/** Returns when this node next queries for the decision, or `null` if it knows the decision or does not need it. */
 export const learnDeadline = (s: PaxosState): number | null =>
   s.saved.chosen === null && (isListener(s) || s.waiting !== null) ? s.learnAt : null;
 

@@ -1,30 +1,30 @@
 /**
- * The words between nodes, in the order in which a decision needs them (Paxos Made Simple §2.2 and §2.3):
+ * Messages of single-decree Paxos, in protocol order (Paxos Made Simple §2.2 and §2.3):
  *
  *     proposer ── prepare ──► acceptors ── promise ──► proposer ── accept ──► acceptors ── accepted ──► proposer
  *              ── chosen ──► learners
  *
- * In the fast round a proposer begins with `accept`, and acceptors say `accepted` to all who want to know.
+ * In the fast round, a proposer starts with `accept`, and acceptors send `accepted` to all learners.
  */
 import type { Ballot } from './ballot.js';
 import type { Vote } from './choose.js';
 
 /** A message between two nodes of one instance. */
 export type PaxosMessage = {
-  /** The version of its bytes; left out where it is 1. See `version.ts`. */
+  /** Format version, omitted if it is 1. */
   readonly version?: number;
-  /** The highest version that the sender reads; left out where it is 1. */
+  /** The highest format version that the sender reads, omitted if it is 1. */
   readonly reads?: number;
 } & (
   | { readonly type: 'prepare'; readonly ballot: Ballot }
-  /** The acceptor takes no ballot below this one any more. `vote` is its latest, in whatever ballot. */
+  /** Phase 1b: the acceptor rejects lower ballots from now on. `vote` is its latest vote in any ballot. */
   | { readonly type: 'promise'; readonly ballot: Ballot; readonly vote: Vote | null }
   | { readonly type: 'accept'; readonly ballot: Ballot; readonly value: Uint8Array }
-  /** The acceptor has voted for this value. */
+  /** Phase 2b: the acceptor has voted for this value. */
   | { readonly type: 'accepted'; readonly ballot: Ballot; readonly value: Uint8Array }
-  /** The acceptor has promised a higher ballot than the one that it was asked about. */
+  /** The acceptor rejected `ballot` because it has promised a higher one. */
   | { readonly type: 'refused'; readonly ballot: Ballot; readonly promised: Ballot }
   | { readonly type: 'chosen'; readonly value: Uint8Array }
-  /** A node that came late asks for the decision. */
+  /** Requests the decision. */
   | { readonly type: 'learn' }
 );

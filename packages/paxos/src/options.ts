@@ -2,23 +2,40 @@ import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { MAX_VALUE_BYTES } from './codec/limits.js';
 import { integer, renamedInteger } from './option-checks.js';
 
-/** The settings of one node. Plain data. Times are ms, sizes bytes. */
+/** Per-node settings of single-decree Paxos. */
 export interface PaxosOptions {
   /**
-   * Counts the disks of this node, from 1. A node whose disk was lost starts with a higher one: a proposer's ballots would repeat
-   * otherwise. An acceptor votes no more then.
+   * Generation number of this node's storage. Increase it after losing the disk, or the node could reuse a ballot. An
+   * acceptor with an incarnation above 1 never votes.
+   *
+   * @defaultValue 1
    */
   readonly incarnation?: number;
-  /** For the generator in the state: another on each node. Default 0. */
+  /**
+   * Seed of this node's random delays. Use a different seed on each node.
+   *
+   * @defaultValue 0
+   */
   readonly seed?: number;
   /**
-   * A proposer without a decision begins its next ballot after `min`, and up to so much later, drawn anew: at most twice `min`
-   * after its first ballot, then four times, up to `max`. Default 100 and 5,000.
+   * Bounds of the randomized backoff between ballots, in milliseconds. Each delay is at least `min`. Its upper limit
+   * starts at twice `min` and doubles with every ballot, up to `max`.
+   *
+   * @defaultValue `{ min: 100, max: 5000 }`
    */
   readonly retryMs?: { readonly min: number; readonly max: number };
-  /** A node that doesn't know the decision asks the others for it each time. Default 1,000. */
+  /**
+   * Interval in milliseconds at which a node that does not know the decision queries its peers.
+   *
+   * @defaultValue 1000
+   */
   readonly learnIntervalMs?: number;
-  /** Most bytes of a value that is proposed here, up to 16 MiB. A `PaxosNode` takes what fits its frames and records. Default 1 MiB. */
+  /**
+   * Maximum size in bytes of a value proposed on this node, up to 16 MiB. `PaxosNode` lowers it to fit the transport's
+   * frames and the storage's records.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly valueBytes?: number;
   /** @deprecated Use `learnIntervalMs`. */
   readonly learnMs?: number;
@@ -46,7 +63,7 @@ export const PAXOS_SUGGESTIONS: Readonly<Record<string, string>> = {
  */
 export type Settings = Required<PaxosOptions>;
 
-/** A day: times that are added up stay far below 2^53. */
+/** One day, which keeps sums of times far below 2^53. */
 const MAX_MS = 86_400_000;
 
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */

@@ -1,10 +1,10 @@
 /**
- * The proposer: gets a value chosen, its own or an older one (Paxos Made Simple §2.2).
+ * The proposer runs ballots until a value is chosen (Paxos Made Simple §2.2).
  *
- *     prepare b ──► a quorum promises ──► `choose` finds the value ──► accept b ──► a quorum has voted: chosen
+ *     prepare b ──► a quorum promises ──► `choose` selects the value ──► accept b ──► a quorum votes: chosen
  *
- * A ballot that comes to nothing is followed by a higher one after a random time, which grows: two proposers that
- * always went on at once could refuse each other for ever.
+ * After a failed ballot, it retries with a higher one after a randomized exponential backoff. Without the backoff,
+ * dueling proposers could preempt each other forever.
  */
 import type { Command } from '@dsys/core';
 import { below } from '@dsys/core';
@@ -17,7 +17,7 @@ import { isProposer, type Outputs, type PaxosState, withEntry } from './state.js
 
 const NO_PROMISES: ReadonlyMap<NodeId, Vote | null> = new Map();
 
-/** Every command waits for the one decision. The first one is proposed, for as long as no older value has to be. */
+/** All commands wait for the same decision. The first is proposed, unless phase 1 finds an earlier value. */
 export function propose(s: PaxosState, commands: readonly Command[], now: number, out: Outputs): void {
   const { chosen } = s.saved;
   const { valueBytes } = s.settings;
@@ -34,8 +34,9 @@ export function propose(s: PaxosState, commands: readonly Command[], now: number
 }
 
 /**
- * Proposes again what others have voted for: its proposer may be gone. The value may be chosen, and its votes no longer add up,
- * since an acceptor tells its latest one alone. A new ballot brings them together (Paxos Made Simple §2.3).
+ * Proposes a value that acceptors have voted for, in case its proposer has failed. The value may be chosen even if no
+ * quorum is visible, because each acceptor reports only its latest vote. A new ballot settles this (Paxos Made Simple
+ * §2.3).
  */
 export function takeOver(s: PaxosState, now: number, out: Outputs): void {
   const [vote] = s.votes.values();
@@ -44,12 +45,14 @@ export function takeOver(s: PaxosState, now: number, out: Outputs): void {
   beginBallot(s, now, out);
 }
 
-/** Begins the next ballot: the fast round if there is one and nothing else was tried, else a higher one than any heard of. */
+/**
+ * Starts the fast round if it is enabled and no ballot has been seen. Otherwise starts a ballot above all known ones.
+ */
 export function beginBallot(s: PaxosState, now: number, out: Outputs): void {
   const { acceptors, fast } = s.instance;
   const highest = Math.max(s.round, s.saved.promised?.round ?? 0);
   if (highest >= MAX_ROUND) {
-    s.attempt = null; // No ballot is left that acceptors would read. A ballot must not carry two values, so none is used again.
+    s.attempt = null; // The rounds are exhausted. Reusing a ballot is unsafe, because it must not carry two values.
     return;
   }
   s.attempts++;
@@ -69,7 +72,7 @@ export function beginBallot(s: PaxosState, now: number, out: Outputs): void {
 export function onPromise(s: PaxosState, from: NodeId, ballot: Ballot, vote: Vote | null, out: Outputs): void {
   const { attempt, instance } = s;
   if (!instance.acceptors.includes(from)) return;
-  // Promises for another ballot say nothing about this one (P3, P4).
+  // Ignore promises for other ballots.
   if (attempt === null || attempt.value !== null || compareBallots(ballot, attempt.ballot) !== 0) return;
   const promises = withEntry(attempt.promises, from, vote);
   if (!hasQuorum(instance.phase1, (acceptor) => promises.has(acceptor))) {
@@ -81,12 +84,15 @@ export function onPromise(s: PaxosState, from: NodeId, ballot: Ballot, vote: Vot
   out.push({ type: 'send', to: instance.acceptors, message: { type: 'accept', ballot, value } });
 }
 
-/** Notes which round to pass. The next ballot waits for its time all the same: the other proposer may be nearly done. */
+/**
+ * Records the round to exceed. The retry still waits for the backoff, because the other proposer may be about to
+ * finish.
+ */
 export function onRefused(s: PaxosState, promised: Ballot): void {
   if (s.attempt !== null && promised.round > s.round) s.round = promised.round;
 }
 
-/** How long this ballot has. */
+/** Returns the randomized timeout of the current ballot. */
 function pauseMs({ settings, random, attempts }: PaxosState): number {
   const { min, max } = settings.retryMs;
   const longest = Math.min(max, min * 2 ** Math.min(attempts, 30));

@@ -7,14 +7,23 @@ import { recover } from './recover.js';
 import type { PaxosTypes } from './types.js';
 
 /**
- * Single-decree Paxos between the nodes of one instance, for whoever drives it: `@dsys/core`'s driver, a world of
- * `@dsys/sim`, a hand. Throws `RangeError` or `TypeError` for a bad instance, and `NonIntersectingQuorums`.
+ * Returns single-decree Paxos as a protocol without I/O, for `@dsys/sim`, `@dsys/check` or a custom driver. To run it
+ * in a service, use `PaxosNode` from `@dsys/paxos/driver`.
+ *
+ * @throws `RangeError` or `TypeError` if the instance is invalid.
+ * @throws {@link NonIntersectingQuorums} if the quorums of the two phases do not intersect.
+ * @example
+ * ```ts
+ * import { paxos } from '@dsys/paxos';
+ *
+ * const protocol = paxos({ name: 'leader', acceptors: ['n1', 'n2', 'n3'], fast: true });
+ * ```
  */
 export function paxos(of: PaxosInstance): Protocol<PaxosTypes> {
   return paxosOf(resolveOptions('paxos', of, INSTANCE_NAMES), SPELLING);
 }
 
-/** The same with the bytes of another release: see `Spelling`. */
+/** Like `paxos`, with the codec of another release. */
 export function paxosOf(of: PaxosInstance, spelling: Spelling): Protocol<PaxosTypes> {
   const instance = checkInstance(of);
   return {

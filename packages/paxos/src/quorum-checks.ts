@@ -1,17 +1,17 @@
-/** Quorum systems that come from a caller or a file: everything about them is checked, and bounded, before it is used. */
+/** Validates quorum systems from a caller or a file, including their size, before they are used. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import type { Grid, Listed, QuorumSystem, Weighted } from './quorums.js';
 
-/** Most members of a quorum system. */
+/** Maximum number of members in a quorum system. */
 export const MAX_QUORUM_MEMBERS = 1_000;
-/** Largest sum of weights, and most names in quorums that are written out: with them `intersects` stays quick. */
+/** Limits on the total weight and on the IDs in listed quorums, which keep `intersects` fast. */
 const MAX_WEIGHT = 10_000;
 const MAX_NAMES = 4_000;
 
 /**
- * Throws a `TypeError` or `RangeError` with code `bad-option` unless this is a quorum system with at least one quorum, at
- * most 1,000 members, and no member named twice. `option` is what the system is called in the message.
+ * Throws a `TypeError` or `RangeError` with code `bad-option` unless the system has at least one quorum, at most 1,000
+ * members and no duplicates. `option` is the system's name in the error message.
  */
 export function checkQuorumSystem(system: QuorumSystem, option = 'system'): void {
   if (typeof system !== 'object' || system === null) throw wrongType(option, 'a quorum system', system);
@@ -41,21 +41,21 @@ function checkMembers(members: readonly NodeId[], option: string): void {
   for (let i = 0; i < members.length; i++) checkNodeId(`${option}[${i}]`, members[i]!);
   const seen = new Set<NodeId>();
   for (const member of members) {
-    if (seen.has(member)) throw outOfRange(option, 'names that differ', member);
+    if (seen.has(member)) throw outOfRange(option, 'a list of distinct node IDs', member);
     seen.add(member);
   }
 }
 
 function checkWeights({ weights, needed }: Weighted, option: string): void {
   if (typeof weights !== 'object' || weights === null || Array.isArray(weights))
-    throw wrongType(`${option}.weights`, 'an object of members and weights', weights);
+    throw wrongType(`${option}.weights`, 'an object that maps members to weights', weights);
   checkMembers(Object.keys(weights), `${option}.weights`);
   let total = 0;
   for (const [member, weight] of Object.entries(weights)) {
     checkInteger(weight, `${option}.weights[${JSON.stringify(member)}]`, 0, MAX_WEIGHT);
     total += weight;
   }
-  if (total > MAX_WEIGHT) throw outOfRange(`${option}.weights`, `at most ${MAX_WEIGHT} together`, total);
+  if (total > MAX_WEIGHT) throw outOfRange(`${option}.weights`, `at most ${MAX_WEIGHT} in total`, total);
   checkInteger(needed, `${option}.needed`, 1, total);
 }
 
@@ -64,7 +64,7 @@ function checkGrid({ rows, quorum }: Grid, option: string): void {
   for (let i = 0; i < rows.length; i++) {
     checkList(rows[i]!, `${option}.rows[${i}]`);
     if (rows[i]!.length !== rows[0]!.length)
-      throw outOfRange(`${option}.rows[${i}]`, `as long as the first row, ${rows[0]!.length}`, rows[i]!.length);
+      throw outOfRange(`${option}.rows[${i}]`, `as long as the first row (${rows[0]!.length})`, rows[i]!.length);
   }
   checkMembers(rows.flat(), `${option}.rows`);
   if (quorum !== 'row' && quorum !== 'column' && quorum !== 'row-and-column')
@@ -77,20 +77,21 @@ function checkListed({ quorums }: Listed, option: string): void {
   for (let i = 0; i < quorums.length; i++) {
     checkMembers(quorums[i]!, `${option}.quorums[${i}]`);
     names += quorums[i]!.length;
-    if (names > MAX_NAMES) throw outOfRange(`${option}.quorums`, `at most ${MAX_NAMES} names in all`, names);
+    if (names > MAX_NAMES)
+      throw outOfRange(`${option}.quorums`, `a list with at most ${MAX_NAMES} node IDs in total`, names);
   }
   const memberCount = new Set(quorums.flat()).size;
   if (memberCount > MAX_QUORUM_MEMBERS)
-    throw outOfRange(`${option}.quorums`, `of at most ${MAX_QUORUM_MEMBERS} members`, memberCount);
+    throw outOfRange(`${option}.quorums`, `a list with at most ${MAX_QUORUM_MEMBERS} distinct members`, memberCount);
 }
 
 function checkList(list: readonly unknown[], option: string, most = MAX_QUORUM_MEMBERS): void {
   if (!Array.isArray(list)) throw wrongType(option, 'an array', list);
-  if (list.length === 0 || list.length > most) throw outOfRange(option, `1 to ${most} long`, list.length);
+  if (list.length === 0 || list.length > most) throw outOfRange(option, `an array of 1 to ${most} items`, list.length);
 }
 
 function checkInteger(value: number, option: string, least: number, most: number): void {
   if (typeof value !== 'number') throw wrongType(option, 'a number', value);
   if (!Number.isInteger(value) || value < least || value > most)
-    throw outOfRange(option, `an integer of ${least} to ${most}`, value);
+    throw outOfRange(option, `an integer from ${least} to ${most}`, value);
 }

@@ -1,22 +1,21 @@
 /**
- * Quorum systems as plain data: which sets of acceptors are enough.
+ * Quorum systems as plain data: which sets of acceptors form a quorum.
  *
- * Paxos is safe if every quorum of phase 1 meets every quorum of phase 2; two quorums of one phase may miss each other
- * (Howard, Malkhi and Spiegelman, *Flexible Paxos*, 2016, §4). So the two phases may have systems of their own:
+ * Paxos is safe if every phase 1 quorum intersects every phase 2 quorum. Quorums of the same phase may be disjoint (Howard, Malkhi and Spiegelman, *Flexible Paxos*, 2016, §4), so each phase can use a different system:
  *
  *     majority   a b c d e               any 3 of 5
  *     counted    a b c d, needed 2       any 2 of 4: phase 1 then needs 3
  *     weighted   a=3 b=1 c=1, needed 3   {a} is enough, {b, c} is not
- *     grid       a b c                   a row {a, b, c} meets each column {a, d}, {b, e}, {c, f}
+ *     grid       a b c                   a row {a, b, c} intersects each column {a, d}, {b, e}, {c, f}
  *                d e f
- *     listed     {a, b} {b, c}           these, and all that contain one of them
+ *     listed     {a, b} {b, c}           these sets and their supersets
  *
  * A set that contains a quorum is a quorum too.
  */
 import { wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 
-/** Sets of members that are enough. Plain data: it can be written as JSON, compared and sent. */
+/** Defines which sets of members form a quorum. Plain data that can be serialized as JSON. */
 export type QuorumSystem = Majority | Counted | Weighted | Grid | Listed;
 
 /** More than half of the members. */
@@ -33,32 +32,45 @@ export interface Counted {
   readonly needed: number;
 }
 
-/** Members whose weights come to `needed` or more. */
+/** Any set of members whose total weight is at least `needed`. */
 export interface Weighted {
   readonly kind: 'weighted';
-  /** Integers of 0 or more, at most 10,000 together. A member of weight 0 is asked and never counts. */
+  /**
+   * Weight per member: non-negative integers with a total of at most 10,000. A member of weight 0 receives requests but
+   * never counts.
+   */
   readonly weights: Readonly<Record<NodeId, number>>;
   /** 1 to the sum of all weights. */
   readonly needed: number;
 }
 
-/** Members in rows of one length. Each row meets each column in one member. */
+/** Members arranged in rows of equal length. Each row intersects each column in one member. */
 export interface Grid {
   readonly kind: 'grid';
   readonly rows: readonly (readonly NodeId[])[];
-  /** A quorum is any whole row, any whole column, or one of each. Only `row-and-column` can serve both phases. */
+  /**
+   * Whether a quorum is a full row, a full column, or one of each. Only `row-and-column` can be used for both phases.
+   */
   readonly quorum: 'row' | 'column' | 'row-and-column';
 }
 
-/** These quorums, written out; at most 4,000 names in all. */
+/** An explicit list of quorums, with at most 4,000 node IDs in total. */
 export interface Listed {
   readonly kind: 'listed';
   readonly quorums: readonly (readonly NodeId[])[];
 }
 
 /**
- * Do the members for which `has` is true contain a quorum? The system must have passed `checkQuorumSystem`: it is not
- * checked again here.
+ * Returns whether the members for which `has` is true contain a quorum. Does not validate the system; use
+ * {@link checkQuorums} for that.
+ *
+ * @example
+ * ```ts
+ * import { hasQuorum } from '@dsys/paxos';
+ *
+ * const votes = new Set(['a', 'c']);
+ * hasQuorum({ kind: 'majority', members: ['a', 'b', 'c'] }, (id) => votes.has(id)); // true
+ * ```
  */
 export function hasQuorum(system: QuorumSystem, has: (member: NodeId) => boolean): boolean {
   if (typeof has !== 'function') throw wrongType('has', 'a function', has);
@@ -78,7 +90,7 @@ export function hasQuorum(system: QuorumSystem, has: (member: NodeId) => boolean
   }
 }
 
-/** Every member of the system, each once. */
+/** Returns the distinct members of the system. */
 export function membersOf(system: QuorumSystem): NodeId[] {
   switch (system?.kind) {
     case 'majority':

@@ -1,4 +1,4 @@
-/** How a node comes back from its disk. Promises, votes and a decision are there; all else begins anew. */
+/** Crash recovery. Promises, votes and the decision are restored from storage; all other state is reset. */
 import { outOfRange } from '@dsys/codec';
 import {
   type Identity,
@@ -19,14 +19,14 @@ import { replay } from './replay.js';
 import type { Outputs, PaxosState, Saved } from './state.js';
 import type { PaxosTypes } from './types.js';
 
-/** The disk was begun with other acceptors or quorums. */
+/** The storage was initialized with different acceptors or quorums. */
 export class QuorumConfigMismatch extends Error {
   override readonly name: string = 'OtherQuorums';
   readonly code = 'other-quorums';
 
   constructor({ cluster, id }: Identity) {
     super(
-      `Node ${id} has begun ${JSON.stringify(cluster)} with other acceptors or quorums, and they are fixed for good. Start it with those that it had.`,
+      `Node ${id} initialized ${JSON.stringify(cluster)} with other acceptors or quorums, and these options cannot change. Start the node with the original values.`,
     );
   }
 }

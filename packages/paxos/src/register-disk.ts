@@ -1,27 +1,40 @@
-/** The state of a register's node as its disk has it, for people who look at the disk while the node doesn't run. */
+/** Offline inspection of a CASPaxos node's storage. */
 import { wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import { replay } from './cas/replay.js';
 
-/** A node that keeps registers, as it would come back. */
+/** The state that a CASPaxos node would recover from its storage. */
 export interface RegisterDiskState {
-  /** The node that has begun on this disk; null where none has. */
+  /** The node that owns this storage, or `null` if it is uninitialized. */
   readonly identity: Identity | null;
-  /** Count of the keys for which the node has voted for a value, and the bytes of those. It need not be the one that was decided. */
+  /** Number of keys for which the node has accepted a value. An accepted value is not necessarily chosen. */
   readonly keys: number;
+  /** Total size of those values in bytes. */
   readonly valueBytes: number;
-  /** Count of the keys for which it has voted for none: they were deleted, or only read. */
+  /** Number of tombstones: keys that were deleted, or read while empty. */
   readonly emptyKeys: number;
-  /** Records were lost once, so the node never votes again. */
+  /** Whether records were ever lost. If so, the node never votes again. */
   readonly hasLostState: boolean;
   /** @deprecated Use `hasLostState`. */
   readonly hasForgotten: boolean;
 }
 
 /**
- * Reads the records of `Storage.load`, up to the damage if there is any. Throws `NewerDisk`, and `OtherLog` for records that no
- * `CasRegister` has written.
+ * Summarizes the storage of a stopped `CasRegister`.
+ *
+ * @param records - The records from `Storage.load`, which end at the first corruption.
+ * @throws {@link NewerDisk} if a newer release wrote the records.
+ * @throws `WrongProtocolLog` if another protocol wrote them.
+ * @example
+ * ```ts
+ * import { readRegisterDisk } from '@dsys/paxos';
+ * import type { StoredRecord } from '@dsys/wal';
+ *
+ * declare const records: StoredRecord[];
+ *
+ * const { keys, valueBytes } = readRegisterDisk(records);
+ * ```
  */
 export function readRegisterDisk(records: readonly StoredRecord[]): RegisterDiskState {
   if (typeof records !== 'object' || typeof records?.[Symbol.iterator] !== 'function')

@@ -7,33 +7,34 @@ import { NOTHING } from './durability.js';
 import type { PaxosRecord } from './record.js';
 import type { Saved } from './state.js';
 
-/** The past of a node, as its disk tells it. */
+/** The state reconstructed from a node's records. */
 export interface Past {
-  /** Null where nobody has begun on this disk. */
+  /** `null` if the storage is uninitialized. */
   readonly identity: Identity | null;
-  /** Stands for the acceptors and quorums with which it began. */
+  /** Hash of the acceptors and quorums with which the storage was initialized. */
   readonly mark: number;
   readonly saved: Saved;
 }
 
-/** The disk has records that only a newer release reads. */
+/** The storage contains records in a format that only a newer release can read. */
 export class NewerDisk extends Error {
   override readonly name: string = 'NewerDisk';
   readonly code = 'paxos-newer-disk';
-  /** The version of the records, and the highest that this software reads. */
+  /** Format version of the records. */
   readonly version: number;
+  /** Highest format version that this release can read. */
   readonly highest: number;
 
   constructor(version: number, highest: number) {
     super(
-      `The records on this disk are of version ${version}, and this software reads up to ${highest}. Nothing was changed: start the newer release again.`,
+      `The records on this disk use format version ${version}, but this release reads only up to version ${highest}. Nothing was changed: start the newer release again.`,
     );
     this.version = version;
     this.highest = highest;
   }
 }
 
-/** Plays the records in order. Throws `NewerDisk`, and `DecodeError` for what is no record. */
+/** Replays the records in order. Throws `NewerDisk`, or `WrongProtocolLog` for a record that cannot be decoded. */
 export function replay(records: readonly StoredRecord[], { highest, decodeRecord }: Spelling): Past {
   let identity: Identity | null = null;
   let mark = 0;
@@ -64,7 +65,7 @@ export function replay(records: readonly StoredRecord[], { highest, decodeRecord
         break;
     }
   }
-  // Neither a decided node nor one that may not vote any more has a use for its promises.
+  // Promises and votes are irrelevant once the decision is known or the node can no longer vote.
   if (saved.chosen !== null || saved.hasForgotten) saved = { ...saved, promised: null, vote: null };
   return { identity, mark, saved };
 }
@@ -78,7 +79,7 @@ function read(decodeRecord: Spelling['decodeRecord'], position: Position, bytes:
 }
 
 /**
- * A power cut may leave the first records of a write and not the last. Where a node writes all anew, its old vote comes before
- * its promise, and must not take the place of the promise that was there.
+ * A power failure can persist only the first records of a write. Compaction rewrites the old vote before the promise,
+ * so the vote's ballot must not replace a higher promise.
  */
 const higher = (a: Ballot | null, b: Ballot): Ballot => (a !== null && compareBallots(a, b) > 0 ? a : b);

@@ -10,37 +10,37 @@ import type { PaxosTypes } from './types.js';
 export type Outputs = Output<PaxosTypes>[];
 
 /**
- * All that a node must not forget. Replaced as a whole, never changed.
+ * The state that must survive a crash. Immutable.
  *
  * @internal
  */
 export interface Saved {
   readonly hasIdentity: boolean;
-  /** Records were lost, so the acceptor may have forgotten a promise. */
+  /** Records were lost, so the acceptor may have lost a promise. */
   readonly hasForgotten: boolean;
-  /** The highest ballot in which the acceptor takes part: it may have joined it and not voted. Never below that of `vote`. */
+  /** The highest promised ballot. Never lower than the ballot of `vote`. */
   readonly promised: Ballot | null;
   /** The acceptor's latest vote. */
   readonly vote: Vote | null;
-  /** The decision. With it nobody needs the two above any more, and they are null. */
+  /** The decision. Once it is set, `promised` and `vote` are `null`. */
   readonly chosen: Uint8Array | null;
 }
 
 /**
- * A proposer's ballot, and how far it has come.
+ * A proposer's current ballot and its progress.
  *
  * @internal
  */
 export interface Attempt {
   readonly ballot: Ballot;
-  /** The promises for exactly this ballot, by acceptor, in the order of the ids. */
+  /** Promises for this ballot by acceptor, sorted by ID. */
   readonly promises: ReadonlyMap<NodeId, Vote | null>;
-  /** The value that acceptors were asked to accept; null while a quorum has not promised. */
+  /** The value proposed in phase 2, or `null` during phase 1. */
   readonly value: Uint8Array | null;
 }
 
 /**
- * Questions, the latest first. A chain grows by one without being copied, however many wait.
+ * A linked list of pending requests, newest first. Adding a request copies nothing.
  *
  * @internal
  */
@@ -50,7 +50,7 @@ export interface Waiting {
 }
 
 /**
- * A node as plain data. Its fields are replaced, never changed, but for `random`.
+ * The state of a single-decree node as plain data. Field values are immutable, except for `random`.
  *
  * @internal
  */
@@ -60,51 +60,53 @@ export interface PaxosState {
   readonly instance: Instance;
   readonly settings: Settings;
   readonly random: Random;
-  /** The memory that the node goes by, the part of it on disk, and the writes on their way there. */
+  /** The current state in memory. `durable` is the state on disk, and `inFlight` has the pending writes. */
   saved: Saved;
   durable: Saved;
   inFlight: readonly { readonly id: number; readonly saved: Saved }[];
   lastId: number;
   /** The position of the last durable record. */
   position: Position;
-  /** Where the records of a damaged disk begin anew. */
+  /** The position at which a corrupted log resumes. */
   readonly resumeAt: Position | null;
-  /** A full disk has refused the last write: it is tried again then. */
+  /** When to retry a write that failed because the disk was full. */
   writeAgainAt: number | null;
-  /** The questions to be answered with the decision. */
+  /** Requests that wait for the decision. */
   waiting: Waiting | null;
-  /** Proposer: the first value that was proposed here. */
+  /** Proposer: the first value proposed on this node. */
   own: Uint8Array | null;
   attempt: Attempt | null;
-  /** How many ballots it has begun, and the highest round that it has heard of. */
+  /** Number of ballots started. */
   attempts: number;
+  /** The highest round seen. */
   round: number;
   retryAt: number;
-  /** Learner: the latest vote of each acceptor that was heard here, in the order of the ids. */
+  /** Learner: the latest vote received from each acceptor, sorted by ID. */
   votes: ReadonlyMap<NodeId, Vote>;
   learnAt: number;
-  /** The highest version that this software reads, and those that the other nodes have said they read. */
+  /** The highest format version that this release reads. */
   readonly highestVersion: number;
+  /** The highest format version that each peer has advertised. */
   versions: ReadonlyMap<NodeId, number>;
 }
 
 export const isProposer = ({ instance, id }: PaxosState): boolean => instance.proposers.includes(id);
 
-/** The questions that wait, in the order in which they were asked. */
+/** Returns the pending requests in arrival order. */
 export function refsOf(waiting: Waiting | null): Ref[] {
   const refs: Ref[] = [];
   for (let each = waiting; each !== null; each = each.before) refs.push(each.ref);
   return refs.reverse();
 }
 
-/** Whether this node wants to know the decision. */
+/** Whether this node is a proposer or learner, and so needs the decision. */
 export const isListener = ({ instance, id }: PaxosState): boolean => instance.audience.includes(id);
 
-/** An acceptor that has lost its disk, or a part of it, has forgotten what it promised: it never votes again (P14). */
+/** An acceptor that has lost some or all of its storage may have lost a promise, so it never votes again. */
 export const mayVote = ({ instance, id, settings, saved }: PaxosState): boolean =>
   instance.acceptors.includes(id) && settings.incarnation === 1 && !saved.hasForgotten;
 
-/** The map with one entry more, in the order of the ids: what a node does must not depend on the order of messages. */
+/** Returns a copy of the map with the entry set, sorted by ID so that behavior does not depend on message order. */
 export function withEntry<T>(map: ReadonlyMap<NodeId, T>, id: NodeId, value: T): ReadonlyMap<NodeId, T> {
   const entries = [...map].filter(([known]) => known !== id);
   const after = entries.findIndex(([known]) => known > id);

@@ -3,27 +3,27 @@ import type { PaxosMessage } from './message.js';
 import type { PaxosOptions } from './options.js';
 import type { PaxosRecord } from './record.js';
 
-/** Beside *unknown*, which every protocol has. */
+/** Results of a single-decree request, in addition to `unknown`, which every protocol can return. */
 export type PaxosAnswer =
-  /** The decision, whoever proposed it. */
+  /** The decision, which may be another node's value. */
   | { readonly outcome: 'chosen'; readonly value: Uint8Array }
-  /** This node is no proposer of the instance. */
+  /** This node is not a proposer of the instance. */
   | { readonly outcome: 'not-a-proposer' }
   /** The value is larger than the option `valueBytes`. */
   | { readonly outcome: 'too-large'; readonly valueBytes: number };
 
-/** Something that users may want to know of. */
+/** Events of single-decree Paxos. */
 export type PaxosEvent =
   | { readonly type: 'chosen'; readonly value: Uint8Array }
-  /** This acceptor's disk has lost records, or is not its first: it never votes again. */
+  /** This acceptor never votes again, because its storage is corrupted or was replaced. */
   | { readonly type: 'abstains'; readonly reason: 'damaged' | 'replaced' };
 
-/** Beside what can happen to any core. */
+/** Inputs of single-decree Paxos, in addition to the inputs of every core. */
 export type PaxosInput =
-  /** Answered with the decision, once this node knows it. Nothing is proposed. */
+  /** Waits for the decision without proposing a value. */
   { readonly type: 'learn'; readonly ref: Ref };
 
-/** The words of this protocol. */
+/** The protocol types of single-decree Paxos. */
 export type PaxosTypes = {
   options: PaxosOptions;
   message: PaxosMessage;

@@ -1,7 +1,6 @@
 /**
- * Rehearses an upgrade before there is one. A made-up next release reads and writes version 1 as this one does, and a version
- * 2 of its own: each message and record has one byte more, the sum of those before. It is for worlds of `@dsys/sim`, tests
- * and demos; a node in service has no use for it.
+ * A mock next release for testing rolling upgrades. It supports format version 1 and a mock version 2, which appends a
+ * checksum byte to every message and record. Use it in simulations, tests and demos, not in production.
  *
  * @module
  */
@@ -32,21 +31,30 @@ const NEXT: Spelling = {
   },
 };
 
-/** The same instance as two releases run it. */
+/** Single-decree Paxos in this release and in a mock next release. */
 export interface MockUpgrade {
   /** This release. */
   readonly older: Protocol<PaxosTypes>;
-  /** The next release, which reads the bytes of both. */
+  /** The mock next release, which reads both format versions. */
   readonly newer: Protocol<PaxosTypes>;
 }
 
-/** A message without effect: nobody has to pass the fast round. */
+/** A no-op message: a rejection at the fast ballot never raises a proposer's round. */
 const NOTHING: PaxosMessage = { type: 'refused', ballot: FAST_BALLOT, promised: FAST_BALLOT };
 
 /**
- * Both releases, for `software` of a system: each node can be started as either, as far as its disk allows (`needsNewer`). A
- * node in service drops a frame that it can't read. In a simulated world that is a fault, so here the older release takes a
- * frame of version 2 for one that says nothing. Throws as `paxos`.
+ * Returns two releases of single-decree Paxos for the `software` option of a simulated system. A node can start as
+ * either release, unless its storage requires the newer one (`needsNewer`).
+ *
+ * A production node drops frames that it cannot decode, but the simulator treats them as failures. The older release
+ * therefore decodes a version 2 frame as a no-op. Throws like `paxos`.
+ *
+ * @example
+ * ```ts
+ * import { mockUpgrade } from '@dsys/paxos/upgrade-testing';
+ *
+ * const { older, newer } = mockUpgrade({ name: 'leader', acceptors: ['n1', 'n2', 'n3'] });
+ * ```
  */
 export function mockUpgrade(of: PaxosInstance): MockUpgrade {
   const older = paxos(of);

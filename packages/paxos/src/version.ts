@@ -1,20 +1,18 @@
 /**
- * The version of the bytes that a node speaks. Each message says the highest version that its sender reads. A node speaks and
- * writes a newer version once all nodes of the instance have said that they read it; until then each of them can be started
- * as the older release again.
+ * Format version negotiation. Every message advertises the highest version that its sender reads. A node sends and
+ * writes a newer version only after all nodes of the instance have advertised it. Until then, any node can roll back.
  *
- * `prepare` and `learn` stay in the first version for good. They open a conversation, and a peer may have come back as older
- * software: it understands the question, and its answer says what it reads. All else that such a peer can't read is lost, as
- * any message may be.
+ * `prepare` and `learn` always use version 1. They start an exchange, so a peer that has rolled back can decode them
+ * and advertise its version in the response. Any other message that such a peer cannot decode counts as lost.
  */
 import type { NodeId } from '@dsys/transport';
 import type { PaxosMessage } from './message.js';
 import { type Outputs, type PaxosState, withEntry } from './state.js';
 
-/** The version that every release reads. A message or record that names none is of this one. */
+/** The version that every release reads, and the default for messages and records. */
 export const FIRST_VERSION = 1;
 
-/** A peer has said what it reads. */
+/** Records the version that a peer advertises. */
 export function hearVersion(s: PaxosState, from: NodeId, { reads = FIRST_VERSION }: PaxosMessage): void {
   if (s.highestVersion > FIRST_VERSION && s.versions.get(from) !== reads)
     s.versions = withEntry(s.versions, from, reads);
@@ -28,7 +26,9 @@ export function spokenVersion({ id, instance, highestVersion, versions }: PaxosS
   return spoken;
 }
 
-/** Puts the messages and records of a step into the version that is spoken. Software of the first version has nothing to say. */
+/**
+ * Stamps a step's messages and records with the negotiated version. A no-op if this release supports only version 1.
+ */
 export function speakInVersion(s: PaxosState, out: Outputs): void {
   const { highestVersion: reads } = s;
   if (reads === FIRST_VERSION) return;

@@ -1,7 +1,8 @@
 /**
- * Two systems that count votes or weights: can the members be dealt out to two sides so that each side has a quorum of its
- * own system? Trying all sides would take 2ⁿ steps. This is a knapsack instead: for each weight that the first side can
- * reach, the most weight that can remain for the second. Steps: members times `needed` of the first system, 10⁷ at most.
+ * Intersection check for two counted or weighted systems: can the members be partitioned so that each side contains a
+ * quorum of its system? Trying every partition takes 2ⁿ steps, so this solves a knapsack problem instead. For each
+ * weight that the first side can reach, it computes the maximum weight left for the second. The cost is the member
+ * count times `needed` of the first system, at most 10⁷ steps.
  */
 import type { NodeId } from '@dsys/transport';
 import { type Counted, type Majority, majorityOf, type QuorumSystem, type Weighted } from './quorums.js';
@@ -11,22 +12,26 @@ type Weighed = Majority | Counted | Weighted;
 export const isWeighed = (system: QuorumSystem): system is Weighed =>
   system.kind === 'majority' || system.kind === 'counted' || system.kind === 'weighted';
 
-/** The first side, with a quorum of `first` in it and one of `second` outside; null if no side is like that. */
+/**
+ * Returns a set that contains a quorum of `first` and whose complement contains a quorum of `second`, or `null` if
+ * there is none.
+ */
 export function dealtByWeight(first: Weighed, second: Weighed): NodeId[] | null {
   const [ours, theirs] = [weightsOf(first), weightsOf(second)];
   const members = [...new Set([...ours.keys(), ...theirs.keys()])];
   const needed = neededOf(first);
 
-  // left[w]: the most weight of `second` outside a side of weight w; the last place is for w and all above. -1: no such side.
+  // left[w] is the maximum weight of `second` outside a side of weight w, or -1 if there is no such side. The last
+  // element covers all weights from `needed` up.
   const left = new Int32Array(needed + 1).fill(-1);
   left[0] = 0;
   const width = needed + 1;
-  // For each member and weight: was this member put on the first side, and from which weight did it come?
+  // For each member and weight: the previous weight if the member was put on the first side, otherwise -1.
   const cameFrom = new Int16Array(members.length * width).fill(-1);
 
   for (const [i, member] of members.entries()) {
     const [our, their] = [ours.get(member) ?? 0, theirs.get(member) ?? 0];
-    // From above, so that no member is counted twice.
+    // Iterate downward, so that no member is counted twice.
     for (let weight = needed; weight >= 0; weight--) {
       const before = left[weight]!;
       if (before < 0) continue;

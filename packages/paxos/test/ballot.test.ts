@@ -14,7 +14,7 @@ const ballot = (round: number, incarnation: number, boot: number, id: string): B
   id,
 });
 
-test('ballots are ordered by round, then by disk, start and name of the proposer', () => {
+test('ballots are ordered by round, incarnation, boot and proposer ID', () => {
   const rising = [
     ballot(1, 1, 1, 'n1'),
     ballot(1, 1, 1, 'n2'),
@@ -34,7 +34,7 @@ const ballots = fc.record({
   id: fc.string({ minLength: 1, maxLength: 20 }),
 });
 
-test('a ballot comes back from its bytes', () => {
+test('a ballot round-trips through its encoding', () => {
   fc.assert(
     fc.property(fc.oneof(ballots, fc.constant(FAST_BALLOT), fc.constant(recoveryBallot('n1'))), (each) => {
       expect(readBallot(new ByteReader(bytesOf(each)), 'ballot')).toEqual(each);
@@ -43,7 +43,7 @@ test('a ballot comes back from its bytes', () => {
   );
 });
 
-test('a ballot that no node can have is refused', () => {
+test('decoding rejects a ballot that no node can create', () => {
   for (const bad of [ballot(0, 1, 1, 'n1'), ballot(1, 1, 1, ''), ballot(1, 1, 0, 'n1'), ballot(2, 0, 0, 'n1')])
     expect(() => readBallot(new ByteReader(bytesOf(bad)), 'ballot')).toThrow(DecodeError);
 });
@@ -54,7 +54,7 @@ function bytesOf(each: Ballot): Uint8Array {
   return writer.finish();
 }
 
-test('a proposer that hears of the last round begins no ballot more, and still learns the decision', () => {
+test('a proposer that sees the maximum round starts no more ballots but still learns the decision', () => {
   const hand = new Hand();
   hand.propose('n1', 'a');
   const { ballot } = hand.state('n1').attempt!;

@@ -20,52 +20,58 @@ const chosen = (votes, fast) => {
 };
 
 describe('after phase 1', () => {
-  test('any value is free if nobody has voted (Paxos Made Simple §2.2)', () => {
+  test('any value may be proposed if there are no votes (Paxos Made Simple §2.2)', () => {
     expect(chosen({ n1: null, n2: null })).toBe('any, null');
   });
 
-  test('P1: the vote of the highest ballot binds, not the lowest, nor the most frequent', () => {
+  test('P1: the highest-ballot vote is selected, not the lowest or the most frequent', () => {
     expect(chosen({ n1: '1x', n2: '3y', n3: '2x' })).toBe('y');
     expect(chosen({ n1: '9x', n2: null })).toBe('x');
   });
 
   const fast = { kind: 'counted', members: ['n1', 'n2', 'n3', 'n4'], needed: 3 };
 
-  test('the value that a fast round may have chosen binds (Fast Paxos §2.2, O4)', () => {
+  test('a value that a fast round may have chosen is selected (Fast Paxos §2.2, O4)', () => {
     expect(chosen({ n1: '1x', n2: '1x', n3: '1y' }, fast)).toBe('x');
     expect(chosen({ n1: '1y', n2: '1x', n3: '1y' }, fast)).toBe('y');
   });
 
-  test('a collision that nobody won leaves the choice free, and a value to go on with', () => {
+  test('a collision without a possible winner allows any value and suggests one', () => {
     expect(chosen({ n1: '1x', n2: '1y', n3: '1z' }, fast)).toBe('any, x');
     expect(chosen({ n1: '1y', n2: '1x', n3: '1x', n4: '1y' }, fast)).toBe('any, y');
   });
 
-  test('P9: more promises than a quorum leave one value, where counting would see two', () => {
-    // "Two votes in a quorum are enough", true of three promises, fits both values here.
+  test('P9: with more promises than a quorum, O4 finds at most one value where counting finds two', () => {
+    // The rule "two votes are enough" holds for three promises, but matches both values here.
     expect(chosen({ n1: '1x', n2: '1x', n3: '1y', n4: '1y' }, fast)).toBe('any, x');
   });
 
-  test('two values in one classic ballot are a fault of the protocol', () => {
+  test('two values in one classic ballot fail an assertion', () => {
     expect(() => chosen({ n1: '1x', n2: '1y' })).toThrow('the votes of a classic ballot are for one value');
   });
 });
 
-describe('every way to vote in a fast round, seen by every classic quorum', () => {
+describe('all vote patterns of a fast round, seen by every classic quorum', () => {
   test.each([
     [4, { classic: 3, fast: 3 }, { cases: 1_024, none: 544, ambiguous: 0, missed: 0, wrong: 0 }],
     [5, { classic: 3, fast: 4 }, { cases: 10_240, none: 5_440, ambiguous: 0, missed: 0, wrong: 0 }],
-  ])('%i acceptors and quorums %o: one value at most, and never another than the chosen one', (n, sizes, expected) => {
-    expect(fastQuorumSizes(n)).toEqual(sizes);
-    expect(countCases(n, sizes)).toEqual(expected);
-  });
+  ])(
+    '%i acceptors and quorums %o: at most one value qualifies, and it is the chosen one if there is any',
+    (n, sizes, expected) => {
+      expect(fastQuorumSizes(n)).toEqual(sizes);
+      expect(countCases(n, sizes)).toEqual(expected);
+    },
+  );
 
   test.each([
     [3, { classic: 2, fast: 2 }, { cases: 192, ambiguous: 72, missed: 36, wrong: 0 }],
     [5, { classic: 3, fast: 3 }, { cases: 10_240, ambiguous: 6_720, missed: 1_980, wrong: 0 }],
-  ])('%i acceptors and quorums %o are too small: a second value stands beside the chosen one', (n, sizes, expected) => {
-    expect(countCases(n, sizes)).toMatchObject(expected);
-  });
+  ])(
+    '%i acceptors and quorums %o are too small: a second value qualifies in addition to the chosen one',
+    (n, sizes, expected) => {
+      expect(countCases(n, sizes)).toMatchObject(expected);
+    },
+  );
 });
 
 /** Every vector of votes for x, y, z or nothing, and every smallest classic quorum of the acceptors. */

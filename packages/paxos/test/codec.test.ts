@@ -13,7 +13,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));
 
 describe('version 1 is frozen', () => {
-  test('every message has the bytes that it had, and they give it back', () => {
+  test('every message matches its fixture and round-trips', () => {
     const bytes = Object.entries(MESSAGES).map(([name, message]) => [name, hex(encodeMessage(message))]);
     expect(Object.fromEntries(bytes)).toEqual(frozen.messages);
     for (const [name, text] of Object.entries(frozen.messages))
@@ -21,7 +21,7 @@ describe('version 1 is frozen', () => {
     expect(new Set(Object.values(MESSAGES).map(({ type }) => type)).size).toBe(7);
   });
 
-  test('every record has the bytes that it had, and they give it back', () => {
+  test('every record matches its fixture and round-trips', () => {
     const bytes = Object.entries(RECORDS).map(([name, record]) => [name, hex(encodeRecord(record))]);
     expect(Object.fromEntries(bytes)).toEqual(frozen.records);
     for (const [name, text] of Object.entries(frozen.records))
@@ -42,7 +42,7 @@ const LAWS = [
 ];
 for (const law of LAWS) test(law.name, law.check);
 
-describe('frames of others are refused, and the error says whose they are', () => {
+describe('decoding rejects incompatible frames and names the field', () => {
   const refusalOf = (bytes: Uint8Array) => {
     try {
       decodeMessage(bytes);
@@ -56,14 +56,14 @@ describe('frames of others are refused, and the error says whose they are', () =
   test.each([
     ['another instance', { ...INSTANCE, name: 'thawed' }, 'decode-invalid-value name'],
     ['other acceptors', { ...INSTANCE, acceptors: ['n1', 'n2', 'n4'] }, 'decode-invalid-value mark'],
-    ['other rounds', { ...INSTANCE, fast: true }, 'decode-invalid-value mark'],
-    ['the same acceptors in another order', { ...INSTANCE, acceptors: ['n3', 'n1', 'n2'] }, null],
-    ['another proposer, who changes nothing about safety', { ...INSTANCE, proposers: ['n1', 'n4'] }, null],
+    ['another value of fast', { ...INSTANCE, fast: true }, 'decode-invalid-value mark'],
+    ['the same acceptors in another order are accepted', { ...INSTANCE, acceptors: ['n3', 'n1', 'n2'] }, null],
+    ['other proposers are accepted, because they do not affect safety', { ...INSTANCE, proposers: ['n1', 'n4'] }, null],
   ])('%s', (_whose, other, refusal) => {
     expect(refusalOf(paxos(other).encodeMessage(learn))).toBe(refusal);
   });
 
-  test('a round that leaves no higher one', () => {
+  test('a round above the maximum', () => {
     const forged = {
       type: 'prepare',
       ballot: { round: Number.MAX_SAFE_INTEGER, incarnation: 1, boot: 1, id: 'n1' },
@@ -71,7 +71,7 @@ describe('frames of others are refused, and the error says whose they are', () =
     expect(refusalOf(encodeMessage(forged))).toBe('decode-too-large ballot.round');
   });
 
-  test('a later version', () => {
+  test('a newer format version', () => {
     const bytes = encodeMessage(learn);
     bytes[0] = 2;
     expect(refusalOf(bytes)).toBe('decode-unknown-version version');

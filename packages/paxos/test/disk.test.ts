@@ -1,8 +1,8 @@
-/** What a disk keeps, and what a node makes of one that has lost something. */
+/** Compaction, and recovery from torn writes, corruption and a full disk. */
 import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
-test('a proposer that never gets a quorum leaves a few records, and a restart finds the promise in them', () => {
+test('compaction bounds the log of a proposer without a quorum, and the promise survives a restart', () => {
   const hand = new Hand({ proposers: ['p'], learners: ['p'] });
   hand.propose('p', 'a');
   for (let ballots = 0; ballots < 300; ballots++) {
@@ -18,7 +18,7 @@ test('a proposer that never gets a quorum leaves a few records, and a restart fi
   expect(hand.state('n1').saved.promised).toEqual(promised);
 });
 
-test('P2: an acceptor that writes all anew keeps its promise when power fails after any of the records', () => {
+test('P2: an acceptor keeps its promise if power fails at any point during compaction', () => {
   for (const count of [0, 1, 2, 3]) {
     const hand = new Hand();
     hand.propose('n1', 'a');
@@ -39,13 +39,13 @@ test('P2: an acceptor that writes all anew keeps its promise when power fails af
     }
     nextPrepare();
     hand.tear('n2', count);
-    // Identity, vote, promise: only with the last of them is the new promise there.
+    // The records are identity, vote and promise. Only the last one has the new promise.
     expect(hand.state('n2').saved.promised!.round).toBe(count === 3 ? 64 : 63);
     expect(hand.state('n2').saved.vote!.ballot.round).toBe(1);
   }
 });
 
-test('P15: an acceptor whose disk has lost records never votes again, also after the next restart', () => {
+test('P15: an acceptor with a corrupted log never votes again, even after another restart', () => {
   const hand = new Hand();
   hand.propose('n2', 'a');
   hand.deliver({ to: 'n1', type: 'prepare' });
@@ -54,7 +54,7 @@ test('P15: an acceptor whose disk has lost records never votes again, also after
   hand.damage('n1');
   hand.flush('n1');
   hand.restart('n1');
-  expect(hand.recordCount('n1')).toBe(2); // whose disk it is, and that it has forgotten something
+  expect(hand.recordCount('n1')).toBe(2); // the identity and `forgot`
   hand.propose('n3', 'b');
   hand.deliver({ from: 'n3', to: 'n1', type: 'prepare' });
   hand.flush('n1');
@@ -64,7 +64,7 @@ test('P15: an acceptor whose disk has lost records never votes again, also after
   expect(hand.state('n1').saved.chosen).not.toBeNull();
 });
 
-test('an acceptor on a full disk goes on promising, also after a vote that found no room', () => {
+test('an acceptor with a full disk keeps promising, even after a vote was rejected', () => {
   const hand = new Hand({ proposers: ['p'], learners: ['p'] });
   hand.propose('p', 'a');
   for (const id of ['n1', 'n2']) {

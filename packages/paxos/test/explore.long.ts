@@ -1,4 +1,4 @@
-/** Every state of larger instances, with their counts. They take some minutes. */
+/** Exhaustive model checking of larger instances, with expected state counts. Takes several minutes. */
 import { expect, test } from 'vitest';
 import { THREE } from '../sim/instance.js';
 import { exploreSpace, type Space, TAKES_OVER } from './exploring.js';
@@ -7,10 +7,10 @@ const APART = { name: 'apart', acceptors: ['a1', 'a2', 'a3'], proposers: ['p1', 
 const FAST = { ...THREE, fast: true };
 
 const SPACES: readonly (readonly [what: string, states: number, space: Omit<Space, 'maxStates'>])[] = [
-  ['two proposers, disks on their own', 12_370, { asked: ['n1', 'n2'] }],
-  ['two proposers, disks on their own, one crash', 83_324, { asked: ['n1', 'n2'], crashes: 1 }],
-  ['two proposers apart from three acceptors, disks on their own', 32_631, { of: APART, asked: ['p1', 'p2'] }],
-  ['a fast round, disks on their own', 4_272, { of: FAST, asked: ['n1', 'n2'] }],
+  ['two proposers, asynchronous writes', 12_370, { asked: ['n1', 'n2'] }],
+  ['two proposers, asynchronous writes, one crash', 83_324, { asked: ['n1', 'n2'], crashes: 1 }],
+  ['two proposers separate from three acceptors, asynchronous writes', 32_631, { of: APART, asked: ['p1', 'p2'] }],
+  ['a fast round, asynchronous writes', 4_272, { of: FAST, asked: ['n1', 'n2'] }],
   ['a fast round, one crash', 13_612, { of: FAST, asked: ['n1', 'n2'], crashes: 1, fused: true }],
 ];
 
@@ -19,7 +19,7 @@ test.each(SPACES)('one value in every state: %s', { timeout: 3_600_000 }, (what,
   const { violation, isComplete, sometimes, ...found } = exploreSpace({ ...space, maxStates: 1_000_000 });
   console.log(`${what}: ${found.states} states in ${Math.round((performance.now() - began) / 1_000)} s`);
   expect({ violation, isComplete, states: found.states }).toEqual({ violation: null, isComplete: true, states });
-  // After a collision the coordinator picks the value, and no proposer takes one over.
+  // After a collision the coordinator selects the value, so no proposer adopts one.
   for (const [name, count] of Object.entries(sometimes))
     if (space.of !== FAST || name !== TAKES_OVER) expect(count, name).toBeGreaterThan(0);
 });

@@ -1,4 +1,4 @@
-/** Every state of the smallest instances. The larger ones are in `explore.long.ts`. */
+/** Exhaustive model checking of the smallest instances. Larger ones are in `explore.long.ts`. */
 import { expect, test } from 'vitest';
 import { THREE } from '../sim/instance.js';
 import { selfish } from '../sim/variants.js';
@@ -12,7 +12,7 @@ test('two proposers, three nodes: one value in every state', () => {
   for (const [what, count] of Object.entries(sometimes)) expect(count, what).toBeGreaterThan(0);
 });
 
-test('the same explorer refutes proposers that don’t look at what acceptors report, by a shortest way (P1)', () => {
+test('P1: the model checker finds a shortest counterexample if proposers ignore reported votes', () => {
   const { violation } = exploreSpace({ ...SMALL, protocol: selfish(THREE) });
   expect(violation).toMatchObject({ invariant: 'one value is chosen', detail: 'v1 was chosen, and then v2.' });
   expect(violation?.path).toHaveLength(10);

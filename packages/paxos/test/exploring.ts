@@ -1,9 +1,9 @@
 /**
- * Instances of Paxos as worlds of which every state is visited. The network only grows, so frames are lost, repeated and
- * overtake one another for nothing. No clock runs: each proposer has the ballots that it begins when it is asked.
+ * Single-decree state spaces for model checking. Sent frames stay in the network, which models loss, duplication and
+ * reordering. There is no clock: each proposer starts a fixed number of ballots.
  *
- * A decision is on the disk as soon as a node knows it, and such a node doesn't crash: it would come back the same. One that
- * lost a decision in a crash would be a node that has not heard of it yet.
+ * A decision is persisted as soon as a node learns it, and that node does not crash, because it would recover the same
+ * state. A node that lost the decision in a crash would be equivalent to a node that has not learned it.
  */
 import { type Exploration, type ExploreOptions, explore, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
@@ -14,18 +14,20 @@ import type { PaxosInstance, PaxosTypes } from '../src/index.js';
 
 export type PaxosWorld = World<PaxosTypes, Op>;
 
-/** How large a space is. */
+/** The bounds of a state space. */
 export interface Space {
   readonly of?: PaxosInstance;
-  /** The nodes that are asked to propose, each once, each a value of its own. */
+  /** The nodes that propose. Each proposes one distinct value. */
   readonly asked: readonly string[];
   readonly crashes?: number;
-  /** Ballots that follow the first at each proposer. Default 0. */
+  /** Number of retries per proposer. Default 0. */
   readonly retries?: number;
-  /** Flushes take no time: fewer states, and what is said too early is not found. */
+  /**
+   * Makes writes instantaneous. This reduces the state space but misses messages sent before their write is durable.
+   */
   readonly fused?: boolean;
   readonly protocol?: Protocol<PaxosTypes>;
-  /** Frames that can't matter any more stay: far more states, and nodes come to the same. */
+  /** Keeps frames that can no longer have an effect. This adds many states without new node behavior. */
   readonly keepsDeadLetters?: boolean;
   readonly maxStates: number;
   readonly order?: 'breadth' | 'depth';
@@ -46,7 +48,7 @@ export function exploreSpace(space: Space): Exploration<PaxosWorld> {
       asks: asked.map((node, i) => ({ node, client: i + 1, op: `v${i + 1}` })),
     },
   }).boot();
-  // Before anything happens each disk says whose it is, and each node has asked in vain for a decision.
+  // Start with all identity records durable and the first `learn` queries finished.
   for (const action of world.enabled())
     if (action.type === 'flushed' || action.type === 'timeout') world.perform(action);
   for (const { id } of world.network.inOrder()) world.network.drop(id);
@@ -54,7 +56,7 @@ export function exploreSpace(space: Space): Exploration<PaxosWorld> {
     actions: (from) =>
       from.enabled().filter((action) => {
         if (action.type === 'crash') return !isDecided(from, action.node);
-        // Nobody is woken but proposers, to begin their next ballots.
+        // Only proposers' timers fire, to start their next ballots.
         return action.type !== 'timeout' || stateOf(from.nodes.get(action.node)!.executor!.core).attempt !== null;
       }),
     complete(after, action) {
@@ -74,14 +76,14 @@ export function exploreSpace(space: Space): Exploration<PaxosWorld> {
 const isDecided = (world: PaxosWorld, id: string): boolean =>
   stateOf(world.nodes.get(id)!.executor!.core).saved.chosen !== null;
 
-/** The flushes of decisions complete. */
+/** Completes the writes of decisions. */
 function writeDecisions(world: PaxosWorld): void {
   for (const { id } of world.nodes.values())
     while (isDecided(world, id) && world.nodes.get(id)!.flush !== null)
       world.perform(named({ type: 'flushed', node: id }));
 }
 
-/** How many there were. */
+/** Returns the number of crashes so far. */
 function crashesOf(world: PaxosWorld): number {
   let count = 0;
   for (const { disk } of world.nodes.values()) count += disk.boot - 1;

@@ -1,6 +1,6 @@
 /**
- * An instance by hand: nothing happens but what a test lets happen. Messages wait in `mail` until they are delivered, writes
- * until their node's disk is flushed.
+ * Step-by-step test harness for single-decree Paxos. Messages wait in `mail` until a test delivers them, and writes
+ * wait until it flushes the node's disk.
  */
 import type { CoreOf, Input, Recovery } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
@@ -32,7 +32,7 @@ interface Letter {
   readonly from: string;
   readonly to: string;
   readonly message: PaxosMessage;
-  /** As it travels. A letter that a test makes up has none. */
+  /** The encoded message. Absent for a message that a test constructs. */
   readonly bytes?: Uint8Array;
 }
 
@@ -44,13 +44,13 @@ export const textOf = (value: Uint8Array) => new TextDecoder().decode(value);
 export class Hand {
   now = 0;
   mail: Letter[] = [];
-  /** Nodes whose disks have room only for what is essential. */
+  /** Nodes whose disks accept only essential writes. */
   readonly full = new Set<string>();
   private readonly protocol: Software;
   private readonly nodes = new Map<string, Node>();
   private readonly options: PaxosOptions;
 
-  /** Every node has begun, and its disk says so. */
+  /** Bootstraps all nodes and flushes their identity records. */
   constructor(instance: Partial<PaxosInstance> = {}, options: PaxosOptions = {}, software?: Software) {
     const { acceptors = ['n1', 'n2', 'n3'], proposers = acceptors, learners = acceptors } = instance;
     this.protocol = software ?? paxos({ name: 'by hand', ...instance, acceptors });
@@ -61,18 +61,18 @@ export class Hand {
     }
   }
 
-  /** The process ends, and starts again with what its disk has, as this software if it is given. */
+  /** Crashes the node and restarts it from its disk, optionally as another release. */
   restart(id: string, software = this.nodes.get(id)!.software): void {
     const { boot, records } = this.nodes.get(id)!;
     this.start(id, boot + 1, records, this.options, null, software);
   }
 
-  /** All that a node's disk has, as bytes. */
+  /** Returns the encoded records on a node's disk. */
   records(id: string): readonly Uint8Array[] {
     return this.nodes.get(id)!.records.map(({ bytes }) => bytes);
   }
 
-  /** Power fails during the write that is under way: of its records the first `count` are on the disk. */
+  /** Simulates a torn write: only the first `count` records of the in-flight write reach the disk. */
   tear(id: string, count: number): void {
     const { boot, records, writes } = this.nodes.get(id)!;
     const position = records.at(-1)!.position;
@@ -80,7 +80,7 @@ export class Hand {
     this.start(id, boot + 1, [...records, ...kept]);
   }
 
-  /** Its disk has lost all records but the first. The rest of the log begins anew behind them. */
+  /** Corrupts all records but the first. The log resumes after the corruption. */
   damage(id: string): void {
     const { boot, records } = this.nodes.get(id)!;
     this.start(id, boot + 1, records.slice(0, 1), this.options, { resumeAt: records.length + 1 });
@@ -91,7 +91,7 @@ export class Hand {
     return this.nodes.get(id)!.records.length;
   }
 
-  /** The disk is lost, and its place is taken by an empty one. */
+  /** Replaces the node's disk with an empty one. */
   replace(id: string, options: PaxosOptions): void {
     this.start(id, 1, [], options);
     this.flush(id);
@@ -101,7 +101,7 @@ export class Hand {
     this.step(id, { type: 'propose', commands: [{ ref: 1, bytes: bytesOf(value) }] });
   }
 
-  /** Lets time pass at this node until its ballot is over, and the next one begun. */
+  /** Advances this node's clock until it starts its next ballot. */
   nextBallot(id: string): void {
     const { attempt } = this.state(id);
     while (this.state(id).attempt!.ballot === attempt!.ballot) {
@@ -110,7 +110,7 @@ export class Hand {
     }
   }
 
-  /** When this node wants to be woken, which may be never. */
+  /** Returns the node's next deadline, which may be infinite. */
   deadline(id: string): number {
     return this.nodes.get(id)!.core.deadline() ?? Number.POSITIVE_INFINITY;
   }
@@ -119,7 +119,7 @@ export class Hand {
     this.step(id, { type: 'timeout' });
   }
 
-  /** All that this node has asked to be written is on its disk, or refused if that is full. */
+  /** Completes all of the node's writes, or rejects them if its disk is full. */
   flush(id: string): void {
     const node = this.nodes.get(id)!;
     const refused = this.full.has(id) ? node.writes.findIndex(({ essential }) => !essential) : -1;
@@ -139,10 +139,10 @@ export class Hand {
     this.step(id, { type: 'persisted', id: last.id, position });
   }
 
-  /** Delivers the letters that wait now and are like this, in order. Fails where there are none. */
+  /** Delivers the matching queued messages in order. Throws if there are none. */
   deliver(which: Which = {}): void {
     const found = this.waiting(which);
-    if (found.length === 0) throw new Error(`nothing waits that is like ${JSON.stringify(which)}`);
+    if (found.length === 0) throw new Error(`no queued message matches ${JSON.stringify(which)}`);
     for (const letter of found) this.deliverOne(letter);
   }
 
@@ -153,7 +153,7 @@ export class Hand {
     this.step(to, { type: 'receive', from, message: read ?? message });
   }
 
-  /** The letters are lost. */
+  /** Drops the matching messages. */
   lose(which: Which): void {
     const lost = this.waiting(which);
     this.mail = this.mail.filter((letter) => !lost.includes(letter));
@@ -168,7 +168,7 @@ export class Hand {
     );
   }
 
-  /** Lets everything happen that needs no clock. */
+  /** Runs everything that needs no timer. */
   settle(): void {
     do {
       for (const id of this.nodes.keys()) this.flush(id);
@@ -180,7 +180,7 @@ export class Hand {
     return (this.nodes.get(id)!.core as PaxosCore).state;
   }
 
-  /** The decisions that nodes know, each once. */
+  /** The distinct decisions that nodes have learned. */
   get decisions(): string[] {
     const known = [...this.nodes.keys()].flatMap((id) => this.state(id).saved.chosen ?? []);
     return [...new Set(known.map(textOf))];

@@ -1,4 +1,7 @@
-/** Each fault has its regression test in the suite. `mutants.long.ts` runs them all; *tidy* sees that each finds its place. */
+/**
+ * Checks that every mutant names an existing regression test. `mutants.long.ts` runs the mutants, and the `tidy` check
+ * verifies that their patches apply.
+ */
 import { checkRows } from '@dsys/mutation-kit';
 import { rows } from './mutants.js';
 

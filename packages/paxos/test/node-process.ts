@@ -1,4 +1,7 @@
-/** One node in a process of its own, over TCP and with files: `n1 FOLDER {"n1":"127.0.0.1:7001",…} VALUE`. It proposes, and says the decision. */
+/**
+ * Runs one node as a process with TCP and file storage: `n1 FOLDER {"n1":"127.0.0.1:7001",…} VALUE`. It proposes VALUE
+ * and reports the decision to its parent.
+ */
 import { openTcp } from '@dsys/transport/tcp';
 import { openLog } from '@dsys/wal/file';
 import { PaxosNode } from '../src/driver/index.js';
@@ -7,7 +10,7 @@ const [id, folder, addresses, value] = process.argv.slice(2) as [string, string,
 const peers = new Map(Object.entries(JSON.parse(addresses) as Record<string, string>));
 
 const storage = await openLog(folder);
-// No disk is lost here, so an empty one is that of a node that never spoke.
+// This program never replaces a disk, so empty storage means that the node has never sent anything.
 const how = storage.status().nextPosition > 1 ? 'restart' : 'bootstrap';
 const tcp = { clusterId: 'processes', incarnation: 1, boot: storage.boot, protocol: { min: 1, max: 1 } };
 const transport = await openTcp({ ...tcp, self: id, listen: peers.get(id)!, peers });

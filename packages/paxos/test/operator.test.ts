@@ -1,4 +1,4 @@
-/** `POST members` takes and refuses the same on a log and on registers, as on a Raft node. */
+/** `POST members` validates its input in the same way on Multi-Paxos, CASPaxos and Raft nodes. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { CasRegister, type MultiPaxosNode } from '../src/driver/index.js';
 import { operatorHandler } from '../src/operator/index.js';
@@ -27,7 +27,7 @@ async function post(node: MultiPaxosNode | CasRegister, body: object) {
 
 const named = (...ids: string[]) => ids.map((id) => ({ id, incarnation: 1, address: id }));
 
-/** The same data, as a program writes it that sorts the fields of objects and leaves out null. */
+/** Returns the same data with object fields sorted and nulls omitted. */
 const rewritten = (data: unknown): unknown =>
   JSON.parse(JSON.stringify(data), (_, value) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value ?? undefined;
@@ -40,12 +40,12 @@ describe.each([
 ])('on %s', (_, begin) => {
   test.each([
     ['no members at all', {}, /voters must be/],
-    ['a name for a list', { voters: 'n1' }, /voters must be/],
+    ['a string instead of a list', { voters: 'n1' }, /voters must be/],
     ['no voters', { voters: [] }, /voters must be/],
     ['a member without an id', { voters: [{}], learners: [] }, /id must be/],
     ['a member twice', { voters: named('n1', 'n1') }, /each node once/],
-    ['an address that is no text', { voters: [{ id: 'n1', address: '\ud800' }] }, /surrogate/],
-  ])('a target with %s is refused, and nothing is done', async (_what, body, message) => {
+    ['a lone surrogate in an address', { voters: [{ id: 'n1', address: '\ud800' }] }, /surrogate/],
+  ])('a target with %s is rejected without any change', async (_what, body, message) => {
     const node = await begin();
     node.on('failed', () => undefined);
     const { members } = node.status();
@@ -58,7 +58,7 @@ describe.each([
     expect(node.status()).toMatchObject({ state: 'running', members });
   });
 
-  test('`from` names the members in whatever order a program writes their fields', async () => {
+  test('`from` matches the members regardless of field order', async () => {
     const node = await begin();
     const from = rewritten(node.status().members);
     const voters = named(node.id);
@@ -68,7 +68,7 @@ describe.each([
     expect(await post(node, { voters, from })).toMatchObject({ status: 409, outcome: 'members-changed' });
   });
 
-  test('a target counts as it was at the call', async () => {
+  test('modifying a target after the call has no effect', async () => {
     const node = await begin();
     const voters = named(...cluster.ids);
     const answer = node.changeMembers({ voters, learners: [] });
@@ -78,7 +78,7 @@ describe.each([
   });
 });
 
-test('registers have no learners: a node that is named as one is not left out instead', async () => {
+test('CASPaxos rejects learners instead of silently removing them', async () => {
   const node = await registers();
   const voters = named('n1', 'n2');
   expect(await post(node, { voters, learners: named('n3') })).toMatchObject({ status: 409, reason: 'bad-member' });
@@ -87,7 +87,7 @@ test('registers have no learners: a node that is named as one is not left out in
   expect(await post(node, { voters, learners: [] })).toMatchObject({ status: 200 });
 });
 
-test('a leader refuses to hand over to an object that has no text, and goes on', async () => {
+test('a leader survives a transfer target that cannot be converted to a string', async () => {
   const leader = await log();
   leader.on('failed', () => undefined);
   for (const to of [Object.create(null), JSON.parse('{"toString":1}')])

@@ -1,4 +1,4 @@
-/** Nodes that run, over a network and disks in memory. */
+/** Tests of `PaxosNode` with an in-memory network and storage. */
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -9,7 +9,7 @@ const ACCEPTORS = ['n1', 'n2', 'n3'];
 const bytes = (text: string) => new TextEncoder().encode(text);
 const textOf = (value: Uint8Array | null) => value && new TextDecoder().decode(value);
 
-/** Nodes, and the parts that a start left to its caller. */
+/** Nodes to close, and the transports and storage left open by failed starts. */
 const open: { close: () => Promise<void> }[] = [];
 afterEach(async () => {
   for (const each of open.splice(0)) await each.close();
@@ -42,23 +42,20 @@ async function begin(options: PaxosNodeOptions, how: 'bootstrap' | 'restart' = '
 }
 
 describe('a decision', () => {
-  test.each([false, true])(
-    'is the same for all who propose, and for a node that only waits (fast: %s)',
-    async (fast) => {
-      const network = memoryNetwork();
-      const nodes: PaxosNode[] = [];
-      for (const id of ACCEPTORS) nodes.push(await begin(partsOf(id, network, new MemoryDisk(), { fast })));
-      const [first, second, third] = nodes as [PaxosNode, PaxosNode, PaxosNode];
-      const answers = await Promise.all([first.propose(bytes('a')), second.propose(bytes('b')), third.decided()]);
-      const decision = textOf(answers[0]);
-      expect(['a', 'b']).toContain(decision);
-      expect(answers.map(textOf)).toEqual([decision, decision, decision]);
-      expect(textOf(await third.propose(bytes('c')))).toBe(decision);
-      expect(textOf(third.status().decision)).toBe(decision);
-    },
-  );
+  test.each([false, true])('is the same for all proposers and for a node that only waits (fast: %s)', async (fast) => {
+    const network = memoryNetwork();
+    const nodes: PaxosNode[] = [];
+    for (const id of ACCEPTORS) nodes.push(await begin(partsOf(id, network, new MemoryDisk(), { fast })));
+    const [first, second, third] = nodes as [PaxosNode, PaxosNode, PaxosNode];
+    const answers = await Promise.all([first.propose(bytes('a')), second.propose(bytes('b')), third.decided()]);
+    const decision = textOf(answers[0]);
+    expect(['a', 'b']).toContain(decision);
+    expect(answers.map(textOf)).toEqual([decision, decision, decision]);
+    expect(textOf(await third.propose(bytes('c')))).toBe(decision);
+    expect(textOf(third.status().decision)).toBe(decision);
+  });
 
-  test('outlives a restart of all nodes, and is told to a learner that comes later', async () => {
+  test('survives a restart of all nodes, and reaches a learner that starts later', async () => {
     const [network, disks] = [memoryNetwork(), ACCEPTORS.map(() => new MemoryDisk())];
     const roles = { learners: [...ACCEPTORS, 'late'] };
     const nodes = [];
@@ -70,7 +67,7 @@ describe('a decision', () => {
     expect(textOf(await late.decided())).toBe('kept');
   });
 
-  test('waits for a quorum until its signal ends that', async () => {
+  test('waits for a quorum until its signal aborts', async () => {
     const alone = await begin(partsOf('n1'));
     const reason = new Error('enough');
     const control = new AbortController();
@@ -84,21 +81,22 @@ describe('a decision', () => {
   });
 });
 
-test('operators see the decision and the health of a node', async () => {
+test('the admin API reports the decision, warnings and health', async () => {
   const node = await begin({ ...partsOf('n1'), acceptors: ['n1'] });
   const ask = operatorHandler(node);
   await node.propose(bytes('a'));
   const status = await (await ask(new Request('http://localhost/paxos/status'))).json();
   expect(status).toMatchObject({ kind: 'dsys-paxos-status', version: 1, name: 'leader', decision: '61', votes: true });
+  expect(status).toMatchObject({ warnings: [], troubles: [] });
   expect((await ask(new Request('http://localhost/ready'))).status).toBe(200);
   await node.close();
   expect((await ask(new Request('http://localhost/ready'))).status).toBe(503);
 });
 
-describe('a clear error, and nothing written', () => {
+describe('invalid input causes a clear error and no write', () => {
   test.each([
     [
-      'quorums that miss each other',
+      'non-intersecting quorums',
       {
         quorums: {
           phase1: { kind: 'counted', members: ACCEPTORS, needed: 1 },
@@ -109,7 +107,7 @@ describe('a clear error, and nothing written', () => {
     ],
     ['a list without the node itself', { acceptors: ['n2', 'n3'] }, { code: 'bad-option', option: 'id' }],
     ['an acceptor twice', { acceptors: ['n1', 'n1'] }, { code: 'bad-option', option: 'acceptors' }],
-    ['times that can’t be', { retryMs: { min: 50, max: 5 } }, { code: 'bad-option', option: 'retryMs.max' }],
+    ['retryMs.max below retryMs.min', { retryMs: { min: 50, max: 5 } }, { code: 'bad-option', option: 'retryMs.max' }],
   ])('%s', async (_what, more, expected) => {
     const options = { ...partsOf('n1'), ...more } as PaxosNodeOptions;
     await expect(PaxosNode.bootstrap(options)).rejects.toMatchObject(expected);
@@ -121,12 +119,12 @@ describe('a clear error, and nothing written', () => {
     await expect(node.propose(bytes('four'))).rejects.toMatchObject({ code: 'bad-option' });
   });
 
-  test('a proposal to a node that is no proposer', async () => {
+  test('a proposal on a node that is not a proposer', async () => {
     const node = await begin(partsOf('n1', memoryNetwork(), new MemoryDisk(), { proposers: ['n2'] }));
     await expect(node.propose(bytes('a'))).rejects.toMatchObject({ code: 'not-a-proposer' });
   });
 
-  test('the disk of another instance, of other quorums, of nobody, or one that has begun', async () => {
+  test('storage that has another instance, has other quorums, is empty, or is already initialized', async () => {
     const used = new MemoryDisk();
     const start = (how: 'bootstrap' | 'restart', on: MemoryDisk, more: Partial<PaxosNodeOptions> = {}) =>
       PaxosNode[how]({ ...partsOf('n1', memoryNetwork(), on), acceptors: ['n1'], ...more });

@@ -1,4 +1,4 @@
-/** Three processes over TCP, with files, of which any is killed. */
+/** Three processes with TCP and file storage, any of which can be killed. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { on, once } from 'node:events';
 import { rm } from 'node:fs/promises';
@@ -9,7 +9,7 @@ import { afterEach, expect, test } from 'vitest';
 
 const folder = newScratch('paxos-');
 const children = new Set<ChildProcess>();
-/** The messages of each process that the test has not read yet: two may come in one go. */
+/** Buffers each process's unread messages, because two can arrive together. */
 const unheard = new Map<ChildProcess, AsyncIterator<unknown[]>>();
 afterEach(async () => {
   for (const child of children) await kill(child);
@@ -23,7 +23,7 @@ async function kill(child: ChildProcess): Promise<void> {
   await once(child, 'exit');
 }
 
-test('three processes decide once, whichever of them is killed', async () => {
+test('three processes agree on one value, whichever of them is killed', async () => {
   const programs = new Bundles(import.meta.dirname, ['node-process.ts']);
   const addresses: Record<string, string> = {};
   for (const id of ['n1', 'n2', 'n3']) addresses[id] = `127.0.0.1:${await freePort()}`;
@@ -34,7 +34,7 @@ test('three processes decide once, whichever of them is killed', async () => {
     unheard.set(child, on(child, 'message'));
     return child;
   };
-  /** The next thing that a process says. One that ends without a word fails the test. */
+  /** Returns a process's next message. Fails the test if the process exits first. */
   const hears = async (child: ChildProcess, what: string): Promise<string> => {
     const ended = once(child, 'exit').then(([code, signal]) => `ended with ${code ?? signal}`);
     for (;;) {
@@ -46,13 +46,13 @@ test('three processes decide once, whichever of them is killed', async () => {
 
   const next = async (child: ChildProcess): Promise<string> => String((await unheard.get(child)!.next()).value);
   const [first, second, third] = [start('n1', 'a'), start('n2', 'b'), start('n3', 'c')];
-  // The first dies with its ballot under way, perhaps with its value accepted somewhere.
+  // Kill the first process during its ballot, when some acceptor may have accepted its value.
   await hears(first, 'proposes');
   await kill(first);
   const [decision, other] = await Promise.all([hears(second, 'decided'), hears(third, 'decided')]);
   expect(other).toBe(decision);
 
-  // Two that are killed after the decision have it on disk, or find it there.
+  // Two processes killed after the decision recover it from their disks.
   await Promise.all([kill(second), kill(third)]);
   const back = [start('n1', 'd'), start('n2', 'e')];
   expect(await Promise.all(back.map((child) => hears(child, 'decided')))).toEqual([decision, decision]);

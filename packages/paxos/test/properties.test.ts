@@ -1,9 +1,11 @@
-/** The laws that every protocol keeps, on Paxos: with classic ballots, with a fast round, and with roles apart. */
+/**
+ * Protocol conformance tests for single-decree Paxos: with classic ballots, with a fast round, and with separate roles.
+ */
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
 import { type PaxosInstance, type PaxosTypes, paxos } from '../src/index.js';
 
-/** The names that trials give their nodes. */
+/** The node IDs that the conformance tests use. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~', '~Grace~', '~Leslie~'];
 
 const subject = (instance: Partial<PaxosInstance> = {}, nodeCount = 3): ProtocolUnderTest<PaxosTypes> => ({
@@ -16,7 +18,7 @@ const subject = (instance: Partial<PaxosInstance> = {}, nodeCount = 3): Protocol
 const SUBJECTS: Record<string, ProtocolUnderTest<PaxosTypes>> = {
   'three nodes': subject(),
   'three nodes with a fast round': subject({ fast: true }),
-  'acceptors, a proposer and a learner apart': subject(
+  'separate acceptors, proposer and learner': subject(
     { acceptors: NODES.slice(0, 3), proposers: [NODES[3]!], learners: [NODES[4]!] },
     5,
   ),
@@ -24,6 +26,6 @@ const SUBJECTS: Record<string, ProtocolUnderTest<PaxosTypes>> = {
 };
 
 for (const [name, each] of Object.entries(SUBJECTS))
-  describe(`${name} keep this law`, () => {
+  describe(`conformance: ${name}`, () => {
     for (const { name: law, run } of protocolCases(each, { seeds: 1 })) test(law, run);
   });

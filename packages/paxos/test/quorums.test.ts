@@ -11,7 +11,7 @@ const rows = [
   ['d', 'e', 'f'],
 ];
 const someOf = (members) => fc.subarray(members, { minLength: 1 });
-/** Systems over up to 6 of 7 members, so that two of them seldom have the same ones. */
+/** Systems with up to 6 of 7 members, so that two systems rarely have the same members. */
 const smallSystem = fc.subarray(names(7), { minLength: 1, maxLength: 6 }).chain((members) => {
   const width = [3, 2, 1].find((each) => members.length % each === 0);
   const lines = Array.from({ length: members.length / width }, (_, i) => members.slice(i * width, (i + 1) * width));
@@ -51,36 +51,35 @@ describe('a set of members is a quorum', () => {
     for (const other of others) expect(has(system, [...other]), other).toBe(false);
   });
 
-  test('strangers count for nothing', () => {
+  test('non-members do not count', () => {
     expect(has({ kind: 'majority', members: ['a', 'b', 'c'] }, ['a', 'x', 'y'])).toBe(false);
   });
 });
 
 describe('two systems', () => {
-  test('majorities meet, and a row meets every column', () => {
+  test('majorities intersect, and a row intersects every column', () => {
     checkQuorums({ kind: 'majority', members: names(5) });
     checkQuorums({ kind: 'grid', rows, quorum: 'row' }, { kind: 'grid', rows, quorum: 'column' });
     checkQuorums({ kind: 'grid', rows, quorum: 'row-and-column' });
   });
 
-  test('two halves of four miss each other, and the error names them', () => {
+  test('two halves of four are disjoint, and the error names them', () => {
     const half = { kind: 'counted', members: ['a', 'b', 'c', 'd'], needed: 2 };
     expect(() => checkQuorums(half)).toThrow(
       expect.objectContaining({
         code: 'quorums-miss-each-other',
-        message:
-          'every quorum of phase 1 must meet every quorum of phase 2: {a, b} and {c, d} have no member in common',
+        message: 'every phase 1 quorum must intersect every phase 2 quorum: {a, b} and {c, d} have no member in common',
       }),
     );
     checkQuorums({ ...half, needed: 3 }, half);
   });
 
-  test('one row misses another', () => {
+  test('two rows are disjoint', () => {
     const row = { kind: 'grid', rows, quorum: 'row' };
     expect(disjointQuorums(row, row)).toEqual({ phase1: ['a', 'b', 'c'], phase2: ['d', 'e', 'f'] });
   });
 
-  test('the answer is that of trying every side, for 500 pairs of small systems', () => {
+  test('the result matches a brute-force search for 500 pairs of small systems', () => {
     let missed = 0;
     const isRight = (phase1, phase2) => {
       const found = disjointQuorums(phase1, phase2);
@@ -95,7 +94,7 @@ describe('two systems', () => {
     expect(missed).toBeLessThan(450);
   });
 
-  test('a thousand members are no trouble', () => {
+  test('systems with 1,000 members can be checked', () => {
     const members = names(1_000);
     const weights = Object.fromEntries(members.map((member, i) => [member, 1 + (i % 19)]));
     const total = Object.values(weights).reduce((sum, weight) => sum + weight, 0);
@@ -120,28 +119,28 @@ test('fast quorums of 3 to 13 acceptors: the smallest size with classic + 2 · f
 test.each([
   [null, 'system must be a quorum system, got null'],
   [{}, "system.kind must be 'majority', 'counted', 'weighted', 'grid' or 'listed', got undefined"],
-  [{ kind: 'majority', members: [] }, 'system.members must be 1 to 1000 long, got 0'],
+  [{ kind: 'majority', members: [] }, 'system.members must be an array of 1 to 1000 items, got 0'],
   [{ kind: 'majority', members: 'abc' }, 'system.members must be an array, got "abc"'],
-  [{ kind: 'majority', members: ['a', 'b', 'a'] }, 'system.members must be names that differ, got "a"'],
+  [{ kind: 'majority', members: ['a', 'b', 'a'] }, 'system.members must be a list of distinct node IDs, got "a"'],
   [{ kind: 'majority', members: ['a', 7] }, 'system.members[1] must be a string, got 7'],
-  [{ kind: 'counted', members: ['a'], needed: 2 }, 'system.needed must be an integer of 1 to 1, got 2'],
-  [{ kind: 'weighted', weights: { a: 1 }, needed: 2 }, 'system.needed must be an integer of 1 to 1, got 2'],
+  [{ kind: 'counted', members: ['a'], needed: 2 }, 'system.needed must be an integer from 1 to 1, got 2'],
+  [{ kind: 'weighted', weights: { a: 1 }, needed: 2 }, 'system.needed must be an integer from 1 to 1, got 2'],
   [
     { kind: 'weighted', weights: { a: 0.5 }, needed: 1 },
-    'system.weights["a"] must be an integer of 0 to 10000, got 0.5',
+    'system.weights["a"] must be an integer from 0 to 10000, got 0.5',
   ],
   [
     { kind: 'weighted', weights: { a: 6_000, b: 6_000 }, needed: 1 },
-    'system.weights must be at most 10000 together, got 12000',
+    'system.weights must be at most 10000 in total, got 12000',
   ],
-  [{ kind: 'grid', rows: [['a', 'b'], ['c']] }, 'system.rows[1] must be as long as the first row, 2, got 1'],
+  [{ kind: 'grid', rows: [['a', 'b'], ['c']] }, 'system.rows[1] must be as long as the first row (2), got 1'],
   [{ kind: 'grid', rows: [['a']] }, "system.quorum must be 'row', 'column' or 'row-and-column', got undefined"],
-  [{ kind: 'listed', quorums: [['a'], []] }, 'system.quorums[1] must be 1 to 1000 long, got 0'],
-])('%j is refused', (system, message) => {
+  [{ kind: 'listed', quorums: [['a'], []] }, 'system.quorums[1] must be an array of 1 to 1000 items, got 0'],
+])('%j is rejected', (system, message) => {
   expect(() => checkQuorumSystem(system)).toThrow(expect.objectContaining({ code: 'bad-option', message }));
 });
 
-/** Tries every way to deal the members out to two sides. */
+/** Brute force: tries every partition of the members into two sides. */
 function missEachOther(phase1, phase2) {
   const members = [...new Set([...membersOf(phase1), ...membersOf(phase2)])];
   for (let side = 0; side < 2 ** members.length; side++) {

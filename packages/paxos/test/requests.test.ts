@@ -1,4 +1,4 @@
-/** Questions to a node that runs: those that end early, those that are many, and callers that change what they are given. */
+/** Requests to a running `PaxosNode`: cancellation, overload, and callers that modify results. */
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -28,8 +28,8 @@ async function begin(id: string, network = memoryNetwork(), more: Partial<PaxosN
   return node;
 }
 
-describe('a question that has no answer yet', () => {
-  test.each(['at once', 'later'])('ends when its signal aborts %s, also while the node is busy', async (when) => {
+describe('a pending request', () => {
+  test.each(['at once', 'later'])('rejects when its signal aborts %s, even while the node is busy', async (when) => {
     const node = await begin('n1', undefined, { limits: { outstanding: 1 } });
     const first = expect(node.decided()).rejects.toMatchObject({ code: 'node-closed' });
     const control = new AbortController();
@@ -41,7 +41,7 @@ describe('a question that has no answer yet', () => {
     await first;
   });
 
-  test('ends with the failure of the node', async () => {
+  test('rejects when the node fails', async () => {
     const disk = new MemoryDisk();
     const node = await begin('n1', undefined, {}, disk);
     node.on('failed', () => undefined);
@@ -49,7 +49,7 @@ describe('a question that has no answer yet', () => {
     await expect(node.propose(bytes('a'))).rejects.toMatchObject({ code: 'node-failed' });
   });
 
-  test('is one of very many, and all have the same answer', async () => {
+  test('gets the same result as many concurrent requests', async () => {
     const network = memoryNetwork();
     const node = await begin('n1', network, { learnIntervalMs: 60_000 });
     const waiting = Array.from({ length: 60_000 }, () => node.decided());
@@ -59,14 +59,14 @@ describe('a question that has no answer yet', () => {
     expect(new Set((await Promise.all(waiting)).map(textOf))).toEqual(new Set(['a']));
   });
 
-  test.each([null, 'now', { signal: 5 }])('is refused with %j for its options', async (options) => {
+  test.each([null, 'now', { signal: 5 }])('is rejected if its options are %j', async (options) => {
     const node = await begin('n1');
     await expect(node.decided(options as never)).rejects.toMatchObject({ code: 'bad-option' });
     await expect(node.propose(bytes('a'), options as never)).rejects.toMatchObject({ code: 'bad-option' });
   });
 });
 
-test('a caller that changes the decision changes its own copy', async () => {
+test('modifying a returned decision affects only the caller’s copy', async () => {
   const node = await begin('n1', undefined, { acceptors: ['n1'] });
   node.on('chosen', ({ value }) => value.fill(0));
   (await node.propose(bytes('kept'))).fill(0);
@@ -76,7 +76,7 @@ test('a caller that changes the decision changes its own copy', async () => {
 });
 
 describe('a large value', () => {
-  test('ends no acceptor whose disk takes only smaller ones', async () => {
+  test('does not stop an acceptor with a lower record limit', async () => {
     const network = memoryNetwork({ delivery: setImmediate });
     const small = await begin('n3', network, {}, new MemoryDisk({ maxRecordBytes: 5_000 }));
     const refused = new Promise((resolve) => small.on('rejected', resolve));
@@ -86,7 +86,7 @@ describe('a large value', () => {
     expect(small.status().state).toBe('running');
   });
 
-  test('is refused where no frame holds it, whatever the limits of the driver say', async () => {
+  test('is rejected if it exceeds the frame limit, regardless of the driver’s limits', async () => {
     const network = memoryNetwork({ maxFrameBytes: 2_000 });
     const node = await begin('n1', network, { limits: { commandBytes: 2_000 } });
     await expect(node.propose(new Uint8Array(1_990))).rejects.toMatchObject({ code: 'bad-option' });

@@ -1,4 +1,4 @@
-/** One of each kind of message and record, and more where a field can be absent. Their bytes are frozen. */
+/** Samples of every message and record, with and without optional fields. Fixtures pin their encodings. */
 import type { Ballot, PaxosMessage, PaxosRecord, Vote } from '../src/index.js';
 
 const ballot: Ballot = { round: 300, incarnation: 1, boot: 2, id: 'n1' };

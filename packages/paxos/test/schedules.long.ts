@@ -1,11 +1,11 @@
-/** Short instances by chance, in which also disks lose records and are full: the simulated worlds lose no disk. */
+/** Short random schedules that include log corruption and full disks, since the simulated systems lose no disks. */
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
 const SCHEDULES = 10_000;
 
-test(`one value at most is chosen in ${SCHEDULES} schedules, and all nodes learn it in the end`, () => {
+test(`in ${SCHEDULES} schedules, at most one value is chosen and all nodes eventually learn it`, () => {
   let damaged = 0;
   for (let seed = 0; seed < SCHEDULES; seed++) {
     const random = seededRandom(seed);
@@ -50,7 +50,7 @@ test(`one value at most is chosen in ${SCHEDULES} schedules, and all nodes learn
   expect(damaged).toBeGreaterThan(SCHEDULES / 10);
 });
 
-/** Lets time pass until the first of these nodes wants to be woken. */
+/** Advances to the earliest deadline of these nodes. */
 function wake(hand: Hand, ids: readonly string[]): void {
   const at = Math.min(...ids.map((id) => hand.deadline(id)));
   if (Number.isFinite(at)) hand.now = Math.max(hand.now, at);

@@ -1,4 +1,4 @@
-/** The systems that blind seeds run on. */
+/** The systems used for randomized simulation. */
 import { type SeedsResult, type SimulateSeedsOptions, simulateSeeds } from '@dsys/sim';
 import { RUN } from '../sim/cluster.js';
 import { system as fast } from '../sim/paxos-fast.system.js';
@@ -9,7 +9,7 @@ export const SYSTEMS = [
   ['four nodes with fast rounds', fast],
 ] as const;
 
-/** So many seeds, from the first on; one alone where DSYS_SEED names it. */
+/** Runs the given number of seeds, or only the one in DSYS_SEED. */
 export function seedsOf(
   system: (typeof SYSTEMS)[number][1],
   { from, seeds, ...run }: Omit<SimulateSeedsOptions, 'seeds'> & { readonly seeds: number },

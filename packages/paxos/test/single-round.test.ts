@@ -5,12 +5,15 @@ import { atOnce, change, chosen, classic, count, latest, paxos } from './single-
 
 const agree = { 'one value is chosen': (state) => new Set(chosen(state)).size <= 1 };
 
-/** The shortest way to a state that breaks an invariant. */
+/** Returns the shortest trace that violates an invariant. */
 function refuted(proposers, { invariants = agree, ...rest } = {}) {
   return explore(paxos({ proposers, ...rest }), { invariants }).violation?.path;
 }
 
-/** Explores all states. The scheme must keep its invariants, and decide a value for which no proposer had to ask first. */
+/**
+ * Explores all states. The scheme must preserve its invariants and be able to choose a value without a separate phase
+ * 1.
+ */
 function isSafe(proposers, { invariants = agree, needed = 2, decided, ...rest } = {}) {
   const sometimes = {
     decided: decided ?? ((state) => !state.hasAsked.includes(true) && chosen(state, needed).length > 0),
@@ -20,7 +23,7 @@ function isSafe(proposers, { invariants = agree, needed = 2, decided, ...rest } 
   expect(found.sometimes.decided).toBeGreaterThan(0);
 }
 
-test('two round trips: Paxos agrees', () => {
+test('classic Paxos with two round trips is safe', () => {
   const found = explore(paxos({ proposers: [classic(1, 'x'), classic(2, 'y')] }), {
     invariants: agree,
     sometimes: { decided: (state) => chosen(state).length > 0 },
@@ -29,11 +32,11 @@ test('two round trips: Paxos agrees', () => {
   expect(found.sometimes.decided).toBeGreaterThan(0);
 });
 
-test('acceptors that tell their votes and promise nothing let two values be chosen', () => {
+test('acceptors that report votes without promising allow two values to be chosen', () => {
   expect(refuted([classic(1, 'x'), classic(2, 'y')], { binds: false })).toBeDefined();
 });
 
-test('the literal reading, a value that travels with the prepare, decides twice', () => {
+test('sending the value with the prepare allows two values to be chosen', () => {
   expect(refuted([atOnce(1, 'x'), atOnce(2, 'y')])).toEqual([
     'x is proposed in 1',
     'a1 accepts x in 1',
@@ -45,12 +48,12 @@ test('the literal reading, a value that travels with the prepare, decides twice'
 });
 
 describe('one round trip, and its precondition', () => {
-  test('the lowest ballot belongs to one proposer, which needs no promises', () => {
+  test('the sole owner of the lowest ballot needs no promises', () => {
     isSafe([atOnce(0, 'x'), classic(1, 'y')]);
     expect(refuted([atOnce(0, 'x'), atOnce(0, 'y'), classic(1, 'z')])).toBeDefined();
   });
 
-  test('Multi-Paxos: one prepare is for all slots, and reports the votes of all of them', () => {
+  test('Multi-Paxos: one prepare covers all slots and reports all their votes', () => {
     const invariants = Object.fromEntries(
       [0, 1].map((slot) => [`one value in slot ${slot}`, (state) => new Set(chosen(state, 2, slot)).size <= 1]),
     );
@@ -64,7 +67,7 @@ describe('one round trip, and its precondition', () => {
     expect(refuted([classic(1, 'x'), blind], { slots: 2, invariants })).toBeDefined();
   });
 
-  test('CASPaxos: an accept carries the next prepare of its proposer, which waits for a quorum of answers', () => {
+  test('CASPaxos: an accept piggybacks the next prepare, and the proposer waits for a quorum of responses', () => {
     const chain = {
       'each value builds on the one before': (state) =>
         chosen(state).every((value, i, all) => i === 0 || value.startsWith(all[i - 1])),
@@ -89,7 +92,7 @@ describe('one round trip, and its precondition', () => {
     expect(refuted([client('x'), client('y'), classic(1, 'z')])).toBeDefined();
   });
 
-  test('a read ends with the promises, if a majority reports one and the same vote', () => {
+  test('a read can finish after phase 1 if a majority reports the same vote', () => {
     const reader = { ballot: 2, propose: () => null };
     const read = (isUnanimous) => ({
       'what was read is what is chosen': (state) => {
@@ -109,7 +112,7 @@ describe('one round trip, and its precondition', () => {
   });
 });
 
-/** Rule O4 of our own, for fast quorums of three. */
+/** This package's implementation of rule O4, with fast quorums of three. */
 function recovered(promises, acceptors) {
   const vote = ([round, value]) =>
     value === ''

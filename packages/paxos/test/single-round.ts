@@ -1,20 +1,20 @@
 /**
- * "Simple Paxos": a value that is decided in one round trip. Sending it along with the prepare is unsafe. Five published
- * schemes do save a round, each under a precondition. Here each is a small system to explore: once as published, once
- * without its precondition.
+ * Models of "Simple Paxos", which decides a value in one round trip. Sending the value with the prepare is unsafe. Five
+ * published schemes do save a round, each under a precondition. Each is model-checked twice: as published, and without
+ * its precondition.
  *
- * In one step an acceptor promises or votes, its answer included. A delay needs no step of its own: whatever is late has
- * not been taken yet.
+ * An acceptor's promise or vote, including its response, is one atomic step. Delays need no steps, because a delayed
+ * message is simply an action not yet taken.
  */
 
-/** An acceptor's latest vote, as `[ballot, value]`, where it has none. */
+/** The `[ballot, value]` of an acceptor that has not voted. */
 const NONE = [-1, ''];
 
 /**
- * Each proposer has a `ballot` and `propose(promises, slot)`: the value that it may send, or null while it must wait.
- * `promises` has the latest vote of each acceptor that has promised, null for the others. With `carries` its accepts
- * carry the prepare for that ballot, which is the next of the same proposer. Without `binds` acceptors tell their votes and
- * promise nothing.
+ * Each proposer has a `ballot` and `propose(promises, slot)`, which returns the value to send, or `null` to wait.
+ * `promises` has the latest vote of each acceptor that has promised, and `null` for the others. `carries` piggybacks
+ * the prepare for that ballot, the same proposer's next one, on each accept. Without `binds`, acceptors report their
+ * votes but promise nothing.
  */
 export const paxos = ({ acceptors = 3, slots = 1, proposers, binds = true }) => ({
   initial: () => [
@@ -61,7 +61,7 @@ export const paxos = ({ acceptors = 3, slots = 1, proposers, binds = true }) => 
   },
 });
 
-/** The acceptor promises, and tells the proposer its latest vote in each slot. */
+/** Makes the acceptor promise and report its latest vote in each slot. */
 function promise(state, acceptor, proposer, ballot) {
   const promises = state.promises[proposer].map((slot, i) =>
     slot.with(acceptor, state.votes[i][acceptor].at(-1) ?? NONE),
@@ -83,7 +83,7 @@ export function chosen(state, needed = 2, slot = 0) {
 const count = (promises) => promises.filter((vote) => vote !== null).length;
 const latest = (promises) => promises.filter((vote) => vote !== null).reduce((a, b) => (b[0] > a[0] ? b : a), NONE)[1];
 
-/** Classic Paxos: after a majority of promises, the latest vote or else one's own value. */
+/** Classic Paxos: after a majority promises, proposes the latest vote, or `own` if there is none. */
 export const classic = (ballot, own) => ({
   ballot,
   propose: (promises) => (count(promises) >= 2 ? latest(promises) || own : null),

@@ -1,4 +1,4 @@
-/** A rolling upgrade to a release that doesn't exist yet, and what happens to a node that goes back. */
+/** Rolling upgrade to a mock next release, and rollback. */
 import { expect, test } from 'vitest';
 import { NewerDisk } from '../src/index.js';
 import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
@@ -8,18 +8,18 @@ const NODES = ['n1', 'n2', 'n3'];
 const { older, newer } = mockUpgrade({ name: 'by hand', acceptors: NODES });
 const ONE_PROPOSER = { name: 'by hand', acceptors: NODES, proposers: ['n1'], learners: ['n1'] };
 
-/** The versions of the messages on their way, and of the records on all disks. */
+/** The format versions of in-flight messages and of the records on all disks. */
 const spokenIn = (hand: Hand) => new Set(hand.mail.map(({ bytes }) => bytes![0]));
 const writtenIn = (hand: Hand) => new Set(NODES.flatMap((id) => hand.records(id).map((bytes) => bytes[0])));
 
-/** All nodes ask for a decision that there is not, and so hear of each other. */
+/** Lets all nodes query for the decision, so that they exchange versions. */
 function meet(hand: Hand): void {
   hand.now += 1_000;
   for (const id of NODES) hand.wake(id);
   hand.deliver({ type: 'learn' });
 }
 
-test('nobody says or writes more than the older release reads, as long as one node runs it', () => {
+test('all nodes use version 1 while any node runs the older release', () => {
   const hand = new Hand({}, {}, older);
   for (const id of ['n1', 'n2']) hand.restart(id, newer);
   meet(hand);
@@ -33,7 +33,7 @@ test('nobody says or writes more than the older release reads, as long as one no
   expect(writtenIn(hand)).toEqual(new Set([1]));
 });
 
-test('once all nodes have said that they read version 2 they speak it, and write it', () => {
+test('once all nodes advertise version 2, they send and write it', () => {
   const hand = new Hand({}, {}, older);
   for (const id of NODES) hand.restart(id, newer);
   meet(hand);
@@ -51,7 +51,7 @@ test('once all nodes have said that they read version 2 they speak it, and write
   expect(hand.decisions).toEqual(['a']);
 });
 
-test('a node that comes back as the older release misses what it can’t read, and is understood in the next ballot', () => {
+test('a node that rolls back drops version 2 messages and takes part again in the next ballot', () => {
   const hand = new Hand({ proposers: ['n1'], learners: ['n1'] }, {}, mockUpgrade(ONE_PROPOSER).newer);
   const prepare = () => {
     hand.deliver({ type: 'prepare' });

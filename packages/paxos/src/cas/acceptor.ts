@@ -1,8 +1,8 @@
 /**
- * The acceptor: for each key it promises to take part in no lower ballot than the highest that it was asked about, and votes
- * at most once in a ballot (CASPaxos §2.2). A vote is a promise of the same proposer's next ballot.
+ * The CASPaxos acceptor (CASPaxos §2.2). For each key, it rejects ballots below the highest one it has promised, and
+ * votes at most once per ballot. A vote also promises the same proposer's next ballot.
  *
- * Promises and votes are only noted here. They are said in `answerDurable`, once they are on the disk.
+ * The handlers only update memory. `answerDurable` sends promises and votes once they are on disk.
  */
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
@@ -10,7 +10,7 @@ import { MEMBERS_KEY } from './message.js';
 import { type CasState, type Cell, cellIn, mayVote, type Slot, type Turn, tell } from './state.js';
 import { type CasVote, isNextBallot, nextBallot } from './vote.js';
 
-/** The durable cell of a key without records. */
+/** The durable cell of a key that has no records. */
 export const UNWRITTEN: Cell = { promised: null, vote: null };
 
 export function onPrepare(s: CasState, t: Turn, from: NodeId, key: string, ballot: Ballot): void {
@@ -29,7 +29,7 @@ export function onAccept(s: CasState, t: Turn, from: NodeId, key: string, vote: 
   const cell = cellIn(s, slot);
   const { ballot, value } = vote;
   if (slot !== undefined && cell.vote !== null && compareBallots(ballot, cell.vote.ballot) === 0) {
-    if (value === null) s.deleted.set(key, t.now); // its proposer sees to it
+    if (value === null) s.deleted.set(key, t.now); // Its proposer is still handling the tombstone.
     return answerAgain(s, t, slot);
   }
   if (cell.promised !== null && compareBallots(ballot, cell.promised) < 0)
@@ -37,7 +37,7 @@ export function onAccept(s: CasState, t: Turn, from: NodeId, key: string, vote: 
   change(s, t, key, slot, { promised: nextBallot(ballot), vote });
 }
 
-/** The acceptor goes by another cell from now on. */
+/** Replaces the in-memory cell of a key. */
 function change(s: CasState, t: Turn, key: string, known: Slot | undefined, cell: Cell): void {
   const slot = known ?? { key, saved: cell, asked: UNWRITTEN, durable: UNWRITTEN, written: null };
   if (known === undefined) s.slots.set(key, slot);
@@ -47,15 +47,15 @@ function change(s: CasState, t: Turn, key: string, known: Slot | undefined, cell
 }
 
 /**
- * Keeps `deleted` up to date with a cell that has changed. A key that was only promised has no value either: if its ballot finds no majority,
- * or its proposer ends, only a sweep frees its room.
+ * Updates the tombstone index `deleted` after a cell changes. A key with only a promise also counts: if its ballot
+ * fails or its proposer crashes, only garbage collection removes it.
  */
 export function noteDeleted({ deleted }: CasState, now: number, key: string, { vote }: Cell): void {
   if (vote === null ? key !== MEMBERS_KEY : vote.value === null) deleted.set(key, now);
   else if (deleted.size > 0) deleted.delete(key);
 }
 
-/** The cell is on the disk: says what is new about it. */
+/** Sends the vote and the promise that have just become durable. */
 export function answerDurable(s: CasState, t: Turn, key: string, cell: Cell, before: Cell): void {
   const { promised, vote } = cell;
   if (vote !== null && vote !== before.vote) tell(s, t, vote.ballot.id, { type: 'accepted', key, ballot: vote.ballot });
@@ -63,16 +63,19 @@ export function answerDurable(s: CasState, t: Turn, key: string, cell: Cell, bef
   tell(s, t, promised.id, { type: 'promise', key, ballot: promised, vote, floor: vote === null ? s.floor : null });
 }
 
-/** The answer got lost, or will come from the disk. */
+/** Handles a duplicate request. Resends the response unless a pending write will trigger it. */
 function answerAgain(s: CasState, t: Turn, { key, saved, durable }: Slot): void {
   if (saved === durable) answerDurable(s, t, key, durable, UNWRITTEN);
 }
 
-/** Whether the promise is the one that goes with the vote. */
+/** Whether the cell's promise is the one implied by its vote. */
 export const isSaidByVote = ({ promised, vote }: Cell): boolean =>
   vote !== null && promised !== null && isNextBallot(vote.ballot, promised);
 
-/** A refusal names the ballot that the proposer has to pass. It claims nothing that a crash could undo, so it leaves at once. */
+/**
+ * Rejects a stale ballot and reports the ballot to exceed. A rejection does not affect safety, so it does not wait for
+ * the disk.
+ */
 function refuse(s: CasState, t: Turn, from: NodeId, key: string, ballot: Ballot, promised: Ballot): void {
   tell(s, t, from, { type: 'refused', key, ballot, promised });
 }

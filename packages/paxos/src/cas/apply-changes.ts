@@ -1,4 +1,7 @@
-/** Makes the changes that wait for a key on its latest value, each once, however often its ballot got lost. */
+/**
+ * Applies a key's pending changes to its latest value. Each change is applied at most once, even if its ballot is
+ * retried.
+ */
 import type { Ballot } from '../ballot.js';
 import { changed } from './change.js';
 import { decodeMembers } from './codec/members.js';
@@ -8,16 +11,16 @@ import { type CasState, hasChanged, type Pending, type Turn, type Work, withOne 
 import type { CasAnswer } from './types.js';
 import { type CasVote, comesFrom, isBelow } from './vote.js';
 
-/** The value on which a proposer goes on, and the ballot in which it does. */
+/** The latest accepted value, and the ballot in which the proposer builds on it. */
 export interface Base {
   readonly ballot: Ballot;
-  /** The latest vote; null where no acceptor has one. */
+  /** The latest vote, or `null` if no acceptor reported one. */
   readonly base: CasVote | null;
-  /** Without a vote: the key may have been deleted, and dropped, in a ballot below this one. */
+  /** If there is no vote, the key may have been deleted and garbage-collected in a ballot below this one. */
   readonly floor: Ballot | null;
 }
 
-/** Leaves in `work` the requests that wait for this ballot, and returns the answer for each, and the new value. */
+/** Returns the new value and a result per request. Leaves in `work` only the requests that this ballot decides. */
 export function changesOn(
   s: CasState,
   t: Turn,
@@ -27,7 +30,7 @@ export function changesOn(
   let value = base?.value ?? null;
   const [only] = work.requests;
   if (work.requests.length === 1 && !only!.isOver && only!.tries.length === 0) {
-    // Most often one request waits, and it is new.
+    // Fast path for a single request on its first attempt.
     const { answer, next } = changeOf(s, only!, value);
     if (next !== value) only!.tries = [{ ballot, answer, before: value, after: next }];
     return { value: next, answers: [answer] };
@@ -55,7 +58,10 @@ export function changesOn(
   return { value, answers };
 }
 
-/** The answer of an earlier ballot whose change is in the value; null where none is, and the change is to be made. */
+/**
+ * Returns the result of an earlier attempt whose change the value already includes, `forgotten` if the history is too
+ * short to know, or `null` if the change must be applied.
+ */
 function earlierAnswer({ tries }: Pending, base: CasVote | null, floor: Ballot | null): CasAnswer | 'forgotten' | null {
   let isForgotten = false;
   for (const each of tries) {
@@ -68,7 +74,10 @@ function earlierAnswer({ tries }: Pending, base: CasVote | null, floor: Ballot |
   return isForgotten ? 'forgotten' : null;
 }
 
-/** Members follow those that they were made for. A read, which has no argument, leaves them as they are. */
+/**
+ * Change function of the membership register: accepts only the configuration of the next epoch. A read has no argument
+ * and changes nothing.
+ */
 function nextMembers(value: Uint8Array | null, argument: Uint8Array): Uint8Array | null | false {
   const era = value === null ? 1 : (decodeMembers(value)?.era ?? 0);
   return decodeMembers(argument)?.era === era + 1 ? argument : false;
@@ -82,10 +91,13 @@ function changeOf(
   const by = key === MEMBERS_KEY ? nextMembers : group.changes.get(change);
   const result =
     by === undefined
-      ? { fault: 'there is no such function here' }
+      ? { fault: 'this node has no change function with that name' }
       : changed(by, value, { argument, valueBytes: key === MEMBERS_KEY ? argument.length : valueBytes });
   if ('fault' in result)
-    return { answer: { outcome: 'faulty', fault: `The change ${change} has failed: ${result.fault}.` }, next: value };
+    return {
+      answer: { outcome: 'faulty', fault: `The change function ${change} failed: ${result.fault}.` },
+      next: value,
+    };
   const { isApplied, value: next } = result;
   return { answer: { outcome: 'decided', isApplied, value: next }, next };
 }

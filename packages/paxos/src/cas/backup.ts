@@ -1,7 +1,7 @@
 /**
- * A backup of registers: the votes of a majority of the nodes. The highest vote for each key is the one on which the next proposer would go on,
- * so every decided value is among them. `@dsys/core/snapshots` has the form of the file, of kind `creg`; a node's records are those of its
- * disk: the identity, and its votes.
+ * A CASPaxos backup contains the votes of a majority. For each key, the highest-ballot vote is the one that the next
+ * proposer would build on, so the backup includes every chosen value. The file uses the `creg` format from
+ * `@dsys/core/snapshots`. Each node's part has its identity record followed by its vote records.
  */
 import { type PartsFormat, readParts, sealPart } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
@@ -14,23 +14,25 @@ import type { CasRecord } from './record.js';
 import type { CasState } from './state.js';
 import type { CasVote } from './vote.js';
 
-/** All registers of a group. */
+/** The contents of a CASPaxos backup. */
 export interface RegisterBackup {
+  /** Name of the cluster that was backed up. */
   readonly cluster: string;
-  /** The members, and those of them whose votes are in the backup. */
+  /** The members at the time of the backup. */
   readonly voters: readonly CasMember[];
+  /** The members whose parts the backup contains. */
   readonly from: readonly NodeId[];
   /** The value of each key. */
   readonly registers: ReadonlyMap<string, Uint8Array>;
 }
 
-/** A file that is no whole backup of registers. */
+/** The file is not a complete, valid CASPaxos backup. */
 export class WrongRegisterBackup extends Error {
   override readonly name: string = 'WrongRegisterBackup';
   readonly code = 'paxos-wrong-backup';
 
   constructor(what: string, options?: { readonly cause?: unknown }) {
-    super(`This is no whole backup: ${what}. Take another one.`, options);
+    super(`The backup is incomplete or invalid: ${what}. Take a new backup.`, options);
   }
 }
 
@@ -40,7 +42,7 @@ const FORMAT: PartsFormat = {
   wrong: (what, options) => new WrongRegisterBackup(what, options),
 };
 
-/** A node's part of a backup, as of this call. */
+/** Returns this node's part of a backup, as of the call. */
 export function backUp({ id, group, settings, mark, members, slots }: CasState): AsyncIterable<Uint8Array> {
   const votes = Array.from(slots.values(), ({ key, durable }) => ({ key, vote: durable.vote }));
   const one = (record: CasRecord): Uint8Array => encodeRecords([record])[0]!;
@@ -52,8 +54,17 @@ export function backUp({ id, group, settings, mark, members, slots }: CasState):
 }
 
 /**
- * Reads a backup to its end, in chunks of any size: the parts of several nodes, in any order. All registers are in memory then. Rejects with
- * `WrongRegisterBackup`, and with the error of a chunk that can't be read.
+ * Reads a CASPaxos backup into memory. Errors from `chunks` are propagated.
+ *
+ * @param chunks - The concatenated parts of a majority of the nodes, in any order and in chunks of any size.
+ * @throws {@link WrongRegisterBackup} if the backup is incomplete or corrupted.
+ * @example
+ * ```ts
+ * import { createReadStream } from 'node:fs';
+ * import { openRegisterBackup } from '@dsys/paxos';
+ *
+ * const { cluster, registers } = await openRegisterBackup(createReadStream('flags.backup'));
+ * ```
  */
 export async function openRegisterBackup(chunks: AsyncIterable<Uint8Array>): Promise<RegisterBackup> {
   const heads: Extract<CasRecord, { type: 'identity' }>[] = [];
@@ -65,18 +76,19 @@ export async function openRegisterBackup(chunks: AsyncIterable<Uint8Array>): Pro
       const known = votes.get(record.key);
       if (known === undefined || compareBallots(record.vote.ballot, known.ballot) > 0)
         votes.set(record.key, record.vote);
-    } else throw new WrongRegisterBackup(`it has a record of kind ${record?.type} at place ${place}`);
+    } else throw new WrongRegisterBackup(`it has an unexpected ${record?.type} record at position ${place}`);
   });
   const [head] = heads;
-  if (head === undefined) throw new WrongRegisterBackup('it does not say whose registers these are');
+  if (head === undefined) throw new WrongRegisterBackup('it has no identity record');
   const { cluster } = head.identity;
   const { era, voters } = head.members;
   if (heads.some(({ identity, mark }) => identity.cluster !== cluster || mark !== head.mark))
-    throw new WrongRegisterBackup('its parts are of different groups');
+    throw new WrongRegisterBackup('its parts come from different clusters');
   if (heads.some(({ members }) => members.era !== era))
-    throw new WrongRegisterBackup('the members have changed while it was taken');
+    throw new WrongRegisterBackup('the membership changed while it was being taken');
   const from = heads.map(({ identity }) => identity.id).sort();
-  if (new Set(from).size < from.length) throw new WrongRegisterBackup(`it has parts of one node twice: ${from.join()}`);
+  if (new Set(from).size < from.length)
+    throw new WrongRegisterBackup(`it has the part of one node twice: ${from.join()}`);
   if (!isMajority(voters, from))
     throw new WrongRegisterBackup(`it has ${from.length} of ${voters.length} members, and needs a majority`);
   const registers = new Map<string, Uint8Array>();

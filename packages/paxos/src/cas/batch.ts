@@ -1,4 +1,4 @@
-/** Collects what a step says, so that the keys of a turn share their messages. */
+/** Collects a step's output, so that all keys share messages. */
 import type { NodeId } from '@dsys/transport';
 import { MAX_PARTS } from './codec/limits.js';
 import { bytesOf, type CasMessage, type CasPart } from './message.js';
@@ -15,14 +15,14 @@ export const newTurn = (now: number): Turn => ({
   changed: [],
 });
 
-/** Puts what is said into messages. */
+/** Packs the collected parts into messages. */
 export function sendParts(s: CasState, { out, toOthers, toOne }: Turn): void {
   const others = s.nodes.filter((id) => id !== s.id);
   if (others.length > 0) send(s, out, others, toOthers);
   for (const [id, parts] of toOne) send(s, out, [id], parts);
 }
 
-/** A message that nobody can read would be lost each time, so parts beyond `batchBytes` and `MAX_PARTS` go into the next one (P22). */
+/** Splits the parts at `batchBytes` and `MAX_PARTS`, because an oversized message would be dropped on every retry. */
 function send(s: CasState, out: Outputs, to: readonly NodeId[], parts: readonly CasPart[]): void {
   let from = 0;
   let bytes = 0;
@@ -38,7 +38,7 @@ function send(s: CasState, out: Outputs, to: readonly NodeId[], parts: readonly 
     out.push({ type: 'send', to, message: messageOf(s, from === 0 ? parts : parts.slice(from)) });
 }
 
-/** These parts, said in the present era. */
+/** Builds a message for the current configuration epoch. */
 export const messageOf = ({ group, mark, members: { era } }: CasState, parts: readonly CasPart[]): CasMessage => ({
   ...(mark !== group.mark && { mark }),
   ...(era !== 1 && { era }),

@@ -1,15 +1,18 @@
 /**
- * Change functions: each computes the next value of a register from the present one, where the proposer is (CASPaxos §2.1).
- * Another node never runs it again; it gets the value. But a proposer may run it more than once for one request, on newer
- * values, so a function must be free of side effects.
+ * Change functions compute a register's next value from its current one (CASPaxos §2.1). They run only on the proposer;
+ * other nodes receive the result. A proposer may run a function more than once per request, so it must have no side
+ * effects.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { MAX_NAME_BYTES } from './codec/limits.js';
 import { isSameValue } from './vote.js';
 
 /**
- * Returns the next value of a register; `null` to delete it; `false` to refuse, which leaves it as it is. `value` is null where
- * there is none. Pure and synchronous.
+ * Computes a register's next value. Must be pure and synchronous, because it can run more than once per request.
+ *
+ * @param value - The current value, or `null` if the register is empty.
+ * @param argument - The argument passed to `CasRegister.change`.
+ * @returns The next value, `null` to delete the register, or `false` to leave it unchanged with the outcome `refused`.
  */
 export type ChangeFunction = (value: Uint8Array | null, argument: Uint8Array) => Uint8Array | null | false;
 
@@ -18,7 +21,7 @@ export type Changes = Readonly<Record<string, ChangeFunction>>;
 
 const digits = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** The number that a register has as decimal digits: 0 without a value, null for any other text. */
+/** Parses a value as a decimal integer. Returns 0 for no value, and `null` for any other content. */
 function numberIn(value: Uint8Array | null): number | null {
   if (value === null) return 0;
   const text = value.length > 20 ? '' : digits.decode(value);
@@ -26,12 +29,12 @@ function numberIn(value: Uint8Array | null): number | null {
   return Number.isSafeInteger(number) && `${number}` === text ? number : null;
 }
 
-/** The functions that every register has. */
+/** The built-in change functions. */
 const BUILT_IN: Changes = {
   get: (value) => value,
   set: (_value, argument) => argument,
   delete: () => null,
-  /** The argument is `expected, then next`, as `pairOf` makes it. */
+  /** The argument is encoded by `pairOf`. */
   compareAndSet(value, argument) {
     const { expected, next } = readPair(argument);
     return isSameValue(value, expected) ? next : false;
@@ -43,7 +46,7 @@ const BUILT_IN: Changes = {
   },
 };
 
-/** `0, or 1 and the length in 4 bytes │ expected │ 0 or 1 │ next`. */
+/** Encodes the argument of `compareAndSet`: `0, or 1 and the length in 4 bytes │ expected │ 0 or 1 │ next`. */
 export function pairOf(expected: Uint8Array | null, next: Uint8Array | null): Uint8Array {
   const head = expected === null ? 1 : 5 + expected.length;
   const pair = new Uint8Array(head + 1 + (next?.length ?? 0));
@@ -59,7 +62,7 @@ export function pairOf(expected: Uint8Array | null, next: Uint8Array | null): Ui
   return pair;
 }
 
-/** Throws for other bytes: a user can hand in any. */
+/** Decodes the result of `pairOf`. May throw, because callers can pass arbitrary bytes. */
 function readPair(pair: Uint8Array): { readonly expected: Uint8Array | null; readonly next: Uint8Array | null } {
   const view = new DataView(pair.buffer, pair.byteOffset, pair.length);
   const head = view.getUint8(0) === 0 ? 1 : 5 + view.getUint32(1);
@@ -67,40 +70,44 @@ function readPair(pair: Uint8Array): { readonly expected: Uint8Array | null; rea
   return { expected: head === 1 ? null : pair.subarray(5, head), next: hasNext ? pair.subarray(head + 1) : null };
 }
 
-/** The built-in functions and these. Throws `TypeError` or `RangeError` naming the option. */
+/** Merges custom change functions with the built-in ones. Throws `TypeError` or `RangeError` for an invalid entry. */
 export function withBuiltIn(changes: Changes): ReadonlyMap<string, ChangeFunction> {
   if (typeof changes !== 'object' || changes === null) throw wrongType('changes', 'an object of functions', changes);
   const all = new Map(Object.entries(BUILT_IN));
   for (const [name, change] of Object.entries(changes)) {
     if (typeof change !== 'function') throw wrongType(`changes.${name}`, 'a function', change);
     if (name === '' || name.length > MAX_NAME_BYTES || !/^[\w.-]+$/.test(name))
-      throw outOfRange('changes', `named by 1 to ${MAX_NAME_BYTES} letters, digits, "_", "." and "-"`, name);
-    if (all.has(name)) throw outOfRange('changes', 'functions under names of their own', name);
-    // The function may keep and change what it was given, and what it returned: it gets and gives copies.
+      throw outOfRange(
+        'changes',
+        `an object whose keys have 1 to ${MAX_NAME_BYTES} letters, digits, "_", "." or "-"`,
+        name,
+      );
+    if (all.has(name)) throw outOfRange('changes', 'an object without the names of built-in functions', name);
+    // Copy the inputs and the result, because the function may retain and modify them.
     all.set(name, (value, argument) => copyOf(change(copyOf(value), argument.slice())));
   }
   return all;
 }
 
-/** `slice` of a Buffer gives a view of the same memory. */
+/** Avoids `slice`, which returns a view for a Buffer. */
 const copyOf = <T>(value: T): T => (value instanceof Uint8Array ? (new Uint8Array(value) as T) : value);
 
-/** The outcome of a change on one value. */
+/** The result of applying a change function. */
 export type Changed =
   | { readonly isApplied: boolean; readonly value: Uint8Array | null }
-  /** The function threw, or gave no value: the register stays as it is. */
+  /** The function threw or returned an invalid value. The register is unchanged. */
   | { readonly fault: string };
 
-/** Anything can be thrown, also what has no text. */
+/** Formats a thrown value, which may not be convertible to a string. */
 function shown(error: unknown): string {
   try {
     return error instanceof Error ? `${error.message}` : String(error);
   } catch {
-    return 'something without a text';
+    return 'a value that cannot be converted to a string';
   }
 }
 
-/** Runs a function of a user, who may have made a mistake. */
+/** Runs an untrusted change function and validates its result. */
 export function changed(
   change: ChangeFunction,
   value: Uint8Array | null,
@@ -110,16 +117,16 @@ export function changed(
   try {
     next = change(value, argument);
   } catch (error) {
-    return { fault: `it has thrown ${shown(error)}` };
+    return { fault: `it threw ${shown(error)}` };
   }
   if (next === false) return { isApplied: false, value };
   if (next === null) return { isApplied: true, value: null };
   if (!(next instanceof Uint8Array)) {
-    // Nobody waits for the promise of an asynchronous function, and if that throws, the process would end.
+    // An async function's promise is never awaited, so prevent an unhandled rejection from terminating the process.
     Promise.resolve(next).catch(() => undefined);
     return { fault: `it must return a Uint8Array, null or false, got ${typeof next}` };
   }
   if (next.length > valueBytes)
-    return { fault: `it must return at most ${valueBytes} bytes, which is valueBytes, got ${next.length}` };
+    return { fault: `it must return at most ${valueBytes} bytes (valueBytes), got ${next.length}` };
   return { isApplied: true, value: next };
 }

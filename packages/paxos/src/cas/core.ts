@@ -1,15 +1,17 @@
 /**
- * A node that keeps registers by CASPaxos: any node takes any request, no leader is elected, and no log is kept. Its parts are
- * in files of their own:
+ * The state machine of a CASPaxos node. Any node accepts any request; there is no leader and no replicated log.
  *
- *     proposer.ts     gets changes decided
- *     apply-changes.ts     makes them on the latest value
- *     acceptor.ts     promises and votes, key by key
- *     membership-change.ts     changes the members, key-migration.ts brings all keys to the new ones
- *     delete.ts     lets all acceptors drop a deleted key, tombstone-gc.ts those that were left behind
- *     durability.ts   what is on disk, and on its way there; compaction.ts what can go from it
+ *     proposer.ts            runs ballots
+ *     apply-changes.ts       applies change functions to the latest value
+ *     acceptor.ts            promises and votes per key
+ *     membership-change.ts   reconfiguration
+ *     key-migration.ts       copies all keys to the new members
+ *     delete.ts              removes a deleted key from all acceptors
+ *     tombstone-gc.ts        retries unfinished removals
+ *     durability.ts          tracks durable and in-flight writes
+ *     compaction.ts          frees obsolete records
  *
- * The keys have nothing to do with each other but for messages and writes, which they share.
+ * Keys are independent, but are batched into the same messages and writes.
  */
 import { unreachable } from '@dsys/codec';
 import type { Command, CoreOf, Input, Output, Rename } from '@dsys/core';
@@ -39,7 +41,10 @@ import { sweep } from './tombstone-gc.js';
 import type { CasAnswer, CasTypes } from './types.js';
 import { hearVersion, speakInVersion } from './versions.js';
 
-/** See the top of `core.ts`. Made by the protocol's `recover`. */
+/**
+ * The deterministic state machine of a CASPaxos node. It does no I/O. Created by `recover` on the protocol that
+ * {@link casPaxos} returns.
+ */
 export class CasPaxosCore implements CoreOf<CasTypes> {
   private readonly s: CasState;
 
@@ -67,7 +72,7 @@ export class CasPaxosCore implements CoreOf<CasTypes> {
   }
 
   /**
-   * All of it, to be looked at: by monitors, and by whoever draws it.
+   * The complete state, for monitors and visualizations. Read-only.
    *
    * @internal
    */
@@ -122,14 +127,14 @@ function take(s: CasState, t: Turn, input: Input<CasTypes>): void {
       return changeMembers(s, t, input);
     case 'refused':
       return onWriteRefused(s, t, input.id);
-    default: // There is no state machine, and there are no snapshots.
+    default: // This protocol has no state machine or snapshots.
       return;
   }
 }
 
-/** Lets the node hear what it has said to itself, and puts all that the step has come to into `out`. */
+/** Ends a step: delivers the parts addressed to this node, then issues the writes and messages. */
 export function settle(s: CasState, t: Turn): void {
-  // Hearing a part may make the node say more. New members leave what was said for former ones unheard.
+  // Handling a part can produce more. After a configuration change, drop the parts from the previous epoch.
   while (t.toSelf.length > 0) {
     const { era } = s.members;
     for (const part of t.toSelf.splice(0)) if (s.members.era === era) hear(s, t, s.id, part);
@@ -144,7 +149,7 @@ function receive(s: CasState, t: Turn, from: NodeId, { mark = s.group.mark, era 
   if (mark !== s.mark && mark !== 0 && s.mark !== 0) return;
   if (s.mark === 0) s.mark = mark;
   for (const part of parts) {
-    // Strangers may be let in by the transport, and have no vote. New nodes are asked whether they are there.
+    // The transport may admit non-members, whose votes must not count. Joining nodes take part only in greetings.
     if (part.type === 'members') adopt(s, t, part.members);
     else if (era === s.members.era && (s.nodes.includes(from) || part.type === 'greeting' || part.type === 'adopted'))
       hear(s, t, from, part);
@@ -184,11 +189,11 @@ function hear(s: CasState, t: Turn, from: NodeId, part: CasPart): void {
   }
 }
 
-/** All requests of a turn for one key go into one ballot. */
+/** Batches all of a step's requests for the same key into one ballot. */
 function propose(s: CasState, t: Turn, commands: readonly Command[]): void {
   const { slots, works, settings } = s;
   const touched: Work[] = [];
-  // Far from the limit nobody has to know which keys are new.
+  // Look up whether a key is new only when close to `maxKeys`.
   const isNearlyFull = Math.max(slots.size, works.size) + commands.length > settings.maxKeys;
   let newKeys = 0;
   for (const { ref, bytes } of commands) {
@@ -203,13 +208,19 @@ function propose(s: CasState, t: Turn, commands: readonly Command[]): void {
     const work = enqueue(s, t, request, ref);
     if (work.attempt === null) touched.push(work);
   }
-  // Requests that share a key share its work: the first ballot takes them all.
+  // Start the ballots last, so that each includes all requests for its key.
   for (const work of touched) if (work.requests.length > 0) begin(s, t, work.requests[0]!.key, work);
 }
 
-const UNREADABLE: CasAnswer = { outcome: 'faulty', fault: 'The command is no request to a register.' };
+const UNREADABLE: CasAnswer = {
+  outcome: 'faulty',
+  fault: 'The command is not a valid register request. Create it with encodeRequest.',
+};
 
-/** `newKeys` of this turn have no slot yet. Most keys with work have one; where this node doesn't vote, none has. */
+/**
+ * Admission control. `newKeys` counts this step's keys that have no slot yet. Keys with pending requests usually have a
+ * slot, but never on a non-voting node.
+ */
 function refusalOf(
   { settings, waitingCount, slots, works, nodes, id }: CasState,
   isNew: boolean,

@@ -1,41 +1,44 @@
 /**
- * Deletion. A key without a value still takes room on all acceptors, and none may drop it too early: the others could have an
- * older value, which a quorum would then report (CASPaxos §3.1, P16).
+ * Deletion. A deleted key leaves a tombstone on every acceptor. Removing it too early would let a quorum report an
+ * older value from another acceptor, which would resurrect the key (CASPaxos §3.1).
  *
- *     1. A quorum has voted for no value, in ballot t. The client is answered.
- *     2. The proposer waits until every acceptor has voted in t: no acceptor reports an older value any more.
- *     3. It tells all of them to forget. Each drops the key if nothing has happened to it since t, and raises its *floor*: from
- *        then on it takes no ballot below the one after t, for any key that it doesn't know.
+ *     1. A quorum accepts the tombstone in ballot t, and the client gets its result.
+ *     2. The proposer waits until every acceptor has voted in t, so that none has an older value.
+ *     3. It sends `forget`. Each acceptor removes the key if it is unchanged since t, and raises its *floor*:
+ *        for all unknown keys, it rejects ballots below the successor of t.
  *
- * The floor keeps out messages from before the deletion, however late they come, and proposers that still hold an old
- * value. Differs from §3.1, where each proposer is visited, given a new age, and acceptors remember that age.
+ * The floor fences off delayed messages from before the deletion, and proposers that still cache an old value. This
+ * differs from §3.1, which contacts every proposer, increments its age, and has acceptors remember the ages.
  *
- * Nobody waits until it is on the disk that a key was dropped. After a crash before that, the key is as it was before step 3.
+ * Nothing waits for the removal to be durable. After a crash, the key returns to its state before step 3.
  */
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { isSaidByVote } from './acceptor.js';
 import { type CasState, type Clearing, type Turn, tellAll } from './state.js';
 
-/** A quorum has voted for no value. */
+/** Tracks a chosen tombstone until all acceptors have voted for it. */
 export function clear(s: CasState, t: Turn, key: string, clearing: Clearing): void {
   s.clearing.set(key, clearing);
   forgetIfAll(s, t, key, clearing);
 }
 
-/** A vote that came after the decision. */
+/** Counts a vote for a tombstone that arrives after the decision. */
 export function onLateVote(s: CasState, t: Turn, from: NodeId, key: string, ballot: Ballot): void {
   const clearing = s.clearing.get(key);
   if (clearing === undefined || compareBallots(clearing.vote.ballot, ballot) !== 0) return;
   if (!clearing.voters.includes(from)) clear(s, t, key, { ...clearing, voters: [...clearing.voters, from] });
 }
 
-/** An acceptor has promised a higher ballot to somebody who is gone: it never votes in this one. `sweep` goes on with the key in a new one. */
+/**
+ * An acceptor promised a higher ballot to another proposer, which may have failed, so it never votes in this one.
+ * `sweep` retries the key in a new ballot.
+ */
 export function onLateRefusal({ clearing, owned }: CasState, key: string, ballot: Ballot): void {
   const vote = clearing.get(key)?.vote;
   if (vote === undefined || compareBallots(vote.ballot, ballot) !== 0) return;
   clearing.delete(key);
-  if (owned.get(key) === vote) owned.delete(key); // the ballot after it may be too low as well
+  if (owned.get(key) === vote) owned.delete(key); // The next ballot may be too low as well.
 }
 
 function forgetIfAll(s: CasState, t: Turn, key: string, { vote, voters }: Clearing): void {
@@ -44,7 +47,7 @@ function forgetIfAll(s: CasState, t: Turn, key: string, { vote, voters }: Cleari
   tellAll(t, { type: 'forget', key, ballot: vote.ballot });
 }
 
-/** Acceptor: all have voted for no value in this ballot. */
+/** Acceptor: removes the key, because all acceptors have accepted its tombstone in this ballot. */
 export function onForget(s: CasState, t: Turn, key: string, ballot: Ballot): void {
   const slot = s.slots.get(key);
   if (slot === undefined || slot.saved !== slot.durable) return;

@@ -1,4 +1,4 @@
-/** Keeps track of what is on disk, and on its way there. */
+/** Tracks durable and in-flight writes. */
 import type { Position } from '@dsys/wal';
 import type { Ballot } from '../ballot.js';
 import { answerDurable, isSaidByVote, noteDeleted, UNWRITTEN } from './acceptor.js';
@@ -7,10 +7,10 @@ import type { CasRecord } from './record.js';
 import type { CasState, CasWrite, CasWritten, Cell, Turn } from './state.js';
 import { ballotBytes, voteBytes } from './vote.js';
 
-/** After a full disk has refused them, the identity and a compaction are tried again so much later. */
+/** Delay before retrying an identity or compaction write that failed because the disk was full. */
 const WRITE_AGAIN_MS = 100;
 
-/** Asks for what the disk was not yet asked to hold: for all keys of the turn together, as far as one write takes them. */
+/** Writes all of the step's changes, batched across keys up to `batchBytes`. */
 export function persistChanges(s: CasState, t: Turn): void {
   const { batchBytes } = s.settings;
   writeIdentity(s, t);
@@ -36,14 +36,14 @@ export function persistChanges(s: CasState, t: Turn): void {
   if (batch.records.length > 0) write(s, t, batch);
 }
 
-/** The disk must say whose it is, and who the members are, before it holds a vote for them. */
+/** The identity and the configuration must be on disk before any vote in that configuration. */
 export function writeIdentity(s: CasState, t: Turn): void {
   if (s.hasIdentity || s.writeAgainAtMs !== null) return;
   const compactTo = s.resumeAt === null ? null : { position: s.resumeAt, wordsBefore: s.wordCount };
   write(s, t, new Batch(identityRecords(s)), { hasIdentity: true, compactTo });
 }
 
-/** The records of one write, and the cells that they bring to the disk. */
+/** The records of one write, and the cells that they persist. */
 export class Batch {
   readonly records: CasRecord[];
   readonly cells: CasWrite['cells'][number][] = [];
@@ -53,18 +53,18 @@ export class Batch {
     this.records = records;
   }
 
-  /** Whether so much finds room. The first word always does. */
+  /** Whether this many more bytes fit. The first record always fits. */
   hasRoom(bytes: number, batchBytes: number): boolean {
     return this.bytes === 0 || this.bytes + bytes <= batchBytes;
   }
 
-  /** Adds that a key was dropped. */
+  /** Adds the removal of a key. */
   drop(record: Extract<CasRecord, { type: 'dropped' }>): void {
     this.records.push(record);
     this.bytes += wordBytes(record.key, record.ballot);
   }
 
-  /** Adds what is new about a cell since `before`, and returns true, if that finds room. */
+  /** Adds the changes to a cell since `before`. Returns false if they do not fit. */
   maybeAdd(key: string, cell: Cell, before: Cell, batchBytes: number): boolean {
     const { promised, vote } = cell;
     const isNewVote = vote !== null && vote !== before.vote;
@@ -75,13 +75,13 @@ export class Batch {
     this.bytes += bytes;
     if (isNewVote) this.records.push({ type: 'vote', key, vote });
     if (isNewPromise) this.records.push({ type: 'promise', key, ballot: promised });
-    // With a vote, the promise alone does not bring the cell back.
+    // If the cell has an older vote, the promise record alone cannot restore it.
     this.cells.push({ key, cell, isWhole: isNewVote || vote === null });
     return true;
   }
 }
 
-/** The bytes at most of a record with a key and a ballot. */
+/** Upper bound on the size of a record with a key and a ballot. */
 const wordBytes = (key: string, ballot: Ballot): number => 4 + 3 * key.length + ballotBytes(ballot);
 
 /** Issues a write. */
@@ -94,7 +94,7 @@ export function write(
   const id = ++s.lastId;
   s.hasIdentity ||= hasIdentity;
   s.inFlight = [...s.inFlight, { id, wordCount: records.length, cells, hasIdentity, era: s.members.era, compactTo }];
-  // A promise finds room on a full disk; a value may be as large as what has filled it.
+  // Essential writes succeed on a nearly full disk. Votes are not essential, because values can be large.
   const essential = records.every(({ type }) => type !== 'vote');
   t.out.push({
     type: 'persist',
@@ -105,7 +105,7 @@ export function write(
   });
 }
 
-/** The records with which each disk begins, and each compaction. */
+/** Returns the records that start a new log and every compaction. */
 export function identityRecords(s: CasState): CasRecord[] {
   const { id, group, settings, hasForgotten, floor, mark, members } = s;
   const identity = identityOf(group, id, settings.incarnation);
@@ -116,7 +116,7 @@ export function identityRecords(s: CasState): CasRecord[] {
   ];
 }
 
-/** All writes up to `id` are durable: says what they make true. */
+/** Marks all writes up to `id` as durable and sends the responses that waited for them. */
 export function onPersisted(s: CasState, t: Turn, id: number, position: Position): void {
   const { inFlight } = s;
   const count = inFlight.findIndex((each) => each.id > id);
@@ -130,7 +130,7 @@ export function onPersisted(s: CasState, t: Turn, id: number, position: Position
     s.wordCount += wordCount;
     for (const { key, cell, isWhole } of cells) {
       const slot = s.slots.get(key);
-      if (slot === undefined) continue; // a compaction has carried it, and it was dropped since
+      if (slot === undefined) continue; // The key was collected after compaction rewrote it.
       if (isWhole) {
         slot.written = written;
         keys.push(key);
@@ -153,8 +153,8 @@ export function onPersisted(s: CasState, t: Turn, id: number, position: Position
 }
 
 /**
- * The disk was full for this write and all behind it, and nobody has heard of them. Promises and votes are forgotten, as in a
- * crash: their proposers ask again, and may do better with another acceptor.
+ * Handles a full disk, which rejected this write and all later ones. No message depends on them yet, so their promises
+ * and votes are rolled back as in a crash. The proposers retry and may succeed with other acceptors.
  */
 export function onWriteRefused(s: CasState, t: Turn, id: number): void {
   const refused = s.inFlight.filter((each) => each.id >= id);
@@ -166,7 +166,7 @@ export function onWriteRefused(s: CasState, t: Turn, id: number): void {
   }
 }
 
-/** Goes by what the disk has, or is still to have. */
+/** Rolls a key back to its latest durable or in-flight cell. */
 function goBack(s: CasState, t: Turn, key: string): void {
   const slot = s.slots.get(key);
   if (slot === undefined) return;

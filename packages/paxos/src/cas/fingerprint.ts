@@ -1,7 +1,7 @@
 /**
- * All of a node that can affect what it will do, as text. Times are relative to now, writes are numbered back from the last,
- * nodes come in the order of their new names. Left out are
- * positions of records, which decide when a compaction comes, and not what it leaves.
+ * State fingerprint for model checking: everything that can affect the node's behavior. Times are relative to `now`,
+ * write IDs are relative to the last write, and nodes are sorted after renaming. Record positions are omitted because
+ * they affect only the timing of compaction.
  */
 import type { Rename } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
@@ -16,7 +16,7 @@ import type { CasVote } from './vote.js';
 
 const asItIs: Rename = (id) => id;
 
-/** The fingerprint of a message on its way. */
+/** Returns the fingerprint of an in-flight message. */
 export const fingerprintMessage = ({ reads, version, mark, era, parts }: CasMessage, rename: Rename = asItIs): string =>
   [
     parts.map((part) => shownPart(part, rename)).join(', '),
@@ -49,7 +49,7 @@ const shownVoters = (voters: readonly CasMember[], rename: Rename): string =>
 const shownMembers = ({ era, voters, next, floor }: CasMembers, rename: Rename): string =>
   `${era} ${shownVoters(voters, rename)}${next === null ? '' : ` to ${shownVoters(next, rename)}`} ${shown(floor, rename)}`;
 
-/** The state that `recover` finds in these records, however they came about. */
+/** Returns the fingerprint of the state that recovery reconstructs from these records. */
 export function fingerprintRecords(
   records: readonly StoredRecord[],
   rename: Rename = asItIs,
@@ -155,9 +155,9 @@ function shownVote(vote: CasVote | null, rename: Rename): string {
 const entriesOf = <T>(map: ReadonlyMap<string, T>, show: (value: T) => string): string[] =>
   Array.from(map, ([key, value]) => `${JSON.stringify(key)}:${show(value)}`);
 
-/** The entries of a map that nobody goes through. */
+/** Formats a map whose iteration order has no effect. */
 const inOrder = <T>(map: ReadonlyMap<string, T>, show: (value: T) => string): string =>
   entriesOf(map, show).sort().join();
 
-/** The entries of a map that the node goes through in this order. */
+/** Formats a map whose iteration order affects behavior. */
 const inTurn = <T>(map: ReadonlyMap<string, T>, show: (value: T) => string): string => entriesOf(map, show).join();

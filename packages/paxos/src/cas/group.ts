@@ -1,4 +1,4 @@
-/** The group of nodes that keeps the registers, as a node is told of it: each frame and each disk says to which group it belongs. */
+/** Cluster configuration of CASPaxos. Every frame and every disk identifies its cluster. */
 import { type OptionNames, requireOptions, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -6,36 +6,43 @@ import { checkInstance } from '../instance.js';
 import { type ChangeFunction, type Changes, withBuiltIn } from './change.js';
 import { type CasMembers, checkVoters, NO_MEMBERS } from './members.js';
 
-/** Says which nodes keep the registers, and how these can be changed. */
+/** Configuration of a CASPaxos cluster. */
 export interface CasGroup {
   /** The name of the cluster. 1 to 64 bytes of UTF-8. */
   readonly cluster: string;
   /**
-   * The nodes that vote at first, 1 to 100, the same on all of them. A group whose members are to change needs their addresses, unless the transport
-   * knows them. Default: none, for a node that joins or goes on from its disk.
+   * The initial voters, 1 to 100. Must be the same on all of them. Membership changes need each `address`, unless the
+   * transport already knows it. Omit this option on a node that joins or restarts.
+   *
+   * @defaultValue none
    */
   readonly members?: readonly { readonly id: NodeId; readonly address?: string }[];
-  /** Change functions of your own, by name, beside `get`, `set`, `delete`, `compareAndSet` and `add`. Nodes may differ in them. */
+  /**
+   * Custom change functions by name, in addition to `get`, `set`, `delete`, `compareAndSet` and `add`. They can differ
+   * between nodes.
+   *
+   * @defaultValue `{}`
+   */
   readonly changes?: Changes;
 }
 
 export const CAS_GROUP_NAMES: OptionNames<CasGroup> = { cluster: true, members: true, changes: true };
 
 /**
- * The same, checked.
+ * A validated `CasGroup`.
  *
  * @internal
  */
 export interface CheckedGroup {
   readonly cluster: string;
-  /** None for a node that joins. */
+  /** The initial configuration. Empty on a joining node. */
   readonly founders: CasMembers;
   readonly changes: ReadonlyMap<string, ChangeFunction>;
-  /** A checksum of the first members, 32 bits; 0 where they are not known. */
+  /** Configuration hash: a 32-bit checksum of the initial members, or 0 if they are unknown. */
   readonly mark: number;
 }
 
-/** Throws `RangeError` or `TypeError` naming the option. */
+/** Validates the cluster options. Throws `RangeError` or `TypeError`. */
 export function checkGroup(of: CasGroup): CheckedGroup {
   const { cluster, members, changes = {} } = requireOptions(of);
   const all = withBuiltIn(changes);
@@ -50,13 +57,13 @@ export function checkGroup(of: CasGroup): CheckedGroup {
   return { cluster, founders, changes: all, mark: (mark ^ REGISTERS) >>> 0 || 1 };
 }
 
-/** Tells registers from a log and a single decision of the same name and nodes. */
+/** Distinguishes CASPaxos from the other protocols with the same name and nodes. */
 const REGISTERS = 0x7265_6773;
 
-/** The options' names here, for errors. */
+/** Option names for error messages. */
 const NAMES = { name: 'cluster', acceptors: 'members' } as const;
 
-/** The name on a node's disk. */
+/** Returns the identity stored on a node's disk. */
 export const identityOf = ({ cluster }: CheckedGroup, id: NodeId, incarnation: number): Identity => ({
   cluster,
   group: 0,

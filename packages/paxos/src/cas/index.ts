@@ -1,4 +1,4 @@
-/** Registers without a leader or a log. Start reading at `core.ts`. */
+/** Exports of CASPaxos. */
 export { openRegisterBackup, type RegisterBackup, WrongRegisterBackup } from './backup.js';
 export type { ChangeFunction, Changes } from './change.js';
 export { CasPaxosCore } from './core.js';

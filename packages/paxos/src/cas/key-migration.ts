@@ -1,9 +1,10 @@
 /**
- * While members change, each voter of before has its keys decided once more: by a read, so that a majority of the next members has the value
- * too. The node that has changed a key last begins with it, and tells the others. These do after a while whatever it leaves undone.
+ * Key migration during reconfiguration. Each old voter reads each of its keys through consensus, which writes the value
+ * to a majority of the new members. The key's last proposer goes first and notifies the others, which take over the
+ * remaining keys after a delay.
  *
- * Keys that a voter has only promised are among them: a ballot that a majority has promised may have got a single vote. Without a later decision
- * the next members could begin below it, and their value would lose against that vote.
+ * Keys with only a promise are migrated too, because a ballot that a majority promised may have received a single vote.
+ * Without a later decision, the new members could start below that ballot, and their value would lose to that vote.
  */
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -12,21 +13,24 @@ import { begin } from './proposer.js';
 import { dropOwn, enqueue } from './requests.js';
 import { type CasState, type Cell, type Turn, tellAll } from './state.js';
 
-/** After so many ballots' time other nodes go on with what the one that it belongs to leaves undone. */
+/** Number of ballot timeouts after which other nodes take over unfinished work. */
 export const SILENT_BALLOTS = 4;
-/** Keys that are decided again at once. */
+/** Maximum number of keys migrated concurrently. */
 const KEYS_AT_ONCE = 256;
 
 const NOTHING = new Uint8Array(0);
 
-/** The keys that this node has to see carried over, its own first; null where it had no vote before, or nothing changes. */
+/**
+ * Returns the keys that this node must migrate, starting with the ones it proposed last. Returns `null` if it is not an
+ * old voter or no change is in progress.
+ */
 export function carriedBy(s: CasState): Set<string> | null {
   const { id, settings, members, isVoter, hasForgotten, slots, random } = s;
   const isOld = isVoter && members.voters.some((each) => each.id === id && each.incarnation === settings.incarnation);
   if (members.next === null || !isOld || hasForgotten) return null;
   const [own, others]: [string[], string[]] = [[], []];
   for (const [key, { saved }] of slots) (proposerOf(saved) === id ? own : others).push(key);
-  // Voters that went through the keys in one order would all ask for the same ones at once, and refuse each other.
+  // Shuffle, or all voters would propose the same keys at the same time and preempt each other.
   if (others.length > KEYS_AT_ONCE)
     for (let i = others.length - 1; i > 0; i--) {
       const other = below(random, i + 1);
@@ -35,10 +39,10 @@ export function carriedBy(s: CasState): Set<string> | null {
   return new Set([...own, ...others]);
 }
 
-/** The proposer that this acceptor has heard of last. */
+/** Returns the proposer of the cell's vote, or else of its promise. */
 const proposerOf = ({ promised, vote }: Cell): NodeId => (vote?.ballot ?? promised!).id;
 
-/** Says how far this node is. */
+/** Builds this node's progress report. */
 export const adoptedPart = ({ settings, toCarry, floor }: CasState): Extract<CasPart, { type: 'adopted' }> => ({
   type: 'adopted',
   key: MEMBERS_KEY,
@@ -47,23 +51,23 @@ export const adoptedPart = ({ settings, toCarry, floor }: CasState): Extract<Cas
   floor,
 });
 
-/** Whether this node counts where others ask who is there: the members are on its disk, and it could vote for them. */
+/** Whether this node responds to greetings: the current configuration is on its disk, and it has not lost state. */
 export const isThere = ({ durableEra, members, hasForgotten }: CasState): boolean =>
   durableEra === members.era && !hasForgotten;
 
-/** During a change others wait for this: the members are on the disk, or all keys are carried over. */
+/** During a change, broadcasts this node's progress after it persists the configuration or finishes migrating. */
 export function tellAdopted(s: CasState, t: Turn): void {
   if (isThere(s) && s.membersAtMs !== null) tellAll(t, adoptedPart(s));
 }
 
-/** The key was decided by the members of before and the next ones together. */
+/** Marks a key as migrated: it was decided by a joint quorum of the old and new members. */
 export function onCarried(s: CasState, t: Turn, key: string): void {
   if (!s.toCarry?.delete(key)) return;
-  if (key !== MEMBERS_KEY) dropOwn(s, t, key); // else two voters that are late would go on against each other
+  if (key !== MEMBERS_KEY) dropOwn(s, t, key); // Otherwise two late voters would keep preempting each other.
   if (s.toCarry.size === 0) tellAdopted(s, t);
 }
 
-/** Begins with further keys. */
+/** Starts migrating more keys. */
 export function carryOn(s: CasState, t: Turn): void {
   const { toCarry, slots, works, nodes } = s;
   if (toCarry === null || toCarry.size === 0) return;
@@ -73,7 +77,7 @@ export function carryOn(s: CasState, t: Turn): void {
     if (room-- === 0) return;
     const slot = slots.get(key);
     if (slot === undefined) {
-      onCarried(s, t, key); // All have voted for its deletion, and dropped it.
+      onCarried(s, t, key); // Its tombstone has been collected.
       continue;
     }
     const proposer = proposerOf(slot.saved);

@@ -1,47 +1,58 @@
 /**
- * The nodes that vote on registers. They change in two steps, each a decision of the members before it. In between a majority of both is
- * needed, and all keys are carried over (CASPaxos §2.3, with the joint majorities of Raft §4.3):
+ * CASPaxos membership. It changes in two steps, each decided by the previous configuration. In the joint configuration
+ * between them, a quorum needs a majority of both sets, and all keys are migrated (CASPaxos §2.3, with the joint
+ * consensus of Raft §4.3). The field `era` is the configuration epoch:
  *
- *     era 1   a b c               decide
- *     era 2   a b c  and  b c d   decide together, and each key is decided anew
- *     era 3   b c d               decide
+ *     epoch 1   a b c               old members
+ *     epoch 2   a b c  and  b c d   joint configuration; every key is decided again
+ *     epoch 3   b c d               new members
  *
- * Each message says the era of its sender, and a node hears only those of its own. So an acceptor that knows the next members never answers for
- * the former ones again.
+ * Every message carries its sender's epoch, and a node processes only ballots from its own epoch. An acceptor that
+ * knows a newer configuration therefore never votes in an older one.
  */
 import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
 
-/** A node that votes. A disk that took the place of another is another incarnation: it never votes as the former one. */
+/** A CASPaxos voter. A node with a replacement disk has a new incarnation and counts as a different voter. */
 export interface CasMember {
   readonly id: NodeId;
-  /** Counts the disks of this node, from 1. */
+  /** Generation number of the node's storage, from 1. */
   readonly incarnation: number;
-  /** Where the transport reaches it. Empty where the transport knows it anyway. */
+  /** Transport address, or empty if the transport already knows it. */
   readonly address: string;
-  /** The era in which it was let in. Whatever its disk has from before is of no use any more. */
+  /** The configuration epoch in which the voter was added. Its state from earlier epochs is discarded. */
   readonly since: number;
 }
 
-/** The members of one era. Lists are in the order of the ids. */
+/** A CASPaxos configuration. Lists are sorted by ID. */
 export interface CasMembers {
-  /** Counts the changes, from 1; 0 on a node that knows no members yet. */
+  /** Configuration epoch, from 1. It is 0 on a node that knows no members yet. */
   readonly era: number;
+  /** The voters. During a change, these are the old voters. */
   readonly voters: readonly CasMember[];
-  /** During a change: those that will be voters. */
+  /** The new voters during a change, otherwise `null`. */
   readonly next: readonly CasMember[] | null;
-  /** Every ballot in which a key was dropped before this era lies below this one. */
+  /** Upper bound on the ballots of all tombstones collected before this epoch. */
   readonly floor: Ballot | null;
 }
 
-/** The members that a caller wants. */
+/** The target of a membership change. */
 export interface CasTarget {
+  /** The complete list of new voters, 1 to 100. */
   readonly voters: readonly {
     readonly id: NodeId;
-    /** Default 1. */
+    /**
+     * Generation number of the node's storage.
+     *
+     * @defaultValue 1
+     */
     readonly incarnation?: number;
-    /** Where the others reach it. Default `''`: the transport knows. */
+    /**
+     * Transport address. Omit it if the transport already knows it.
+     *
+     * @defaultValue `''`
+     */
     readonly address?: string;
   }[];
 }
@@ -51,7 +62,7 @@ export const NO_MEMBERS: CasMembers = { era: 0, voters: [], next: null, floor: n
 const MOST_MEMBERS = 100;
 const MAX_ADDRESS_UNITS = 85;
 
-/** Checks a list of voters, and puts it in order. Throws `RangeError` or `TypeError` naming the option. */
+/** Validates and sorts a list of voters. Throws `RangeError` or `TypeError`. */
 export function checkVoters(voters: CasTarget['voters'], option: string, since: number): readonly CasMember[] {
   if (!Array.isArray(voters)) throw wrongType(option, 'an array of { id }', voters);
   if (voters.length === 0 || voters.length > MOST_MEMBERS)
@@ -67,7 +78,7 @@ export function checkVoters(voters: CasTarget['voters'], option: string, since: 
     if (typeof address !== 'string') throw wrongType(`${at}.address`, 'a string', address);
     if (address.length > MAX_ADDRESS_UNITS)
       throw outOfRange(`${at}.address`, `at most ${MAX_ADDRESS_UNITS} characters`, address.length);
-    if (/\p{Surrogate}/u.test(address)) throw outOfRange(`${at}.address`, 'without half a surrogate pair', address);
+    if (/\p{Surrogate}/u.test(address)) throw outOfRange(`${at}.address`, 'a string without lone surrogates', address);
     return { id, incarnation, address, since };
   });
   checked.sort((a, b) => (a.id < b.id ? -1 : 1));
@@ -77,8 +88,9 @@ export function checkVoters(voters: CasTarget['voters'], option: string, since: 
 }
 
 /**
- * Whether these nodes decide: a majority of the voters and, during a change, of the next ones too. A disk that is replaced is missing among the
- * voters: the new one answers under its id, and knows nothing of its votes.
+ * Whether these nodes form a quorum: a majority of the voters and, during a change, also of the new voters. A node
+ * whose disk is being replaced does not count among the old voters, because its new incarnation does not have the old
+ * votes.
  */
 export function hasQuorum({ voters, next }: CasMembers, ids: readonly NodeId[]): boolean {
   if (next === null) return isMajority(voters, ids);
@@ -89,35 +101,35 @@ export function hasQuorum({ voters, next }: CasMembers, ids: readonly NodeId[]):
   return isMajority(voters, staying) && isMajority(next, ids);
 }
 
-/** Any two majorities share a member. */
+/** Whether `ids` includes a majority of `voters`. */
 export function isMajority(voters: readonly CasMember[], ids: readonly NodeId[]): boolean {
   let count = 0;
   for (const { id } of voters) if (ids.includes(id)) count++;
   return count * 2 > voters.length;
 }
 
-/** All nodes that vote in this era, each once. */
+/** Returns the distinct IDs of all voters in this epoch. */
 export function nodesOf({ voters, next }: CasMembers): readonly NodeId[] {
   const ids = voters.map(({ id }) => id);
   for (const { id } of next ?? []) if (!ids.includes(id)) ids.push(id);
   return ids.sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** This disk of this node among those that vote; null where it doesn't, or is to be replaced. */
+/** Returns the voter with this ID and incarnation, or `null` if there is none or it is being replaced. */
 export function voterIn({ voters, next }: CasMembers, id: NodeId, incarnation: number): CasMember | null {
   const newest = next?.find((each) => each.id === id) ?? voters.find((each) => each.id === id);
   return newest?.incarnation === incarnation ? newest : null;
 }
 
 /**
- * Whether a disk that knew the members of era `before` goes on with what it has. One that was left out in between may have missed
- * that a key was deleted, and would bring its value back.
+ * Whether a node that last knew epoch `before` keeps its state. If it was removed and added again since then, it may
+ * have missed a delete and could resurrect the value.
  */
 export function goesOn(before: number, members: CasMembers, id: NodeId, incarnation: number): boolean {
   const self = voterIn(members, id, incarnation);
   return self !== null && self.since <= before;
 }
 
-/** Whether two lists have the same disks. */
+/** Whether two lists have the same IDs and incarnations. */
 export const areSame = (a: readonly CasMember[], b: readonly CasMember[]): boolean =>
   a.length === b.length && a.every(({ id, incarnation }, i) => id === b[i]!.id && incarnation === b[i]!.incarnation);

@@ -1,13 +1,15 @@
 /**
- * Changes the members, as the top of `members.ts` shows. The node that was asked sees to it, and any other one goes on if it falls silent:
+ * Reconfiguration through a joint configuration (see `members.ts`). The node that received the request coordinates it.
+ * If that node fails, any other member completes the change.
  *
- *     1. All new voters answer a greeting, and so does a majority of those to come: they run, and have the members on their disks.
- *     2. The members, which are a register too, become those of before with those to come. Both decide together from now on.
- *     3. Voters of before have each of their keys decided once more: see `key-migration.ts`.
- *     4. Once a majority of them has, the members become those to come. No key is left that only former members know.
+ *     1. All added voters, and a majority of the target, respond to a greeting. This shows that they
+ *        are running and have the current configuration on disk.
+ *     2. The membership register is changed to the joint configuration.
+ *     3. The old voters migrate their keys (`key-migration.ts`).
+ *     4. Once a majority of them has finished, the membership register is changed to the target.
  *
- * Step 4 needs a majority, and not each of them: a value that was decided before the change has votes of a majority, so one of these voters
- * had it when it learned of the change.
+ * A majority is enough in step 4: every value chosen before the change has votes from a majority, so at least one of
+ * these voters had it when it learned of the change.
  */
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -37,7 +39,7 @@ export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): 
   const refuse = (reason: Extract<CasChangeAnswer, { outcome: 'refused' }>['reason'], message: string): void => {
     t.out.push({ type: 'answer', ref, answer: { outcome: 'refused', reason, message } });
   };
-  if (!s.nodes.includes(s.id)) return refuse('not-a-member', `${s.id} is no member. Ask one.`);
+  if (!s.nodes.includes(s.id)) return refuse('not-a-member', `${s.id} is not a member. Send the request to a member.`);
   let voters: readonly CasMember[];
   try {
     voters = checkVoters(target.voters, 'voters', members.era + 1);
@@ -45,13 +47,14 @@ export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): 
     return refuse('bad-member', String((error as Error).message));
   }
   const former = voters.find(({ id, incarnation }) => incarnation < (memberIn(members.voters, id)?.incarnation ?? 0));
-  if (former !== undefined) return refuse('former-incarnation', `${former.id} has a newer disk than that.`);
+  if (former !== undefined)
+    return refuse('former-incarnation', `${former.id} already has a higher incarnation. Use its current incarnation.`);
   const merged = voters.map((voter) => voterIn(members, voter.id, voter.incarnation) ?? voter);
   const wanted = merged.map((voter, i) => ({ ...voter, address: voters[i]!.address || voter.address }));
   const underWay = s.change?.target ?? members.next;
   if (underWay !== null) {
-    if (!areSame(wanted, underWay)) return refuse('change-under-way', 'Another change is under way.');
-    // An operator asks again, or at another node.
+    if (!areSame(wanted, underWay)) return refuse('change-under-way', 'Another membership change is in progress.');
+    // The same change was requested again, possibly on another node.
     const untilMs = t.now + settings.requestTimeoutMs;
     const { refs, ...change } = s.change ?? {
       refs: [],
@@ -64,7 +67,7 @@ export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): 
     return;
   }
   if (membersBytes({ ...members, next: wanted }) > Math.max(settings.valueBytes, settings.batchBytes))
-    return refuse('bad-member', 'These members are too many for a message. Raise valueBytes.');
+    return refuse('bad-member', 'The member list is too large for one message. Raise valueBytes.');
   s.change = {
     refs: [ref],
     target: wanted,
@@ -72,8 +75,8 @@ export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): 
     isDecided: false,
     untilMs: t.now + settings.requestTimeoutMs,
   };
-  s.adopted.clear(); // Nodes that have answered before may have gone since.
-  tellPeers(s, t); // A transport lets in no node that it was not told of.
+  s.adopted.clear(); // Nodes that responded earlier may have failed since.
+  tellPeers(s, t); // The transport admits only configured peers.
   onMembersDue(s, t);
 }
 
@@ -87,7 +90,7 @@ function answerChange(s: CasState, t: Turn, answer: CasChangeAnswer | { readonly
   for (const ref of refs) t.out.push({ type: 'answer', ref, answer });
 }
 
-/** These members are decided: goes by them from now on, and by nothing that belongs to those of before. */
+/** Switches to a chosen configuration and discards the state that belongs to the previous epoch. */
 export function adopt(s: CasState, t: Turn, members: CasMembers): void {
   const before = s.members;
   if (members.era <= before.era) return;
@@ -106,7 +109,7 @@ export function adopt(s: CasState, t: Turn, members: CasMembers): void {
     s.hasForgotten = true;
     t.out.push({ type: 'event', event: { type: 'abstains', reason: 'replaced' } });
   }
-  // Words of the former era must not be said or heard in this one.
+  // Parts from the previous epoch must not be sent or delivered in this one.
   t.toSelf.length = 0;
   t.toOthers.length = 0;
   t.toOne.clear();
@@ -132,13 +135,13 @@ export function adopt(s: CasState, t: Turn, members: CasMembers): void {
 }
 
 /**
- * The members name a disk once it has answered in the era before. One that knew only earlier members has taken the place of that disk, under the
- * same incarnation: it doesn't know what the other has voted.
+ * Detects a disk that was replaced without raising the incarnation. A voter is added only after it responds in the
+ * preceding epoch, so a disk that never knew that epoch is not the one that responded, and is missing its votes.
  */
 const isImpostor = (before: number, self: CasMember | null): boolean =>
   self !== null && before < Math.max(1, self.since - 1);
 
-/** This disk was left out, or is let in: its votes are of no use to the present members. */
+/** Discards all votes, because this node was removed or has just been added. */
 function forgetAll(s: CasState, t: Turn): void {
   s.slots.clear();
   s.deleted.clear();
@@ -146,7 +149,10 @@ function forgetAll(s: CasState, t: Turn): void {
   s.inFlight = s.inFlight.map((write) => ({ ...write, cells: [] }));
 }
 
-/** Where all addresses are known, the transport is to reach those that vote or may soon, and for a while those that are leaving. */
+/**
+ * If all addresses are known, sets the transport's peers to the current and future voters and, temporarily, the removed
+ * ones.
+ */
 export function tellPeers({ id, members, leaving, change }: CasState, t: Turn): void {
   const peers = new Map<NodeId, string>();
   for (const each of [...leaving, ...(change?.target ?? []), ...members.voters, ...(members.next ?? [])])
@@ -155,20 +161,20 @@ export function tellPeers({ id, members, leaving, change }: CasState, t: Turn): 
   if (list.length > 0 && list.every(({ address }) => address !== '')) t.out.push({ type: 'peers', peers: list });
 }
 
-/** The members have changed while this node sees to a change. */
+/** Updates this node's pending change after the configuration has changed. */
 function followChange(s: CasState, t: Turn): void {
   const { change, members } = s;
   if (change === null) return;
   const steps = members.era - change.era;
-  // Other members were decided since. They may have back those that the caller would stop after `changed`.
+  // A later change was chosen. It may have added back nodes that the caller would stop after `changed`.
   if (steps > 2) return answerChange(s, t, { outcome: 'unknown' });
   change.isDecided ||= areSame(steps === 1 ? members.next! : members.voters, change.target);
   if (change.isDecided) return;
-  const message = 'Another change came first.';
+  const message = 'Another membership change was chosen first.';
   answerChange(s, t, { outcome: 'refused', reason: 'change-under-way', message });
 }
 
-/** A change is under way, or was a moment ago: asks all whom it concerns how far they are. */
+/** Polls the affected nodes for progress, during a change and shortly after it. */
 export function onMembersDue(s: CasState, t: Turn): void {
   const { change, members, settings, leaving } = s;
   s.membersAtMs = null;
@@ -178,9 +184,9 @@ export function onMembersDue(s: CasState, t: Turn): void {
     if (leaving.length > 0) tellPeers(s, t);
     if (hasUnheardMembers(s)) {
       s.membersAtMs = t.now + SILENT_BALLOTS * settings.ballotTimeoutMs;
-      return propose(s, t, members); // It finds those that were decided, if any were.
+      return propose(s, t, members); // The ballot reveals whether that configuration was chosen.
     }
-    // A member that was away may know only former ones, and these may be gone.
+    // A member that was down may know only old members, which may have been stopped.
     const unheard = s.nodes.filter((id) => id !== s.id && !s.adopted.has(id));
     if (unheard.length > 0 && s.isVoter) s.membersAtMs = t.now + settings.tombstoneGcIntervalMs;
     for (const id of unheard) tell(s, t, id, { type: 'greeting', key: MEMBERS_KEY });
@@ -192,13 +198,15 @@ export function onMembersDue(s: CasState, t: Turn): void {
   advance(s, t);
 }
 
-/** This acceptor has voted for other members, and nobody has told it of a decision: their proposer may have died with it. */
+/**
+ * Whether this acceptor voted for a newer configuration but has not learned the result. Its proposer may have crashed.
+ */
 function hasUnheardMembers({ slots, members }: CasState): boolean {
   const value = slots.get(MEMBERS_KEY)?.saved.vote?.value ?? null;
   return value !== null && (decodeMembers(value)?.era ?? 0) > members.era;
 }
 
-/** This acceptor was asked to vote for other members: looks after a while whether something has come of it. */
+/** Schedules a check for the result of a ballot on the membership register. */
 export function expectMembers(s: CasState, t: Turn): void {
   s.membersAtMs ??= t.now + SILENT_BALLOTS * s.settings.ballotTimeoutMs;
 }
@@ -212,7 +220,7 @@ export function onAdopted(s: CasState, t: Turn, from: NodeId, part: Extract<CasP
   advance(s, t);
 }
 
-/** Goes a step on with a change, if it is time. */
+/** Takes the next step of a change if its conditions are met. */
 function advance(s: CasState, t: Turn): void {
   const { change, members, settings } = s;
   const has = ({ id, incarnation }: CasMember): boolean => s.adopted.get(id)?.incarnation === incarnation;
@@ -229,13 +237,14 @@ function advance(s: CasState, t: Turn): void {
     return propose(s, t, { era: members.era + 1, voters: members.next, next: null, floor });
   }
   if (change === null) return;
-  // This node may have been away, and only a majority knows that no others have become members.
+  // This node's configuration may be stale. Only a majority can confirm that it is current.
   if (change.isDecided || isInForce(members, change.target)) {
     const ids = members.voters.filter(has).map(({ id }) => id);
     if (isMajority(members.voters, ids)) return answerChange(s, t, { outcome: 'changed', configuration: members });
     if (change.isDecided) return;
   }
-  // Members that could not decide would never end the change, and nothing else would be decided meanwhile.
+  // Without a reachable majority of the target, the joint configuration would block all requests and could never be
+  // left.
   const missing = change.target.filter((voter) => !has(voter));
   const isReady =
     missing.length * 2 < change.target.length &&
@@ -249,40 +258,40 @@ function advance(s: CasState, t: Turn): void {
   );
 }
 
-/** Whether these are the voters already, at the same addresses. */
+/** Whether the target equals the current voters, including addresses. */
 const isInForce = ({ voters }: CasMembers, target: readonly CasMember[]): boolean =>
   areSame(voters, target) && voters.every(({ address }, i) => address === target[i]!.address);
 
-/** Asks the present members to decide on others. `onMembersDue` asks again if that comes to nothing. */
+/** Proposes a configuration. `onMembersDue` retries on failure. */
 function propose(s: CasState, t: Turn, members: CasMembers): void {
   if (s.works.has(MEMBERS_KEY) || !s.nodes.includes(s.id)) return;
   const request = { key: MEMBERS_KEY, change: MEMBERS_KEY, argument: encodeMembers(members) };
   begin(s, t, MEMBERS_KEY, enqueue(s, t, request, null));
 }
 
-/** The members were decided here: tells all whom it concerns. */
+/** Adopts a configuration that this node got chosen, and sends it to the old and new members. */
 export function onMembersDecided(s: CasState, t: Turn, members: CasMembers): void {
   if (members.era <= s.members.era) return advance(s, t);
   const { nodes } = s;
   adopt(s, t, members);
-  // At once, and so before all that the turn has to say: nobody else would hear that.
+  // Send it before the step's other messages, which peers would ignore until they know the new epoch.
   const to = [...new Set([...nodes, ...s.nodes])].filter((id) => id !== s.id);
   const message = messageOf(s, [{ type: 'members', key: MEMBERS_KEY, members }]);
   if (to.length > 0) t.out.push({ type: 'send', to, message });
 }
 
 /**
- * A change of members that this node was asked for.
+ * A membership change requested on this node.
  *
  * @internal
  */
 export interface CasMembersChange {
-  /** Callers that wait for its end. */
+  /** The callers that wait for the result. */
   readonly refs: readonly Ref[];
   readonly target: readonly CasMember[];
-  /** The era in which it was asked for. */
+  /** The epoch in which the change was requested. */
   readonly era: number;
   isDecided: boolean;
-  /** Without a decision it is given up then. */
+  /** The deadline for choosing the joint configuration. */
   readonly untilMs: number;
 }

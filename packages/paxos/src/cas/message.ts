@@ -1,33 +1,39 @@
 /**
- * The words between nodes. One message has those for all keys of a turn:
+ * Messages of CASPaxos. One message batches the parts for all keys of a step:
  *
  *     proposer ── prepare ──► acceptors ── promise ──► proposer ── accept ──► acceptors ── accepted ──► proposer
  *
- * A vote is a promise of the proposer's next ballot, so a proposer that goes on with a key begins at `accept`.
+ * A vote also promises the proposer's next ballot, so repeated changes by the same proposer skip `prepare`.
  */
 import type { Ballot } from '../ballot.js';
 import type { CasMembers } from './members.js';
 import { ballotBytes, type CasVote, voteBytes } from './vote.js';
 
-/** The part of a message that is about one key. */
+/** The part of a message that concerns one key. */
 export type CasPart = { readonly key: string } & (
   | { readonly type: 'prepare'; readonly ballot: Ballot }
-  /** The acceptor takes no ballot below this one any more. Without a vote, it may have dropped some in ballots below `floor`. */
+  /**
+   * The acceptor rejects lower ballots from now on. If `vote` is `null`, it may have collected a tombstone with a
+   * ballot below `floor`.
+   */
   | { readonly type: 'promise'; readonly ballot: Ballot; readonly vote: CasVote | null; readonly floor: Ballot | null }
   | { readonly type: 'accept'; readonly vote: CasVote }
   /** The acceptor has voted in this ballot. */
   | { readonly type: 'accepted'; readonly ballot: Ballot }
-  /** The acceptor has promised a higher ballot than the one that it was asked about. */
+  /** The acceptor rejected `ballot` because it has promised a higher one. */
   | { readonly type: 'refused'; readonly ballot: Ballot; readonly promised: Ballot }
-  /** All acceptors have voted for no value in this ballot: they may drop the key. */
+  /** All acceptors have accepted the tombstone of this ballot and may remove the key. */
   | { readonly type: 'forget'; readonly ballot: Ballot }
-  /** During a change of members: the key was decided in this era, so the next ones have its value. */
+  /** The key was decided in the joint configuration, so the new members have its value. */
   | { readonly type: 'carried' }
-  /** Asks for `adopted`. As every message does, it also shows who is behind. The key of this part and the next two is that of the members. */
+  /**
+   * Requests `adopted`, and reveals a stale epoch like any message. This part and the next two use the key of the
+   * membership register.
+   */
   | { readonly type: 'greeting' }
-  /** The members, for a node that is behind. */
+  /** The current configuration, for a node in an older epoch. */
   | { readonly type: 'members'; readonly members: CasMembers }
-  /** The members of this era are on the sender's disk. `hasCarried`: so all keys that it had before are decided in this era. */
+  /** The sender has persisted this epoch's configuration. `hasCarried` is true once it has migrated all its keys. */
   | {
       readonly type: 'adopted';
       readonly incarnation: number;
@@ -36,30 +42,30 @@ export type CasPart = { readonly key: string } & (
     }
 );
 
-/** The register that has the members. No request of a user can name it. */
+/** Key of the membership register. User requests cannot use it. */
 export const MEMBERS_KEY = '';
 
-/** A message between two nodes that keep the same registers. */
+/** A message between two CASPaxos nodes. */
 export interface CasMessage {
-  /** The highest version that the sender reads; left out where it is 1. */
+  /** The highest format version that the sender reads, omitted if it is 1. */
   readonly reads?: number;
-  /** The version of the bytes; left out where it is 1. */
+  /** Format version, omitted if it is 1. */
   readonly version?: number;
-  /** The sender's checksum of the first members; left out where it is that of the protocol. 0: it knows none yet. */
+  /** The sender's hash of the initial members, or 0 if it knows none. Omitted if it equals the protocol's hash. */
   readonly mark?: number;
-  /** The era of the sender's members; left out where it is 1. Only messages about members are heard in another era. */
+  /** The sender's configuration epoch, omitted if it is 1. Only `members` parts are processed across epochs. */
   readonly era?: number;
   readonly parts: readonly CasPart[];
 }
 
-/** The bytes of members at most. */
+/** Upper bound on the encoded size of a configuration. */
 export function membersBytes({ voters, next, floor }: CasMembers): number {
   let bytes = 20 + (floor === null ? 0 : ballotBytes(floor));
   for (const { id, address } of [...voters, ...(next ?? [])]) bytes += 20 + 3 * (id.length + address.length);
   return bytes;
 }
 
-/** The bytes of a part at most. */
+/** Upper bound on the encoded size of a part. */
 export function bytesOf(part: CasPart): number {
   const bytes = 4 + 3 * part.key.length;
   if (part.type === 'members') return bytes + membersBytes(part.members);

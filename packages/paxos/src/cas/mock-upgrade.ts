@@ -1,4 +1,4 @@
-/** Registers as two releases keep them: see `../upgrade-testing.ts`. */
+/** A mock next release of CASPaxos for upgrade tests. */
 import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
 import type { Protocol } from '@dsys/core';
 import { CAS_SPELLING, type CasSpelling } from './codec/versioned-codec.js';
@@ -20,21 +20,27 @@ const NEXT: CasSpelling = {
   },
 };
 
-/** The same registers as two releases keep them. */
+/** CASPaxos in this release and in a mock next release. */
 export interface MockCasUpgrade {
   /** This release. */
   readonly older: Protocol<CasTypes>;
-  /** The next release, which reads the bytes of both. */
+  /** The mock next release, which reads both format versions. */
   readonly newer: Protocol<CasTypes>;
 }
 
 /**
- * Both releases, for `software` of a system, as `mockUpgrade` has them for a single decision: each node can be started as either, as far as its
- * disk allows (`needsNewer`). Throws as `casPaxos`.
+ * Like {@link mockUpgrade}, for CASPaxos. Throws like `casPaxos`.
+ *
+ * @example
+ * ```ts
+ * import { mockCasUpgrade } from '@dsys/paxos/upgrade-testing';
+ *
+ * const { older, newer } = mockCasUpgrade({ cluster: 'flags', members: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }] });
+ * ```
  */
 export function mockCasUpgrade(of: CasGroup): MockCasUpgrade {
   const older = casPaxos(of);
-  // A frame of version 2 says nothing to the older release.
+  // The older release decodes a version 2 frame as an empty message.
   const decodeMessage: typeof older.decodeMessage = (bytes) =>
     bytes[0] === NEXT_VERSION ? { parts: [] } : older.decodeMessage(bytes);
   return { older: { ...older, decodeMessage }, newer: casPaxosOf(of, NEXT) };

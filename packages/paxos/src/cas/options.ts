@@ -2,32 +2,77 @@ import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { MAX_VALUE_BYTES } from '../codec/limits.js';
 import { integer, renamedInteger } from '../option-checks.js';
 
-/** The settings of one node. Plain data. Times are ms, sizes bytes. */
+/** Per-node settings of CASPaxos. */
 export interface CasOptions {
-  /** Counts the disks of this node, from 1. With a higher one the node serves requests, and votes once the members name it. */
+  /**
+   * Generation number of this node's storage. Increase it when you replace the disk. The node votes again once a
+   * membership change lists the new incarnation.
+   *
+   * @defaultValue 1
+   */
   readonly incarnation?: number;
-  /** The seed of the generator in the state: another on each node. Default 0. */
+  /**
+   * Seed of this node's random delays. Use a different seed on each node.
+   *
+   * @defaultValue 0
+   */
   readonly seed?: number;
-  /** A ballot that is not decided after so long is followed by a higher one. Default 500. */
+  /**
+   * Timeout in milliseconds for each phase of a ballot, including the disk write. After it, the proposer starts a
+   * higher ballot.
+   *
+   * @defaultValue 500
+   */
   readonly ballotTimeoutMs?: number;
   /**
-   * A proposer that another one got in the way of waits a random time: up to `min`, then twice as long each time, up to `max`.
-   * Default 10 and 1,000.
+   * Randomized backoff after a rejected ballot, in milliseconds. The upper limit of the delay starts at `min` and
+   * doubles with every rejection, up to `max`.
+   *
+   * @defaultValue `{ min: 10, max: 1000 }`
    */
   readonly retryMs?: { readonly min: number; readonly max: number };
-  /** A request without a decision is given up after so long. Default 10,000. */
+  /**
+   * Timeout in milliseconds for a request, including retries.
+   *
+   * @defaultValue 10000
+   */
   readonly requestTimeoutMs?: number;
-  /** How often a node looks after deleted keys that some node still has to drop. Default 5,000. */
+  /**
+   * Interval in milliseconds between retries of unfinished tombstone collection.
+   *
+   * @defaultValue 5000
+   */
   readonly tombstoneGcIntervalMs?: number;
-  /** Largest value, up to 16 MiB. A `CasRegister` takes what fits its frames and records. Default 1 MiB. */
+  /**
+   * Maximum size of a value in bytes, up to 16 MiB. `CasRegister` lowers it to fit the transport's frames and the
+   * storage's records.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly valueBytes?: number;
-  /** Most keys that are kept; requests for further ones are refused. Default 1,000,000. */
+  /**
+   * Maximum number of keys, including tombstones. Requests for further keys return `too-many-keys`.
+   *
+   * @defaultValue 1000000
+   */
   readonly maxKeys?: number;
-  /** Most requests that wait here; beyond, they are answered `busy`. Default 65,536. */
+  /**
+   * Maximum number of pending requests on this node. Further requests return `busy`.
+   *
+   * @defaultValue 65536
+   */
   readonly maxPendingRequests?: number;
-  /** The keys of a turn go in messages and writes of about this size; one value alone may exceed it. Default 128 KiB. */
+  /**
+   * Target size in bytes of a batched message or disk write. A single value may exceed it.
+   *
+   * @defaultValue 128 KiB
+   */
   readonly batchBytes?: number;
-  /** So many records that are of no use any more may lie on the disk, beside three for each key. Default 4,096. */
+  /**
+   * Number of records allowed on disk, beyond three per key, before compaction starts.
+   *
+   * @defaultValue 4096
+   */
   readonly maxObsoleteRecords?: number;
   /** @deprecated Use `ballotTimeoutMs`. */
   readonly ballotMs?: number;
@@ -76,7 +121,7 @@ export const CAS_SUGGESTIONS: Readonly<Record<string, string>> = {
  */
 export type CasSettings = Required<CasOptions>;
 
-/** A day: times that are added up stay far below 2^53. */
+/** One day, which keeps sums of times far below 2^53. */
 const MAX_MS = 86_400_000;
 
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */

@@ -1,11 +1,11 @@
 /**
- * The proposer: gets changes decided, all that wait for a key in one ballot (CASPaxos §2.2).
+ * The CASPaxos proposer. It batches all pending changes to a key into one ballot (CASPaxos §2.2).
  *
- *     prepare b ──► a quorum promises ──► changes on the latest value ──► accept b ──► a quorum has voted: answers
- *                                         └─ the next changes begin here: the votes were promises too (§2.2.1)
+ *     prepare b ──► a quorum promises ──► apply the changes ──► accept b ──► a quorum votes: respond
+ *                                         └─ later changes start here, because votes are also promises (§2.2.1)
  *
- * A read is a change that leaves the value as it is, and is decided like any other. Were it answered from a quorum's promises,
- * a later read could see an older value: one that a single acceptor has voted for, and another quorum doesn't know (P7).
+ * A read is the identity function and goes through both phases. If it returned after phase 1, it could return a value
+ * that only one acceptor has, and a later read from another quorum could then return an older value.
  */
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -22,19 +22,19 @@ import { type CasVote, nextBallot, voteOn } from './vote.js';
 
 const NONE: readonly never[] = [];
 
-/** Begins a ballot for this key if none is under way, and it is time. */
+/** Starts a ballot for this key, unless one is in progress or the backoff has not expired. */
 export function begin(s: CasState, t: Turn, key: string, work: Work): void {
   if (work.attempt !== null || t.now < work.atMs) return;
   const { promised } = cellOf(s, key);
   const own = s.owned.get(key);
-  s.owned.delete(key); // a ballot is used once
+  s.owned.delete(key); // Never reuse a ballot.
   if (own !== undefined) {
     const ballot = nextBallot(own.ballot);
     const isOvertaken = promised !== null && compareBallots(ballot, promised) < 0;
     if (!isOvertaken && ballot.round < MAX_ROUND) return ask(s, t, key, work, { ballot, base: own, floor: null });
   }
   const round = Math.max(s.round, promised?.round ?? 0) + 1;
-  // The round after it must be one that acceptors read, too. No ballot is left: requests are given up in time.
+  // The next round must also be valid, because a vote promises it. With the rounds exhausted, requests time out.
   if (round >= MAX_ROUND) return wakeAt(s, work, t.now + s.settings.ballotTimeoutMs);
   s.round = round;
   const ballot: Ballot = { round, incarnation: s.settings.incarnation, boot: s.boot, id: s.id };
@@ -43,7 +43,7 @@ export function begin(s: CasState, t: Turn, key: string, work: Work): void {
   tellAll(t, { type: 'prepare', key, ballot });
 }
 
-/** Makes the changes that wait on this value, and asks for votes. */
+/** Applies the pending changes to the latest value and starts phase 2. */
 function ask(
   s: CasState,
   t: Turn,
@@ -54,13 +54,13 @@ function ask(
   const { value, answers } = changesOn(s, t, work, { ballot, base, floor });
   if (answers.length === 0) return finish(s, t, key, work);
   const vote = voteOn(base, floor, { ballot, value });
-  s.round = Math.max(s.round, ballot.round + 1); // the votes promise it
+  s.round = Math.max(s.round, ballot.round + 1); // The votes promise that round.
   work.attempt = { ballot, promises: NONE, refusals: NONE, vote, voters: NONE, answers };
   wakeAt(s, work, t.now + s.settings.ballotTimeoutMs);
   tellAll(t, { type: 'accept', key, vote });
 }
 
-/** The attempt to which an answer of an acceptor belongs. Answers in other ballots say nothing about it (P3, P4). */
+/** Returns the current attempt if it has this ballot. Responses for other ballots must be ignored. */
 function attemptIn(work: Work | undefined, ballot: Ballot): CasAttempt | null {
   const attempt = work?.attempt ?? null;
   return attempt !== null && compareBallots(attempt.ballot, ballot) === 0 ? attempt : null;
@@ -77,7 +77,7 @@ export function onPromise(s: CasState, t: Turn, from: NodeId, part: Extract<CasP
   const promisers = promises.map((each) => each.from);
   if (!hasQuorum(s.members, promisers)) return;
   const base = highest(promises.map((each) => each.vote));
-  // All acceptors that have dropped the key are below the highest floor: see `delete.ts`.
+  // Any collected tombstone had a ballot below the highest floor (see `delete.ts`).
   const dropped = highest(promises.map((each) => each.floor && { ballot: each.floor }))?.ballot ?? null;
   ask(s, t, key, work, { ballot, base, floor: dropped });
 }
@@ -108,7 +108,7 @@ export function onAccepted(s: CasState, t: Turn, from: NodeId, key: string, ball
   finish(s, t, key, work);
 }
 
-/** No ballot is under way for this key any more. Goes on with the requests that came meanwhile. */
+/** Ends the current ballot, and starts the next one if requests are pending. */
 function finish(s: CasState, t: Turn, key: string, work: Work): void {
   work.attempt = null;
   work.atMs = t.now;
@@ -125,7 +125,7 @@ export function onRefused(s: CasState, t: Turn, from: NodeId, part: Extract<CasP
   if (attempt.refusals.includes(from)) return;
   const refusals = [...attempt.refusals, from];
   attempt.refusals = refusals;
-  // The others may be enough.
+  // The remaining acceptors may still form a quorum.
   const others = s.nodes.filter((id) => !refusals.includes(id));
   if (hasQuorum(s.members, others)) return;
   work.attempt = null;
@@ -133,14 +133,14 @@ export function onRefused(s: CasState, t: Turn, from: NodeId, part: Extract<CasP
   wakeAt(s, work, t.now + pauseMs(s, work));
 }
 
-/** Two proposers that always went on at once could refuse each other for ever (P19). */
+/** Randomized exponential backoff, so that dueling proposers do not preempt each other forever. */
 function pauseMs({ settings, random }: CasState, { refusedCount }: Work): number {
   const { min, max } = settings.retryMs;
   const longest = Math.min(max, min * 2 ** Math.min(refusedCount - 1, 30));
   return longest === 1 ? 1 : 1 + below(random, longest);
 }
 
-/** Time has come for some of the keys: gives up what takes too long, and begins the next ballots. */
+/** Handles expired timers: fails the requests that timed out and starts the next ballots. */
 export function onWorkDue(s: CasState, t: Turn): void {
   s.wakeAtMs = null;
   for (const [key, work] of [...s.works]) {

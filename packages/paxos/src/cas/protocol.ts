@@ -7,13 +7,22 @@ import { recovering } from './recover.js';
 import type { CasTypes } from './types.js';
 
 /**
- * Registers that these nodes keep by CASPaxos, for whoever drives it: `@dsys/core`'s driver, a world of `@dsys/sim`, a hand.
- * Its commands are made by `encodeRequest`. Throws `RangeError` or `TypeError` naming a bad option.
+ * Returns CASPaxos as a protocol without I/O, for `@dsys/sim`, `@dsys/check` or a custom driver. Create its commands
+ * with {@link encodeRequest}. To run it in a service, use `CasRegister` from `@dsys/paxos/driver`.
+ *
+ * @throws `RangeError` or `TypeError` if an option is invalid.
+ * @example
+ * ```ts
+ * import { casPaxos, encodeRequest } from '@dsys/paxos';
+ *
+ * const protocol = casPaxos({ cluster: 'flags', members: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }] });
+ * const command = encodeRequest({ key: 'dark-mode', change: 'set', argument: Uint8Array.of(1) });
+ * ```
  */
 export const casPaxos = (of: CasGroup): Protocol<CasTypes> =>
   casPaxosOf(resolveOptions('casPaxos', of, CAS_GROUP_NAMES), CAS_SPELLING);
 
-/** The same by software that reads and writes these bytes. */
+/** Like `casPaxos`, with the codec of another release. */
 export function casPaxosOf(of: CasGroup, spelling: CasSpelling): Protocol<CasTypes> {
   const group = checkGroup(of);
   return {

@@ -1,4 +1,4 @@
-/** How a node comes back from its disk: promises and votes are there, all else begins anew. */
+/** Crash recovery. Promises, votes and the configuration are restored from storage; all other state is reset. */
 import { isSameIdentity, type Recovering, type Recovery, seededRandom, split, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import { QuorumConfigMismatch } from '../recover.js';
@@ -17,7 +17,7 @@ import type { CasState } from './state.js';
 import type { CasTypes } from './types.js';
 import { speakInVersion } from './versions.js';
 
-/** A node from the records of its disk, in pieces: see `inPieces`. */
+/** Recovers a node from its records incrementally. */
 export function* recovering(
   { group, spelling }: { readonly group: CheckedGroup; readonly spelling: CasSpelling },
   options: CasOptions,
@@ -32,11 +32,11 @@ export function* recovering(
     if (past.mark !== group.mark && past.mark !== 0 && group.mark !== 0) throw new QuorumConfigMismatch(identity);
   }
   const hasForgotten = past.hasForgotten || damage !== null;
-  // A node that is not among the first members waits until it is let in.
+  // A node that is not an initial member waits to be added.
   const isFounder = group.founders.voters.some((each) => each.id === id);
   const members = past.identity === null ? (isFounder ? group.founders : NO_MEMBERS) : past.members;
   const slots: CasState['slots'] = new Map();
-  // An acceptor that never votes again has no use for its promises.
+  // An acceptor that never votes again does not need its promises.
   if (!hasForgotten)
     for (const key of [...past.cells.keys()].sort()) {
       const cell = past.cells.get(key)!;
@@ -88,7 +88,7 @@ export function* recovering(
     for (const { key, asked } of slots.values()) noteDeleted(s, now, key, asked);
     s.toCarry = carriedBy(s);
     const t = newTurn(now);
-    // Where the first members are given, the transport knows them, and perhaps newer addresses than the disk.
+    // If `members` was passed, the transport already knows them and may have newer addresses than the disk.
     if (members.era > 1 || group.founders.voters.length === 0) tellPeers(s, t);
     if (hasForgotten || (settings.incarnation > 1 && !s.isVoter && members.era > 0))
       t.out.push({ type: 'event', event: { type: 'abstains', reason: hasForgotten ? 'damaged' : 'replaced' } });

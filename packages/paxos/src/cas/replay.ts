@@ -10,27 +10,30 @@ import type { CasRecord } from './record.js';
 import type { CasWritten, Cell } from './state.js';
 import { nextBallot } from './vote.js';
 
-/** The past of a node, as its disk tells it. */
+/** The state reconstructed from a node's records. */
 export interface CasPast {
-  /** Null where nobody has begun on this disk. */
+  /** `null` if the storage is uninitialized. */
   identity: Identity | null;
   mark: number;
   members: CasMembers;
   hasForgotten: boolean;
   floor: Ballot | null;
   readonly cells: Map<string, Cell>;
-  /** As in `CasState`. */
+  /** Number of records replayed. */
   wordCount: number;
   readonly written: CasWritten[];
-  /** The first write that each key can't do without. */
+  /** The oldest write that each key still depends on. */
   readonly places: Map<string, CasWritten>;
 }
 
-/** As `replaying`, in one go. */
+/** Runs `replaying` to completion. */
 export const replay = (records: readonly StoredRecord[], spelling?: CasSpelling): CasPast =>
   inOneGo(replaying(records, spelling));
 
-/** Plays the records in order, and yields after each. Throws `NewerDisk`, and `OtherLog` for what is no record of a register. */
+/**
+ * Replays the records in order, yielding after each. Throws `NewerDisk`, or `WrongProtocolLog` for a record that cannot
+ * be decoded.
+ */
 export function* replaying(
   records: readonly StoredRecord[],
   spelling: CasSpelling = CAS_SPELLING,
@@ -63,11 +66,11 @@ export function* replaying(
   return past;
 }
 
-/** These members left this disk out, or let it in: what it had before is of no use. */
+/** Whether this configuration removed or newly added the node, which invalidates its earlier state. */
 const isLetIn = (before: CasMembers, { identity, members }: Extract<CasRecord, { type: 'identity' }>): boolean =>
   members.era > before.era && !goesOn(before.era, members, identity.id, identity.incarnation);
 
-/** Returns the key for which this record has all that is needed, or null. */
+/** Applies a record. Returns its key if this write alone restores the key's state, otherwise `null`. */
 function play(past: CasPast, record: CasRecord, written: CasWritten): string | null {
   const { cells, places } = past;
   switch (record.type) {
@@ -91,7 +94,7 @@ function play(past: CasPast, record: CasRecord, written: CasWritten): string | n
     case 'vote': {
       const { key, vote } = record;
       cells.set(key, { promised: higher(cells.get(key)?.promised ?? null, nextBallot(vote.ballot)), vote });
-      // A compaction writes an old vote anew, and with it the later promise: this write has all that the key needs.
+      // Compaction rewrites a vote together with any later promise, so this write has the key's complete state.
       places.set(key, written);
       return key;
     }

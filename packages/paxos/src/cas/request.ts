@@ -1,4 +1,4 @@
-/** A request as the bytes of a command: `key │ change │ argument`. It stays on the node that is asked. */
+/** Encoding of a request as a command: `key │ change │ argument`. It is never sent to other nodes. */
 import {
   ByteReader,
   isDecodeError,
@@ -12,17 +12,21 @@ import {
 } from '@dsys/codec';
 import { MAX_ARGUMENT_BYTES, MAX_KEY_BYTES, MAX_NAME_BYTES } from './codec/limits.js';
 
-/** A change that is wanted. */
+/** A request to read or change a register. */
 export interface CasRequest {
+  /** The register's key, 1 to 1,024 bytes of UTF-8. */
   readonly key: string;
   /** The name of the change function. */
   readonly change: string;
+  /** The argument for the change function. */
   readonly argument: Uint8Array;
 }
 
 const writerFor = /* @__PURE__ */ writers();
 
-/** The command to be proposed. Throws `EncodeError` for a key, name or argument that is too long. */
+/**
+ * Encodes a request as a command for {@link casPaxos}. Throws `EncodeError` if the key, name or argument is too long.
+ */
 export function encodeRequest(request: CasRequest): Uint8Array {
   const { key, change, argument } = requireOptions(request);
   if (!(argument instanceof Uint8Array)) throw wrongType('argument', 'a Uint8Array', argument);
@@ -34,7 +38,7 @@ export function encodeRequest(request: CasRequest): Uint8Array {
   return writer.finish();
 }
 
-/** Null for bytes that `encodeRequest` doesn't give. */
+/** Returns `null` if the bytes are malformed or the key is empty. */
 export function decodeRequest(bytes: Uint8Array): CasRequest | null {
   try {
     const reader = new ByteReader(bytes);

@@ -1,10 +1,12 @@
-/** The requests that wait for a key. */
+/** Per-key queues of pending requests. */
 import type { Ref } from '@dsys/core';
 import type { CasRequest } from './request.js';
 import type { CasState, Pending, Turn, Work } from './state.js';
 import type { CasAnswer } from './types.js';
 
-/** Lets a request wait for its key, and returns the key's work. The caller begins it once all requests of the turn wait. */
+/**
+ * Queues a request and returns its key's queue. The caller starts the ballot after queuing all of the step's requests.
+ */
 export function enqueue(s: CasState, t: Turn, { key, change, argument }: CasRequest, ref: Ref | null): Work {
   const untilMs = t.now + s.settings.requestTimeoutMs;
   const request = { ref, key, change, argument, untilMs, isOver: false, tries: NONE };
@@ -21,7 +23,7 @@ export function enqueue(s: CasState, t: Turn, { key, change, argument }: CasRequ
 
 const NONE: Pending['tries'] = [];
 
-/** Ends the work on a key for which this node alone has asked. Its ballot is left as it is, as in a crash. */
+/** Cancels a key's requests if all of them are internal. The ballot is abandoned, as in a crash. */
 export function dropOwn(s: CasState, t: Turn, key: string): void {
   const work = s.works.get(key);
   if (work === undefined || work.requests.length === 0 || work.requests.some(({ ref }) => ref !== null)) return;
@@ -29,7 +31,7 @@ export function dropOwn(s: CasState, t: Turn, key: string): void {
   s.works.delete(key);
 }
 
-/** Answers a request, once. */
+/** Completes a request unless it has already completed. */
 export function answerRequest(
   s: CasState,
   t: Turn,

@@ -15,61 +15,61 @@ import { type CasVote, isSameValue } from './vote.js';
 export type Outputs = Output<CasTypes>[];
 
 /**
- * An acceptor's memory of one key. Replaced as a whole, never changed.
+ * An acceptor's state for one key. Immutable.
  *
  * @internal
  */
 export interface Cell {
-  /** The lowest ballot that is taken. With a vote, at least the one after it. */
+  /** The lowest acceptable ballot. If there is a vote, at least the successor of its ballot. */
   readonly promised: Ballot | null;
   readonly vote: CasVote | null;
 }
 
 /**
- * A write that lies on the disk, as one record.
+ * A durable write, stored as one log record.
  *
  * @internal
  */
 export interface CasWritten {
   readonly position: Position;
-  /** How many votes, promises and other words were written before it since the start. */
+  /** Number of protocol records (votes, promises and others) that precede it. */
   readonly wordsBefore: number;
-  /** The keys for which it had all that is needed. */
+  /** The keys whose complete state it contains. */
   readonly keys: readonly string[];
 }
 
 /**
- * A cell as the acceptor goes by it, and as it is on the disk.
+ * A key's cell in memory (`saved`) and on disk (`durable`).
  *
  * @internal
  */
 export interface Slot {
   readonly key: string;
   saved: Cell;
-  /** The cell that the disk was last asked to hold. It is `saved` at the end of each step. */
+  /** The cell in the latest issued write. Equals `saved` at the end of each step. */
   asked: Cell;
   durable: Cell;
-  /** The first write that the durable cell can't do without; null while there is none. */
+  /** The oldest write that the durable cell depends on, or `null` if there is none. */
   written: CasWritten | null;
 }
 
 /**
- * A request that waits for its answer.
+ * A pending request.
  *
  * @internal
  */
 export interface Pending extends CasRequest {
-  /** Null where this node asks itself. */
+  /** `null` for an internal request. */
   readonly ref: Ref | null;
   readonly untilMs: number;
-  /** It was answered, or given up. */
+  /** Whether the request has completed or timed out. */
   isOver: boolean;
-  /** The ballots in which the change was proposed. At most one of them lasts. */
+  /** The ballots in which the change was proposed. At most one of them takes effect. */
   tries: readonly CasTry[];
 }
 
 /**
- * A ballot in which a change was proposed, what it was to make of which value, and its answer there.
+ * One attempt at a change: its ballot, its result, and the values before and after.
  *
  * @internal
  */
@@ -80,11 +80,14 @@ export interface CasTry {
   readonly after: Uint8Array | null;
 }
 
-/** A change that left the value as it was can be made again without harm. Only few have to know: to compare all values takes time. */
+/**
+ * Whether an attempt changed the value. If not, it is safe to repeat. Computed on demand, because comparing values is
+ * expensive.
+ */
 export const hasChanged = ({ before, after }: CasTry): boolean => !isSameValue(before, after);
 
 /**
- * A ballot for one key, and how far it has come.
+ * A key's current ballot and its progress.
  *
  * @internal
  */
@@ -96,30 +99,30 @@ export interface CasAttempt {
     readonly floor: Ballot | null;
   }[];
   refusals: readonly NodeId[];
-  /** The vote that was asked for; null while a quorum has not promised. */
+  /** The vote requested in phase 2, or `null` during phase 1. */
   readonly vote: CasVote | null;
   voters: readonly NodeId[];
-  /** The answers to the first of the requests that wait, once the vote is decided. */
+  /** Results for the first pending requests, returned once the vote is chosen. */
   readonly answers: readonly CasAnswer[];
 }
 
 /**
- * A key for which requests wait.
+ * A key's pending requests and its current ballot.
  *
  * @internal
  */
 export interface Work {
-  /** In the order in which they came. */
+  /** In arrival order. */
   requests: Pending[];
   attempt: CasAttempt | null;
-  /** How many ballots in a row another proposer has got in the way of. */
+  /** Number of consecutive rejected ballots. */
   refusedCount: number;
-  /** The attempt is given up then; without one, the next begins. */
+  /** When the attempt times out or, if there is none, when the next one starts. */
   atMs: number;
 }
 
 /**
- * A key without a value, which its proposer wants all acceptors to drop.
+ * A chosen tombstone that waits for the votes of all acceptors.
  *
  * @internal
  */
@@ -129,24 +132,24 @@ export interface Clearing {
 }
 
 /**
- * A write that is on its way to the disk.
+ * An in-flight disk write.
  *
  * @internal
  */
 export interface CasWrite {
   readonly id: number;
   readonly wordCount: number;
-  /** For each key its cell. One that is not `isWhole` needs an older record too. */
+  /** The cell of each key. Unless `isWhole` is true, the cell also depends on an older record. */
   readonly cells: readonly { readonly key: string; readonly cell: Cell; readonly isWhole: boolean }[];
   readonly hasIdentity: boolean;
-  /** The era of the members that the node went by. */
+  /** The configuration epoch in which the write was issued. */
   readonly era: number;
-  /** A compaction frees all records before this one. */
+  /** For a compaction, the first write to keep. */
   readonly compactTo: Omit<CasWritten, 'keys'> | null;
 }
 
 /**
- * A node as plain data.
+ * The state of a CASPaxos node as plain data.
  *
  * @internal
  */
@@ -156,102 +159,111 @@ export interface CasState {
   readonly group: CheckedGroup;
   readonly settings: CasSettings;
   readonly random: Random;
-  /** The highest version of messages and records that this software reads, and that of other nodes, as they said last. */
+  /** The highest format version that this release reads. */
   readonly highestVersion: number;
+  /** The highest format version that each peer has advertised. */
   readonly versions: Map<NodeId, number>;
-  /** The checksum of the first members; 0 on a node that joins, until another one has told it. */
+  /** Hash of the initial members, or 0 on a joining node that has not received it. */
   mark: number;
   members: CasMembers;
-  /** All nodes that vote in this era, in the order of their ids, and whether this disk is one of theirs. */
+  /** IDs of all voters in this epoch, sorted. */
   nodes: readonly NodeId[];
+  /** Whether this incarnation is a voter. */
   isVoter: boolean;
   eraSinceMs: number;
-  /** The era of the members on this disk. */
+  /** The configuration epoch on disk. */
   durableEra: number;
-  /** The last answer of each node to a greeting of this era. */
+  /** Each node's latest response to a greeting in this epoch. */
   readonly adopted: Map<NodeId, Extract<CasPart, { type: 'adopted' }>>;
-  /** Former members, which are still told so. */
+  /** Removed members that are still being notified. */
   leaving: readonly CasMember[];
-  /** Keys that are still to be decided in this era, during a change, by a voter of before. */
+  /** On an old voter during a change, the keys left to migrate. */
   toCarry: Set<string> | null;
-  /** The change of members that this node was asked for. */
+  /** The membership change requested on this node. */
   change: CasMembersChange | null;
-  /** All whom a change concerns are asked again then. */
+  /** When to poll the nodes affected by a change. */
   membersAtMs: number | null;
-  /** Acceptor: the keys that it has heard of, and not dropped. */
+  /** Acceptor: all keys that have not been garbage-collected. */
   readonly slots: Map<string, Slot>;
-  /** Every ballot in which a dropped key was voted for lies below this one. It is the promise for all keys that are not in `slots`. */
+  /** Upper bound on the ballots of collected tombstones. Acts as the promise for every key that is not in `slots`. */
   floor: Ballot | null;
-  /** Keys without a value, be they deleted or only promised, and when they were last heard of. */
+  /** Keys without a value (deleted or only promised), with the time of their last activity. */
   readonly deleted: Map<string, number>;
-  /** Records were lost, so the acceptor may have forgotten a promise. */
+  /** Records were lost, so the acceptor may have lost a promise. */
   hasForgotten: boolean;
-  /** Proposer: the keys for which requests wait. */
+  /** Proposer: the keys with pending requests. */
   readonly works: Map<string, Work>;
-  /** Keys that this node changed last, with the vote that was decided: its next ballot is promised already. */
+  /**
+   * Keys that this node changed last, with the chosen vote. The next ballot is already promised, so it can skip phase
+   * 1.
+   */
   readonly owned: Map<string, CasVote>;
   readonly clearing: Map<string, Clearing>;
-  /** How many requests wait. */
+  /** Number of pending requests. */
   waitingCount: number;
-  /** The highest round that was used or heard of here. A ballot never carries two values, so none is used again. */
+  /** The highest round used or seen. Rounds are never reused, because a ballot must not carry two values. */
   round: number;
-  /** Nothing of `works` is due before. */
+  /** Lower bound on the timers in `works`. */
   wakeAtMs: number | null;
   sweepAtMs: number | null;
-  /** Disk: whether it says whose it is, and the writes on their way there. */
+  /** Whether the current identity record is durable or in flight. */
   hasIdentity: boolean;
   inFlight: readonly CasWrite[];
   lastId: number;
   /** The last durable record. */
   position: Position;
-  /** How many words the disk was given since the start, and how many of them were freed. */
+  /** Number of protocol records replayed or written since the start. */
   wordCount: number;
+  /** Number of those records that compaction has freed. */
   freedWords: number;
-  /** A compaction goes on until so many words are freed; null where none is under way. */
+  /** The value of `freedWords` at which the current compaction ends, or `null` if none is in progress. */
   compactingTo: number | null;
-  /** Where the records of a damaged disk begin anew. */
+  /** The position at which a corrupted log resumes. */
   resumeAt: Position | null;
-  /** The writes that lie on the disk, in order. */
+  /** The durable writes, in order. */
   written: CasWritten[];
-  /** A full disk has refused the identity or a compaction: it is tried again then. */
+  /** When to retry an identity or compaction write that failed because the disk was full. */
   writeAgainAtMs: number | null;
 }
 
-/** The results of a step so far. */
+/** The output accumulated during one step. */
 export interface Turn {
   readonly now: number;
   readonly out: Outputs;
-  /** The members were decided in this turn. */
+  /** A configuration that was chosen in this step. */
   members: CasMembers | null;
   readonly toOthers: CasPart[];
   readonly toOne: Map<NodeId, CasPart[]>;
-  /** Parts that this node says to itself. It hears them in the same step. */
+  /** Parts addressed to this node, which are delivered in the same step. */
   readonly toSelf: CasPart[];
-  /** Records that say which keys were dropped. */
+  /** Records for the tombstones collected in this step. */
   readonly dropped: Extract<CasRecord, { type: 'dropped' }>[];
-  /** Slots whose cells have changed, some of them more than once. */
+  /** Slots whose cells changed. May contain duplicates. */
   readonly changed: Slot[];
 }
 
-/** The cell of a key that has none: it has promised what all dropped keys had. */
+/** Returns a key's cell. An unknown key has the floor as its promise. */
 export const cellOf = (s: CasState, key: string): Cell => cellIn(s, s.slots.get(key));
 export const cellIn = ({ floor }: CasState, slot: Slot | undefined): Cell =>
   slot === undefined ? { promised: floor, vote: null } : slot.saved;
 
 /**
- * A disk votes where the members name it. One that has lost a part of what it promised never votes again, nor does one that took the place of a
- * lost one before they name that (P14, P15). The members have to be on their way to the disk first.
+ * Whether this node may vote. It must be a voter under its current incarnation and must not have lost records. The
+ * configuration must also be written before any vote.
  */
 export const mayVote = ({ isVoter, hasIdentity, hasForgotten }: CasState): boolean =>
   isVoter && hasIdentity && !hasForgotten;
 
-/** The list with one more. It is as long as it has to be: a `push` makes room for 16 more, in each of thousands of short lists. */
+/**
+ * Returns a copy with one more item and no spare capacity. `push` would reserve 16 extra elements in each of thousands
+ * of short lists.
+ */
 export function withOne<T>(list: readonly T[], one: T): readonly T[] {
   if (list.length === 0) return [one];
   return list.length === 1 ? [list[0]!, one] : [...list, one];
 }
 
-/** Says something to one node, which may be this one. */
+/** Queues a part for one node, which may be this node. */
 export function tell(s: CasState, t: Turn, to: NodeId, part: CasPart): void {
   if (to === s.id) t.toSelf.push(part);
   else {
@@ -261,7 +273,7 @@ export function tell(s: CasState, t: Turn, to: NodeId, part: CasPart): void {
   }
 }
 
-/** Says something to all members, this node among them. */
+/** Queues a part for all members, including this node. */
 export function tellAll(t: Turn, part: CasPart): void {
   t.toOthers.push(part);
   t.toSelf.push(part);

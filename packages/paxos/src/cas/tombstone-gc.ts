@@ -1,21 +1,24 @@
-/** Looks after deleted keys that some acceptor still has: it was away, or their proposer is gone. See `delete.ts`. */
+/**
+ * Retries the collection of tombstones that remain because an acceptor was down or their proposer failed. See
+ * `delete.ts`.
+ */
 import { begin } from './proposer.js';
 import { enqueue } from './requests.js';
 import { type CasState, cellOf, type Turn, tellAll } from './state.js';
 
-/** Most keys that one sweep asks about again, and most of other proposers that it takes over. */
+/** Per-sweep limits on this node's retried tombstones and on tombstones taken over from other proposers. */
 const SWEPT_KEYS = 1_000;
 const TAKEN_KEYS = 100;
-/** A deleted key that nobody has seen to for so many sweeps was left behind by a proposer that is gone. */
+/** Number of idle sweeps after which a tombstone's proposer is presumed to have failed. */
 const SWEEPS_UNTIL_TAKEN = 4;
 
-/** Asks again about deleted keys that some acceptor has not voted on, and takes over those of proposers that are gone. */
+/** Resends tombstones that some acceptor has not accepted, and takes over abandoned ones. */
 export function sweep(s: CasState, t: Turn): void {
   let count = 0;
   for (const [key, { vote }] of s.clearing) {
     if (++count > SWEPT_KEYS) break;
     if (cellOf(s, key).vote?.ballot === vote.ballot) tellAll(t, { type: 'accept', key, vote });
-    else s.clearing.delete(key); // somebody has changed it since
+    else s.clearing.delete(key); // The key has changed since.
   }
   const before = t.now - SWEEPS_UNTIL_TAKEN * s.settings.tombstoneGcIntervalMs;
   count = 0;

@@ -5,24 +5,29 @@ import type { CasMessage } from './message.js';
 import type { CasOptions } from './options.js';
 import type { CasRecord } from './record.js';
 
-/** Beside *unknown*, which every protocol has. */
+/** Results of a CASPaxos request, in addition to `unknown`, which every protocol can return. */
 export type CasAnswer =
-  /** The change was decided. `value` is that of the register with it, or without it where the function has refused. */
+  /**
+   * The request was decided. `value` is the new value, or the unchanged one if the change function returned `false`.
+   */
   | { readonly outcome: 'decided'; readonly isApplied: boolean; readonly value: Uint8Array | null }
-  /** The change function has a fault, or there is none of this name. The register stays as it was. */
+  /** The change function failed or does not exist. The register is unchanged. */
   | { readonly outcome: 'faulty'; readonly fault: string }
-  /** No quorum has answered in time, or this node is no member. The change was not made, and never will be. */
+  /** No quorum responded in time, or this node is not a member. The change was not applied and never will be. */
   | { readonly outcome: 'unavailable' }
-  /** Too many requests wait. */
+  /** Too many requests are pending. */
   | { readonly outcome: 'busy' }
-  /** The register would be one more than the option `keys` allows. */
+  /** A new key would exceed `maxKeys`. */
   | { readonly outcome: 'too-many-keys' };
 
-/** The outcome of a change of members. After all but `changed` and `unknown` the members are what they were. */
+/**
+ * Result of a membership change. Unless the outcome is `changed` or `unknown`, the request did not change the
+ * membership.
+ */
 export type CasChangeAnswer =
-  /** A majority of the target has the keys, and decides by itself: nodes that are no members any more can be stopped. */
+  /** A majority of the new members has all keys and decides without the removed nodes, which can be stopped. */
   | { readonly outcome: 'changed'; readonly configuration: CasMembers }
-  /** These nodes have not answered in time, or their disks are damaged. Look whether they run, and ask again. */
+  /** These nodes did not respond in time, or their storage is corrupted. Check that they are running, then retry. */
   | { readonly outcome: 'not-caught-up'; readonly members: readonly NodeId[] }
   | {
       readonly outcome: 'refused';
@@ -30,21 +35,24 @@ export type CasChangeAnswer =
       readonly message: string;
     };
 
-/** Changes the members to this target. */
+/** Input that requests a membership change. */
 export interface CasInput {
   readonly type: 'changeMembers';
   readonly ref: Ref;
   readonly target: CasTarget;
 }
 
-/** Something that users may want to know of. */
+/** Events of CASPaxos. */
 export type CasEvent =
-  /** Other members decide from now on, as far as this node knows. */
+  /** This node has adopted a new configuration. */
   | { readonly type: 'configuration'; readonly configuration: CasMembers }
-  /** This disk has lost records, and never votes again; or it took the place of another, and has no vote until the members name it. */
+  /**
+   * The node does not vote. Corrupted storage never votes again. Replacement storage votes once a membership change
+   * lists its incarnation.
+   */
   | { readonly type: 'abstains'; readonly reason: 'damaged' | 'replaced' };
 
-/** The words of this protocol. */
+/** The protocol types of CASPaxos. */
 export type CasTypes = {
   options: CasOptions;
   message: CasMessage;

@@ -1,9 +1,9 @@
 /**
- * The version of the bytes that a node speaks: a newer one once all nodes of the era have said that they read it. Until then each of them can be
- * started as the older release again.
+ * Format version negotiation. A node uses a newer version only after all members of the epoch have advertised it. Until
+ * then, any node can roll back.
  *
- * A message that opens a conversation stays in the first version for good: `prepare`, and all that is about members. A peer that came back
- * as older software understands it, and its answer says what it reads.
+ * `prepare` and all membership messages always use version 1. They start an exchange, so a peer that has rolled back
+ * can decode them and advertise its version in the response.
  */
 import type { NodeId } from '@dsys/transport';
 import { FIRST_VERSION } from '../version.js';
@@ -12,12 +12,14 @@ import type { CasState, Outputs } from './state.js';
 
 const OPENING: readonly CasPart['type'][] = ['prepare', 'greeting', 'members', 'adopted'];
 
-/** A peer has said what it reads. */
+/** Records the version that a peer advertises. */
 export function hearVersion({ highestVersion, versions }: CasState, from: NodeId, { reads }: CasMessage): void {
   if (highestVersion > FIRST_VERSION) versions.set(from, reads ?? FIRST_VERSION);
 }
 
-/** Puts the messages and records of a step into the version that is spoken. Software of the first version has nothing to say. */
+/**
+ * Stamps a step's messages and records with the negotiated version. A no-op if this release supports only version 1.
+ */
 export function speakInVersion({ id, nodes, highestVersion: reads, versions }: CasState, out: Outputs): void {
   if (reads === FIRST_VERSION) return;
   let version = reads;

@@ -1,19 +1,19 @@
 /**
- * An acceptor's vote for a register, and the ballots from which its value has come.
+ * A vote for a register, with the history of ballots from which its value was derived.
  *
- * A change whose ballot got lost may have been taken over by another proposer, and built upon. Only the values tell: each
- * carries the ballots of those that it was made from. Its proposer then knows whether to make the change again.
+ * After a ballot times out, another proposer may have adopted its value and built on it. The history lets the original
+ * proposer detect this and avoid applying its change twice.
  *
- *     n1 asks for +1 in ballot 4, and hears nothing. Later it finds a value of ballot 9:
- *       9 ◄ 7 ◄ 4      the change is in it: done
- *       9 ◄ 7 ◄ 3      the change is lost for good: again
+ *     n1 proposes +1 in ballot 4 and gets no response. Later it finds a value from ballot 9:
+ *       9 ◄ 7 ◄ 4      the value includes the change: done
+ *       9 ◄ 7 ◄ 3      the change can never take effect: retry
  *
- * Ballots of one proposer that follow each other make one run, so a few runs reach far back. Differs from the paper, in which
- * a client hears of an error and can't know.
+ * Consecutive ballots of one proposer form one run, so a few runs cover a long history. This extends the paper, in
+ * which the client gets an error with an unknown outcome.
  */
 import { type Ballot, compareBallots } from '../ballot.js';
 
-/** Ballots of one proposer, from the round `since` up to `ballot`. */
+/** Consecutive ballots of one proposer, from round `since` to `ballot`. */
 export interface Run {
   readonly ballot: Ballot;
   readonly since: number;
@@ -21,19 +21,21 @@ export interface Run {
 
 /** An acceptor's vote for the value of one register. `ballot` and `since` are its latest run. */
 export interface CasVote extends Run {
-  /** Null stands for no value: the register was deleted, or never set. */
+  /** `null` if the register was deleted or never set. */
   readonly value: Uint8Array | null;
-  /** The runs before the latest, the later ones first. */
+  /** Earlier runs, newest first. */
   readonly earlier: readonly Run[];
-  /** Nobody knows which ballots below this one the value comes from. Null: all of them are in the runs. */
+  /** The history below this ballot is unknown. `null` if the runs cover the complete history. */
   readonly forgotten: Ballot | null;
 }
 
-/** Runs that a vote carries, beside its latest. */
+/** Maximum number of earlier runs in a vote. */
 export const MAX_RUNS = 8;
 export const NO_RUNS: readonly Run[] = [];
 
-/** The next ballot of the same proposer. A vote is a promise of it, so that the next change needs no `prepare` (CASPaxos §2.2.1). */
+/**
+ * Returns the same proposer's next ballot. A vote promises it, so the next change can skip `prepare` (CASPaxos §2.2.1).
+ */
 export const nextBallot = ({ round, incarnation, boot, id }: Ballot): Ballot => ({
   round: round + 1,
   incarnation,
@@ -48,7 +50,7 @@ export const isNextBallot = (ballot: Ballot, next: Ballot): boolean =>
 const isSameProposer = (a: Ballot, b: Ballot): boolean =>
   a.id === b.id && a.boot === b.boot && a.incarnation === b.incarnation;
 
-/** A vote for a value that was made from that of `base`. Without a base, ballots below `floor` may be forgotten. */
+/** Creates a vote for a value derived from `base`. Without a base, the history below `floor` is unknown. */
 export function voteOn(
   base: CasVote | null,
   floor: Ballot | null,
@@ -68,7 +70,7 @@ export function voteOn(
   };
 }
 
-/** Whether the value of `vote` was made from the one of this ballot; `forgotten` where nobody can tell. */
+/** Whether the vote's value was derived from this ballot's value. Returns `forgotten` if the history is too short. */
 export function comesFrom(vote: CasVote, ballot: Ballot): 'yes' | 'no' | 'forgotten' {
   for (const run of [vote, ...vote.earlier]) {
     if (compareBallots(ballot, run.ballot) > 0) return 'no';
@@ -77,10 +79,10 @@ export function comesFrom(vote: CasVote, ballot: Ballot): 'yes' | 'no' | 'forgot
   return isBelow(ballot, vote.forgotten) ? 'forgotten' : 'no';
 }
 
-/** The bytes of a ballot at most, as it is spelled. */
+/** Upper bound on the encoded size of a ballot. */
 export const ballotBytes = ({ id }: Ballot): number => 30 + 3 * id.length;
 
-/** The bytes of a vote at most. */
+/** Upper bound on the encoded size of a vote. */
 export function voteBytes({ ballot, value, earlier, forgotten }: CasVote): number {
   let bytes = 20 + (value?.length ?? 0) + ballotBytes(ballot) + (forgotten === null ? 0 : ballotBytes(forgotten));
   for (const run of earlier) bytes += 8 + ballotBytes(run.ballot);

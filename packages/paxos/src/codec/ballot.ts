@@ -1,4 +1,7 @@
-/** A ballot as bytes: `round │ incarnation │ boot │ id`, numbers as varints. Only those that exist can be read. */
+/**
+ * Encoding of a ballot: `round │ incarnation │ boot │ id`, with numbers as varints. Decoding rejects ballots that no
+ * node can create.
+ */
 import { type ByteReader, type Read, readString, readVarint, type Write, writeString, writeVarint } from '@dsys/codec';
 import { MAX_ID_BYTES } from '@dsys/transport';
 import { type Ballot, isFast, isRecovery } from '../ballot.js';
@@ -18,7 +21,12 @@ export const readBallot: Read<Ballot> = (reader: ByteReader) => {
   const ballot = { round, incarnation, boot, id: readString(reader, 'id', MAX_ID_BYTES) };
   const isOfNobody = isFast(ballot) || isRecovery(ballot);
   if ((boot === 0) !== isOfNobody || (incarnation === 0) !== isOfNobody)
-    throw reader.invalid('boot', 'a start of a disk, but for the fast round and its recovery', boot);
-  if ((ballot.id === '') !== isFast(ballot)) throw reader.invalid('id', 'a node, but for the fast round', ballot.id);
+    throw reader.invalid(
+      'boot',
+      'a positive boot and incarnation, or 0 for both in the fast and recovery ballots',
+      boot,
+    );
+  if ((ballot.id === '') !== isFast(ballot))
+    throw reader.invalid('id', 'a node ID, or empty in the fast round', ballot.id);
   return ballot;
 };

@@ -1,4 +1,7 @@
-/** Ballots, votes, messages and what a disk holds, as texts that tell apart what a core can tell apart. */
+/**
+ * Fingerprints of ballots, votes, messages and storage for model checking. They differ whenever a core could behave
+ * differently.
+ */
 import { unreachable } from '@dsys/codec';
 import type { Rename } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
@@ -11,7 +14,7 @@ import { SPELLING, type Spelling } from './versioned-codec.js';
 
 const asItIs: Rename = (id) => id;
 
-/** The fingerprint of a message on its way. */
+/** Returns the fingerprint of an in-flight message. */
 export function fingerprintMessage(message: PaxosMessage, rename: Rename = asItIs): string {
   const { version, reads } = message;
   const said = shownMessage(message, rename);
@@ -39,7 +42,7 @@ function shownMessage(message: PaxosMessage, rename: Rename): string {
   }
 }
 
-/** The state that `recover` finds in these records, however they came about. */
+/** Returns the fingerprint of the state that recovery reconstructs from these records. */
 export function fingerprintRecords(
   records: readonly StoredRecord[],
   rename: Rename = asItIs,

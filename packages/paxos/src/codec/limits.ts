@@ -1,15 +1,15 @@
-/** The bounds of version 1: each size is checked before anything is allocated for it. Sizes are bytes. */
+/** Limits of format version 1. Every size is in bytes and is checked before allocation. */
 
-/** The version of messages and records that this release writes and reads. */
+/** The format version of this release's messages and records. */
 export const VERSION = 1;
 /**
- * The highest round of a ballot, far above those that proposers reach by themselves: at a ballot a millisecond it takes 8,900
- * years. Rounds are counted up from the highest heard of, so a number near 2^53 would leave none to count to.
+ * Maximum ballot round. At one ballot per millisecond, reaching it takes 8,900 years. Proposers count up from the
+ * highest round they have seen, so accepting a round near 2^53 would leave no usable rounds.
  */
 export const MAX_ROUND: number = 2 ** 48;
-/** The longest name of an instance, in UTF-8. */
+/** Maximum length of an instance name in UTF-8. */
 export const MAX_NAME_BYTES = 64;
-/** The largest value. */
+/** Maximum size of a value. */
 export const MAX_VALUE_BYTES: number = 16 << 20;
-/** Acceptors, proposers and learners: each list. */
+/** Maximum length of each list of acceptors, proposers and learners. */
 export const MAX_NODES = 1_000;

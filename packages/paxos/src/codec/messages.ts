@@ -1,7 +1,7 @@
 /**
- * Messages as bytes. All begin with the same head:
+ * Wire format of single-decree Paxos. Every message starts with the same header:
  *
- *     version 1 │ highest version that the sender reads │ name of the instance │ its mark, 4 bytes │ kind
+ *     version 1 │ highest version that the sender reads │ instance name │ configuration hash, 4 bytes │ kind
  *
  *     1 prepare    ballot
  *     2 promise    ballot │ 0, or 1 and vote
@@ -11,7 +11,7 @@
  *     6 chosen     value
  *     7 learn
  *
- * The head has the whole name, so a frame of another instance is never taken, and a refusal says whose it was.
+ * The header has the full name, so a frame from another instance is always rejected and the error can name that instance.
  */
 import {
   ByteReader,
@@ -42,7 +42,7 @@ const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'refused', 'chosen', 
 
 const writerFor = /* @__PURE__ */ writers();
 
-/** The bytes of one frame between nodes of this instance. Throws `EncodeError` for what they could not hold. */
+/** Encodes a message for this instance. Throws `EncodeError` if a field exceeds the format's limits. */
 export function encodeMessage({ name, mark }: Whose, message: PaxosMessage): Uint8Array {
   const writer = writerFor(0);
   writeU8(writer, VERSION);
@@ -54,17 +54,20 @@ export function encodeMessage({ name, mark }: Whose, message: PaxosMessage): Uin
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that `encodeMessage` doesn't give for this instance. The bytes must stay as they are. */
+/**
+ * Decodes a message. Throws `DecodeError` if it is malformed or belongs to another instance. The caller must not modify
+ * `bytes` afterwards.
+ */
 export function decodeMessage(of: Whose, bytes: Uint8Array): PaxosMessage {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');
   if (version !== VERSION) throw reader.invalid('version', `${VERSION}`, version, 'decode-unknown-version');
   const reads = readU8(reader, 'reads');
-  if (reads < VERSION) throw reader.invalid('reads', `at least ${VERSION}, which is spoken`, reads);
+  if (reads < VERSION) throw reader.invalid('reads', `at least ${VERSION}, the version of this message`, reads);
   const name = readString(reader, 'name', MAX_NAME_BYTES);
   if (name !== of.name) throw reader.invalid('name', of.name, name);
   const mark = readU32(reader, 'mark');
-  if (mark !== of.mark) throw reader.invalid('mark', `${of.mark}: the same acceptors and quorums`, mark);
+  if (mark !== of.mark) throw reader.invalid('mark', `${of.mark}, the hash of this node's acceptors and quorums`, mark);
   const message = readFields(reader, readU8(reader, 'kind'));
   reader.end();
   return reads === VERSION ? message : { ...message, reads };
@@ -117,6 +120,6 @@ function readFields(reader: ByteReader, kind: number): PaxosMessage {
     case 'learn':
       return { type };
     default:
-      throw reader.invalid('kind', `a kind of message 1..${KINDS.length}`, kind);
+      throw reader.invalid('kind', `a message kind in 1..${KINDS.length}`, kind);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Records as bytes: `version 1 │ kind`, then
+ * Storage format of single-decree Paxos. A record is `version 1 │ kind`, then
  *
- *     1 identity   identity, as `writeIdentity` of core has it │ mark, 4 bytes
+ *     1 identity   identity (`writeIdentity` from core) │ configuration hash, 4 bytes
  *     2 promise    ballot
  *     3 vote       ballot │ value
  *     4 chosen     value
@@ -30,7 +30,7 @@ const KINDS = ['identity', 'promise', 'vote', 'chosen', 'forgot'] as const;
 
 const writerFor = /* @__PURE__ */ writers();
 
-/** The records of one persist, in order. */
+/** Encodes the records of one write, in order. */
 export const encodeRecords = (records: readonly PaxosRecord[]): Uint8Array[] =>
   records.map((record) => {
     const writer = writerFor(0);
@@ -40,7 +40,7 @@ export const encodeRecords = (records: readonly PaxosRecord[]): Uint8Array[] =>
     return writer.finish();
   });
 
-/** Throws `DecodeError` for all that `encodeRecords` doesn't give. The bytes must stay as they are. */
+/** Decodes a record. Throws `DecodeError` if it is malformed. The caller must not modify `bytes` afterwards. */
 export const decodeRecord = (bytes: Uint8Array): PaxosRecord => decodeOfKind(bytes, VERSION, readFields);
 
 function writeFields(writer: ByteWriter, record: PaxosRecord): void {
@@ -75,6 +75,6 @@ function readFields(reader: ByteReader, kind: number): PaxosRecord {
     case 'forgot':
       return { type };
     default:
-      throw reader.invalid('kind', `a kind of record 1..${KINDS.length}`, kind);
+      throw reader.invalid('kind', `a record kind in 1..${KINDS.length}`, kind);
   }
 }

@@ -6,8 +6,8 @@ import { decodeMessage, encodeMessage } from './messages.js';
 import { decodeRecord, encodeRecords } from './records.js';
 
 /**
- * The bytes that a release reads and writes: all versions up to its highest, each message and record in the version that it
- * names. Nodes that differ in this alone test upgrades before there is anything to upgrade to.
+ * The codec of one release. It supports all format versions up to `highest`, and encodes each message and record in the
+ * version that it specifies. Upgrade tests substitute a mock codec.
  */
 export interface Spelling {
   readonly highest: number;
@@ -17,5 +17,5 @@ export interface Spelling {
   decodeRecord(bytes: Uint8Array): PaxosRecord;
 }
 
-/** The spelling of this release. */
+/** The codec of this release. */
 export const SPELLING: Spelling = { highest: VERSION, encodeMessage, decodeMessage, encodeRecords, decodeRecord };

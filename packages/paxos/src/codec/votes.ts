@@ -1,4 +1,4 @@
-/** A vote as bytes: `ballot │ length │ value`. */
+/** Encoding of a vote: `ballot │ length │ value`. */
 import { type ByteReader, readBytes, readNested, type Write, writeBytes } from '@dsys/codec';
 import type { Vote } from '../choose.js';
 import { readBallot, writeBallot } from './ballot.js';
@@ -9,7 +9,7 @@ export const writeVote: Write<Vote> = (writer, { ballot, value }) => {
   writeBytes(writer, value, MAX_VALUE_BYTES);
 };
 
-/** The value is a view of the reader's bytes, which must stay as they are. */
+/** The returned value is a view of the reader's bytes, which must not be modified afterwards. */
 export function readVote(reader: ByteReader): Vote {
   const ballot = readNested(reader, 'ballot', readBallot);
   return { ballot, value: readBytes(reader, 'value', MAX_VALUE_BYTES) };

@@ -43,16 +43,17 @@ import { checkTarget } from './targets.js';
 import { onVotingDisabled, type VotingDisabledEvent } from './voting-disabled.js';
 
 /**
- * The name of the cluster; this node's id, transport and storage; and its settings. The members are on its disk, or another node names them. Where
- * `members` is given, it has to be the first ones.
+ * Options for {@link CasRegister.restart} and {@link CasRegister.join}. The node learns the current members from its
+ * storage or from a peer. If `members` is set, it must list the initial members.
  */
 export interface CasRegisterRestartOptions
   extends CasGroup,
     CasOptions,
     Omit<LogNodeOptions<CasTypes>, 'stateMachine' | 'commandBytes'> {}
 
-/** The options of a node of a new group: `members` is the same on all of them. */
+/** Options for {@link CasRegister.bootstrap}. */
 export interface CasRegisterOptions extends CasRegisterRestartOptions {
+  /** The initial members, 1 to 100, including this node. Must be the same on all of them. */
   readonly members: NonNullable<CasGroup['members']>;
 }
 
@@ -70,94 +71,129 @@ function checkNames<T extends CasRegisterRestartOptions>(options: T): T {
   return options;
 }
 
-/** The outcome of a change of members. After `unknown` ask again for the same: that does no harm. */
+/** Result of a membership change. After `unknown`, it is safe to repeat the call with the same target. */
 export type CasChangeResult = CasChangeAnswer | { readonly outcome: 'unknown' } | Busy;
 
-/** The outcome of a request. After all but `applied` and `unknown`, the register was not changed by it, and never will be. */
+/**
+ * Result of a register request. Unless the outcome is `applied` or `unknown`, the request did not change the register
+ * and never will.
+ */
 export type CasResult =
-  /** The change was made, or the value read. `value` is that of the register with it; null where it has none. */
+  /** The request succeeded. `value` is the resulting value, or `null` if the register is empty. */
   | { readonly outcome: 'applied'; readonly value: Uint8Array | null }
-  /** The condition did not hold. `value` is the one that was found. */
+  /** The condition did not hold. `value` is the current value. */
   | { readonly outcome: 'refused'; readonly value: Uint8Array | null }
-  /** The change may have been made, may be yet, or never: the node has ended, `signal` has aborted, or votes were asked for and too few came. */
+  /**
+   * The change may have been applied, or may still be: the node stopped, `signal` aborted, or too few acceptors
+   * responded in phase 2.
+   */
   | { readonly outcome: 'unknown' }
-  /** No majority has answered within `requestTimeoutMs`, or this node is no member. */
+  /** No majority responded within `requestTimeoutMs`, or this node is not a member. */
   | { readonly outcome: 'unavailable' }
-  /** Too much waits. Ask again later, or wait for `waitForCapacity()`. */
+  /** Too many requests are pending. Retry later, or await `waitForCapacity()`. */
   | Busy
-  /** The register would be one more than `maxKeys` allows. */
+  /** A new key would exceed `maxKeys`. */
   | { readonly outcome: 'too-many-keys' };
 
-/** A node's part of a backup, or why there is none. */
+/** One node's part of a backup, or the reason why it is unavailable. */
 export type RegisterBackupResult =
   | {
       readonly outcome: 'backed-up';
-      /** All that the node had on disk when it was asked. */
+      /** The votes that were on this node's disk at the time of the call. */
       readonly bytes: AsyncIterable<Uint8Array>;
     }
-  /** The members change: ask again once they have. */
+  /** A membership change is in progress. Retry after it completes. */
   | { readonly outcome: 'change-under-way' }
-  /** This node has no vote, or has ended: ask others. */
+  /** This node is not a voter or has stopped. Use another node. */
   | { readonly outcome: 'unavailable' };
 
-/** The events of a node: those of its registers, and those of the driver. */
+/** Events of a {@link CasRegister}, including the driver's events. */
 export interface CasRegisterEvents extends Omit<DriverEvents<CasTypes>, 'event'> {
-  /** This disk has lost records, and never votes again; or it took the place of another, and has no vote until the members name it. */
+  /**
+   * The node does not vote. Corrupted storage never votes again. Replacement storage votes once a membership change
+   * lists its incarnation.
+   */
   readonly votingDisabled: VotingDisabledEvent;
   /** @deprecated Use `votingDisabled`. */
   readonly abstains: Extract<CasEvent, { type: 'abstains' }>;
-  /** Other members decide from now on; during a change both those of before and the next ones. */
+  /** The membership changed. During a change, the configuration has both the old and the new voters. */
   readonly configuration: Extract<CasEvent, { type: 'configuration' }>;
 }
 
-/** The driver's health, or that this node is no member: it is live then, and not ready. */
+/** Health of a {@link CasRegister}. A node that is not a member is live but not ready. */
 export interface CasRegisterHealth extends Omit<Health, 'reasons'> {
+  /** Reasons why the node is not live or not ready. */
   readonly reasons: readonly { readonly code: HealthReason['code'] | 'not-a-member'; readonly detail: string }[];
 }
 
-/** Figures as of now: the driver's, and those of the registers. */
+/** Current state of a {@link CasRegister} and its driver. */
 export interface CasRegisterStatus extends DriverStatus {
+  /** The cluster name. */
   readonly cluster: string;
-  /** The newest members that this node knows. Null on one that joins, until another node has told it. */
+  /** The latest configuration that this node knows, or `null` on a joining node that has not received one. */
   readonly members: CasMembers | null;
   /** Configuration epoch of `members`. It starts at 1 and grows with membership changes; 0 if no members are known. */
   readonly configEpoch: number;
   /** Configuration epoch in which this node became a member, or `null` if it is not a member. */
   readonly memberSince: number | null;
+  /** Generation number of this node's storage. */
   readonly incarnation: number;
-  /** Keys that this node keeps, deleted ones among them until all nodes have dropped them. */
+  /** Number of keys on this node, including tombstones. */
   readonly keys: number;
+  /** Number of keys without a value that await garbage collection. */
   readonly deletedKeys: number;
-  /** Keys for which requests wait here. */
+  /** Number of keys with pending requests on this node. */
   readonly busyKeys: number;
-  /** Whether this node runs, has its memory, and votes. */
+  /** Whether this node is running and may vote. */
   readonly isVoter: boolean;
   /** @deprecated Use `isVoter`. */
   readonly votes: boolean;
 }
 
-/** A change function has thrown, or has returned what is no value. The register stays as it was. */
+/** A change function threw or returned an invalid value. The register is unchanged. */
 export class ChangeFailed extends Error {
   override readonly name: string = 'ChangeFailed';
   readonly code = 'change-failed';
 }
 
 /**
- * One node of a group that keeps registers: values under keys, each changed by functions that are given to the protocol. Every node takes
- * every request, and all that are answered are linearizable, key by key. From the start on, transport and storage are the
- * node's, and closed with it.
+ * A CASPaxos node: a leaderless key-value store in which every key is a linearizable register. Any member accepts any
+ * request. Once started, the node owns its transport and storage and closes them when it stops.
  *
- * `bootstrap` begins on an empty disk and `restart` goes on from one that has been used, and neither guesses: a node that lost
- * its disk and quietly began anew could vote a second time, and changes would be lost.
+ * Use `bootstrap` on empty storage and `restart` on existing storage. The choice is explicit because a node that
+ * silently started over after losing its disk could vote twice, which could lose changes.
+ *
+ * @example
+ * ```ts
+ * import { CasRegister } from '@dsys/paxos/driver';
+ * import { memoryNetwork } from '@dsys/transport';
+ * import { openMemory } from '@dsys/wal';
+ *
+ * const node = await CasRegister.bootstrap({
+ *   cluster: 'locks',
+ *   members: [{ id: 'n1' }],
+ *   id: 'n1',
+ *   transport: memoryNetwork().join('n1'),
+ *   storage: openMemory(),
+ * });
+ * const { outcome } = await node.compareAndSet('lock', null, new TextEncoder().encode('alice'));
+ * console.log(outcome); // applied
+ * await node.close();
+ * ```
  */
 export class CasRegister {
   private readonly driver: Driver<CasTypes>;
   private readonly face: LogNode<CasTypes, never, CasRegisterEvents>;
 
   /**
-   * Begins on an empty disk. If it takes the place of one that was lost, `incarnation` must be higher than that one's.
-   * Rejects with `AlreadyBegun` on a disk where this node has begun, and with `RangeError` or `TypeError` naming a bad option. Then
-   * nothing was written, and transport and storage are the caller's to close.
+   * Starts one of the initial members on empty storage. If the storage replaces a lost disk, `incarnation` must be
+   * higher than before.
+   *
+   * If the call rejects with one of the errors below, nothing was written and the caller must close the transport and
+   * storage.
+   *
+   * @throws `AlreadyInitialized` if the storage is already initialized.
+   * @throws `RangeError` or `TypeError` if an option is invalid.
    */
   static async bootstrap(options: CasRegisterOptions): Promise<CasRegister> {
     const { id, cluster, members } = checkNames(options);
@@ -170,15 +206,21 @@ export class CasRegister {
   }
 
   /**
-   * Starts a node for registers that run. Its disk is empty, and it waits until a member is asked for a change with it. Open its transport with
-   * the present members as peers. Where the disk takes the place of another of this id, `incarnation` is higher than that one's. Rejects as
-   * `bootstrap`.
+   * Starts a new node on empty storage. It waits until {@link CasRegister.changeMembers} adds it. Open its transport
+   * with the current members as peers. If the storage replaces a lost disk of the same node, `incarnation` must be
+   * higher than before. Rejects like {@link CasRegister.bootstrap}.
    */
   static async join(options: Omit<CasRegisterRestartOptions, 'members'>): Promise<CasRegister> {
     return CasRegister.start({ ...checkNames(options), members: undefined } as never, 'join');
   }
 
-  /** Goes on from the disk. Rejects with `NotBegun` on an empty one, with `WrongDisk` on one of another node or cluster, else as `bootstrap`. */
+  /**
+   * Starts a node from its existing storage.
+   *
+   * @throws `NotInitialized` if the storage is empty.
+   * @throws `WrongDisk` if the storage belongs to another node or cluster.
+   * @throws `RangeError` or `TypeError` if an option is invalid.
+   */
   static async restart(options: CasRegisterRestartOptions): Promise<CasRegister> {
     return CasRegister.start(checkNames(options), 'restart');
   }
@@ -190,7 +232,7 @@ export class CasRegister {
     const most = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes);
     const protocol = fitting(casPaxos(pickOptions(given, CAS_GROUP_NAMES)), given.storage?.maxRecordBytes);
     const checked = withDefaults(pickOptions(given, CAS_OPTION_NAMES));
-    // Without a transport or a storage, the driver says what is missing.
+    // The driver reports a missing transport or storage.
     const room = Number.isNaN(most) ? Number.POSITIVE_INFINITY : Math.max(1, most - BESIDE_BYTES);
     const options = {
       ...checked,
@@ -210,30 +252,36 @@ export class CasRegister {
     this.face = new LogNode({ driver, stateMachine: NO_MACHINE, events: ['abstains', 'configuration'] });
   }
 
-  /** As the transport and the group know it. */
+  /** This node's ID. */
   get id(): NodeId {
     return this.driver.id;
   }
 
-  /** Reads a register. As every request, it rejects with `RangeError` or `TypeError` on misuse, and with `NodeClosed` or `NodeFailed` when the node has ended before. */
+  /**
+   * Reads a register. Like every request, it rejects with `RangeError` or `TypeError` for invalid arguments, and with
+   * `NodeClosed` or `NodeFailed` if the node has already stopped.
+   */
   get(key: string, options: AskOptions = {}): Promise<CasResult> {
     return this.change(key, 'get', NOTHING, options);
   }
 
-  /** Gives a register this value, whatever it had. The result has the same array, not a copy. */
+  /** Writes a value unconditionally. The result contains the same array, not a copy. */
   set(key: string, value: Uint8Array, options: AskOptions = {}): Promise<CasResult> {
     const { valueBytes } = this.core.state.settings;
-    // Without a fault there is no second promise, since this call is the commonest.
+    // This is the hot path, so the method is not `async` and allocates no extra promise.
     if (value instanceof Uint8Array && value.length <= valueBytes) return this.change(key, 'set', value, options);
     return Promise.reject(valueFault('value', value, valueBytes));
   }
 
-  /** Deletes a register. Once all nodes have voted for that, none keeps anything of it. */
+  /** Deletes a register. Its tombstone is garbage-collected once all members have accepted the delete. */
   delete(key: string, options: AskOptions = {}): Promise<CasResult> {
     return this.change(key, 'delete', NOTHING, options);
   }
 
-  /** Gives a register the value `next` if it has `expected`, byte for byte; else it is `refused`. Null stands for no value. */
+  /**
+   * Writes `next` if the current value equals `expected` byte for byte. Otherwise the outcome is `refused`. `null`
+   * means no value.
+   */
   async compareAndSet(
     key: string,
     expected: Uint8Array | null,
@@ -246,8 +294,8 @@ export class CasRegister {
   }
 
   /**
-   * Adds to a number, an integer within ±(2^53 − 1) that the register has as decimal digits; no value counts as 0. `refused` where the register has
-   * something else, or the sum would be out of range.
+   * Adds `amount` to an integer that the register stores as decimal text. An empty register counts as 0. The outcome is
+   * `refused` if the register holds anything else or the sum is outside ±(2^53 − 1).
    */
   async add(key: string, amount: number, options: AskOptions = {}): Promise<CasResult> {
     if (typeof amount !== 'number') throw wrongType('amount', 'a number', amount);
@@ -255,11 +303,15 @@ export class CasRegister {
     return this.change(key, 'add', new TextEncoder().encode(`${amount}`), options);
   }
 
-  /** Changes a register by the function of this name, one of `changes`. Rejects with `ChangeFailed` if that throws, or returns no value. */
+  /**
+   * Applies the change function `name` from the `changes` option.
+   *
+   * @throws {@link ChangeFailed} if the function throws or returns an invalid value.
+   */
   async change(
     key: string,
     name: string,
-    argument: Uint8Array = new Uint8Array(0), // `set` gives it back, and the caller may transfer it
+    argument: Uint8Array = new Uint8Array(0), // Not shared: `set` returns it, and the caller may transfer it.
     options: AskOptions = {},
   ): Promise<CasResult> {
     checkKey(key);
@@ -270,8 +322,8 @@ export class CasRegister {
     const command = encodeRequest({ key, change: name, argument });
     const room = this.driver.commandBytes - command.length + argument.length;
     if (argument.length > room) {
-      const both = name === 'compareAndSet' ? ', which are both values,' : '';
-      throw outOfRange('argument', `at most ${room} bytes${both} here`, argument.length);
+      const both = name === 'compareAndSet' ? ' (both values together)' : '';
+      throw outOfRange('argument', `at most ${room} bytes${both} on this node`, argument.length);
     }
     const answer = (await this.driver.propose(command, callOptions('CasRegister', options))) as
       | CasAnswer
@@ -281,7 +333,7 @@ export class CasRegister {
       case 'decided':
         return {
           outcome: answer.isApplied ? 'applied' : 'refused',
-          // The node goes on telling others its own bytes, so others than `set` get a copy.
+          // The node keeps sending its own array to peers, so return a copy. `set` returns the caller's array.
           value: name === 'set' ? argument : (answer.value?.slice() ?? null),
         };
       case 'faulty':
@@ -299,9 +351,11 @@ export class CasRegister {
   }
 
   /**
-   * Asks for these members, by way of this one. New nodes have to run already: see `join`. Resolves once a majority of the target has all keys and
-   * decides by itself, so that the others can be stopped; or with why not. Requests are answered all the while, as long as majorities of the members of before
-   * and of the target run. After an abort the change goes on.
+   * Changes the membership to `target`. Start new nodes with {@link CasRegister.join} first.
+   *
+   * The outcome is `changed` once a majority of the new members has all keys and decides without the old members, which
+   * can then be stopped. Requests are served throughout, as long as majorities of both the old and the new members are
+   * running. Aborting the call does not cancel the change.
    */
   async changeMembers(target: CasTarget, options: AskOptions = {}): Promise<CasChangeResult> {
     const checked = checkTarget(target);
@@ -310,8 +364,8 @@ export class CasRegister {
   }
 
   /**
-   * This node's part of a backup. The backup of a group has the parts of a majority, one behind the other, asked for at the same time:
-   * `openRegisterBackup` reads it, and `restoreRegisters` makes a new group of it.
+   * Streams this node's part of a backup. For a complete backup, request the parts of a majority at the same time and
+   * concatenate them. Read it with `openRegisterBackup` and restore it with {@link restoreRegisters}.
    */
   async backup(): Promise<RegisterBackupResult> {
     const { state } = this.core;
@@ -321,7 +375,7 @@ export class CasRegister {
       : { outcome: 'change-under-way' };
   }
 
-  /** Figures as of now. */
+  /** Returns the node's current state. */
   status(): CasRegisterStatus {
     const driver = this.driver.status();
     const { state } = this.core;
@@ -345,16 +399,16 @@ export class CasRegister {
     };
   }
 
-  /** Whether the node is of use, and if not, why. One that is no member yet, or no longer, is live and not ready. */
+  /** Reports liveness and readiness, with reasons. A node that is not a member is live but not ready. */
   health(): CasRegisterHealth {
     const health = this.driver.health();
     const { nodes, id } = this.core.state;
     if (!health.live || nodes.includes(id)) return health;
-    const detail = 'no member: it waits until a change of members lets it in, or was left out by one';
+    const detail = 'not a member: this node is waiting to be added by a membership change, or was removed by one';
     return { ...health, ready: false, reasons: [...health.reasons, { code: 'not-a-member', detail }] };
   }
 
-  /** Resolves once half of every limit that makes requests `busy` is free, or when the node has ended. */
+  /** Resolves when at most half of every limit that causes `busy` is in use, or when the node has stopped. */
   waitForCapacity(): Promise<void> {
     const { state } = this.core;
     return this.driver.room(() => state.waitingCount * 2 <= state.settings.maxPendingRequests);
@@ -365,18 +419,21 @@ export class CasRegister {
     return this.waitForCapacity();
   }
 
-  /** Calls `listener` at each event of this name, and returns the way to stop. Throws `TypeError` for a name that there is not. */
+  /** Subscribes to an event and returns a function that unsubscribes. Throws `TypeError` for an unknown event name. */
   on<K extends keyof CasRegisterEvents>(name: K, listener: (event: CasRegisterEvents[K]) => void): () => void {
     if (name === 'votingDisabled') return onVotingDisabled(this.face, listener as (event: VotingDisabledEvent) => void);
     return this.face.on(name, listener);
   }
 
-  /** Ends the node, with its transport and storage. Requests that wait are answered `unknown`. `abandon` waits for no disk. */
+  /**
+   * Stops the node and closes its transport and storage. Pending requests resolve with `unknown`. With `abandon`, it
+   * does not wait for disk writes.
+   */
   close(options: CloseOptions = {}): Promise<void> {
     return this.driver.close(closeOptions('CasRegister.close', options));
   }
 
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`. Supports `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -402,7 +459,7 @@ function checkKey(key: string): void {
   if (typeof key !== 'string') throw wrongType('key', 'a string', key);
   const expected = `1 to ${MAX_KEY_BYTES} bytes of UTF-8`;
   if (key === '' || key.length > MAX_KEY_BYTES) throw outOfRange('key', expected, key);
-  // So few units fit, and without surrogates none stands alone.
+  // Fast path: a key this short always fits, and it cannot contain a lone surrogate.
   if (key.length * 3 <= MAX_KEY_BYTES && !/[\ud800-\udfff]/.test(key)) return;
   try {
     writeString(new ByteWriter(), key, MAX_KEY_BYTES);
@@ -411,7 +468,10 @@ function checkKey(key: string): void {
   }
 }
 
-/** Refuses values that the disk can't keep. A peer may be set up for larger ones; writing one of them would end this node. */
+/**
+ * Rejects incoming values that exceed the record limit. A peer may have a higher limit, and writing such a value would
+ * stop this node.
+ */
 function fitting(protocol: Protocol<CasTypes>, maxRecordBytes = Number.POSITIVE_INFINITY): Protocol<CasTypes> {
   return {
     ...protocol,
@@ -420,14 +480,18 @@ function fitting(protocol: Protocol<CasTypes>, maxRecordBytes = Number.POSITIVE_
       for (const part of message.parts) {
         const length = part.type === 'accept' ? (part.vote.value?.length ?? 0) : 0;
         if (length + BESIDE_BYTES > maxRecordBytes)
-          throw new ByteReader(bytes).invalid('value', `at most ${maxRecordBytes - BESIDE_BYTES} bytes here`, length);
+          throw new ByteReader(bytes).invalid(
+            'value',
+            `at most ${maxRecordBytes - BESIDE_BYTES} bytes to fit storage.maxRecordBytes`,
+            length,
+          );
       }
       return message;
     },
   };
 }
 
-/** Whether the disk had the node's identity before this start. */
+/** Whether the storage was already initialized before this start. */
 function hasBegun(core: CoreOf<CasTypes>): boolean {
   const { inFlight, hasForgotten } = (core as CasPaxosCore).state;
   return hasForgotten || !inFlight.some(({ hasIdentity }) => hasIdentity);

@@ -1,8 +1,6 @@
 /**
- * Paxos in a service, over any transport and storage: `PaxosNode` is one node of a single decision, `MultiPaxosNode` one of a
- * replicated log, `CasRegister` one of many registers without a leader.
- *
- * Start reading at `paxos-node.ts`, `multi-paxos-node.ts` or `cas-register.ts`.
+ * Paxos nodes that run over any transport and storage: {@link PaxosNode} for single-decree Paxos and Fast Paxos,
+ * {@link MultiPaxosNode} for a replicated log, and {@link CasRegister} for CASPaxos registers.
  *
  * @module
  */

@@ -36,17 +36,26 @@ import { callOptions } from './call-options.js';
 import { fitting, withinParts } from './size-limits.js';
 import { copyTarget } from './targets.js';
 
-/** The name of the log; this node's id, parts, and settings. Its members are on its disk, or a leader names them. */
+/**
+ * Options for {@link MultiPaxosNode.restart} and {@link MultiPaxosNode.join}. The node learns the members from its
+ * storage or from the leader.
+ */
 export interface MultiPaxosRestartOptions
   extends Pick<MultiPaxosGroup, 'cluster'>,
     MultiPaxosOptions,
     LogNodeOptions<MultiPaxosTypes> {
+  /**
+   * Maximum size of a command in bytes, up to 16 MiB. Lowered if necessary to fit the transport's frames and the
+   * storage's records.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly commandBytes?: number;
 }
 
-/** The options of a node of a new log: `members` and `quorums` are the same on all of them. */
+/** Options for {@link MultiPaxosNode.bootstrap}. `members` and `quorums` must be the same on all initial nodes. */
 export interface MultiPaxosNodeOptions extends MultiPaxosRestartOptions, MultiPaxosGroup {
-  /** The first members, up to 100, this node among them. */
+  /** The initial members, up to 100, including this node. */
   readonly members: readonly FirstMember[];
 }
 
@@ -65,14 +74,14 @@ function checkNames<T extends MultiPaxosRestartOptions>(options: T): T {
   return options;
 }
 
-/** The outcome of a change of members. After `unknown` ask the next leader for the same: that does no harm. */
+/** Result of a membership change. After `unknown`, it is safe to repeat the call on the next leader. */
 export type MultiPaxosChangeResult =
   | Extract<MultiPaxosAnswer, { outcome: 'changed' | 'cancelled' | 'refused' | 'transferring' | 'busy' | 'not-leader' }>
-  /** `reasons` has the transport's reason for each member where it knows one, such as an address at which nobody listens. */
+  /** `reasons` has the transport's diagnosis per member, if any, such as a refused connection. */
   | (Extract<MultiPaxosAnswer, { outcome: 'not-caught-up' }> & { readonly reasons: Readonly<Record<NodeId, string>> })
   | { readonly outcome: 'unknown' };
 
-/** The outcome of handing leadership over. */
+/** Result of a leadership transfer. */
 export type MultiPaxosTransferResult =
   | Extract<
       MultiPaxosAnswer,
@@ -80,82 +89,121 @@ export type MultiPaxosTransferResult =
     >
   | { readonly outcome: 'unknown' };
 
-/** A backup that can be read now, or why there is none. */
+/** A readable backup, or the reason why none is available. */
 export type MultiPaxosBackupResult =
   | {
       readonly outcome: 'backed-up';
-      /** Everything up to this slot is in it. */
+      /** The last slot that the backup includes. */
       readonly index: number;
       readonly members: LogMembers;
       readonly byteLength: number;
-      /** The file, for `openLogBackup`. An error while it is read is thrown, so a stream that ends is whole. */
+      /** The backup file, for `openLogBackup`. Read errors are thrown, so a stream that ends normally is complete. */
       readonly bytes: AsyncIterable<Uint8Array>;
     }
-  /** The disk took no snapshot: it is full, or fails, or nothing was proposed yet. */
+  /** No snapshot could be taken: the disk is full or failing, or nothing has been proposed yet. */
   | { readonly outcome: 'no-snapshot' }
   | Exclude<ReadResult, { outcome: 'readable' }>;
 
-/** Refusals of a proposal by the protocol. */
+/** Outcomes with which Multi-Paxos rejects a proposal. */
 export type MultiPaxosRefusal = Extract<MultiPaxosAnswer, { outcome: 'not-leader' | 'superseded' | 'transferring' }>;
-/** The outcome of a proposal to a `MultiPaxosNode`. */
+/** Result of `propose` on a {@link MultiPaxosNode}. */
 export type MultiPaxosProposeResult = ProposeResult<MultiPaxosRefusal>;
-/** The outcome of `openSession`. */
+/** Result of `openSession` on a {@link MultiPaxosNode}. */
 export type MultiPaxosOpenResult = OpenResult<MultiPaxosRefusal>;
 
-/** The events of a node: those of the log, and those of the driver. */
+/** Events of a {@link MultiPaxosNode}, including the driver's events. */
 export interface MultiPaxosNodeEvents extends Omit<DriverEvents<MultiPaxosTypes>, 'event'> {
-  /** The node became leader, candidate or follower, or learned which node leads. */
+  /** The node became leader, candidate or follower, or learned of a new leader. */
   readonly role: Extract<MultiPaxosEvent, { type: 'role' }>;
+  /** A snapshot was taken, installed or sent, or could not be written. */
   readonly snapshot: Extract<MultiPaxosEvent, { type: 'snapshot' }>;
+  /** Progress of a leadership transfer. */
   readonly transfer: Extract<MultiPaxosEvent, { type: 'transfer' }>;
-  /** The disk has lost durable records: the node is brought up to date, and votes again once the leader has named it anew. */
+  /** The log is corrupted. The node catches up from the leader and votes again after the leader readmits it. */
   readonly damage: Extract<MultiPaxosEvent, { type: 'damage' }>;
-  /** The members have changed, or will from a later slot on. */
+  /** A membership change was chosen or took effect. */
   readonly configuration: Extract<MultiPaxosEvent, { type: 'configuration' }>;
 }
 
-/** Figures as of now: the driver's, and those of the log. */
+/** Current state of a {@link MultiPaxosNode} and its driver. */
 export interface MultiPaxosStatus extends DriverStatus {
+  /** The cluster name. */
   readonly cluster: string;
-  /** The newest members that are chosen. Null on a node that joins, until a leader has told it. */
+  /** The latest chosen configuration, or `null` on a joining node that has not received one. */
   readonly members: LogMembers | null;
+  /** Generation number of this node's storage. */
   readonly incarnation: number;
+  /** This node's role. A stopped node reports `follower`. */
   readonly role: LogRole;
-  /** The leader of this ballot, as far as this node knows. */
+  /** The leader of the current ballot, or `null` if none is known. */
   readonly leader: NodeId | null;
-  /** The highest ballot in which this node takes part. */
+  /** The highest ballot that this node has promised. */
   readonly ballot: Ballot | null;
-  /** Everything up to here is chosen, and this node has it; and the state machine has applied so much. */
+  /** All slots up to this one are chosen and present on this node. */
   readonly chosenIndex: number;
+  /** The last slot that the state machine has applied. */
   readonly appliedIndex: number;
-  /** The last slot with a vote, and the last up to which all are on this disk. */
+  /** The last slot with a vote. */
   readonly lastIndex: number;
+  /** All slots up to this one are on this node's disk. */
   readonly durableIndex: number;
-  /** The last slot in the newest snapshot, 0 for none. */
+  /** The last slot in the latest snapshot, or 0 if there is none. */
   readonly snapshotIndex: number;
-  /** On a leader: how far each other member has come, and how long ago it last answered. Empty on other nodes. */
+  /**
+   * On a leader, each other member's replication progress and the milliseconds since its last response. Empty on other
+   * nodes.
+   */
   readonly followers: readonly { readonly id: NodeId; readonly matchIndex: number; readonly silentMs: number }[];
 }
 
-/** The driver's health, or that no leader is known, or that this node is behind: it is live then, and not ready. */
+/** Health of a {@link MultiPaxosNode}. A node that knows no leader or is catching up is live but not ready. */
 export interface MultiPaxosHealth extends Omit<Health, 'reasons'> {
+  /** Reasons why the node is not live or not ready. */
   readonly reasons: readonly { readonly code: HealthReason['code'] | 'no-leader'; readonly detail: string }[];
 }
 
 /**
- * One node of a log that Paxos keeps: a state machine, a transport and a storage, kept in step with the others'.
+ * A Multi-Paxos node: it replicates a log of commands and applies them to a state machine in the same order on every
+ * node.
  *
- *     propose ──► leader ──► disks of a quorum ──► state machine of each node ──► answer
+ * The main methods match those of `RaftNode` from `@dsys/raft/driver`. Once started, the node owns its transport and
+ * storage and closes them when it stops.
  *
- * Its calls are those of `RaftNode`. From the start on, transport and storage belong to the node, and are closed with it.
+ * @example
+ * ```ts
+ * import type { StateMachine } from '@dsys/core/driver';
+ * import { MultiPaxosNode } from '@dsys/paxos/driver';
+ * import { memoryNetwork } from '@dsys/transport';
+ * import { openMemory } from '@dsys/wal';
+ *
+ * declare const stateMachine: StateMachine;
+ *
+ * const node = await MultiPaxosNode.bootstrap({
+ *   cluster: 'visits',
+ *   members: [{ id: 'n1' }],
+ *   id: 'n1',
+ *   transport: memoryNetwork().join('n1'),
+ *   storage: openMemory(),
+ *   stateMachine,
+ * });
+ * await new Promise((resolve) => node.on('role', ({ role }) => role === 'leader' && resolve(role)));
+ * const { outcome } = await node.propose(new TextEncoder().encode('a visit'));
+ * console.log(outcome); // applied
+ * await node.close();
+ * ```
  */
 export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, MultiPaxosNodeEvents> {
   private readonly snapshots: Storage['snapshots'];
 
   /**
-   * Begins a new log together with the other `members`, each of which does the same, once. Rejects with `AlreadyBegun` on a disk
-   * where this node has begun, with `RangeError` or `TypeError` naming a bad option, and with `NonIntersectingQuorums`; transport and
-   * storage are then the caller's to close, and nothing was written.
+   * Starts one of the initial members on empty storage. Each node in `members` calls this once.
+   *
+   * If the call rejects with one of the errors below, nothing was written and the caller must close the transport and
+   * storage.
+   *
+   * @throws `AlreadyInitialized` if the storage is already initialized.
+   * @throws `RangeError` or `TypeError` if an option is invalid.
+   * @throws `NonIntersectingQuorums` if the quorums of the two phases do not intersect.
    */
   static async bootstrap(options: MultiPaxosNodeOptions): Promise<MultiPaxosNode> {
     const { id, incarnation = 1, members } = checkNames(options);
@@ -164,7 +212,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     if (self === undefined)
       throw outOfRange(
         'members',
-        `a list with this node, ${String(id)}, in it`,
+        `a list that includes this node (${String(id)})`,
         members.map((each) => each?.id).join(),
       );
     if ((self.incarnation ?? 1) !== incarnation)
@@ -173,18 +221,21 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   }
 
   /**
-   * Starts a node for a log that runs. Its disk is empty, and it waits until a leader is asked for members with it. Open its
-   * transport with the present members as peers. Where the disk takes the place of another of this id, `incarnation` is higher than that
-   * one's. Rejects as `bootstrap`.
+   * Starts a new node on empty storage. It waits until {@link MultiPaxosNode.changeMembers} adds it. Open its transport
+   * with the current members as peers. If the storage replaces a lost disk of the same node, `incarnation` must be
+   * higher than before. Rejects like {@link MultiPaxosNode.bootstrap}.
    */
   static async join(options: MultiPaxosRestartOptions): Promise<MultiPaxosNode> {
     return MultiPaxosNode.start(options, { cluster: checkNames(options).cluster }, 'join');
   }
 
   /**
-   * Goes on from the disk: its members and its log are there. Rejects with `NotBegun` on an empty one, with `WrongDisk` on one of
-   * another node or log, with `AcceptorStateLost` where the state machine is ahead of a sound log or the file of a snapshot is gone, else as
-   * `bootstrap`. A disk that has lost records is brought up to date by the leader.
+   * Starts a node from its existing storage. If the log is corrupted, the node catches up from the leader.
+   *
+   * @throws `NotInitialized` if the storage is empty.
+   * @throws `WrongDisk` if the storage belongs to another node or cluster.
+   * @throws `AcceptorStateLost` if the state machine is ahead of an intact log, or a snapshot file is missing.
+   * @throws `RangeError` or `TypeError` if an option is invalid.
    */
   static async restart(options: MultiPaxosRestartOptions): Promise<MultiPaxosNode> {
     return MultiPaxosNode.start(options, { cluster: checkNames(options).cluster }, 'restart');
@@ -197,7 +248,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   ): Promise<MultiPaxosNode> {
     const protocol = multiPaxos(group);
     const options = withinParts(given, withDefaults(pickOptions(given, LOG_OPTION_NAMES)));
-    // The driver refuses commands by the same limit, and names it.
+    // Pass the same limit to the driver, which names it when it rejects a command.
     const driver = await beginLog<MultiPaxosTypes>(
       { ...given, commandBytes: options.commandBytes },
       {
@@ -222,8 +273,11 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   }
 
   /**
-   * Asks the leader for these members. New voters catch up first, and vote from a later slot on. Resolves once the new members decide
-   * by themselves, so that the others can be stopped; or with why not. After an abort the change goes on.
+   * Changes the membership to `target`. Call it on the leader. New voters catch up first and start voting at a later
+   * slot.
+   *
+   * The outcome is `changed` once the new members decide without the old ones, which can then be stopped. Aborting the
+   * call does not cancel the change.
    */
   async changeMembers(target: LogTarget, options: AskOptions = {}): Promise<MultiPaxosChangeResult> {
     const copy = copyTarget(target);
@@ -237,7 +291,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     return { ...answer, reasons: Object.fromEntries(known.map(({ peer, detail }) => [peer, detail])) };
   }
 
-  /** Gives up a change of members that is not proposed yet. */
+  /** Cancels a membership change that has not been proposed yet. */
   async cancelChange(options: AskOptions = {}): Promise<MultiPaxosChangeResult> {
     return (await this.driver.ask(
       (ref) => ({ type: 'cancelChange', ref }),
@@ -246,11 +300,12 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   }
 
   /**
-   * Hands leadership to this voter once it has everything that is chosen. Meanwhile proposals are answered `transferring`; after the longest
-   * election timeout it is given up.
+   * Transfers leadership to the voter `to` once it has every chosen slot. During the transfer, proposals return
+   * `transferring`. The transfer times out after `electionTimeoutMs.max`.
    */
   async transferLeadership(to: NodeId, options: AskOptions = {}): Promise<MultiPaxosTransferResult> {
-    // The core's refusal quotes `to`, and an object without a text would throw there and stop the node.
+    // The core quotes `to` in its error message. An object that cannot be converted to a string would throw there and
+    // stop the node.
     const id = Object(to) === to ? Object.prototype.toString.call(to) : to;
     return (await this.driver.ask(
       (ref) => ({ type: 'transfer', ref, to: id }),
@@ -259,8 +314,8 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   }
 
   /**
-   * A file with all that was chosen when this was called, for a new log: `openLogBackup` and `restoreLog` make one of it. Works on every node, and
-   * takes a snapshot for it if the newest is older.
+   * Streams a backup of everything that was chosen at the time of the call. Works on any node, and takes a snapshot
+   * first if the latest one is older. Read the backup with `openLogBackup` and restore it with {@link restoreLog}.
    */
   async backup(options: AskOptions = {}): Promise<MultiPaxosBackupResult> {
     const { driver, snapshots } = this;
@@ -272,12 +327,12 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     return { ...file, index: snapshot.index, members: snapshot.eras.at(-1)!.members };
   }
 
-  /** Figures as of now. */
+  /** Returns the node's current state. */
   status(): MultiPaxosStatus {
     const driver = this.driver.status();
     const s = this.core.state;
     const isRunning = driver.state === 'running';
-    // A node that runs always has a deadline.
+    // A running node always has a deadline.
     const now = this.core.deadline() - (driver.timeoutInMs ?? 0);
     const peers = isRunning && s.leading !== null ? s.leading.peers : [];
     return {
@@ -297,7 +352,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     };
   }
 
-  /** Whether the node is of use, and if not, why. */
+  /** Reports liveness and readiness, with reasons. */
   health(): MultiPaxosHealth {
     const health = this.driver.health();
     const { state } = this.core;
@@ -305,14 +360,14 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
       state.leader === null
         ? ({
             code: 'no-leader',
-            detail: 'no leader is known: an election is under way, or no quorum is reached',
+            detail: 'no leader is known: an election is in progress, or no quorum is reachable',
           } as const)
         : isBehind(state)
-          ? ({ code: 'lagging', detail: 'the leader is bringing this node up to date' } as const)
+          ? ({ code: 'lagging', detail: 'this node is catching up from the leader' } as const)
           : partsOf(state.disk).since > 0 && !mayLead(state)
             ? ({
                 code: 'log-damaged',
-                detail: 'its disk was damaged, and it votes again once the leader has named it anew',
+                detail: 'the log was corrupted; this node votes again after it catches up and the leader readmits it',
               } as const)
             : null;
     if (!health.live || reason === null || health.reasons.some(({ code }) => code === reason.code)) return health;
@@ -324,5 +379,5 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
   }
 }
 
-/** Whether a node has begun on this disk. One that was damaged has. */
+/** Whether the storage was already initialized. Corrupted storage counts as initialized. */
 const hasBegun = ({ durable, disk }: Readonly<LogState>): boolean => durable.mark !== null || partsOf(disk).since > 0;

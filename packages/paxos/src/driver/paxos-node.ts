@@ -26,7 +26,10 @@ import { callOptions, closeOptions } from './call-options.js';
 import { NO_MACHINE } from './no-machine.js';
 import { onVotingDisabled, type VotingDisabledEvent } from './voting-disabled.js';
 
-/** The instance, the same on all nodes; this node's id, transport and storage; and its settings. */
+/**
+ * Options for a {@link PaxosNode}: the instance, which must be the same on all nodes, and this node's ID, transport,
+ * storage and settings.
+ */
 export interface PaxosNodeOptions
   extends PaxosInstance,
     PaxosOptions,
@@ -34,62 +37,95 @@ export interface PaxosNodeOptions
 
 const OPTION_NAMES: OptionNames<PaxosNodeOptions> = { ...NODE_OPTION_NAMES, ...INSTANCE_NAMES, ...PAXOS_OPTION_NAMES };
 
-/** The events of a node: those of Paxos, and those of the driver. */
+/** Events of a {@link PaxosNode}, including the driver's events. */
 export interface PaxosNodeEvents extends Omit<DriverEvents<PaxosTypes>, 'event'> {
   /** The node has learned the decision. */
   readonly chosen: Extract<PaxosEvent, { type: 'chosen' }>;
-  /** This acceptor never votes again: its disk has lost records, or is not its first. */
+  /** This acceptor never votes again, because its storage is corrupted or was replaced. */
   readonly votingDisabled: VotingDisabledEvent;
   /** @deprecated Use `votingDisabled`. */
   readonly abstains: Extract<PaxosEvent, { type: 'abstains' }>;
 }
 
-/** Figures as of now: the driver's, and those of Paxos. */
+/** Current state of a {@link PaxosNode} and its driver. */
 export interface PaxosStatus extends DriverStatus {
   /** The instance's name. */
   readonly name: string;
-  /** The decision; null while this node doesn't know it. */
+  /** The decision, or `null` if this node has not learned it. */
   readonly decision: Uint8Array | null;
-  /** The ballot that this node is trying as a proposer, or null. */
+  /** This proposer's current ballot, or `null`. */
   readonly ballot: Ballot | null;
-  /** The highest ballot in which this node takes part as an acceptor. Null with the decision known, or before the first. */
+  /**
+   * The highest ballot that this acceptor has promised. `null` before the first promise and after the decision is
+   * known.
+   */
   readonly promised: Ballot | null;
-  /** Whether this node is an acceptor that has its memory. */
+  /** Whether this node is an acceptor that has not lost its durable state. */
   readonly isVoter: boolean;
   /** @deprecated Use `isVoter`. */
   readonly votes: boolean;
 }
 
-/** A value was proposed to a node that is no proposer of the instance. */
+/** `propose` was called on a node that is not in the instance's `proposers`. */
 export class NotAProposer extends Error {
   override readonly name: string = 'NotAProposer';
   readonly code = 'not-a-proposer';
 
   constructor(id: NodeId, proposers: readonly NodeId[]) {
-    super(`Node ${id} is no proposer of this instance. Ask one of ${proposers.slice(0, 10).join(', ')}.`);
+    super(`Node ${id} is not a proposer of this instance. Propose on one of ${proposers.slice(0, 10).join(', ')}.`);
   }
 }
 
 /**
- * One node of an instance that runs. From the start on, transport and storage are the node's, and closed with it.
+ * A node of single-decree Paxos, which chooses one immutable value. Set `fast: true` for Fast Paxos. Once started, the
+ * node owns its transport and storage and closes them when it stops.
  *
- * `bootstrap` begins on an empty disk and `restart` goes on from one that has been used, and neither guesses: an acceptor that
- * lost its disk and quietly began anew could vote a second time, and two values could be chosen.
+ * Use `bootstrap` on empty storage and `restart` on existing storage. The choice is explicit because an acceptor that
+ * silently started over after losing its disk could vote twice, and two values could be chosen.
+ *
+ * @example
+ * ```ts
+ * import { PaxosNode } from '@dsys/paxos/driver';
+ * import { memoryNetwork } from '@dsys/transport';
+ * import { openMemory } from '@dsys/wal';
+ *
+ * const node = await PaxosNode.bootstrap({
+ *   name: 'shard-7-owner',
+ *   acceptors: ['n1'],
+ *   id: 'n1',
+ *   transport: memoryNetwork().join('n1'),
+ *   storage: openMemory(),
+ * });
+ * const decision = await node.propose(new TextEncoder().encode('n1'));
+ * console.log(new TextDecoder().decode(decision)); // n1
+ * await node.close();
+ * ```
  */
 export class PaxosNode {
   private readonly driver: Driver<PaxosTypes>;
   private readonly face: LogNode<PaxosTypes, never, PaxosNodeEvents>;
 
   /**
-   * Begins on an empty disk. If it takes the place of one that was lost, `incarnation` must be higher than that one's.
-   * Rejects with `AlreadyBegun` on a disk where this node has begun; with `RangeError` or `TypeError` naming a bad option, and
-   * `NonIntersectingQuorums`. Then nothing was written, and transport and storage are the caller's to close.
+   * Starts a node on empty storage. If the storage replaces a lost disk, `incarnation` must be higher than before.
+   *
+   * If the call rejects with one of the errors below, nothing was written and the caller must close the transport and
+   * storage.
+   *
+   * @throws `AlreadyInitialized` if the storage is already initialized.
+   * @throws `RangeError` or `TypeError` if an option is invalid.
+   * @throws `NonIntersectingQuorums` if the quorums of the two phases do not intersect.
    */
   static bootstrap(options: PaxosNodeOptions): Promise<PaxosNode> {
     return PaxosNode.start(options, 'bootstrap');
   }
 
-  /** Goes on from the disk. Rejects with `NotBegun` on an empty one, with `WrongDisk` on one of another node or instance, else as `bootstrap`. */
+  /**
+   * Starts a node from its existing storage. Validates the options like {@link PaxosNode.bootstrap}.
+   *
+   * @throws `NotInitialized` if the storage is empty.
+   * @throws `WrongDisk` if the storage belongs to another node or instance.
+   * @throws `QuorumConfigMismatch` if the storage was initialized with other acceptors or quorums.
+   */
   static restart(options: PaxosNodeOptions): Promise<PaxosNode> {
     return PaxosNode.start(options, 'restart');
   }
@@ -118,21 +154,29 @@ export class PaxosNode {
     this.face = new LogNode({ driver, stateMachine: NO_MACHINE, events: ['chosen', 'abstains'] });
   }
 
-  /** As the transport and the instance know it. */
+  /** This node's ID. */
   get id(): NodeId {
     return this.driver.id;
   }
 
   /**
-   * Proposes a value and resolves with the decision: this value, or the one that another node got chosen. The bytes must not
-   * change any more. Waits for as long as no quorum can be reached, unless `signal` ends that: the value may be chosen all the
-   * same. Rejects with `NotAProposer`, with a `RangeError` for more than `valueBytes`, and with `NodeClosed` or `NodeFailed`.
+   * Proposes a value and resolves with the decision, which may be another node's value. Do not modify `value` after the
+   * call.
+   *
+   * The call waits until a quorum is reachable or `signal` aborts. The value can still be chosen after an abort.
+   *
+   * @throws {@link NotAProposer} if this node is not a proposer.
+   * @throws `RangeError` if the value exceeds `valueBytes`.
+   * @throws `NodeClosed` or `NodeFailed` if the node stops.
    */
   propose(value: Uint8Array, options: AskOptions = {}): Promise<Uint8Array> {
     return this.decision(() => this.driver.propose(value, options), callOptions('PaxosNode.propose', options));
   }
 
-  /** Resolves with the decision once this node knows it, and proposes no value of its own. Rejects as `propose`. */
+  /**
+   * Resolves with the decision once this node learns it, without proposing a value. Rejects if `signal` aborts or the
+   * node stops.
+   */
   decided(options: AskOptions = {}): Promise<Uint8Array> {
     return this.decision(
       () => this.driver.ask((ref) => ({ type: 'learn', ref }), options),
@@ -140,7 +184,7 @@ export class PaxosNode {
     );
   }
 
-  /** Figures as of now. */
+  /** Returns the node's current state. */
   status(): PaxosStatus {
     const { state } = this.core;
     const { instance, saved, attempt } = state;
@@ -155,23 +199,23 @@ export class PaxosNode {
     };
   }
 
-  /** Whether the node is of use, and if not, why. */
+  /** Reports liveness and readiness, with reasons. */
   health(): Health {
     return this.driver.health();
   }
 
-  /** Calls `listener` at each event of this name, and returns the way to stop. Throws `TypeError` for a name that there is not. */
+  /** Subscribes to an event and returns a function that unsubscribes. Throws `TypeError` for an unknown event name. */
   on<K extends keyof PaxosNodeEvents>(name: K, listener: (event: PaxosNodeEvents[K]) => void): () => void {
     if (name === 'votingDisabled') return onVotingDisabled(this.face, listener as (event: VotingDisabledEvent) => void);
     return this.face.on(name, listener);
   }
 
-  /** Ends the node, with its transport and storage. `abandon` waits for no disk. */
+  /** Stops the node and closes its transport and storage. With `abandon`, it does not wait for disk writes. */
   close(options: CloseOptions = {}): Promise<void> {
     return this.driver.close(closeOptions('PaxosNode.close', options));
   }
 
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`. Supports `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -185,7 +229,7 @@ export class PaxosNode {
       const answer = await ask();
       switch (answer.outcome) {
         case 'chosen':
-          return answer.value.slice(); // the node goes on telling others its own bytes
+          return answer.value.slice(); // Copy, because the node keeps sending its own array to peers.
         case 'busy':
           await this.waitForCapacity(options.signal);
           break;
@@ -196,16 +240,16 @@ export class PaxosNode {
         case 'unknown':
           options.signal?.throwIfAborted();
           await this.driver.ended;
-          break; // asked once more, the driver says why
+          break; // The next attempt rejects with the reason why the driver stopped.
         case 'applied':
-          throw new Error('an instance of Paxos applies nothing');
+          throw new Error('single-decree Paxos has no state machine');
         default:
           unreachable(answer);
       }
     }
   }
 
-  /** Resolves once the node takes more questions, or has ended, or `signal` aborts. */
+  /** Resolves when the node accepts requests again, the node stops, or `signal` aborts. */
   private waitForCapacity(signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve) => {
       const done = () => {
@@ -220,27 +264,31 @@ export class PaxosNode {
 }
 
 /**
- * A promise with a vote has two ballots and a name beside the value. Were it too large for a frame, no later ballot would ever
- * hear of the vote, and nothing would be decided (P22).
+ * Overhead reserved for the two ballots and the instance name in a promise that reports a vote. If that promise
+ * exceeded the frame limit, no later ballot could learn of the vote and nothing would be decided.
  */
 const BESIDE_BYTES = 1_000;
 
 /**
- * Refuses frames that the disk can't keep. A peer may be set up for larger values; writing one of them would end this node. A
- * frame with a value is a little longer than the record of it.
+ * Rejects incoming frames that exceed the record limit. A peer may allow larger values, and writing one would stop this
+ * node. A frame with a value is slightly larger than the corresponding record.
  */
 function fitting(protocol: Protocol<PaxosTypes>, maxRecordBytes = Number.POSITIVE_INFINITY): Protocol<PaxosTypes> {
   return {
     ...protocol,
     decodeMessage(bytes) {
       if (bytes.length > maxRecordBytes)
-        throw new ByteReader(bytes).invalid('frame', `at most ${maxRecordBytes} bytes, as a record here`, bytes.length);
+        throw new ByteReader(bytes).invalid(
+          'frame',
+          `at most ${maxRecordBytes} bytes to fit storage.maxRecordBytes`,
+          bytes.length,
+        );
       return protocol.decodeMessage(bytes);
     },
   };
 }
 
-/** Whether the disk had the node's identity before this start. */
+/** Whether the storage was already initialized before this start. */
 function hasBegun(core: CoreOf<PaxosTypes>): boolean {
   const { durable, saved } = (core as PaxosCore).state;
   return durable.hasIdentity || saved.hasForgotten;

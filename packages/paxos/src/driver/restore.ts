@@ -1,4 +1,4 @@
-/** The disk of the first node of a new log, or of new registers, made from a backup. */
+/** Restores a Multi-Paxos or CASPaxos backup into the storage of a new cluster's first node. */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
@@ -10,19 +10,34 @@ import { type LogBackup, WrongLogBackup } from '../multi/backup.js';
 import { encodeRecords } from '../multi/codec/records.js';
 import { checkGroup, type FirstMember, identityOf } from '../multi/group.js';
 
-/** A new log or group, and its only member. Others can join once it runs. */
+/** The new cluster that a restore creates. It has one member; others can join once it runs. */
 export interface RestoreTarget {
-  /** Another name than the old one, so that nodes of the two never talk to each other. */
+  /** Name of the new cluster. It must differ from the old name, so that nodes of the two clusters never communicate. */
   readonly cluster: string;
+  /** The only initial member. */
   readonly member: FirstMember;
 }
 
 const TARGET_NAMES: OptionNames<RestoreTarget> = { cluster: true, member: true };
 
 /**
- * Writes a backup to an empty storage, as a log of its own; `MultiPaxosNode.restart` goes on from there. Rejects with `RangeError` for a
- * storage that holds something or a name that is the old one, and with `WrongLogBackup`. After any failure nothing that was written is of use:
- * throw the storage away.
+ * Writes a Multi-Paxos backup to empty storage as a new single-node cluster. Then start the node with
+ * {@link MultiPaxosNode.restart}. After any failure, discard the storage.
+ *
+ * @throws `RangeError` if the storage is not empty or the cluster name is the old one.
+ * @throws `WrongLogBackup` if the backup is incomplete or corrupted.
+ * @example
+ * ```ts
+ * import { createReadStream } from 'node:fs';
+ * import { openLogBackup } from '@dsys/paxos';
+ * import { restoreLog } from '@dsys/paxos/driver';
+ * import type { Storage } from '@dsys/wal';
+ *
+ * declare const storage: Storage;
+ *
+ * const backup = await openLogBackup(createReadStream('visits.backup'));
+ * await restoreLog(storage, { cluster: 'visits-2', member: { id: 'n1' } }, backup);
+ * ```
  */
 export async function restoreLog(storage: Storage, target: RestoreTarget, backup: LogBackup): Promise<void> {
   const isBackup = typeof backup?.bytes?.[Symbol.asyncIterator] === 'function' && backup.from && backup.snapshot;
@@ -36,10 +51,10 @@ export async function restoreLog(storage: Storage, target: RestoreTarget, backup
   for await (const chunk of backup.bytes) await writer.write(chunk);
   const { bytes, checksum } = await writer.finish();
   if (bytes !== snapshot.bytes || checksum !== snapshot.checksum)
-    throw new WrongLogBackup('its bytes are not those that were backed up');
+    throw new WrongLogBackup('the snapshot does not match its recorded size or checksum');
   const eras = [{ from: 1, index: 0, members: founders! }];
   const identity = identityOf({ cluster }, member.id, member.incarnation ?? 1);
-  // The identity comes last: a crash before it leaves a disk that is nobody's.
+  // Write the identity last, so that a crash during the restore leaves the storage uninitialized.
   const records = encodeRecords([
     { type: 'snapshot', snapshot: { ...snapshot, name, eras } },
     { type: 'identity', identity, since: 0, mark, founders: null },
@@ -48,7 +63,22 @@ export async function restoreLog(storage: Storage, target: RestoreTarget, backup
 }
 
 /**
- * Writes a backup to an empty storage, as registers of a group of their own; `CasRegister.restart` goes on from there. Rejects as `restoreLog`.
+ * Writes a CASPaxos backup to empty storage as a new single-node cluster. Then start the node with
+ * {@link CasRegister.restart}. After any failure, discard the storage.
+ *
+ * @throws `RangeError` if the storage is not empty or the cluster name is the old one.
+ * @example
+ * ```ts
+ * import { createReadStream } from 'node:fs';
+ * import { openRegisterBackup } from '@dsys/paxos';
+ * import { restoreRegisters } from '@dsys/paxos/driver';
+ * import type { Storage } from '@dsys/wal';
+ *
+ * declare const storage: Storage;
+ *
+ * const backup = await openRegisterBackup(createReadStream('flags.backup'));
+ * await restoreRegisters(storage, { cluster: 'flags-2', member: { id: 'n1' } }, backup);
+ * ```
  */
 export async function restoreRegisters(storage: Storage, target: RestoreTarget, backup: RegisterBackup): Promise<void> {
   if (!(backup?.registers instanceof Map)) throw wrongType('backup', 'a RegisterBackup', backup);
@@ -56,13 +86,13 @@ export async function restoreRegisters(storage: Storage, target: RestoreTarget, 
   const group = checkRegisters({ cluster, members: [member] });
   if ((member.incarnation ?? 1) !== 1) throw outOfRange('member.incarnation', '1', member.incarnation);
   checkNewDisk(storage, { cluster, old: backup.cluster });
-  // No start of the node will use this ballot again.
+  // No later start of the node reuses this ballot.
   const ballot = { round: 1, incarnation: 1, boot: storage.boot, id: member.id };
   const identity = registerIdentity(group, member.id, 1);
   function* all(): Generator<Uint8Array> {
     for (const [key, value] of backup.registers)
       yield* encodeRegisters([{ type: 'vote', key, vote: voteOn(null, null, { ballot, value }) }]);
-    // The identity comes last: a crash before it leaves a disk that is nobody's.
+    // Write the identity last, so that a crash during the restore leaves the storage uninitialized.
     yield* encodeRegisters([{ type: 'identity', identity, mark: group.mark, members: group.founders }]);
   }
   await appendAll(storage, all());

@@ -1,4 +1,4 @@
-/** Sizes that the frames and records of a log's node can hold. */
+/** Fits a Multi-Paxos node's size options to the limits of its transport and storage. */
 import { ByteReader, outOfRange } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
 import { RECORD_BYTES } from '../multi/codec/records.js';
@@ -6,14 +6,16 @@ import type { MultiPaxosOptions } from '../multi/options.js';
 import type { MultiPaxosTypes } from '../multi/types.js';
 import type { MultiPaxosRestartOptions } from './multi-paxos-node.js';
 
-/** A message has up to three ballots with names, and the name of the cluster, beside a value. */
+/** Overhead reserved in a message for up to three ballots and the cluster name. */
 const BESIDE_BYTES = 1_000;
-/** Many short commands, each recovered from another leader, may take so many times the bytes that count for them. */
+/**
+ * Worst-case ratio of encoded size to accounted size, reached by short commands that each come from a different leader.
+ */
 const MOST_SPELLED = 20;
 
 /**
- * The options, with sizes that this node's frames and records can hold. Were a promise larger than a frame, no leader would ever be
- * elected again (P22).
+ * Lowers the size options to fit this node's frame and record limits. If a promise exceeded the frame limit, no leader
+ * could ever be elected again.
  */
 export function withinParts(
   { transport, storage }: MultiPaxosRestartOptions,
@@ -34,7 +36,10 @@ export function withinParts(
   };
 }
 
-/** Refuses values that the disk can't keep. A peer may be set up for larger ones; writing one of them would end this node. */
+/**
+ * Rejects incoming values that exceed the record limit. A peer may have a higher limit, and writing such a value would
+ * stop this node.
+ */
 export function fitting(
   protocol: Protocol<MultiPaxosTypes>,
   maxRecordBytes: number = Number.POSITIVE_INFINITY,
@@ -48,7 +53,11 @@ export function fitting(
       const entries = message.type === 'accept' ? message.entries : message.type === 'promise' ? message.votes : [];
       const large = entries.find((entry) => entry.bytes.length > most);
       if (large === undefined) return message;
-      throw new ByteReader(bytes).invalid('entries.bytes', `at most ${most}, as a record here`, large.bytes.length);
+      throw new ByteReader(bytes).invalid(
+        'entries.bytes',
+        `at most ${most} bytes to fit storage.maxRecordBytes`,
+        large.bytes.length,
+      );
     },
   };
 }

@@ -1,19 +1,22 @@
-/** The members that a caller asks for, as of the call: the core reads them a turn later, when the caller may have changed its lists. */
+/**
+ * Copies the target of a membership change. The core reads it one turn later, when the caller may have modified its
+ * arrays.
+ */
 import { outOfRange, requireOptions } from '@dsys/codec';
 import { type CasTarget, checkVoters } from '../cas/members.js';
 import type { LogTarget } from '../multi/types.js';
 
-/** A checked copy of a target for registers. Throws `RangeError` or `TypeError` naming the option. */
+/** Validates and copies a CASPaxos target. Throws `RangeError` or `TypeError` for an invalid option. */
 export function checkTarget(target: CasTarget): CasTarget {
   const { voters, learners = [] } = requireOptions(target as CasTarget & { readonly learners?: unknown });
   const checked = checkVoters(voters, 'voters', 1);
-  // A member that is named as a learner would be left out, and would drop all its keys.
+  // Ignoring `learners` would remove a member listed there, and it would drop all its keys.
   if (!Array.isArray(learners) || learners.length > 0)
-    throw outOfRange('learners', 'empty: registers have none', learners);
+    throw outOfRange('learners', 'empty, because CASPaxos has no learners', learners);
   return { voters: checked };
 }
 
-/** A copy of a target for a log. The core refuses a bad target. */
+/** Copies a Multi-Paxos target. The core validates it. */
 export function copyTarget(target: LogTarget): LogTarget {
   const copy = (members: LogTarget['voters']): LogTarget['voters'] =>
     Array.isArray(members)

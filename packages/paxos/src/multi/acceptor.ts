@@ -1,8 +1,8 @@
 /**
- * The acceptor of all slots at once: one promise holds for each of them, also for those that nobody has used yet (Paxos Made
- * Simple §3). Votes are per slot, and a vote stays until the same slot is voted for in a higher ballot (P20).
+ * The Multi-Paxos acceptor. One promise covers all slots, including unused ones (Paxos Made Simple §3). Votes are per
+ * slot, and a vote is replaced only by a higher-ballot vote in the same slot.
  *
- * Nothing here says a promise or a vote that is not on disk. `speak` does, after each flush.
+ * Promises and votes are sent only once they are durable, by `speak` after each flush.
  */
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
@@ -18,24 +18,24 @@ import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs, t
 
 type Prepare = Extract<LogMessage, { type: 'prepare' }>;
 
-/** A candidate that lacks more slots than this is told to catch up first, rather than to fetch them as votes. */
+/** A candidate that is missing more slots than this must catch up before it can run phase 1. */
 const MOST_BEHIND = MAX_SLOTS;
-/** A vote so far ahead of the rest would fill the memory with holes. The leader sends it again. */
+/** Votes further ahead than this are dropped, to bound the memory used by gaps. The leader resends them. */
 const MOST_AHEAD = MAX_SLOTS;
 
 export function onPrepare(s: LogState, from: NodeId, message: Prepare, now: number, out: Outputs): void {
   const { ballot, first } = message;
   if (isLeftOut(s, message)) return;
-  // This node has to pass that ballot too, should it stand itself.
+  // This node's next ballot must exceed this one too.
   if (ballot.round > s.ballotRound) s.ballotRound = ballot.round;
   if (ballot.id !== from || now < s.silentUntil || hasLeader(s, from, now)) return;
-  // A candidate promises its own ballot last, and holds others to it all the same.
+  // A candidate persists its own promise last, but already rejects lower ballots.
   if (isRefused(s, from, ballot, s.attempt?.ballot ?? s.promised, out)) return;
   if (isOutOfReach(s, first)) {
     send(s, from, { type: 'behind', ballot }, out);
     return;
   }
-  // While the candidate gets on with its pages, however many they are, this node leaves it alone.
+  // Each request for a further page resets the election timer, so that a long phase 1 is not interrupted.
   const isFurther = first > s.pageFrom;
   s.pageFrom = first;
   s.candidateReads = message.reads;
@@ -45,8 +45,8 @@ export function onPrepare(s: LogState, from: NodeId, message: Prepare, now: numb
 }
 
 /**
- * Whether the candidate has been left out, and would only keep the members from electing one of them. A candidate that knows later
- * members than this node may be one of those; and one that knows as much may be needed, unless this node can lead itself.
+ * Whether the candidate has been removed and would only disrupt elections. A candidate that knows a newer configuration
+ * may be a member of it. A candidate that knows the same configuration may still be needed, unless this node can lead.
  */
 function isLeftOut(s: LogState, { ballot, newest, disk }: Prepare): boolean {
   const known = newestEra(s)?.index ?? 0;
@@ -54,11 +54,11 @@ function isLeftOut(s: LogState, { ballot, newest, disk }: Prepare): boolean {
   return !erasBehind(s.eras, s.chosenIndex).some(({ members }) => isVoterIn(members, ballot.id, disk));
 }
 
-/** Whether the slots from `first` on are not all here any more. The candidate gets them from a leader, as a snapshot. */
+/** Whether the slots from `first` on are compacted or too many to send. The candidate must catch up from a leader. */
 const isOutOfReach = ({ log, chosenIndex }: LogState, first: number): boolean =>
   first <= log.baseIndex || first + MOST_BEHIND <= chosenIndex;
 
-/** One page of votes, as much as fits a message (P22). The candidate asks for the next one. */
+/** Sends one page of votes that fits a message. The candidate requests the next page. */
 function sayPromise(s: LogState, out: Outputs): void {
   const { log, promised, pageFrom: first, chosenIndex } = s;
   const to = promised!.id;
@@ -82,7 +82,7 @@ function sayPromise(s: LogState, out: Outputs): void {
   send(s, to, { type: 'promise', ballot: promised!, first, votes, next, chosenIndex }, out);
 }
 
-/** The leader's message is of this ballot, or of a higher one that this node joins now. Otherwise it is refused. */
+/** Whether the message is from the current leader. Joins a higher ballot and rejects a lower one. */
 export function isFromLeader(
   s: LogState,
   from: NodeId,
@@ -102,7 +102,7 @@ export function onAccept(s: LogState, from: NodeId, message: Accept, now: number
   learnFounders(s, message);
   s.readable = message.readable;
   const isNews = vote(s, message.entries);
-  // A snapshot may have closed the gap before votes that were durable already.
+  // A snapshot may have filled the gap before votes that were already durable.
   if (s.storedIndex < s.agreedIndex) advanceStored(s);
   learnChosen(s, message.chosenIndex);
   const missing = message.first > s.agreedIndex + 1 ? s.agreedIndex + 1 : 0;
@@ -110,7 +110,10 @@ export function onAccept(s: LogState, from: NodeId, message: Accept, now: number
   if ((!isNews || missing > 0) && isPromiseDurable(s)) sayAccepted(s, missing, out);
 }
 
-/** Votes for these values, but where the slot is chosen or has the vote already. Returns whether there was any such slot. */
+/**
+ * Accepts the entries, skipping slots that are chosen or already have a vote in this ballot. Returns whether any vote
+ * was new.
+ */
 function vote(s: LogState, entries: readonly SlotEntry[]): boolean {
   const { log, promised } = s;
   let isNews = false;
@@ -127,7 +130,7 @@ function vote(s: LogState, entries: readonly SlotEntry[]): boolean {
   return isNews;
 }
 
-/** Moves on to the first slot that neither is chosen nor has a vote of this ballot. */
+/** Advances `agreedIndex` over consecutive slots with a vote in the current ballot. */
 export function advanceAgreed(s: LogState): void {
   const { log, promised } = s;
   let index = s.agreedIndex;
@@ -137,15 +140,15 @@ export function advanceAgreed(s: LogState): void {
 }
 
 /**
- * The leader of this ballot knows everything up to `index` as chosen. A vote of its ballot is then the chosen value; an older vote
- * may be for another one.
+ * Applies the leader's chosen index. Only votes in the leader's ballot are known to have the chosen value; an older
+ * vote may differ.
  */
 export function learnChosen(s: LogState, index: number): void {
   s.toldIndex = index;
   s.chosenIndex = Math.max(s.chosenIndex, Math.min(index, s.agreedIndex));
 }
 
-/** Tells the leader how far this disk has come. */
+/** Reports this node's durable progress to the leader. */
 export function sayAccepted(s: LogState, missing: number, out: Outputs): void {
   const { promised, leader, heardRound: round, storedIndex: index, receiving } = s;
   const progress = {
@@ -157,14 +160,17 @@ export function sayAccepted(s: LogState, missing: number, out: Outputs): void {
   send(s, leader!, { type: 'accepted', ballot: promised!, round, index, missing, inForce, ...progress }, out);
 }
 
-/** A flush is done: says the promise or the votes that are durable with it. `before` is the disk before that. */
+/** Sends the promise or the votes that a flush made durable. `before` is the previous durable state. */
 export function speak(s: LogState, before: Written, out: Outputs): void {
   if (s.role !== 'follower' || s.promised === null || !isPromiseDurable(s)) return;
   if (s.leader !== null) sayAccepted(s, 0, out);
   else if (before.promised !== s.promised && s.promised.id !== s.id) sayPromise(s, out);
 }
 
-/** A refusal names the ballot that the sender has to pass. It claims nothing that a crash could undo, so it leaves at once. */
+/**
+ * Rejects a stale ballot and reports the ballot to exceed. A rejection does not affect safety, so it does not wait for
+ * the disk.
+ */
 function isRefused(s: LogState, from: NodeId, ballot: Ballot, held: Ballot | null, out: Outputs): boolean {
   const highest = s.promised !== null && held !== null && compareBallots(s.promised, held) > 0 ? s.promised : held;
   if (highest === null || compareBallots(ballot, highest) >= 0) return false;

@@ -1,8 +1,8 @@
 /**
- * Hands to the state machine what is chosen, and on this disk, in the order of the slots.
+ * Passes chosen, locally durable entries to the state machine in slot order.
  *
- * Times in the log may fall from one slot to the next, since each slot is recovered by itself. The state machine is told the
- * latest time so far: sessions expire by it, and on every node alike (P21).
+ * Timestamps can decrease between slots, because each slot is recovered independently. The state machine receives the
+ * running maximum, so that sessions expire identically on every node.
  */
 import type { Ref } from '@dsys/core';
 import type { SlotEntry } from './entry.js';
@@ -11,9 +11,9 @@ import { isSameBallot, type LogState, type Outputs } from './state.js';
 export function applyChosen(s: LogState, out: Outputs): void {
   const { log, handedIndex } = s;
   const upTo = Math.min(s.chosenIndex, s.storedIndex);
-  // Behind a new snapshot the log goes on once that is installed.
+  // If the log starts after a new snapshot, wait until that snapshot is installed.
   if (upTo <= handedIndex || handedIndex < log.baseIndex) return;
-  // The list has its length from the start, which costs less than to grow it.
+  // Filter the slice in place, which is cheaper than growing a new array.
   const entries = log.slice(handedIndex + 1, upTo);
   let count = 0;
   const refs: (Ref | null)[] = [];
@@ -36,7 +36,10 @@ export function applyChosen(s: LogState, out: Outputs): void {
   out.push({ type: 'apply', index: upTo, entries, refs });
 }
 
-/** After damage the state machine may have had slots that only now come back, with the latest time among them. */
+/**
+ * After log corruption, the state machine may be ahead of the log. Recomputes the latest timestamp once those slots
+ * have been restored.
+ */
 function recallTime(s: LogState): void {
   const { log, handedIndex } = s;
   let timeMs = Math.max(s.handedTimeMs, log.base.timeMs);
@@ -46,8 +49,8 @@ function recallTime(s: LogState): void {
 }
 
 /**
- * The caller that waits for this slot, if its own command was chosen. An equal command of another client, which a later leader
- * proposed there, has another origin.
+ * Returns the waiting caller if its command was chosen for this slot. `origin` distinguishes it from an identical
+ * command that a later leader proposed.
  */
 function refOf({ waiting }: LogState, { origin }: SlotEntry, at: number, out: Outputs): Ref | null {
   const { ref, origin: own } = waiting[at]!;

@@ -1,6 +1,6 @@
 /**
- * A backup of a log: a snapshot, and whose it is. `@dsys/core/snapshots` has the form of the file, of kind `plog`; its records are an
- * identity and a snapshot, as on a disk.
+ * A Multi-Paxos backup is a snapshot with a header. The file uses the `plog` format from `@dsys/core/snapshots`. The
+ * header has an identity record and a snapshot record.
  */
 import type { Identity } from '@dsys/core';
 import { type BackupFormat, openBackupFile, sealBackupHead } from '@dsys/core/snapshots';
@@ -9,33 +9,33 @@ import type { LogSnapshot } from './entry.js';
 import { replay } from './replay.js';
 import type { LogState } from './state.js';
 
-/** A backup whose head has been read. */
+/** A Multi-Paxos backup whose header has been read. */
 export interface LogBackup {
-  /** The node that was asked for it. */
+  /** The node that took the backup. */
   readonly from: Identity;
-  /** The backup holds everything up to the end of this snapshot. */
+  /** Metadata of the snapshot, including the last slot that it covers. */
   readonly snapshot: LogSnapshot;
   /**
-   * The snapshot's bytes. Reading throws `WrongLogBackup` at the end when they are not those that were backed up: read to the end before
-   * you use them.
+   * The snapshot's contents. Corruption is reported with `WrongLogBackup` at the end of the stream, so read to the end
+   * before using them.
    */
   readonly bytes: AsyncIterable<Uint8Array>;
 }
 
-/** A file that is no whole backup of a log. */
+/** The file is not a complete, valid Multi-Paxos backup. */
 export class WrongLogBackup extends Error {
   override readonly name: string = 'WrongLogBackup';
   readonly code = 'paxos-wrong-backup';
 
   constructor(what: string, options?: { readonly cause?: unknown }) {
-    super(`This is no whole backup: ${what}. Take another one.`, options);
+    super(`The backup is incomplete or invalid: ${what}. Take a new backup.`, options);
   }
 }
 
-/** Members whose quorums are written out fit. */
+/** The header limit allows for configurations with listed quorums. */
 const HEAD = { kind: 'plog', version: 1, maxHeadBytes: 8 << 20 } as const;
 
-/** Made for each file, so that a bundle which opens none has no reader. */
+/** A function, so that bundles that never open a backup can drop the reader. */
 const formatOf = (): BackupFormat<Pick<LogBackup, 'from' | 'snapshot'>> => ({
   ...HEAD,
   read(records) {
@@ -45,7 +45,7 @@ const formatOf = (): BackupFormat<Pick<LogBackup, 'from' | 'snapshot'>> => ({
   wrong: (what, options) => new WrongLogBackup(what, options),
 });
 
-/** The bytes in front of the snapshot's. */
+/** Encodes the header that precedes the snapshot. */
 export function encodeLogBackupHead({ identity, mark }: Readonly<LogState>, snapshot: LogSnapshot): Uint8Array {
   const records = encodeRecords([
     { type: 'identity', identity, since: 0, mark, founders: null },
@@ -54,7 +54,20 @@ export function encodeLogBackupHead({ identity, mark }: Readonly<LogState>, snap
   return sealBackupHead(HEAD, records);
 }
 
-/** Begins to read a backup, in chunks of any size. Rejects with `WrongLogBackup`, and with the error of a chunk that can't be read. */
+/**
+ * Reads the header of a Multi-Paxos backup and returns a stream of its snapshot. Errors from `chunks` are propagated.
+ *
+ * @param chunks - The backup file, in chunks of any size.
+ * @throws {@link WrongLogBackup} if the header is invalid.
+ * @example
+ * ```ts
+ * import { createReadStream } from 'node:fs';
+ * import { openLogBackup } from '@dsys/paxos';
+ *
+ * const { from, snapshot } = await openLogBackup(createReadStream('visits.backup'));
+ * console.log(from.cluster, snapshot.index);
+ * ```
+ */
 export async function openLogBackup(chunks: AsyncIterable<Uint8Array>): Promise<LogBackup> {
   const { head, bytes } = await openBackupFile(chunks, formatOf());
   return { ...head, bytes };

@@ -1,22 +1,20 @@
 /**
- * A node of a log that Paxos keeps (Paxos Made Simple §3). Each slot of the log is a decision of its own, and all share one first
- * phase: a leader that a quorum has promised its ballot proposes in every slot, also in those to come.
+ * The state machine of a Multi-Paxos node (Paxos Made Simple §3). Each log slot is a separate decision, but all slots
+ * share one phase 1: once a quorum has promised its ballot, a leader can propose in any future slot.
  *
- *     phase1.ts       the first phase, and the slots that earlier leaders have left
- *     leader.ts        commands, heartbeats, and the end of a leadership
- *     replication.ts        the leader's half of the second phase, and when a slot is chosen
- *     acceptor.ts       promises and votes
- *     follower.ts      the ballot in which a node takes part, and its leader
- *     members.ts        the nodes that decide, slot by slot
- *     membership.ts     learning who they are
- *     membership-change.ts       changing them
- *     leadership-transfer.ts   handing leadership over
- *     applying.ts       chosen values on their way to the state machine
- *     reads.ts        reads without a slot
- *     snapshotting.ts   snapshots taken, sent and received
- *     durability.ts     what is on disk, and on its way there
- *
- * Comments cite pitfalls by number, such as (P20): `test/mutants.ts` of this package lists them.
+ *     phase1.ts                leader election and recovery of earlier leaders' slots
+ *     leader.ts                proposals, heartbeats and stepping down
+ *     replication.ts           the leader's side of phase 2
+ *     acceptor.ts              promises and votes
+ *     follower.ts              tracks the current ballot and leader
+ *     members.ts               configurations per slot
+ *     membership.ts            learns configurations from the log
+ *     membership-change.ts     reconfiguration
+ *     leadership-transfer.ts   leadership transfer
+ *     applying.ts              passes chosen commands to the state machine
+ *     reads.ts                 linearizable reads
+ *     snapshotting.ts          takes and installs snapshots
+ *     durability.ts            tracks durable and in-flight writes
  */
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
@@ -47,7 +45,10 @@ import { cloneState, type LogState, type Outputs } from './state.js';
 import type { MultiPaxosTypes } from './types.js';
 import { speakInVersion } from './versions.js';
 
-/** See the top of `core.ts`. Made by the protocol's `recover`. */
+/**
+ * The deterministic state machine of a Multi-Paxos node. It does no I/O. Created by `recover` on the protocol that
+ * {@link multiPaxos} returns.
+ */
 export class MultiPaxosCore implements CoreOf<MultiPaxosTypes> {
   private readonly s: LogState;
 
@@ -77,7 +78,7 @@ export class MultiPaxosCore implements CoreOf<MultiPaxosTypes> {
   }
 
   /**
-   * The whole state, for monitors and drawings. Never change it.
+   * The complete state, for monitors and visualizations. Read-only.
    *
    * @internal
    */
@@ -141,7 +142,7 @@ function take(s: LogState, input: Input<MultiPaxosTypes>, now: number, out: Outp
   }
 }
 
-/** Follows from the state, whatever the step was. */
+/** Runs the actions that depend only on the state. Called at the end of every step. */
 export function settle(s: LogState, now: number, out: Outputs): void {
   learnEras(s, out);
   if (s.leading !== null) settleMembers(s, now, out);
@@ -155,7 +156,8 @@ export function settle(s: LogState, now: number, out: Outputs): void {
 }
 
 function receive(s: LogState, from: NodeId, message: LogMessage, now: number, out: Outputs): void {
-  // Another log of this name, which began with other members. A node that joins takes the first leader that it hears.
+  // Ignore a cluster with the same name but different initial members. A joining node adopts the hash of the first
+  // leader that contacts it.
   if (message.mark !== s.mark && message.mark !== 0 && s.mark !== 0) return;
   switch (message.type) {
     case 'prepare':
@@ -188,7 +190,7 @@ function onTimeout(s: LogState, now: number, out: Outputs): void {
   else if (now >= s.electionAt) onElectionTimeout(s, now, out);
   else if (s.attempt !== null && now >= s.speakAt) ask(s, now, out);
   if (s.retryAt !== null && now >= s.retryAt) {
-    // The disk may be full of this very log: a snapshot frees it.
+    // The log itself may have filled the disk, so take a snapshot to free space.
     if (s.settings.snapshotAfterBytes !== null && now >= s.takeAgainAt) takeSnapshot(s, out);
     s.retryAt = null;
     s.isEssentialRefused = false;

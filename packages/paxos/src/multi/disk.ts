@@ -1,4 +1,4 @@
-/** The state of a log's node as its disk has it, for people who look at the disk while the node doesn't run. */
+/** Offline inspection of a Multi-Paxos node's storage. */
 import { wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
@@ -8,25 +8,42 @@ import type { LogSnapshot } from './entry.js';
 import type { LogMembers } from './members.js';
 import { replay } from './replay.js';
 
-/** A node of a log as it would come back. */
+/** The state that a Multi-Paxos node would recover from its storage. */
 export interface LogDiskState {
-  /** The node that has begun on this disk; null where none has. */
+  /** The node that owns this storage, or `null` if it is uninitialized. */
   readonly identity: Identity | null;
-  /** The start of this disk at which it had lost records; 0 if it never has. */
+  /** The boot number at which the node last detected log corruption, or 0 if it never has. */
   readonly since: number;
-  /** The highest ballot in which the node takes part. */
+  /** The highest promised ballot. */
   readonly promised: Ballot | null;
-  /** Everything up to here is chosen, as far as the disk knows. */
+  /** The highest slot that the storage records as chosen. */
   readonly chosenIndex: number;
-  /** The last slot with a vote, and the count of slots before it that have none. */
+  /** The last slot with a vote. */
   readonly lastIndex: number;
+  /** Number of slots between the snapshot and `lastIndex` that have no vote. */
   readonly holes: number;
+  /** Metadata of the latest snapshot, or `null`. */
   readonly snapshot: LogSnapshot | null;
-  /** The newest members that this disk knows to be chosen. Null where a leader has yet to tell them. */
+  /** The latest configuration that the storage records as chosen, or `null` if none has been received. */
   readonly members: LogMembers | null;
 }
 
-/** Reads the records of `Storage.load`, up to the damage if there is any. Throws `DecodeError` for records of another protocol. */
+/**
+ * Summarizes the storage of a stopped `MultiPaxosNode`.
+ *
+ * @param records - The records from `Storage.load`, which end at the first corruption.
+ * @throws {@link NewerDisk} if a newer release wrote the records.
+ * @throws `WrongProtocolLog` if another protocol wrote them.
+ * @example
+ * ```ts
+ * import { readLogDisk } from '@dsys/paxos';
+ * import type { StoredRecord } from '@dsys/wal';
+ *
+ * declare const records: StoredRecord[];
+ *
+ * const { chosenIndex, members } = readLogDisk(records);
+ * ```
+ */
 export function readLogDisk(records: readonly StoredRecord[]): LogDiskState {
   if (typeof records !== 'object' || typeof records?.[Symbol.iterator] !== 'function')
     throw wrongType('records', 'an array of { position, bytes }', records);

@@ -1,7 +1,7 @@
 /**
- * The disk: promises, votes and the name of the newest snapshot. Nothing is queued: at the end of a step `persistChanges`
- * writes what memory has and the disk was not asked to hold. Once that is durable, `speak` derives from the state what may be
- * said.
+ * Persists promises, votes and snapshot metadata. There is no write queue: at the end of each step, `persistChanges`
+ * writes the difference between memory and the issued writes. Once a write is durable, `speak` derives the responses
+ * from the state.
  */
 import type { Position } from '@dsys/wal';
 import { inForceAt, partsOf } from './members.js';
@@ -16,18 +16,18 @@ import {
   type Written,
 } from './state.js';
 
-/** Most bytes of votes in one write: those that waited for a full disk may be more than a log takes at once. */
+/** Maximum vote bytes per write. The backlog after a full disk can exceed what the log accepts at once. */
 const PERSIST_BYTES = 4 << 20;
 const MOST_MARKS = 64;
 
-/** A node that joins writes down the log to which it belongs together with the members: until it knows these, it is nobody's. */
+/** A joining node persists the configuration hash only once it also knows the members. */
 const markOf = ({ eras, mark }: LogState): number => (eras.length === 0 ? 0 : mark);
 
-/** The state of the disk once all writes under way are durable. */
+/** Returns the disk state after all in-flight writes complete. */
 const lastWritten = ({ inFlight, durable }: LogState): Written =>
   inFlight.length === 0 ? durable : inFlight[inFlight.length - 1]!;
 
-/** Writes the parts of memory that the disk was not yet asked to hold. This ends each step. */
+/** Issues writes for all changes since the last one. Called last in every step. */
 export function persistChanges(s: LogState, now: number, out: Outputs): void {
   if (s.isEssentialRefused) return;
   const last = lastWritten(s);
@@ -38,10 +38,10 @@ export function persistChanges(s: LogState, now: number, out: Outputs): void {
   while (s.log.unaskedFrom <= s.log.lastIndex) persistVotes(s, now, out);
 }
 
-/** Writes votes in slots. A write without them is essential: it must find room on a full disk. */
+/** Writes votes. Unlike all other writes, these are not essential and can fail on a full disk. */
 function persistVotes(s: LogState, now: number, out: Outputs): void {
   const writes: LogRecord[] = [];
-  // The record never says of a slot that it is chosen before that slot is on this disk (P23).
+  // Never record a slot as chosen before its value is on this disk.
   const chosenIndex = Math.min(s.chosenIndex, s.storedIndex);
   let highest = 0;
   for (let bytes = 0; bytes < PERSIST_BYTES; ) {
@@ -55,8 +55,8 @@ function persistVotes(s: LogState, now: number, out: Outputs): void {
 }
 
 /**
- * New members decide from here on. Only a node that knows this for good can do without the old ones, which may soon be gone: so
- * the disk says what is chosen, where else that can wait for the next votes.
+ * Persists the chosen index as soon as a new configuration takes effect, instead of with the next votes. The old
+ * members may be stopped soon, and a node that restarts without this record would still need them.
  */
 function persistChosen(s: LogState, now: number, out: Outputs): void {
   const index = Math.min(s.chosenIndex, s.storedIndex);
@@ -64,7 +64,7 @@ function persistChosen(s: LogState, now: number, out: Outputs): void {
   if (inForce > lastWritten(s).inForce) issue(s, [{ type: 'chosen', index }], 0, null, now, out, inForce);
 }
 
-/** Names the new snapshot, and repeats what the records that it frees may have said. */
+/** Records a new snapshot, and repeats the identity and promise that compaction may free. */
 function persistSnapshot(s: LogState, now: number, out: Outputs): void {
   const snapshot = s.snapshot!;
   const head = headOf(s, { mark: null, promised: null, snapshotIndex: 0, inForce: 0 });
@@ -74,7 +74,7 @@ function persistSnapshot(s: LogState, now: number, out: Outputs): void {
   issue(s, [...head, { type: 'snapshot', snapshot }], 0, compactTo, now, out, inForce);
 }
 
-/** Whose disk it is, and the promise, as far as the disk lacks them. */
+/** Returns the identity and promise records that the disk is missing. */
 function headOf(s: LogState, last: Written): LogRecord[] {
   const { identity, eras, promised } = s;
   const mark = markOf(s);
@@ -102,7 +102,7 @@ function issue(
   inForce: number = lastWritten(s).inForce,
 ): void {
   const id = ++s.lastId;
-  // The first write on a damaged disk leaves behind all that was on it.
+  // The first write after corruption discards the entire old log.
   const compactTo = s.inFlight.length === 0 && s.durable.mark === null ? (s.resumeAt ?? upTo) : upTo;
   const isEssential = highestSlot === 0;
   const { promised } = s;
@@ -113,7 +113,7 @@ function issue(
   else out.push({ type: 'persist', id, writes });
 }
 
-/** All writes up to `id` are durable. Returns the disk before that, or null where nothing is new. */
+/** Marks all writes up to `id` as durable. Returns the previous durable state, or `null` if nothing changed. */
 export function onPersisted(s: LogState, id: number, position: Position): Written | null {
   const { inFlight, durable: before } = s;
   let done = 0;
@@ -133,24 +133,24 @@ export function onPersisted(s: LogState, id: number, position: Position): Writte
   return before;
 }
 
-/** Adds a mark, and keeps them few: every second one stays, the last among them. */
+/** Adds a compaction point. If there are too many, keeps every second one, including the last. */
 export function addMark(marks: Mark[], mark: Mark): Mark[] {
   marks.push(mark);
   return marks.length > MOST_MARKS ? marks.filter((_, i) => (marks.length - 1 - i) % 2 === 0) : marks;
 }
 
-/** Moves on to the first slot that is not on disk as memory has it, or that neither is chosen nor has a vote of this ballot. */
+/** Advances `storedIndex` over consecutive durable slots, up to `agreedIndex`. */
 export function advanceStored(s: LogState): void {
   const { log, agreedIndex, persistedId } = s;
   let index = Math.max(s.storedIndex, s.durable.snapshotIndex);
-  if (index < log.baseIndex) return; // The record of a new snapshot is on its way.
+  if (index < log.baseIndex) return; // The record of a new snapshot is not durable yet.
   while (index < agreedIndex && log.isDurable(index + 1, persistedId)) index++;
   s.storedIndex = index;
 }
 
 /**
- * The disk was full for these writes and all behind them, and nobody has heard of them. Essential ones are repeated at once,
- * votes after a while.
+ * Handles a full disk, which rejected this write and all later ones. No message depends on them yet. Essential writes
+ * are retried immediately unless one of them failed first; votes are retried after a delay.
  */
 export function onRefused(s: LogState, id: number, now: number): void {
   const first = s.inFlight.findIndex((each) => each.id >= id);
@@ -163,6 +163,6 @@ export function onRefused(s: LogState, id: number, now: number): void {
   s.retryAt = now + s.settings.heartbeatMs;
 }
 
-/** The oldest write has been under way for too long: nothing that needs the disk can be promised. */
+/** Whether the oldest in-flight write has exceeded `hungDiskMs`. */
 export const isDiskHung = ({ inFlight, settings }: LogState, now: number): boolean =>
   inFlight.length > 0 && now - inFlight[0]!.since >= settings.hungDiskMs;

@@ -3,35 +3,38 @@ import type { SnapshotHead } from '@dsys/core/snapshots';
 import type { Ballot } from '../ballot.js';
 import type { Era } from './members.js';
 
-/** A value in its slot, as this node has voted for it last. Immutable. */
+/** A log entry: this node's latest vote in a slot. Immutable. */
 export interface SlotEntry extends Entry {
   /** The slot, from 1. */
   readonly index: number;
   /** The ballot of the vote. */
   readonly ballot: Ballot;
   /**
-   * The ballot in which the value was first proposed. A later leader that recovers the value keeps this one, and so the first
-   * leader can tell its own command from an equal one.
+   * The ballot in which the value was first proposed. Recovery preserves it, so the original leader can distinguish its
+   * own command from an identical one.
    */
   readonly origin: Ballot;
   /**
-   * A `noop` fills a slot for which nobody has voted, and `members` says who decides from a later slot on. The state machine sees
-   * neither.
+   * A `noop` fills a gap in the log, and `members` is a reconfiguration entry. Neither is passed to the state machine.
    */
   readonly kind: 'command' | 'noop' | 'members';
-  /** The proposer's time. It may be earlier than that of the slot before, since slots are recovered one by one (P21). */
+  /**
+   * The proposer's timestamp in milliseconds. It can be lower than the previous slot's, because slots are recovered
+   * independently.
+   */
   readonly timeMs: number;
 }
 
-/** A snapshot of everything up to `index`. `timeMs` is the latest time up to there. */
+/** Metadata of a snapshot that covers all slots up to `index`. */
 export interface LogSnapshot extends SnapshotHead {
+  /** The highest timestamp in the covered slots, in milliseconds. */
   readonly timeMs: number;
-  /** The members that decide the slots behind it, as far as slots up to `index` say so. */
+  /** The configurations for later slots that were chosen up to `index`. */
   readonly eras: readonly Era[];
 }
 
-/** Bytes that count for each slot beside its own, so that empty commands are bounded too. */
+/** Overhead counted per slot, so that size limits also bound empty commands. */
 export const SLOT_OVERHEAD_BYTES = 32;
 
-/** The size by which all budgets count. */
+/** The size of an entry as counted by all limits. */
 export const sizeOf = ({ bytes }: SlotEntry): number => bytes.length + SLOT_OVERHEAD_BYTES;

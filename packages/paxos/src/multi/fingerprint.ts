@@ -1,6 +1,7 @@
 /**
- * All of a node that can affect its behaviour, as text. Times are relative to now, writes are numbered back from the last, nodes
- * come in the order of their new names. Positions of records are left out: they decide how much a compaction frees, and not what it leaves.
+ * State fingerprint for model checking: everything that can affect the node's behavior. Times are relative to `now`,
+ * write IDs are relative to the last write, and nodes are sorted after renaming. Record positions are omitted because
+ * they affect only how much compaction frees.
  */
 import { unreachable } from '@dsys/codec';
 import type { Rename } from '@dsys/core';
@@ -79,7 +80,7 @@ export function fingerprintState(s: LogState, now: number, rename: Rename = asIt
   return parts.join(' | ');
 }
 
-/** The fingerprint of a message on its way. */
+/** Returns the fingerprint of an in-flight message. */
 export function fingerprintMessage(message: LogMessage, rename: Rename = asItIs): string {
   const { type, mark, disk } = message;
   if (type === 'readIndex') return `${type} ${mark} ${disk} ${message.boot} ${message.number}`;
@@ -110,7 +111,7 @@ export function fingerprintMessage(message: LogMessage, rename: Rename = asItIs)
   }
 }
 
-/** The state that `recover` finds in these records, however they came about. */
+/** Returns the fingerprint of the state that recovery reconstructs from these records. */
 export function fingerprintRecords(
   records: readonly StoredRecord[],
   rename: Rename = asItIs,
@@ -138,7 +139,7 @@ function shownSnapshot(snapshot: LogSnapshot | null, rename: Rename): string {
 const shownEras = (eras: readonly Era[], rename: Rename): string =>
   eras.map(({ from, index, members }) => `${from}:${index}:${shownMembers(members, rename)}`).join();
 
-/** Quorums that name their members are as they are: logs that differ in those are not renamed into each other. */
+/** Custom quorums are not renamed, so symmetry reduction never merges states that differ in them. */
 function shownMembers({ voters, learners, phase1, phase2 }: LogMembers, rename: Rename): string {
   const listed = (members: readonly LogMember[]): string[] =>
     members.map((member) => `${rename(member.id)} ${diskOf(member)}`).sort();
@@ -149,7 +150,7 @@ function shownMembers({ voters, learners, phase1, phase2 }: LogMembers, rename: 
 const shownEntries = (entries: readonly SlotEntry[], rename: Rename): string =>
   entries.map((entry) => shownEntry(entry, rename)).join();
 
-/** Logs, messages and forks share their votes, so the text of a vote is kept as long as the vote, for each way of renaming. */
+/** Caches the text per entry and renaming, because logs, messages and cloned states share entries. */
 const known = /* @__PURE__ */ new WeakMap<Rename, WeakMap<SlotEntry, string>>();
 
 function shownEntry(entry: SlotEntry, rename: Rename): string {

@@ -1,26 +1,26 @@
-/** Taking part in a ballot: joining a higher one, hearing its leader, giving leadership up. */
+/** Follower transitions: joining a higher ballot, tracking its leader, and stepping down. */
 import { assert } from '@dsys/codec';
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import type { LogState, Outputs } from './state.js';
 
-/** Callers that wait for commands of a former leader are answered within so many election timeouts, if need be with `unknown`. */
+/** Number of election timeouts after which a former leader resolves its pending commands with `unknown`. */
 const GIVE_UP_TIMEOUTS = 2;
 
-/** Takes part in no lower ballot any more. Nobody hears of it before it is on disk. */
+/** Promises a higher ballot in memory. The promise is sent only once it is durable. */
 export function raisePromise(s: LogState, ballot: Ballot): void {
   assert(s.promised === null || compareBallots(ballot, s.promised) > 0, 'a promise only rises');
   s.promised = ballot;
   if (ballot.round > s.ballotRound) s.ballotRound = ballot.round;
-  // Votes of older ballots stay where they are, and count for nothing in this one.
+  // Votes from older ballots are kept, but do not count in this one.
   s.agreedIndex = s.chosenIndex;
   s.storedIndex = Math.min(s.storedIndex, s.chosenIndex);
   s.heardRound = 0;
   s.joinedCount++;
 }
 
-/** Another node has begun this ballot. `leader` is null while it only asks for promises. */
+/** Joins another node's ballot. `leader` is `null` during its phase 1. */
 export function joinBallot(s: LogState, ballot: Ballot, leader: NodeId | null, now: number, out: Outputs): void {
   raisePromise(s, ballot);
   becomeFollower(s, leader, leader === null ? 'higher ballot' : 'heard a leader', now, out);
@@ -32,12 +32,12 @@ export function becomeFollower(s: LogState, leader: NodeId | null, reason: strin
   if (s.role === 'leader') stopLeading(s, now, out);
   s.role = 'follower';
   s.attempt = null;
-  if (s.leader !== leader) s.askedNumber = 0; // Reads that wait are asked for anew, of the next leader.
+  if (s.leader !== leader) s.askedNumber = 0; // Resend pending reads to the next leader.
   s.leader = leader;
   if (isChange) sayRole(s, reason, out);
 }
 
-/** A message of the leader of this ballot came. */
+/** Records contact with the current leader and resets the election timer. */
 export function hearLeader(s: LogState, from: NodeId, round: number, now: number, out: Outputs): void {
   assert(s.role !== 'leader', 'a ballot has one leader');
   if (s.role !== 'follower' || s.leader !== from) becomeFollower(s, from, 'heard a leader', now, out);
@@ -47,8 +47,8 @@ export function hearLeader(s: LogState, from: NodeId, round: number, now: number
 }
 
 /**
- * Draws a new election timeout each time, so that nodes that stood together once don't do so for ever (P19). A node whose disk is full
- * lets the others stand first.
+ * Resets the election timer. The timeout is randomized every time, to avoid dueling candidates. A node with a full disk
+ * waits longer, so that others campaign first.
  */
 export function waitAnew(s: LogState, now: number): void {
   const { min, max } = s.settings.electionTimeoutMs;
@@ -56,20 +56,23 @@ export function waitAnew(s: LogState, now: number): void {
 }
 
 /**
- * Whether this node leads, or has heard another leader than `from` a moment ago. Then it answers no candidate: a node that hears
- * badly would depose leaders all the time.
+ * Whether this node is the leader or has recently heard from a leader other than `from`. If so, it ignores candidates,
+ * so that a node with an unreliable link cannot keep deposing leaders.
  */
 export const hasLeader = (s: LogState, from: NodeId, now: number): boolean =>
   s.role === 'leader' || (s.leader !== null && s.leader !== from && now - s.heardAt < s.settings.electionTimeoutMs.min);
 
-/** Whether this node lacks chosen slots, or its state machine the snapshot in their place: the others can't count on it yet (G5). */
+/**
+ * Whether this node is missing chosen slots or has yet to install the snapshot that covers them. Such a node is not
+ * ready.
+ */
 export const isBehind = ({ agreedIndex, toldIndex, receiving, snapshot, appliedIndex }: Readonly<LogState>): boolean =>
   agreedIndex < toldIndex || (receiving?.point.index ?? 0) > agreedIndex || appliedIndex < (snapshot?.index ?? 0);
 
-/** Its commands may be chosen yet, by a leader that recovers them. The reads of this node wait for the next leader. */
+/** Steps down. A later leader may still recover the pending commands. Pending reads wait for the next leader. */
 function stopLeading(s: LogState, now: number, out: Outputs): void {
   const { change } = s.leading!;
-  // This node doesn't learn any more how the change of members ends.
+  // This node no longer tracks the result of the membership change.
   if (change !== null && change.ref !== null)
     out.push({ type: 'answer', ref: change.ref, answer: { outcome: 'unknown' } });
   s.arePeersNew = true;

@@ -1,4 +1,4 @@
-/** The log to which a node belongs, and the nodes with which it begins. */
+/** Cluster configuration of Multi-Paxos. */
 import { ByteWriter, type OptionNames, outOfRange, requireOptions, writeString, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -6,27 +6,40 @@ import type { QuorumSystem } from '../quorums.js';
 import { MAX_CLUSTER_BYTES } from './codec/limits.js';
 import { checkMembers, type LogMember, type LogMembers, MOST_MEMBERS } from './members.js';
 
-/** One of the nodes with which a log begins. */
+/** An initial member of a Multi-Paxos cluster. */
 export interface FirstMember {
+  /** The node's ID. */
   readonly id: NodeId;
-  /** Where the others reach it, for the transport. Default `''`: the transport knows. A log whose members are to change needs it. */
+  /**
+   * Transport address. Optional if the transport already knows it, but required for membership changes.
+   *
+   * @defaultValue `''`
+   */
   readonly address?: string;
-  /** The incarnation of its disk. Default 1. */
+  /**
+   * Generation number of the node's storage.
+   *
+   * @defaultValue 1
+   */
   readonly incarnation?: number;
 }
 
-/** The name of a log, and the nodes with which it begins. Plain data. */
+/** Name, initial members and quorums of a Multi-Paxos cluster. */
 export interface MultiPaxosGroup {
   /** The name of the cluster, the same on all nodes. 1 to 64 bytes of UTF-8. */
   readonly cluster: string;
   /**
-   * The nodes that vote at first, up to 100, the same on all of them. A node whose disk is empty and that is not among them waits
-   * until a leader lets it in. Default: none, for nodes that join or go on from their disks.
+   * The initial voters, up to 100. Must be the same on all of them. A node with empty storage that is not listed waits
+   * to be added. Omit this option on a node that joins or restarts.
+   *
+   * @defaultValue none
    */
   readonly members?: readonly FirstMember[];
   /**
-   * Members that are enough to elect a leader (`phase1`), and to choose a command (`phase2`). Default: majorities. With five members
-   * two are enough to choose, if four have to elect.
+   * Quorum systems for electing a leader (`phase1`) and choosing a command (`phase2`). They must intersect. For
+   * example, five members can choose with two votes if an election needs four.
+   *
+   * @defaultValue majorities of `members`
    */
   readonly quorums?: { readonly phase1: QuorumSystem; readonly phase2: QuorumSystem };
 }
@@ -34,19 +47,22 @@ export interface MultiPaxosGroup {
 export const LOG_GROUP_NAMES: OptionNames<MultiPaxosGroup> = { cluster: true, members: true, quorums: true };
 
 /**
- * The same, checked.
+ * A validated `MultiPaxosGroup`.
  *
  * @internal
  */
 export interface Group {
   readonly cluster: string;
-  /** Null for a node that joins. */
+  /** The initial configuration, or `null` on a joining node. */
   readonly founders: LogMembers | null;
-  /** A checksum of the first members and their quorums, 32 bits, by which a log is told from another of its name. */
+  /**
+   * Configuration hash: a 32-bit checksum of the initial members and quorums, which distinguishes clusters with the
+   * same name.
+   */
   readonly mark: number;
 }
 
-/** Throws `RangeError` or `TypeError` naming the option, and `NonIntersectingQuorums`. */
+/** Validates the cluster options. Throws `RangeError`, `TypeError` or `NonIntersectingQuorums`. */
 export function checkGroup(of: MultiPaxosGroup): Group {
   const { cluster, members = [], quorums } = requireOptions(of);
   checkName(cluster);
@@ -55,11 +71,11 @@ export function checkGroup(of: MultiPaxosGroup): Group {
   if (members.length === 0) return { cluster, founders: null, mark: 0 };
   const voters = members as readonly LogMember[];
   const checked = checkMembers({ voters, ...(quorums !== undefined && { quorums }) }, 'members');
-  // 0 stands for a log that a node doesn't know yet.
+  // 0 is reserved for an unknown cluster.
   return { cluster, founders: checked.members, mark: (checked.mark ^ LOG) >>> 0 || 1 };
 }
 
-/** Tells a log from a single decision of the same name and nodes. */
+/** Distinguishes Multi-Paxos from a single-decree instance with the same name and nodes. */
 const LOG = 0x6c6f_67aa;
 
 function checkName(cluster: string): void {
@@ -73,7 +89,7 @@ function checkName(cluster: string): void {
   }
 }
 
-/** The name on a node's disk. */
+/** Returns the identity stored on a node's disk. */
 export const identityOf = ({ cluster }: Pick<Group, 'cluster'>, id: NodeId, incarnation: number): Identity => ({
   cluster,
   group: 0,

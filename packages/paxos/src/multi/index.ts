@@ -1,4 +1,4 @@
-/** A replicated log that Paxos keeps. Start reading at `core.ts`. */
+/** Exports of Multi-Paxos. */
 export { type LogBackup, openLogBackup, WrongLogBackup } from './backup.js';
 export { MultiPaxosCore } from './core.js';
 export { type LogDiskState, readLogDisk } from './disk.js';

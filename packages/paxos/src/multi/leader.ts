@@ -1,4 +1,4 @@
-/** Being a leader: taking commands, heartbeats, and giving up when it can't go on. */
+/** The leader: accepts proposals, sends heartbeats, and steps down when it cannot make progress. */
 import type { Command, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { isDiskHung } from './durability.js';
@@ -10,12 +10,12 @@ import { feed, sendHeartbeats } from './replication.js';
 import type { Attempt, LogState, Outputs, Peer } from './state.js';
 import type { MultiPaxosAnswer } from './types.js';
 
-/** Most slots that are proposed and not chosen: far fewer than a candidate takes from a promise (`MOST_UNCHOSEN`). */
+/** Maximum number of unchosen slots. Must stay below what a candidate accepts from a promise (`MOST_UNCHOSEN`). */
 const MOST_UNDER_WAY = 1 << 21;
 
 /**
- * A quorum has promised, and the slots that may have been chosen are in the log, as votes of this ballot: all, or those up to
- * `stopIndex`.
+ * Becomes leader after phase 1. The log must already hold the recovered slots as votes in this ballot: all of them, or
+ * only up to `stopIndex`.
  */
 export function startLeading(
   s: LogState,
@@ -29,10 +29,10 @@ export function startLeading(
   s.leader = id;
   s.attempt = null;
   s.agreedIndex = stopIndex ?? log.lastIndex;
-  s.giveUpAt = null; // Its commands are in the log, and it learns what becomes of them.
+  s.giveUpAt = null; // Pending commands from an earlier ballot are in the log, so their results will be known.
   const peers = new Map<NodeId, Peer>();
   for (const member of possibleMembers(s).values()) {
-    // A member that has not promised says what it lacks when it hears from this leader.
+    // A member that has not promised reports its missing slots after the first message.
     const nextIndex = Math.min(Math.max(chosen.get(member.id) ?? s.chosenIndex, s.chosenIndex), s.agreedIndex) + 1;
     if (member.id !== id) peers.set(member.id, newPeer(member, nextIndex, now));
   }
@@ -73,7 +73,7 @@ export const newPeer = ({ address }: LogMember, nextIndex: number, now: number):
   sending: null,
 });
 
-/** The time of this log goes on behind the latest that is in it. */
+/** Returns the highest timestamp in the log, from which the leader's clock continues. */
 function latestTime({ log, handedTimeMs }: LogState): number {
   let timeMs = Math.max(handedTimeMs, log.base.timeMs);
   for (let index = log.baseIndex + 1; index <= log.lastIndex; index++)
@@ -81,7 +81,7 @@ function latestTime({ log, handedTimeMs }: LogState): number {
   return timeMs;
 }
 
-/** Gives each command that fits the next slot, and sends them off; the leader's own disk works at the same time. */
+/** Appends the admitted commands and replicates them, in parallel with the leader's own disk write. */
 export function propose(s: LogState, commands: readonly Command[], now: number, out: Outputs): void {
   const { log, promised: ballot } = s;
   const before = log.lastIndex;
@@ -99,7 +99,7 @@ export function propose(s: LogState, commands: readonly Command[], now: number, 
   feed(s, out);
 }
 
-/** Gives a value of this leader's own the next slot, and returns that. */
+/** Appends a new entry and returns its slot. */
 export function put(s: LogState, kind: SlotEntry['kind'], bytes: Uint8Array, now: number): number {
   const { log, leading } = s;
   const ballot = s.promised!;
@@ -116,17 +116,17 @@ function refusalOf(s: LogState, bytes: Uint8Array): MultiPaxosAnswer | null {
   if (s.transfer !== null) return { outcome: 'transferring', to: s.transfer.to };
   if (bytes.length > commandBytes) return { outcome: 'too-large', commandBytes };
   const waiting = log.bytesBetween(chosenIndex, log.lastIndex);
-  // One command is taken in any case.
+  // Always admit one command, even if it exceeds the limit.
   const isTooMuch = waiting > 0 && waiting + bytes.length + SLOT_OVERHEAD_BYTES > maxUnchosenBytes;
   const areTooMany = log.lastIndex - chosenIndex >= MOST_UNDER_WAY;
   return s.isFull || isTooMuch || areTooMany || isStopped(s) ? { outcome: 'busy' } : null;
 }
 
-/** Whether the next slot may have other members than this leader knows (P17). */
+/** Whether the next slot may belong to a configuration that this leader does not know yet. */
 const isStopped = ({ leading, log }: LogState): boolean =>
   leading!.stopIndex !== null || (leading!.proposed !== null && log.lastIndex >= leading!.proposed.lastIndex);
 
-/** Whether half of the bytes and slots that may wait to be chosen are free. */
+/** Whether at most half of the limits on unchosen bytes and slots is in use. */
 export function hasRoom(s: Readonly<LogState>): boolean {
   const { role, log, chosenIndex, settings, isFull } = s;
   if (role !== 'leader') return true;
@@ -137,8 +137,8 @@ export function hasRoom(s: Readonly<LogState>): boolean {
 }
 
 /**
- * A leader that no quorum answers chooses nothing, and neither does one whose disk hangs: others may do better. So may they where only
- * this disk is full; where theirs are too, this node leads on, and answers reads.
+ * Steps down if no quorum responds, if the disk hangs, or if this disk is full while the others could form a quorum. If
+ * their disks are full too, it remains leader and serves reads. Otherwise sends any heartbeats that are due.
  */
 export function onLeaderTimeout(s: LogState, now: number, out: Outputs): void {
   const reason = isDiskHung(s, now)
@@ -157,23 +157,25 @@ function hearsQuorum(s: LogState, now: number): boolean {
   return canChooseNext(s, (peer) => peer.heardAt > since, true);
 }
 
-/** Whether a quorum for the next slot is among the voters of which this is true; `own` says it of this node. */
+/**
+ * Whether the voters that satisfy `is` contain a phase 2 quorum for the next slot. `own` is the value for this node.
+ */
 function canChooseNext(s: LogState, is: (peer: Peer) => boolean, own: boolean): boolean {
   const { members } = erasBehind(s.eras, s.chosenIndex)[0]!;
   return votersHave(members, members.phase2, (voter) => {
     const disk = diskOf(voter);
     if (voter.id === s.id) return own && disk === s.disk;
     const peer = s.leading!.peers.get(voter.id);
-    // A disk that has not answered yet may be the right one.
+    // A peer that has not responded yet may have the expected disk generation.
     return peer !== undefined && (peer.disk === disk || peer.disk === 0) && is(peer);
   });
 }
 
-/** Whether enough others have all slots on disk, so that they can choose without this node. */
+/** Whether a quorum without this node has persisted all slots. */
 const haveOthersRoom = (s: LogState): boolean =>
   canChooseNext(s, ({ matchIndex }) => matchIndex === s.agreedIndex, false);
 
-/** Callers whose command may be chosen yet, by a leader that this node doesn't hear. */
+/** Resolves pending commands with `unknown`. Another leader may still choose them. */
 export function answerUnknown(s: LogState, isOver: (index: number) => boolean, out: Outputs): void {
   const refs: Ref[] = [];
   s.waiting = s.waiting.filter(({ index, ref }) => {

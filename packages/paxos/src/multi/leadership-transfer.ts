@@ -1,10 +1,10 @@
 /**
- * Handing leadership over, so that a node can be stopped and nobody waits for an election timeout:
+ * Leadership transfer, which lets an operator stop the leader without waiting for an election timeout:
  *
- *     asked ─► no new commands ─► all slots are chosen, and the other node has them ─► handOver ─► it stands at once ─► it leads
+ *     request ─► reject new commands ─► the target has all slots, all chosen ─► handOver ─► the target campaigns
  *
- * The leader gives up as it says so: acceptors answer no candidate while they have a leader. Its lease ends with that, too. If the other node
- * dies at that moment, somebody is elected as ever.
+ * The leader steps down when it sends `handOver`, because acceptors ignore candidates while they have a leader. This
+ * also ends its lease. If the target then fails, a normal election follows.
  */
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -19,22 +19,22 @@ import { send } from './send.js';
 import { isSameBallot, type LogState, mayLead, type Outputs } from './state.js';
 import type { MultiPaxosAnswer, Refused } from './types.js';
 
-/** A caller asks for a transfer. A refusal is an ordinary answer. */
+/** Starts a transfer, or returns the reason for rejecting it. */
 export function transfer(s: LogState, ref: Ref, to: NodeId, now: number, out: Outputs): void {
   const answer = (of: MultiPaxosAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   const refuse = (reason: Refused['reason'], message: string): void => answer({ outcome: 'refused', reason, message });
   if (s.role !== 'leader') return answer({ outcome: 'not-leader', hint: s.leader });
   if (s.transfer !== null) return answer({ outcome: 'transferring', to: s.transfer.to });
-  if (to === s.id) return refuse('leads-already', `${to} leads already.`);
+  if (to === s.id) return refuse('leads-already', `${to} is already the leader.`);
   if (!possibleMembers(s).has(to))
-    return refuse('unknown-member', `${String(to)} is no member: name one of the voters.`);
+    return refuse('unknown-member', `${String(to)} is not a member: choose one of the voters.`);
   if (memberIn(newestEra(s)!.members.voters, to) === null)
-    return refuse('not-a-voter', `${to} does not vote, so it can't lead: name one of the voters.`);
+    return refuse('not-a-voter', `${to} is not a voter and cannot lead: choose one of the voters.`);
   s.transfer = { ref, to, until: now + s.settings.electionTimeoutMs.max };
   out.push({ type: 'event', event: { type: 'transfer', what: 'begun', to } });
 }
 
-/** Called at the end of each step: tells the other node to stand, or the caller how the transfer ended. */
+/** Called at the end of each step. Sends `handOver` when the target is ready, and reports the result to the caller. */
 export function followTransfer(s: LogState, now: number, out: Outputs): void {
   const { to, until } = s.transfer!;
   if (s.role === 'leader' && now < until) {
@@ -50,7 +50,10 @@ export function followTransfer(s: LogState, now: number, out: Outputs): void {
   }
 }
 
-/** Whether everything is chosen, and on that node's disk; and it has answered the latest round that a quorum has. */
+/**
+ * Whether all slots are chosen and durable on the target, and it has acknowledged the latest heartbeat round that a
+ * quorum has.
+ */
 function hasEverything(s: LogState, to: NodeId): boolean {
   const { log, chosenIndex, leading } = s;
   const voter = memberIn(newestEra(s)!.members.voters, to);
@@ -65,7 +68,7 @@ function end(s: LogState, answer: MultiPaxosAnswer, out: Outputs): void {
   out.push({ type: 'answer', ref, answer });
 }
 
-/** The leader has given up. The node that it names stands; the others wait for that one. */
+/** Handles the leader's step-down. The target campaigns immediately, and the other nodes wait for it. */
 export function onHandOver(
   s: LogState,
   from: NodeId,
@@ -73,7 +76,7 @@ export function onHandOver(
   now: number,
   out: Outputs,
 ): void {
-  // A late copy names a leader that is none any more.
+  // Ignore a delayed message from a former leader.
   if (s.leader !== from || s.role !== 'follower' || !isSameBallot(ballot, s.promised)) return;
   learnChosen(s, chosenIndex);
   becomeFollower(s, null, 'handed over', now, out);

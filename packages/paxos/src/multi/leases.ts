@@ -1,25 +1,28 @@
 /**
- * Leases: a leader answers reads without a round of heartbeats, for as long as no other can lead (off by default).
+ * Leader leases (off by default). The leader serves reads without a heartbeat round while no other node can be elected.
  *
- *     leader        round begins ─────────────────────────── lease, by its own clock, less the drift ──┤
- *     acceptors           heard: no promise to another candidate for the least election timeout ─────────┤
+ *     leader      round starts ──────── lease by its own clock, minus drift ──┤
+ *     acceptors        received: no promise to others for electionTimeoutMs.min ──┤
  *
- * The next leader needs a promise of one of the acceptors that answered that round. Three things would make a lease outlive its
- * grounds, and end it (P13): a machine that was suspended, and new members, whom the round didn't ask; and an acceptor that starts anew has
- * forgotten whom it heard, so it waits that long before its first promise.
+ * The next leader needs a promise from an acceptor that acknowledged that round. Three cases could break this. A system
+ * suspend stops the leader's clock, and a new configuration has members that did not take part in the round; both end
+ * the lease. A restarted acceptor does not remember the round, so it waits for one lease duration before it promises.
  */
 import type { Leading, LogState } from './state.js';
 
-/** Most rounds without an answer whose beginning is kept. */
+/** Maximum number of unacknowledged rounds whose start times are kept. */
 const MOST_ROUNDS = 32;
 
-/** A new round begins. Answers to it say that no other leader was promised before. */
+/**
+ * Starts a heartbeat round. An acknowledgement shows that the acceptor had promised no higher ballot when the round
+ * started.
+ */
 export function beginRound(leading: Leading, now: number): void {
   leading.round++;
   leading.rounds = [...leading.rounds.slice(1 - MOST_ROUNDS), { round: leading.round, since: now }];
 }
 
-/** Quorums for all slots to come have answered the rounds up to this one. */
+/** Renews the lease after quorums of all current and future configurations have acknowledged this round. */
 export function settleLease(leading: Leading, quorumRound: number): void {
   if (quorumRound === leading.quorumRound) return;
   leading.quorumRound = quorumRound;
@@ -29,14 +32,14 @@ export function settleLease(leading: Leading, quorumRound: number): void {
   leading.rounds = leading.rounds.filter(({ round }) => round > quorumRound);
 }
 
-/** Only rounds that begin later give a lease. */
+/** Revokes the lease. Only rounds that start later can renew it. */
 export function endLease({ leading }: LogState): void {
   if (leading === null) return;
   leading.leaseSince = null;
   leading.rounds = [];
 }
 
-/** Whether no other node can lead yet. Both clocks are read in whole milliseconds, so two go off. */
+/** Whether the lease is valid. Subtracts 2 ms because both clocks are rounded to milliseconds. */
 export function hasLease({ leading, settings }: LogState, now: number): boolean {
   const { leaseReads, electionTimeoutMs } = settings;
   const since = leading?.leaseSince ?? null;
@@ -44,6 +47,9 @@ export function hasLease({ leading, settings }: LogState, now: number): boolean 
   return now - since < electionTimeoutMs.min * (1 - leaseReads.maxDriftPpm / 1_000_000) - 2;
 }
 
-/** When an acceptor that has just started may promise anything: a leader may count on what it heard before. */
+/**
+ * Returns when a restarted acceptor may first promise. A lease may depend on a round that it acknowledged before the
+ * restart.
+ */
 export const silentUntil = ({ leaseReads, electionTimeoutMs }: LogState['settings'], now: number): number =>
   leaseReads === null ? now : now + electionTimeoutMs.min;

@@ -1,71 +1,89 @@
 /**
- * The members of a log. A change of members is a value in a slot, and counts from a later slot on (Paxos Made Simple §3; Lamport,
- * Malkhi, Zhou, *Reconfiguring a State Machine*, 2010):
+ * Multi-Paxos configurations. A reconfiguration is a log entry that takes effect at a later slot (Paxos Made Simple §3;
+ * Lamport, Malkhi, Zhou, *Reconfiguring a State Machine*, 2010):
  *
- *     slot       1 … 6    7        8 … 16      17 …
- *     decided by  a b c   a b c    a b c       b c d         slot 7 says: b, c and d, from 17 on
+ *     slot        1 … 6   7        8 … 16      17 …
+ *     decided by  a b c   a b c    a b c       b c d         slot 7: b, c and d decide from slot 17
  *
- * Between the two the leader goes on with the old members. It proposes nothing from slot 17 on before slot 7 is chosen, so the
- * members of each slot are known before it is used. Each slot has its own quorums: no old one has to meet a new one.
+ * In between, the leader continues with the old members. It does not propose in slot 17 until slot 7 is chosen, so
+ * every slot's configuration is known before the slot is used. Old and new quorums need not intersect, because they
+ * decide different slots.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
 import { checkInstance } from '../instance.js';
 import { hasQuorum, type QuorumSystem } from '../quorums.js';
 
-/** A node of a log. A disk that took the place of another is another incarnation: it never votes as the former one. */
+/** A Multi-Paxos member. A node with a replacement disk has a new incarnation and counts as a different voter. */
 export interface LogMember {
   readonly id: NodeId;
-  /** Counts the disks of this node, from 1. */
+  /** Generation number of the node's storage, from 1. */
   readonly incarnation: number;
   /**
-   * The start of this disk from which on it remembers everything; 0 for one that never lost a record. The leader fills it in: a
-   * damaged disk is a new voter (P15).
+   * The boot number at which the node last detected log corruption, or 0 if it never has. The leader sets it, because a
+   * node that lost records counts as a new voter.
    */
   readonly since: number;
-  /** Where the transport reaches it. Empty where the transport knows it anyway. */
+  /** Transport address, or empty if the transport already knows it. */
   readonly address: string;
 }
 
-/** The nodes that keep a log, and how many are enough. All lists are in the order of the ids. */
+/** A Multi-Paxos configuration: members and quorums. Lists are sorted by ID. */
 export interface LogMembers {
+  /** The members that vote. */
   readonly voters: readonly LogMember[];
-  /** Nodes that are sent everything, and decide nothing. None of the voters. */
+  /** Non-voting members that receive the log. Disjoint from `voters`. */
   readonly learners: readonly LogMember[];
-  /** Voters that are enough to elect a leader, and to choose a value. */
+  /** Quorums for electing a leader. */
   readonly phase1: QuorumSystem;
+  /** Quorums for choosing a value. */
   readonly phase2: QuorumSystem;
 }
 
-/** Members that decide from the slot `from` on. Slot `index` says so; 0 stands for those with which the log began. */
+/** A configuration and the slots that it decides. */
 export interface Era {
+  /** The first slot that the configuration decides. */
   readonly from: number;
+  /** The slot of its reconfiguration entry, or 0 for the initial configuration. */
   readonly index: number;
   readonly members: LogMembers;
 }
 
-/** A member as callers name it. */
+/** A member as specified by a caller. */
 export type GivenMember = Omit<LogMember, 'since'> & { readonly since?: number };
 
-/** A list of members before it is checked. */
+/** A configuration as specified by a caller. */
 export interface GivenMembers {
+  /** The members that vote, 1 to 100. */
   readonly voters: readonly GivenMember[];
+  /**
+   * Non-voting members that receive the log, up to 100.
+   *
+   * @defaultValue none
+   */
   readonly learners?: readonly GivenMember[];
-  /** Default: majorities of the voters. */
+  /**
+   * Quorum systems for the two phases.
+   *
+   * @defaultValue majorities of `voters`
+   */
   readonly quorums?: { readonly phase1: QuorumSystem; readonly phase2: QuorumSystem };
 }
 
 export const MOST_MEMBERS = 100;
 export const MAX_ADDRESS_BYTES = 256;
 
-/** The same, checked and in order, with a checksum of voters and quorums. Throws `RangeError`, `TypeError`, `NonIntersectingQuorums`. */
+/**
+ * Validates and sorts a configuration, and hashes its voters and quorums. Throws `RangeError`, `TypeError` or
+ * `NonIntersectingQuorums`.
+ */
 export function checkMembers(
   { voters, learners = [], quorums }: GivenMembers,
   option = 'voters',
 ): { readonly members: LogMembers; readonly mark: number } {
   const checked = { voters: listed(option, voters), learners: listed('learners', learners) };
   const both = checked.learners.find(({ id }) => memberIn(checked.voters, id) !== null);
-  if (both !== undefined) throw outOfRange('learners', 'none of the voters', both.id);
+  if (both !== undefined) throw outOfRange('learners', 'disjoint from voters', both.id);
   const acceptors = checked.voters.map(({ id }) => id);
   const instance = { name: 'members', acceptors, ...(quorums !== undefined && { quorums }) };
   const { phase1, phase2, mark } = checkInstance(instance, { name: 'cluster', acceptors: option });
@@ -89,7 +107,7 @@ function listed(option: string, members: readonly GivenMember[]): LogMember[] {
         throw outOfRange(`${at}.${name}`, `an integer from ${least}, below 2^26`, value);
     }
     if (typeof address !== 'string') throw wrongType(`${at}.address`, 'a string', address);
-    // A unit of UTF-16 has at most three bytes.
+    // A UTF-16 code unit takes at most three bytes in UTF-8.
     if (address.length * 3 > MAX_ADDRESS_BYTES)
       throw outOfRange(`${at}.address`, `at most ${Math.floor(MAX_ADDRESS_BYTES / 3)} characters`, address.length);
     return { id: id as NodeId, incarnation, since, address };
@@ -105,10 +123,13 @@ export function memberIn(members: readonly LogMember[], id: NodeId): LogMember |
   return null;
 }
 
-/** More starts of a disk, and more disks of a node, than there will ever be. */
+/** Exclusive upper bound on boot numbers and incarnations. */
 export const MOST_STARTS: number = 2 ** 26;
 
-/** One number for a disk and its memory: 1 for the first disk as long as it is sound. A higher one has forgotten what a lower one said. */
+/**
+ * Combines `incarnation` and `since` into one *disk generation*, which is 1 for a first, intact disk. A higher
+ * generation has lost the promises and votes of all lower ones.
+ */
 export const diskOf = ({ incarnation, since }: Pick<LogMember, 'incarnation' | 'since'>): number =>
   (incarnation - 1) * MOST_STARTS + since + 1;
 
@@ -117,29 +138,34 @@ export const partsOf = (disk: number): Pick<LogMember, 'incarnation' | 'since'> 
   since: (disk - 1) % MOST_STARTS,
 });
 
-/** Whether this disk of this node votes. */
+/** Whether this node is a voter with this disk generation. */
 export function isVoterIn({ voters }: LogMembers, id: NodeId, disk: number): boolean {
   const voter = memberIn(voters, id);
   return voter !== null && diskOf(voter) === disk;
 }
 
-/** Do the voters for which `has` is true contain this quorum? An old disk of a voter never answers for the new one (P17). */
+/**
+ * Whether the voters for which `has` is true contain a quorum. `has` receives the full member, so that it can check the
+ * disk generation.
+ */
 export const votersHave = ({ voters }: LogMembers, quorum: QuorumSystem, has: (voter: LogMember) => boolean): boolean =>
   hasQuorum(quorum, (id) => has(memberIn(voters, id)!));
 
-/** The members that decide slots behind `index`, as far as they are known: those of the next slot first. */
+/** Returns the known configurations that decide slots after `index`, in slot order. */
 export function erasBehind(eras: readonly Era[], index: number): readonly Era[] {
   for (let i = eras.length - 1; i > 0; i--) if (eras[i]!.from <= index + 1) return i === 0 ? eras : eras.slice(i);
   return eras;
 }
 
-/** Slot `era.index` is chosen. A change that was to count later than this one never does. */
+/** Adds a chosen configuration. It supersedes any earlier change that would take effect at the same slot or later. */
 export const withEra = (eras: readonly Era[], era: Era): readonly Era[] => [
   ...eras.filter(({ from }) => from < era.from),
   era,
 ];
 
-/** The first slot of the newest members that decide already, if everything up to `index` is chosen. 0 where none are known. */
+/**
+ * Returns the first slot of the configuration in effect once all slots up to `index` are chosen, or 0 if none is known.
+ */
 export function inForceAt(eras: readonly Era[], index: number): number {
   for (let i = eras.length - 1; i >= 0; i--) if (eras[i]!.from <= index + 1) return eras[i]!.from;
   return 0;

@@ -1,11 +1,11 @@
 /**
- * Changing the members: the leader's half. A caller names the members that it wants, and the leader finds the way:
+ * The leader's side of reconfiguration. The caller specifies the target, and the leader runs these steps:
  *
- *     asked ─► new voters are fed until they have caught up ─► the change is proposed in slot i ─► chosen
- *          ─► slots up to i + `reconfigurationDelaySlots` are filled ─► the new members decide, and know it ─► `changed`
+ *     request ─► new voters catch up ─► the change is proposed in slot i ─► chosen
+ *             ─► slots up to i + `reconfigurationDelaySlots` are filled ─► the new members persist this ─► `changed`
  *
- * One change after the other: the next is proposed only once the last one counts. A leader keeps no change over its end: its
- * caller asks the next one for the same.
+ * Changes are serialized: the next is proposed only after the previous one takes effect. A request does not survive a
+ * leader change, so the caller must repeat it on the next leader.
  */
 import type { Ref } from '@dsys/core';
 import { decodeChange, encodeChange } from './codec/members.js';
@@ -29,19 +29,21 @@ import type { Change, LogState, Outputs } from './state.js';
 import type { LogTarget, MultiPaxosAnswer, Refused } from './types.js';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/** A new voter that takes nothing for so many election timeouts is not there. */
+/** Number of election timeouts without progress after which a new voter is considered unreachable. */
 const STALLED_TIMEOUTS = 20;
-/** A former member that is silent for so long is not told any more that it is none. */
+/** Number of election timeouts after which the leader stops notifying an unresponsive removed member. */
 const LEAVING_TIMEOUTS = 10;
 
-/** A caller asks for these members. A refusal is an ordinary answer. */
+/** Starts a membership change, or returns the reason for rejecting it. */
 export function changeMembers(s: LogState, ref: Ref, target: LogTarget, now: number, out: Outputs): void {
   const answer = (of: MultiPaxosAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   const { leading } = s;
   if (leading === null) return answer({ outcome: 'not-leader', hint: s.leader });
   if (s.transfer !== null) return answer({ outcome: 'transferring', to: s.transfer.to });
   if (leading.change !== null && leading.change.ref !== null)
-    return answer(refused('change-under-way', 'Another change is under way: wait for its answer, or cancel it.'));
+    return answer(
+      refused('change-under-way', 'Another membership change is in progress: wait for its result, or cancel it.'),
+    );
   if (s.isFull || leading.stopIndex !== null) return answer({ outcome: 'busy' });
   const checked = checkTarget(s, target);
   if ('outcome' in checked) return answer(checked);
@@ -63,13 +65,15 @@ function endChange(s: LogState, { ref }: Change, answer: MultiPaxosAnswer, out: 
   if (ref !== null) out.push({ type: 'answer', ref, answer });
 }
 
-/** Gives up a change that is not proposed yet. */
+/** Cancels a change that has not been proposed yet. */
 export function cancelChange({ leading, leader }: LogState, ref: Ref, out: Outputs): void {
   const answer = (of: MultiPaxosAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   if (leading === null) return answer({ outcome: 'not-leader', hint: leader });
   const { change } = leading;
-  if (change === null || change.ref === null) return answer(refused('no-change', 'No change is under way here.'));
-  if (change.isProposed) return answer(refused('change-under-way', 'It is proposed already: wait for its answer.'));
+  if (change === null || change.ref === null)
+    return answer(refused('no-change', 'No membership change is in progress on this node.'));
+  if (change.isProposed)
+    return answer(refused('change-under-way', 'The change has already been proposed: wait for its result.'));
   leading.change = null;
   out.push({ type: 'answer', ref: change.ref, answer: { outcome: 'cancelled' } });
   answer({ outcome: 'cancelled' });
@@ -77,7 +81,7 @@ export function cancelChange({ leading, leader }: LogState, ref: Ref, out: Outpu
 
 const refused = (reason: Refused['reason'], message: string): Refused => ({ outcome: 'refused', reason, message });
 
-/** The target, with the known address of a member where none is given. */
+/** Validates the target, and fills in known addresses that it omits. */
 function checkTarget(s: LogState, target: LogTarget): LogMembers | Refused {
   const from = newestEra(s)!.members;
   const known = possibleMembers(s);
@@ -86,7 +90,7 @@ function checkTarget(s: LogState, target: LogTarget): LogMembers | Refused {
     const { voters, learners, quorums } = Object(target) as LogTarget;
     const hasOwn = [from.phase1, from.phase2].some((system) => system.kind !== 'majority');
     if (hasOwn && quorums === undefined)
-      return refused('no-quorums', 'This log has quorums of its own: name those of the new members too.');
+      return refused('no-quorums', 'This cluster uses custom quorums: pass quorums for the new members too.');
     const { members: wanted } = checkMembers({ voters, learners, ...(quorums !== undefined && { quorums }) });
     const reached = (member: LogMember): LogMember => {
       const before = known.get(member.id);
@@ -95,7 +99,7 @@ function checkTarget(s: LogState, target: LogTarget): LogMembers | Refused {
       return { ...member, since, address: member.address || before.address };
     };
     const named = { ...wanted, voters: wanted.voters.map(reached), learners: wanted.learners.map(reached) };
-    members = decodeChange(encodeChange({ from: 1, members: named }), 0).members; // in the one way in which the log has them
+    members = decodeChange(encodeChange({ from: 1, members: named }), 0).members; // Normalize to the form stored in the log.
   } catch (error) {
     if (error instanceof RangeError || error instanceof TypeError) return refused('bad-member', error.message);
     throw error;
@@ -104,14 +108,17 @@ function checkTarget(s: LogState, target: LogTarget): LogMembers | Refused {
   for (const { id, incarnation } of all) {
     const latest = Math.max(known.get(id)?.incarnation ?? 0, partsOf(s.leading!.peers.get(id)?.disk || 1).incarnation);
     if (incarnation < latest)
-      return refused('former-incarnation', `${id} has incarnation ${latest} by now: ${incarnation} is a former disk.`);
+      return refused(
+        'former-incarnation',
+        `${id} already has incarnation ${latest}, so incarnation ${incarnation} is outdated.`,
+      );
   }
-  // The leader doesn't wait for itself to catch up, and the log may be on no other disk.
+  // The leader does not wait for itself to catch up, and its disk may hold the only copy of the log.
   const own = all.find(({ id, incarnation }) => id === s.id && incarnation !== s.identity.incarnation);
   if (own !== undefined)
     return refused(
       'bad-member',
-      `${s.id} leads, and has incarnation ${s.identity.incarnation}: start it on its new disk before you name incarnation ${own.incarnation}.`,
+      `${s.id} is the leader and has incarnation ${s.identity.incarnation}: start it on its new disk before you list incarnation ${own.incarnation}.`,
     );
   const unreached = [...all, ...known.values()].find(
     ({ id, address }) => address === '' && !all.some((member) => member.id === id && member.address !== ''),
@@ -119,12 +126,12 @@ function checkTarget(s: LogState, target: LogTarget): LogMembers | Refused {
   if (unreached !== undefined)
     return refused(
       'no-address',
-      `${unreached.id} has no address: name the present members with theirs first, and then change them.`,
+      `${unreached.id} has no address: first call changeMembers with the current members and their addresses, then change the membership.`,
     );
   return withDisks(s, members);
 }
 
-/** The members with the disks that their voters have by now, as far as the leader has heard. */
+/** Updates the voters to the latest disk generations that the leader has seen. */
 function withDisks(s: LogState, members: LogMembers): LogMembers {
   const voters = members.voters.map((voter) => {
     const disk = voter.id === s.id ? s.disk : s.leading!.peers.get(voter.id)?.disk || diskOf(voter);
@@ -134,12 +141,12 @@ function withDisks(s: LogState, members: LogMembers): LogMembers {
   return voters.every((voter, i) => voter === members.voters[i]) ? members : { ...members, voters };
 }
 
-/** Leader, at the end of each step: does what the members want next. */
+/** Advances any reconfiguration. Called on the leader at the end of each step. */
 export function settleMembers(s: LogState, now: number, out: Outputs): void {
   const leading = s.leading!;
   if (leading.stopIndex !== null) {
     if (s.chosenIndex < leading.stopIndex) return;
-    // The members are known now, and those of them that were not asked for a promise are.
+    // The new configuration is chosen. Rerun phase 1, so that its members promise too.
     becomeFollower(s, null, 'members changed', now, out);
     return stand(s, now, out);
   }
@@ -151,7 +158,7 @@ export function settleMembers(s: LogState, now: number, out: Outputs): void {
   if (s.agreedIndex < era.from - 1) fillUp(s, era.from - 1, now, out);
   if (s.chosenIndex < Math.max(era.from - 1, leading.recoveredIndex) || !isKnown(s, era)) return;
   const target = withDisks(s, leading.change?.target ?? era.members);
-  // A voter has lost records, and the others go on without it until it has caught up.
+  // A voter has lost records. Start a change that readmits it once it has caught up.
   if (target !== (leading.change?.target ?? era.members))
     leading.change = { ...(leading.change ?? newChange(s, null, target, now)), target };
   const { change } = leading;
@@ -174,7 +181,7 @@ function proposeChange(s: LogState, change: Change, now: number, out: Outputs): 
   feed(s, out);
 }
 
-/** Nobody may ask for anything, and new members would never decide. */
+/** Fills the slots with no-ops, so that the change takes effect even if no commands arrive. */
 function fillUp(s: LogState, upTo: number, now: number, out: Outputs): void {
   while (s.log.lastIndex < upTo) put(s, 'noop', NO_BYTES, now);
   s.agreedIndex = s.log.lastIndex;
@@ -182,8 +189,8 @@ function fillUp(s: LogState, upTo: number, now: number, out: Outputs): void {
 }
 
 /**
- * Whether the old members can go. A node that doesn't know for good that the new ones decide asks the old ones for promises: so
- * each quorum that can elect must have a disk that knows.
+ * Whether the old members can be stopped. A candidate that has not persisted the switch needs promises from the old
+ * members, so every new phase 1 quorum must include a node that has persisted it.
  */
 function isKnown({ leading, durable, id, disk }: LogState, { from, members }: Era): boolean {
   if (from === 1) return true;
@@ -195,7 +202,7 @@ function isKnown({ leading, durable, id, disk }: LogState, { from, members }: Er
   return !votersHave(members, members.phase1, (voter) => !knows(voter));
 }
 
-/** Whether the new voters of the target have nearly all that is chosen. Gives the change up where one takes nothing. */
+/** Whether the target's new voters have almost all chosen slots. Fails the change if they make no progress. */
 function haveCaughtUp(s: LogState, change: Change, { members }: Era, now: number, out: Outputs): boolean {
   const { log, settings } = s;
   const { peers } = s.leading!;
@@ -219,8 +226,9 @@ function haveCaughtUp(s: LogState, change: Change, { members }: Era, now: number
 }
 
 /**
- * The voters of the target that are silent, or on other disks than it names, if the rest can't decide without them. A silent one may have a
- * damaged disk by now. That votes again once a change names it so, and nobody could decide on that.
+ * Returns the target's voters that are unresponsive or have another disk generation, if the rest cannot form a quorum.
+ * An unresponsive voter may have a corrupted log. Readmitting it takes another change, which could then never be
+ * chosen.
  */
 function missingVoters(s: LogState, target: LogMembers, now: number): readonly LogMember[] {
   const since = now - s.settings.electionTimeoutMs.max;
@@ -233,7 +241,10 @@ function missingVoters(s: LogState, target: LogMembers, now: number): readonly L
   return canLead && votersHave(target, target.phase2, isThere) ? [] : target.voters.filter((voter) => !isThere(voter));
 }
 
-/** Feeds the members of today and tomorrow, and former ones until they know it. Returns whether there are no former ones. */
+/**
+ * Updates the replication peers: current and future members, and removed members until they learn of their removal.
+ * Returns whether no removed members remain.
+ */
 function fitPeers(s: LogState, now: number): boolean {
   const { peers, change } = s.leading!;
   const members = possibleMembers(s);

@@ -1,4 +1,4 @@
-/** The members that a node knows: from chosen slots, from snapshots, and from the leader that lets it in. */
+/** Learns configurations from chosen slots, from snapshots and, on a joining node, from the leader. */
 import type { NodeId } from '@dsys/transport';
 import { decodeChange } from './codec/members.js';
 import type { LogSnapshot } from './entry.js';
@@ -7,7 +7,7 @@ import { type Era, erasBehind, inForceAt, type LogMember, memberIn, withEra } fr
 import type { Accept } from './message.js';
 import type { LogState, Outputs } from './state.js';
 
-/** Looks at the slots that are chosen since the last time, and says which members decide from now on. */
+/** Scans newly chosen slots for reconfigurations and emits `configuration` events. */
 export function learnEras(s: LogState, out: Outputs): void {
   const { log, chosenIndex } = s;
   if (s.erasIndex === chosenIndex) return;
@@ -25,7 +25,7 @@ export function learnEras(s: LogState, out: Outputs): void {
   const inForce = inForceAt(s.eras, chosenIndex);
   if (inForce === before) return;
   s.arePeersNew = true;
-  // The round on which a lease rests has asked none of the new members (P13).
+  // The new members did not take part in the heartbeat round that granted the lease.
   endLease(s);
   sayEra('inForce', s.eras.find(({ from }) => from === inForce)!, out);
 }
@@ -34,12 +34,12 @@ function sayEra(what: 'chosen' | 'inForce', { index, from, members }: Era, out: 
   out.push({ type: 'event', event: { type: 'configuration', what, index, from, configuration: members } });
 }
 
-/** A leader that begins with the first slot says with whom the log began. */
+/** Learns the initial configuration, which the leader sends with slot 1. */
 export function learnFounders(s: LogState, { founders }: Accept): void {
   if (founders !== null && s.eras.length === 0) s.eras = [{ from: 1, index: 0, members: founders }];
 }
 
-/** A snapshot of the leader takes the place of slots that may have changed the members. */
+/** Adopts the configurations in a received snapshot, which may cover reconfiguration entries. */
 export function learnSnapshotEras(s: LogState, { index, eras }: LogSnapshot, out: Outputs): void {
   const before = inForceAt(s.eras, s.erasIndex);
   s.eras = eras;
@@ -48,10 +48,10 @@ export function learnSnapshotEras(s: LogState, { index, eras }: LogSnapshot, out
   if (eras[0]!.from !== before) sayEra('inForce', eras[0]!, out);
 }
 
-/** The members of the newest change that is chosen. Null before a leader has told any. */
+/** Returns the latest chosen configuration, or `null` if none is known. */
 export const newestEra = ({ eras }: Readonly<LogState>): Era | null => eras[eras.length - 1] ?? null;
 
-/** All members that decide slots to come, or are sent them. */
+/** Returns the voters and learners of all current and future configurations. */
 export function possibleMembers(s: Readonly<LogState>): Map<NodeId, LogMember> {
   const members = new Map<NodeId, LogMember>();
   for (const era of erasBehind(s.eras, s.chosenIndex))
@@ -61,8 +61,8 @@ export function possibleMembers(s: Readonly<LogState>): Map<NodeId, LogMember> {
 }
 
 /**
- * Sets the transport's peers, where every address is known; else it goes on with those that it was given. So does a node that is no
- * member: it may have yet to learn the members of today.
+ * Updates the transport's peers if all addresses are known. A non-member keeps its peers, because its configuration may
+ * be outdated.
  */
 export function sayPeers(s: LogState, out: Outputs): void {
   if (!s.arePeersNew) return;
@@ -71,14 +71,14 @@ export function sayPeers(s: LogState, out: Outputs): void {
   if (!members.has(s.id)) return;
   const peers = new Map(Array.from(members, ([id, { address }]) => [id, address]));
   for (const [id, { address }] of s.leading?.peers ?? []) peers.set(id, address);
-  // A leader that is left out still asks what the others know.
+  // A removed leader still needs responses until it steps down.
   if (s.leader !== null && !peers.has(s.leader)) peers.set(s.leader, addressOf(s, s.leader));
   peers.delete(s.id);
   const list = Array.from(peers, ([id, address]) => ({ id, address })).sort((a, b) => (a.id < b.id ? -1 : 1));
   if (list.every(({ address }) => address !== '')) out.push({ type: 'peers', peers: list });
 }
 
-/** The last address that this node knows. */
+/** Returns a node's latest known address. */
 function addressOf({ eras }: LogState, id: NodeId): string {
   for (let i = eras.length - 1; i >= 0; i--) {
     const { voters, learners } = eras[i]!.members;

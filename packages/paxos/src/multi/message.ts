@@ -1,46 +1,49 @@
 /**
- * The words between the nodes of a log:
+ * Messages of Multi-Paxos:
  *
  *     candidate ── prepare ──► acceptors ── promise, promise … ──► candidate        once for each leader
  *     leader    ── accept {entries} ──► acceptors ── accepted {index} ──► leader    for as long as it leads
  *
- * One `accept` carries many slots, and `accepted` counts for all up to its index. An `accept` without entries is a heartbeat.
+ * One `accept` carries many slots, and `accepted` acknowledges all slots up to its index. An `accept` without entries is a heartbeat.
  */
 import type { NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';
 import type { LogSnapshot, SlotEntry } from './entry.js';
 import type { LogMembers } from './members.js';
 
-/** The part that all messages have. */
+/** The header of every Multi-Paxos message. */
 export interface MessageHead {
-  /** The checksum of the members with which the log began. 0: the sender was not told yet. */
+  /** Hash of the initial configuration, or 0 if the sender has not received it. */
   readonly mark: number;
-  /** Which disk of the sender says so, as `diskOf` counts them: what a former one said counts no more. */
+  /**
+   * The sender's disk generation, which increases when its storage is replaced or corrupted. Votes from earlier
+   * generations do not count.
+   */
   readonly disk: number;
-  /** The version of the message's bytes. Default: the first. */
+  /** Format version, omitted if it is 1. */
   readonly version?: number;
 }
 
-/** A message between two nodes of one log. */
+/** A message between two Multi-Paxos nodes. */
 export type LogMessage = MessageHead & LogMessageBody;
 
-/** A message without its head. */
+/** A Multi-Paxos message without its header. */
 export type LogMessageBody =
   /**
-   * Asks for a promise, and for the votes in the slots from `first` on. Asked again for each further page. `newest` is the slot of the
-   * latest change of members that the candidate knows to be chosen, 0 for none.
+   * Phase 1a: requests a promise and the votes in the slots from `first` on. Repeated for each page. `newest` is the
+   * slot of the latest reconfiguration that the candidate knows to be chosen, or 0.
    */
   | {
       readonly type: 'prepare';
       readonly ballot: Ballot;
       readonly first: number;
       readonly newest: number;
-      /** The highest version of the bytes that the candidate reads. */
+      /** The highest format version that the candidate reads. */
       readonly reads: number;
     }
   /**
-   * The acceptor takes no ballot below this one any more. `votes` are its votes in the slots from `first` on, up to `next`; null
-   * after the last page. The acceptor knows that everything up to `chosenIndex` is chosen.
+   * Phase 1b: the acceptor rejects lower ballots from now on. `votes` covers the slots from `first` up to `next`, which
+   * is `null` on the last page. All slots up to `chosenIndex` are chosen.
    */
   | {
       readonly type: 'promise';
@@ -50,9 +53,12 @@ export type LogMessageBody =
       readonly next: number | null;
       readonly chosenIndex: number;
     }
-  /** The acceptor has no votes any more in slots that the candidate asks about: a snapshot covers them. It promises nothing. */
+  /**
+   * The candidate is too far behind, for example because the acceptor has compacted the requested slots. This is not a
+   * promise.
+   */
   | { readonly type: 'behind'; readonly ballot: Ballot }
-  /** Asks for votes in the slots from `first` on. Everything up to `chosenIndex` is chosen. */
+  /** Phase 2a: requests votes in the slots from `first` on. All slots up to `chosenIndex` are chosen. */
   | {
       readonly type: 'accept';
       readonly ballot: Ballot;
@@ -60,15 +66,15 @@ export type LogMessageBody =
       readonly chosenIndex: number;
       readonly first: number;
       readonly entries: readonly SlotEntry[];
-      /** With the first slot comes the list of the members with which the log began. */
+      /** The initial configuration, sent with slot 1. */
       readonly founders: LogMembers | null;
-      /** All members read this version of the bytes. */
+      /** The highest format version that all members read. */
       readonly readable: number;
     }
   /**
-   * The sender's disk has every slot up to `index`: its vote in this ballot, or a value that it knows to be chosen. `round` is the
-   * latest that it has heard. It lacks slot `missing`, and has been sent later ones; 0 where nothing is missing. `snapshotIndex`
-   * and `offset` say how much of a snapshot it has, 0 for none.
+   * Phase 2b: every slot up to `index` is durable on the sender, either as a vote in this ballot or as a chosen value.
+   * `round` is the latest heartbeat round received. `missing` is the first slot of a gap, or 0. `snapshotIndex` and
+   * `offset` report the progress of a snapshot transfer, or are 0.
    */
   | {
       readonly type: 'accepted';
@@ -76,14 +82,14 @@ export type LogMessageBody =
       readonly round: number;
       readonly index: number;
       readonly missing: number;
-      /** The first slot of the newest members that decide already, as far as the sender's disk knows. */
+      /** The first slot of the latest configuration that the sender has persisted as being in effect. */
       readonly inForce: number;
       readonly snapshotIndex: number;
       readonly offset: number;
-      /** The highest version of the bytes that the sender reads, so that a leader can tell when all members read a newer one. */
+      /** The highest format version that the sender reads. */
       readonly reads: number;
     }
-  /** The receiver has to pass the ballot `promised`. */
+  /** The sender rejected `ballot` because it has promised a higher one. */
   | { readonly type: 'refused'; readonly ballot: Ballot; readonly promised: Ballot }
   | {
       readonly type: 'chunk';
@@ -93,11 +99,11 @@ export type LogMessageBody =
       readonly offset: number;
       readonly bytes: Uint8Array;
     }
-  /** The sender leads no more, and `to` shall stand at once. Everything up to `chosenIndex` is chosen. */
+  /** The sender has stepped down, and `to` should campaign immediately. All slots up to `chosenIndex` are chosen. */
   | { readonly type: 'handOver'; readonly ballot: Ballot; readonly chosenIndex: number; readonly to: NodeId }
-  /** A node asks the leader from which index on its reads are linearizable. `number` counts its reads in this boot of this disk. */
+  /** Requests a read index from the leader. `number` counts the sender's reads since its last start. */
   | { readonly type: 'readIndex'; readonly boot: number; readonly number: number }
-  /** All reads of that boot up to `number` may take place once everything up to `index` is applied. */
+  /** All reads of that boot up to `number` are linearizable once the slots up to `index` are applied. */
   | {
       readonly type: 'readable';
       readonly ballot: Ballot;
@@ -107,7 +113,7 @@ export type LogMessageBody =
       readonly index: number;
     };
 
-/** Asks for votes. */
+/** A phase 2a message. */
 export type Accept = Extract<LogMessage, { type: 'accept' }>;
 
 /** The messages that only the leader of a ballot sends. */

@@ -1,4 +1,4 @@
-/** A log as two releases run it: see `../upgrade-testing.ts`. */
+/** A mock next release of Multi-Paxos for upgrade tests. */
 import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
 import type { Protocol } from '@dsys/core';
 import { LOG_SPELLING, type LogSpelling } from './codec/versioned-codec.js';
@@ -14,7 +14,7 @@ const NEXT: LogSpelling = {
     if (bytes[0] !== NEXT_VERSION) return LOG_SPELLING.decodeMessage(of, bytes);
     return { ...LOG_SPELLING.decodeMessage(of, toVersion1(bytes)), version: NEXT_VERSION };
   },
-  // A record of many votes becomes several.
+  // A record with many votes can be split into several.
   encodeRecords: (records) =>
     records.flatMap((record) => LOG_SPELLING.encodeRecords([record]).map((bytes) => toVersion(record.version, bytes))),
   decodeRecord(bytes) {
@@ -23,21 +23,27 @@ const NEXT: LogSpelling = {
   },
 };
 
-/** The same log as two releases run it. */
+/** Multi-Paxos in this release and in a mock next release. */
 export interface MockLogUpgrade {
   /** This release. */
   readonly older: Protocol<MultiPaxosTypes>;
-  /** The next release, which reads the bytes of both. */
+  /** The mock next release, which reads both format versions. */
   readonly newer: Protocol<MultiPaxosTypes>;
 }
 
 const BALLOT = { round: 1, incarnation: 1, boot: 1, id: 'nobody' };
-/** A message without effect: nobody has begun that ballot. */
+/** A no-op message: it rejects a ballot that no node has started. */
 const NOTHING: LogMessage = { mark: 0, disk: 1, type: 'refused', ballot: BALLOT, promised: BALLOT };
 
 /**
- * Both releases, for `software` of a system, as `mockUpgrade` has them for a single decision: each node can be started as either, as
- * far as its disk allows (`needsNewer`). Throws as `multiPaxos`.
+ * Like {@link mockUpgrade}, for Multi-Paxos. Throws like `multiPaxos`.
+ *
+ * @example
+ * ```ts
+ * import { mockLogUpgrade } from '@dsys/paxos/upgrade-testing';
+ *
+ * const { older, newer } = mockLogUpgrade({ cluster: 'visits', members: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }] });
+ * ```
  */
 export function mockLogUpgrade(of: MultiPaxosGroup): MockLogUpgrade {
   const older = multiPaxos(of);

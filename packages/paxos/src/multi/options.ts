@@ -3,41 +3,96 @@ import { integer, renamedInteger } from '../option-checks.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
 import { MOST_STARTS } from './members.js';
 
-/** How a node is set up. Plain data. Times are ms, sizes bytes. */
+/** Per-node settings of Multi-Paxos. */
 export interface MultiPaxosOptions {
-  /** Counts the disks of this node, from 1. A disk votes once the members name it. */
+  /**
+   * Generation number of this node's storage. Increase it when you replace the disk. The node votes again once a
+   * membership change lists the new incarnation.
+   *
+   * @defaultValue 1
+   */
   readonly incarnation?: number;
-  /** The seed of the generator in the state: another on each node. Default 0. */
+  /**
+   * Seed of this node's random delays. Use a different seed on each node.
+   *
+   * @defaultValue 0
+   */
   readonly seed?: number;
-  /** A node that hears no leader for so long stands for leader; drawn anew each time. Default 300 and 600. */
+  /**
+   * Range of the randomized election timeout in milliseconds. A node campaigns after this long without a message from a
+   * leader.
+   *
+   * @defaultValue `{ min: 300, max: 600 }`
+   */
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
-  /** The time between a leader's heartbeats, less than half of the least election timeout. Default 60. */
+  /**
+   * Heartbeat interval in milliseconds. Must be less than half of `electionTimeoutMs.min`.
+   *
+   * @defaultValue 60
+   */
   readonly heartbeatMs?: number;
-  /** Most bytes of slots in one message; one alone may exceed it. A promise is cut into pages of this size. Default 128 KiB. */
+  /**
+   * Maximum entry bytes per `accept` message or page of a promise. A single entry may exceed it.
+   *
+   * @defaultValue 128 KiB
+   */
   readonly appendBytes?: number;
-  /** Most bytes of slots on their way to one follower. Default 4 MiB. */
+  /**
+   * Maximum entry bytes in flight per follower.
+   *
+   * @defaultValue 4 MiB
+   */
   readonly windowBytes?: number;
-  /** Most bytes that are proposed and not chosen; beyond, proposals are answered `busy`. Default 32 MiB. */
+  /**
+   * Maximum bytes that are proposed but not chosen. Further proposals return `busy`.
+   *
+   * @defaultValue 32 MiB
+   */
   readonly maxUnchosenBytes?: number;
-  /** Most bytes of one command, up to 16 MiB. A `MultiPaxosNode` takes what fits its frames and records. Default 1 MiB. */
+  /**
+   * Maximum size of a command in bytes, up to 16 MiB. `MultiPaxosNode` lowers it to fit the transport's frames and the
+   * storage's records.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly commandBytes?: number;
-  /** A snapshot is taken when the log since the last is larger. Default 64 MiB; `null`: only when asked for. */
+  /**
+   * Log growth in bytes that triggers a snapshot. `null` disables automatic snapshots.
+   *
+   * @defaultValue 64 MiB
+   */
   readonly snapshotAfterBytes?: number | null;
-  /** Bytes of slots that stay in memory behind a snapshot, for followers that are a little late. Default 4 MiB. */
+  /**
+   * Entry bytes kept in memory after compaction, so that a slightly lagging follower needs no snapshot.
+   *
+   * @defaultValue 4 MiB
+   */
   readonly keepBytes?: number;
-  /** Most bytes of one chunk of a snapshot, up to 16 MiB. Default 256 KiB. */
+  /**
+   * Maximum size of a snapshot chunk in bytes, up to 16 MiB.
+   *
+   * @defaultValue 256 KiB
+   */
   readonly chunkBytes?: number;
   /**
-   * A leader answers reads without a round of heartbeats, as long as no other can lead by clocks that differ by so much. Set it on all nodes,
-   * with the same election timeout. Default null: off.
+   * Enables lease reads, which the leader serves without a heartbeat round. They are safe only if clock rates differ by
+   * at most `maxDriftPpm` parts per million. Set this option and the same election timeout on all nodes.
+   *
+   * @defaultValue `null` (disabled)
    */
   readonly leaseReads?: { readonly maxDriftPpm: number } | null;
   /**
-   * A change of members counts so many slots after its own, so that commands go on meanwhile. Slots that nobody uses are filled.
-   * 1 to 65,536, default 1,000.
+   * Number of slots after which a membership change takes effect (Lamport's α), from 1 to 65,536. Commands can use
+   * these slots while the change is being chosen. Unused slots are filled with no-ops.
+   *
+   * @defaultValue 1000
    */
   readonly reconfigurationDelaySlots?: number;
-  /** A write that takes longer deposes a leader. Default: the least election timeout. */
+  /**
+   * Duration of a disk write in milliseconds after which a leader steps down.
+   *
+   * @defaultValue `electionTimeoutMs.min`
+   */
   readonly hungDiskMs?: number;
   /** @deprecated Use `maxUnchosenBytes`. */
   readonly unchosenBytes?: number;
@@ -77,7 +132,7 @@ export const LOG_SUGGESTIONS: Readonly<Record<string, string>> = {
  */
 export type LogSettings = Required<MultiPaxosOptions>;
 
-/** A day: times that are added up stay far below 2^53. */
+/** One day, which keeps sums of times far below 2^53. */
 const MAX_MS = 86_400_000;
 
 /** Fills in the defaults. Throws `RangeError` or `TypeError` naming the option. */

@@ -1,14 +1,14 @@
 /**
- * The first phase, once for all slots (Paxos Made Simple §3):
+ * Leader election: phase 1, run once for all slots (Paxos Made Simple §3).
  *
- *     prepare b ──► promises, page by page ──► a quorum has sent its last page, and this node has promised too ──► leader
+ *     prepare b ──► paged promises ──► a quorum has sent its last page, and this node has promised ──► leader
  *
- * A candidate promises its own ballot last. Until then it follows the old leader, should that speak again, and a node that heard
- * badly for a moment has deposed nobody.
+ * A candidate promises its own ballot last. Until then it can return to the old leader, so a brief loss of connectivity
+ * deposes no leader.
  *
- * While members change, the slots to come are decided by old members first and by new ones later. A quorum of each of them promises.
- * A change that the candidate finds only now, among the votes, may have new members of which it has asked nobody: it leads up to that
- * slot, and then stands anew (P17).
+ * During a reconfiguration, the candidate needs a quorum from every configuration that decides future slots. If it
+ * discovers another reconfiguration among the reported votes, it has no promises from those members. It then leads only
+ * up to that slot and runs phase 1 again.
  */
 import { giveUpReceiving } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
@@ -26,16 +26,16 @@ import { type Attempt, isPromiseDurable, isSameBallot, type LogState, mayLead, t
 type Promise = Extract<LogMessage, { type: 'promise' }>;
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/** A vote so far behind the chosen ones is of no leader's doing: leaders have fewer slots under way. */
+/** Votes further beyond the chosen index are ignored, because no leader has this many unchosen slots. */
 const MOST_UNCHOSEN = 1 << 22;
 
-/** In the place of a slot: the member has not all the votes that the candidate needs. */
+/** Marks a member in `asked` that cannot report all the required votes. */
 const OUT_OF_REACH = 0;
 
-/** A node that is no voter, and was not answered, stands again after so many election timeouts. */
+/** Number of election timeouts that a non-voter waits before it campaigns again. */
 const VAIN_TIMEOUTS = 10;
 
-/** No leader was heard for too long. */
+/** Handles the expiry of the election timer. */
 export function onElectionTimeout(s: LogState, now: number, out: Outputs): void {
   waitAnew(s, now);
   const isVoter = mayLead(s);
@@ -46,15 +46,15 @@ export function onElectionTimeout(s: LogState, now: number, out: Outputs): void 
 }
 
 /**
- * Whether this node knows later members than those with which the log began, and is none of their voters. It may be the only one that
- * knows them, or that has the log up to where they begin: then nobody else can lead. Where they know it themselves, they don't answer.
+ * Whether a non-voter must campaign. After a reconfiguration, it may be the only node that knows the new configuration
+ * or has the log up to it, in which case no other node can lead. Members that know the configuration ignore it.
  */
 function isNeeded({ eras, chosenIndex, id }: LogState): boolean {
   const [inForce] = erasBehind(eras, chosenIndex);
   return inForce !== undefined && inForce.index > 0 && memberIn(inForce.members.voters, id) === null;
 }
 
-/** Begins a ballot above all that were heard of. */
+/** Starts phase 1 with a ballot above all known ones. */
 export function stand(s: LogState, now: number, out: Outputs, reason = 'election timeout'): void {
   const { id, boot, settings } = s;
   const ballot: Ballot = { round: ++s.ballotRound, incarnation: settings.incarnation, boot, id };
@@ -73,8 +73,8 @@ export function stand(s: LogState, now: number, out: Outputs, reason = 'election
 }
 
 /**
- * Asks all members that have not sent their last page. Repeated, since messages are lost. The others are told how far these have come,
- * and stand no earlier than they.
+ * Sends or resends `prepare` to the members that have not sent their last page. The other members receive the furthest
+ * page number, which resets their election timers.
  */
 export function ask(s: LogState, now: number, out: Outputs): void {
   const { ballot, asked } = s.attempt!;
@@ -90,7 +90,7 @@ export function ask(s: LogState, now: number, out: Outputs): void {
 export function onPromise(s: LogState, from: NodeId, message: Promise, now: number, out: Outputs): void {
   const { attempt } = s;
   const { ballot, disk, first, votes, next, chosenIndex } = message;
-  // A promise for another ballot says nothing about this one, and a page that came before says nothing new (P4).
+  // Ignore promises for other ballots and duplicate pages.
   if (attempt === null || !isSameBallot(ballot, attempt.ballot) || attempt.asked.get(from) !== first) return;
   if ((attempt.disks.get(from) ?? disk) !== disk) return;
   s.attempt = {
@@ -108,7 +108,7 @@ export function onPromise(s: LogState, from: NodeId, message: Promise, now: numb
   maybeLead(s, now, out);
 }
 
-/** In each slot only the vote of the highest ballot matters (Paxos Made Simple §2.2, P2c). */
+/** Keeps the highest-ballot vote per slot (Paxos Made Simple §2.2, P2c). */
 function highestOf(
   known: ReadonlyMap<number, SlotEntry>,
   votes: readonly SlotEntry[],
@@ -123,7 +123,10 @@ function highestOf(
 const higherOf = (a: SlotEntry | null | undefined, b: SlotEntry): SlotEntry =>
   a == null || compareBallots(b.ballot, a.ballot) > 0 ? b : a;
 
-/** Whether quorums for all slots to come have sent their votes. This node counts: it leads only with its own promise on disk. */
+/**
+ * Whether a phase 1 quorum of every current and future configuration has sent all its votes. This node counts, because
+ * it leads only after its own promise is durable.
+ */
 function isPrepared({ eras, chosenIndex, id, disk }: LogState, { asked, disks }: Attempt): boolean {
   const hasPromised = (voter: LogMember): boolean =>
     voter.id === id ? diskOf(voter) === disk : asked.get(voter.id) === null && disks.get(voter.id) === diskOf(voter);
@@ -136,7 +139,7 @@ function maybePromiseOneself(s: LogState): void {
   if (promised === null || compareBallots(attempt.ballot, promised) > 0) raisePromise(s, attempt.ballot);
 }
 
-/** Called when a promise came, and when the disk has written something. */
+/** Becomes leader if phase 1 is complete. Called after each promise and each durable write. */
 export function maybeLead(s: LogState, now: number, out: Outputs): void {
   const { attempt } = s;
   if (attempt === null || s.promised !== attempt.ballot || !isPromiseDurable(s) || !isPrepared(s, attempt)) return;
@@ -145,9 +148,9 @@ export function maybeLead(s: LogState, now: number, out: Outputs): void {
 }
 
 /**
- * Proposes anew all that may have been chosen, in this ballot: in each slot the value of the highest vote that a quorum has
- * reported. For a slot without any, nothing can have been chosen. It is filled with a `noop`, or the slots behind it could
- * never be applied (P12). Ends with the first change of members that was not known, and returns its slot; null without one.
+ * Re-proposes in this ballot the highest-ballot value reported for each unchosen slot. Nothing can have been chosen in
+ * a slot without votes, so it is filled with a `noop` to let later slots be applied. Stops at the first reconfiguration
+ * entry and returns its slot, or returns `null` if there is none.
  */
 function recoverSlots({ log, chosenIndex }: LogState, { ballot, votes }: Attempt): number | null {
   let last = log.lastIndex;
@@ -165,7 +168,7 @@ function recoverSlots({ log, chosenIndex }: LogState, { ballot, votes }: Attempt
   return null;
 }
 
-/** The acceptor has promised a higher ballot. A candidate and a leader give up, and pass that ballot later if nobody leads. */
+/** Steps down after an acceptor reports a higher ballot. The next campaign exceeds that ballot. */
 export function onRefused(
   s: LogState,
   from: NodeId,
@@ -176,7 +179,8 @@ export function onRefused(
   const own = s.attempt?.ballot ?? (s.role === 'leader' ? s.promised : null);
   if (own === null || !isSameBallot(ballot, own) || compareBallots(promised, own) <= 0) return;
   s.ballotRound = Math.max(s.ballotRound, promised.round);
-  // Another candidate may have refused this one, and follow it by now. If it doesn't, it refuses each heartbeat, too.
+  // The rejection may come from a competing candidate that has since become a follower. If not, it also rejects the
+  // next heartbeats.
   const hasJustBegun = s.leading !== null && now - s.leading.clock.at < s.settings.electionTimeoutMs.min;
   if (hasJustBegun && promised.id === from) return;
   becomeFollower(s, null, 'higher ballot', now, out);
@@ -184,8 +188,8 @@ export function onRefused(
 }
 
 /**
- * Another member is far ahead: it has some of the slots only in a snapshot. This node can lead if a quorum has them all the same, and
- * else leaves it to the others.
+ * Handles a member that is too far ahead to report its votes. The candidate continues if the remaining members can form
+ * a quorum, and otherwise withdraws.
  */
 export function onBehind(s: LogState, from: NodeId, ballot: Ballot, now: number, out: Outputs): void {
   const { attempt, id } = s;

@@ -7,13 +7,22 @@ import { recovering } from './recover.js';
 import type { MultiPaxosTypes } from './types.js';
 
 /**
- * A replicated log kept by Paxos, as a value: for `@dsys/sim`, `@dsys/check`, and drivers of your own. `MultiPaxosNode` of `/driver`
- * runs it. Throws `RangeError` or `TypeError` naming a bad option, and `NonIntersectingQuorums`.
+ * Returns Multi-Paxos as a protocol without I/O, for `@dsys/sim`, `@dsys/check` or a custom driver. To run it in a
+ * service, use `MultiPaxosNode` from `@dsys/paxos/driver`.
+ *
+ * @throws `RangeError` or `TypeError` if an option is invalid.
+ * @throws {@link NonIntersectingQuorums} if the quorums of the two phases do not intersect.
+ * @example
+ * ```ts
+ * import { multiPaxos } from '@dsys/paxos';
+ *
+ * const protocol = multiPaxos({ cluster: 'visits', members: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }] });
+ * ```
  */
 export const multiPaxos = (of: MultiPaxosGroup): Protocol<MultiPaxosTypes> =>
   multiPaxosOf(resolveOptions('multiPaxos', of, LOG_GROUP_NAMES), LOG_SPELLING);
 
-/** The same with the bytes of another release: see `LogSpelling`. */
+/** Like `multiPaxos`, with the codec of another release. */
 export function multiPaxosOf(of: MultiPaxosGroup, spelling: LogSpelling): Protocol<MultiPaxosTypes> {
   const group = checkGroup(of);
   return {

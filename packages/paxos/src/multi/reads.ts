@@ -1,10 +1,12 @@
 /**
- * Linearizable reads without a slot. A read may take place once the state machine has everything that was chosen when the read was
- * asked for. Only a round finds out whether this leader knows all of it (P7):
+ * Linearizable reads without a log entry, like ReadIndex in Raft. A read may proceed once the state machine has applied
+ * everything that was chosen when the read was requested. A heartbeat round confirms that the leader has not been
+ * deposed:
  *
- *     asked ─► a round begins ─► a quorum still takes part in this ballot ─► applied up to the index ─► readable
+ *     request ─► a round starts ─► a quorum acknowledges the ballot ─► applied up to the index ─► readable
  *
- * Each node has one question under way, for all its reads up to a number; the leader asks itself in the same way.
+ * Each node has one read-index request in flight, which covers all its reads up to a number. The leader handles its own
+ * reads in the same way.
  */
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -15,13 +17,13 @@ import { sendHeartbeats } from './replication.js';
 import { send } from './send.js';
 import { isSameBallot, type LogState, type Outputs, type Question } from './state.js';
 
-/** A caller of this node asks for a read. */
+/** Queues a local read. */
 export function onRead(s: LogState, ref: Ref, now: number, out: Outputs): void {
   if (s.leader === null) out.push({ type: 'answer', ref, answer: { outcome: 'not-leader', hint: null } });
   else s.reads.push({ ref, number: ++s.readNumber, since: now, index: null });
 }
 
-/** Ends each step: asks for the reads that wait, and answers those that may take place. */
+/** Requests a read index for pending reads and completes the ones that are ready. Called at the end of each step. */
 export function serveReads(s: LogState, now: number, out: Outputs): void {
   if (s.leading !== null) answerQuestions(s, now, out);
   if (s.reads.length === 0) return;
@@ -43,7 +45,7 @@ function askLeader(s: LogState, now: number, out: Outputs): void {
   }
 }
 
-/** The leader hears a question: a round that begins later must be answered. */
+/** Leader: queues a read-index request. Without a lease, it waits for a round that starts later. */
 export function hearQuestion(
   s: LogState,
   from: NodeId,
@@ -51,17 +53,17 @@ export function hearQuestion(
   now: number,
 ): void {
   const { leading, chosenIndex } = s;
-  // A leader that has yet to stand anew doesn't know all leaders that there may be (P17).
+  // A leader that must rerun phase 1 cannot rule out another leader in the new configuration.
   if (leading === null || leading.stopIndex !== null) return;
   const known = leading.questions.get(from);
-  // The round for an earlier question of this start goes on: a node that asks all the time would else never be answered.
+  // Keep an earlier request whose round has started. Otherwise a node that reads continuously would starve.
   if (
     known?.incarnation === incarnation &&
     known.boot === boot &&
     (known.number === number || known.round <= leading.round)
   )
     return;
-  // Earlier leaders may have chosen anything up to `recoveredIndex` (P12).
+  // Earlier leaders may have chosen any slot up to `recoveredIndex`.
   const index = Math.max(chosenIndex, leading.recoveredIndex);
   leading.questions = new Map(leading.questions).set(from, {
     incarnation,
@@ -88,10 +90,10 @@ function answerQuestions(s: LogState, now: number, out: Outputs): void {
   if (left.size < leading.questions.size) leading.questions = left;
 }
 
-/** The leader has answered for all reads of this boot up to a number. */
+/** Handles the leader's read index for all reads of this boot up to `number`. */
 export function onReadable(s: LogState, message: Extract<LogMessage, { type: 'readable' }>): void {
   const { ballot, incarnation, boot, number, index } = message;
-  // A new disk counts its starts anew (P14).
+  // Boot numbers restart on a new disk, so check the incarnation too.
   if (boot !== s.boot || incarnation !== s.settings.incarnation) return;
   if (isSameBallot(ballot, s.promised)) learnChosen(s, index);
   settleReads(s, number, index);
@@ -100,12 +102,12 @@ export function onReadable(s: LogState, message: Extract<LogMessage, { type: 're
 function settleReads(s: LogState, number: number, index: number): void {
   if (number >= s.askedNumber) s.askedNumber = 0;
   const { reads } = s;
-  // The reads without an index are the last ones.
+  // Reads without an index are at the end of the queue.
   for (let i = reads.length - 1; i >= 0 && reads[i]!.index === null; i--)
     if (reads[i]!.number <= number) reads[i] = { ...reads[i]!, index };
 }
 
-/** Answers reads in the order in which they came. Each step ends here, so it must not look at all that wait. */
+/** Completes reads in arrival order. Runs on every step, so it must not scan the entire queue. */
 function answerReads({ reads, appliedIndex }: LogState, out: Outputs): void {
   let count = 0;
   for (const { ref, index } of reads) {
@@ -116,7 +118,7 @@ function answerReads({ reads, appliedIndex }: LogState, out: Outputs): void {
   if (count > 0) reads.splice(0, count);
 }
 
-/** Asks again after a heartbeat's time, and gives up reads that have waited for the longest election timeout. */
+/** Resends the request after one heartbeat interval, and fails reads older than `electionTimeoutMs.max`. */
 export function onReadTimeout(s: LogState, now: number, out: Outputs): void {
   const since = now - s.settings.electionTimeoutMs.max;
   for (const read of s.reads)
@@ -125,7 +127,7 @@ export function onReadTimeout(s: LogState, now: number, out: Outputs): void {
   if (now - s.askedAt >= s.settings.heartbeatMs) s.askedNumber = 0;
 }
 
-/** When `onReadTimeout` has something to do; null where nobody reads. */
+/** Returns when `onReadTimeout` is next due, or `null` if no reads are pending. */
 export function readDeadline({ reads, askedNumber, askedAt, settings }: LogState): number | null {
   if (reads.length === 0) return null;
   const giveUpAt = reads[0]!.since + settings.electionTimeoutMs.max;

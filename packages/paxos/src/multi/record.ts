@@ -1,30 +1,38 @@
-/** The records of a node. `replay` plays them in order: a later vote in a slot takes the place of an earlier one. */
+/**
+ * Log records of a Multi-Paxos node. Recovery replays them in order, and a later vote in a slot replaces an earlier
+ * one.
+ */
 import type { Identity } from '@dsys/core';
 import type { Ballot } from '../ballot.js';
 import type { LogSnapshot, SlotEntry } from './entry.js';
 import type { LogMembers } from './members.js';
 
-/** One record on a node's disk. `version` is that of its bytes, by default the first. */
+/** A log record of a Multi-Paxos node. `version` is the format version, omitted if it is 1. */
 export type LogRecord = {
   readonly version?: number;
 } & (
   | {
-      /** Says whose disk it is. A node that joins knows `mark` and the first members once a leader has told it: until then 0 and null. */
+      /**
+       * Identifies the storage's owner. On a joining node, the configuration hash `mark` is 0 and the initial members
+       * `founders` are `null` until the leader sends them.
+       */
       readonly type: 'identity';
       readonly identity: Identity;
-      /** As `LogMember` has it. */
+      /** The boot number at which log corruption was last detected, or 0. */
       readonly since: number;
       readonly mark: number;
       readonly founders: LogMembers | null;
     }
   | { readonly type: 'promise'; readonly ballot: Ballot }
   /**
-   * Votes of one ballot, in slots that follow each other. Everything up to `chosenIndex` is chosen, and on this disk before this
-   * record (P23).
+   * Votes in one ballot for consecutive slots. All slots up to `chosenIndex` are chosen and precede this record on
+   * disk.
    */
   | { readonly type: 'votes'; readonly chosenIndex: number; readonly entries: readonly SlotEntry[] }
-  /** Takes the place of all slots up to its index. */
+  /** Replaces all slots up to the snapshot's index. */
   | { readonly type: 'snapshot'; readonly snapshot: LogSnapshot }
-  /** Everything up to here is chosen, and on this disk before this record. Written when new members begin to decide. */
+  /**
+   * All slots up to `index` are chosen and precede this record on disk. Written when a new configuration takes effect.
+   */
   | { readonly type: 'chosen'; readonly index: number }
 );

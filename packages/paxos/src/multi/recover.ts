@@ -1,4 +1,4 @@
-/** How a node comes back from its disk: its promise, its votes and its snapshot are there, all else begins anew. */
+/** Crash recovery. The promise, votes and snapshot are restored from storage; all other state is reset. */
 import {
   type Identity,
   isSameIdentity,
@@ -25,8 +25,8 @@ import type { LogState, Outputs } from './state.js';
 import type { MultiPaxosTypes } from './types.js';
 
 /**
- * The log on this disk is sound, and something else is missing. Either the state machine has more than the log, which is then an older copy
- * or another node's; or the snapshot is gone with which the log begins.
+ * The log is intact, but other durable state is missing. Either the state machine is ahead of the log, which is then an
+ * old copy or belongs to another node, or the snapshot that precedes the log is missing.
  */
 export class AcceptorStateLost extends Error {
   override readonly name: string = 'LostVotes';
@@ -34,15 +34,15 @@ export class AcceptorStateLost extends Error {
 
   constructor(id: string, what: string) {
     super(
-      `The disk of node ${id} has no longer all that was on it: ${what}. Give the node an empty disk, an empty state machine and a higher incarnation. Then change the members to name it so, and it votes again.`,
+      `Node ${id} has lost durable state: ${what}. Start the node with empty storage, an empty state machine and a higher incarnation. Then list that incarnation in changeMembers, and the node votes again.`,
     );
   }
 }
 
-/** After so many slots others may have their turn. */
+/** Number of slots to recover between yields. */
 const PIECE = 16_384;
 
-/** A node from the records of its disk, in pieces: see `inPieces`. */
+/** Recovers a node from its records incrementally. */
 export function* recovering(
   group: Group,
   options: MultiPaxosOptions,
@@ -57,11 +57,11 @@ export function* recovering(
   const identity = identityOf(group, id, settings.incarnation);
   if (past.identity !== null && !isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
   const { promised, snapshot, since } = past;
-  // All else is there, and a person may still have the file: nothing of the disk is thrown away.
+  // Fail without discarding anything, because the operator may be able to restore the file.
   if (snapshot !== null && snapshot.index > appliedIndex && !snapshots.includes(snapshot.name))
     throw new AcceptorStateLost(
       id,
-      `snapshot "${snapshot.name}" is gone or damaged, and must be put back if you have it`,
+      `snapshot "${snapshot.name}" is missing or corrupted (restore the file if you have a copy)`,
     );
   const log = new SlotLog(snapshot ?? undefined);
   for (const vote of [...past.votes.values()].sort((a, b) => a.index - b.index)) {
@@ -70,10 +70,11 @@ export function* recovering(
   }
   const isNew = past.identity === null && damage === null;
   const { mark, eras } = isNew ? begun(group, identity) : membersOf(past);
-  // After damage the state machine may have more than this log. It is not applied again, and says nothing of the members.
+  // After corruption, the state machine may be ahead of the log. Those slots are not applied again, but must be
+  // received again to learn the configuration.
   const chosenIndex = since > 0 ? past.chosenIndex : Math.max(past.chosenIndex, appliedIndex);
   if (chosenIndex > log.lastIndex)
-    throw new AcceptorStateLost(id, `slot ${chosenIndex} is applied, and the log ends at ${log.lastIndex}`);
+    throw new AcceptorStateLost(id, `slot ${chosenIndex} is applied, but the log ends at ${log.lastIndex}`);
   return (now) => {
     const s: LogState = {
       id,
@@ -151,8 +152,8 @@ export function* recovering(
 }
 
 /**
- * The part of a damaged disk that is of use. Its promises and votes may have been followed by others, so nothing of them counts. But
- * chosen slots stay chosen: the newest snapshot that is left saves the leader the sending of it.
+ * Returns the usable part of a corrupted log. Promises and votes are discarded, because later ones may have been lost.
+ * The latest snapshot is kept, because it contains only chosen slots and saves a transfer from the leader.
  */
 function leftOf(past: Past, snapshots: readonly string[], boot: number): Past {
   const { identity, mark } = past;
@@ -161,7 +162,7 @@ function leftOf(past: Past, snapshots: readonly string[], boot: number): Past {
   return snapshot === null ? { ...left, mark: 0, chosenIndex: 0 } : { ...left, mark, chosenIndex: snapshot.index };
 }
 
-/** The members with which a log begins on an empty disk. A disk that they don't name joins the log. */
+/** Returns the initial configuration for empty storage. A node that it does not list starts as a joining node. */
 function begun({ founders, mark }: Group, { id, incarnation }: Identity): Pick<LogState, 'mark' | 'eras'> {
   if (founders === null || !isVoterIn(founders, id, diskOf({ incarnation, since: 0 }))) return { mark: 0, eras: [] };
   return { mark, eras: [{ from: 1, index: 0, members: founders }] };
@@ -172,7 +173,7 @@ function membersOf({ mark, founders, snapshot }: Past): Pick<LogState, 'mark' | 
   return { mark, eras: snapshot?.eras ?? first };
 }
 
-/** The latest time up to a slot. Where a snapshot covers it, that one is installed and brings its own. */
+/** Returns the highest timestamp up to a slot. If a snapshot covers the slot, installing it sets the timestamp. */
 function latestTime(log: SlotLog, upTo: number): number {
   let { timeMs } = log.base;
   for (let index = log.baseIndex + 1; index <= upTo; index++) timeMs = Math.max(timeMs, log.at(index)?.timeMs ?? 0);

@@ -10,30 +10,30 @@ import type { LogMembers } from './members.js';
 import type { LogRecord } from './record.js';
 import type { Mark } from './state.js';
 
-/** The state that a disk's records add up to. */
+/** The state reconstructed from a node's records. */
 export interface Past {
   identity: Identity | null;
   since: number;
   mark: number;
   founders: LogMembers | null;
   promised: Ballot | null;
-  /** Everything up to here is chosen, and is in `snapshot` or `votes`. */
+  /** All slots up to this one are chosen, and are in `snapshot` or `votes`. */
   chosenIndex: number;
   snapshot: LogSnapshot | null;
-  /** The latest vote in each slot behind the snapshot. */
+  /** The latest vote in each slot after the snapshot. */
   readonly votes: Map<number, SlotEntry>;
   marks: Mark[];
 }
 
 type ReadsRecords = Pick<LogSpelling, 'highest' | 'decodeRecord'>;
 
-/** As `replaying`, in one go. */
+/** Runs `replaying` to completion. */
 export const replay = (records: readonly StoredRecord[], spelling?: ReadsRecords): Past =>
   inOneGo(replaying(records, spelling));
 
 /**
- * Plays the records, from the first to the last, and yields after each. Throws `NewerDisk`, and `OtherLog` for bytes that are no
- * record.
+ * Replays the records in order, yielding after each. Throws `NewerDisk`, or `WrongProtocolLog` for a record that cannot
+ * be decoded.
  */
 export function* replaying(
   records: readonly StoredRecord[],
@@ -97,5 +97,5 @@ function read(decodeRecord: ReadsRecords['decodeRecord'], position: Position, by
   }
 }
 
-/** The promise is one object for all that refer to it. */
+/** Keeps the existing object for an equal ballot, because promises are compared by identity. */
 const higherOf = (a: Ballot | null, b: Ballot): Ballot => (a === null || compareBallots(b, a) > 0 ? b : a);

@@ -1,6 +1,6 @@
 /**
- * The leader's half of the second phase. Each follower is sent the slots that it lacks, several messages at a time, as votes to
- * give in the leader's ballot: also those that are chosen already, so one message does for news and for catching up.
+ * The leader's side of phase 2. It pipelines each follower's missing slots as `accept` messages in its own ballot.
+ * Chosen slots are sent in the same way, so one message type serves both replication and catch-up.
  */
 import * as snapshots from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
@@ -15,7 +15,9 @@ import { readableVersion } from './versions.js';
 
 const NOTHING: readonly never[] = [];
 
-/** Sends each follower as much of what it lacks as its window takes. Followers that lack the same share a message. */
+/**
+ * Sends each follower its missing slots, up to its flow-control window. Followers at the same position share a message.
+ */
 export function feed(s: LogState, out: Outputs): void {
   const { log, settings } = s;
   const { peers } = s.leading!;
@@ -26,7 +28,7 @@ export function feed(s: LogState, out: Outputs): void {
       const first = peer.nextIndex;
       if (first > s.agreedIndex || first <= log.baseIndex || isWindowFull(s, peer)) continue;
       if (batch !== null && batch.first !== first) {
-        isMore = true; // It has its turn in the next round.
+        isMore = true; // This follower is served in a later iteration.
         continue;
       }
       batch ??= { first, end: Math.min(s.agreedIndex, log.batchEnd(first, settings.appendBytes, MAX_SLOTS)), to: [] };
@@ -52,7 +54,7 @@ function sendAccept(s: LogState, to: readonly NodeId[], first: number, end: numb
   send(s, to, { type: 'accept', ballot: promised!, round, chosenIndex, first, entries, founders, readable }, out);
 }
 
-/** Begins a round: each follower hears how far the log has come, and says what it has. */
+/** Starts a heartbeat round. Followers learn the chosen index and report their progress. */
 export function sendHeartbeats(s: LogState, now: number, out: Outputs): void {
   const leading = s.leading!;
   beginRound(leading, now);
@@ -68,7 +70,7 @@ export function sendHeartbeats(s: LogState, now: number, out: Outputs): void {
   settleRound(s);
 }
 
-/** Hears how far a follower has come. */
+/** Handles a follower's progress report. */
 export function onAccepted(
   s: LogState,
   from: NodeId,
@@ -79,16 +81,16 @@ export function onAccepted(
   const peer = s.leading?.peers.get(from);
   if (peer === undefined || !isSameBallot(message.ballot, s.promised)) return;
   const { disk, missing, round, inForce, snapshotIndex, offset } = message;
-  // A former disk is lost, with all that it had (P14).
+  // Ignore an earlier disk generation, whose votes are lost.
   if (disk < peer.disk) return;
-  // No follower can have more than it was sent, or have heard a round that has not begun. But where this leader recovers only a part of
-  // the log, followers may know more of it as chosen.
+  // A follower cannot acknowledge unsent slots or a future round. The exception is a leader that recovered only part of
+  // the log, whose followers may know more chosen slots.
   if ((message.index > s.agreedIndex && s.leading!.stopIndex === null) || round > s.leading!.round) return;
   const index = Math.min(message.index, s.agreedIndex);
   peer.heardAt = now;
   peer.reads = message.reads;
   if (disk > peer.disk) {
-    // It is on another disk now, and says anew how far it has come.
+    // The follower has a new disk generation, so reset its progress.
     peer.disk = disk;
     peer.matchIndex = 0;
     peer.ackedRound = 0;
@@ -100,8 +102,8 @@ export function onAccepted(
   if (index > peer.matchIndex) peer.matchIndex = index;
   if (index >= peer.nextIndex) peer.nextIndex = index + 1;
   if (missing > 0 && missing < peer.nextIndex && round >= peer.resentRound) {
-    // A message was lost. The answers to those behind it ask for the same slots, and are not heard. Or the follower has started again:
-    // it had these slots, and has forgotten that they are chosen (P18).
+    // Either a message was lost, or the follower restarted and no longer knows that these slots are chosen. Resend
+    // once, and ignore further reports of the gap from earlier rounds.
     peer.matchIndex = Math.min(peer.matchIndex, missing - 1);
     peer.nextIndex = missing;
     peer.fedFrom = missing;
@@ -114,7 +116,7 @@ export function onAccepted(
   feed(s, out);
 }
 
-/** The follower needs slots that only a snapshot has. */
+/** Sends a snapshot if the follower needs compacted slots. */
 function followSnapshot(
   s: LogState,
   peer: Peer,
@@ -137,7 +139,7 @@ const sendingOptions = ({ settings }: LogState): snapshots.SendingOptions => ({
   retryMs: settings.electionTimeoutMs.max,
 });
 
-/** A chunk was read from the disk, and goes to those that need it. */
+/** Sends a chunk that was read from disk to the followers that need it. */
 export function onSnapshotRead(
   s: LogState,
   read: { readonly name: string; readonly offset: number; readonly bytes: Uint8Array | null; readonly isLast: boolean },
@@ -152,8 +154,8 @@ export function onSnapshotRead(
 }
 
 /**
- * A slot is chosen once a quorum of its own members has its vote on disk (P17). The leader counts a member for a slot when it has all
- * before that too, since nothing can be applied earlier.
+ * Advances the chosen index. A slot is chosen once a quorum of that slot's configuration has persisted its vote. A
+ * member counts only for a prefix without gaps, since slots are applied in order anyway.
  */
 export function choose(s: LogState): void {
   if (s.chosenIndex === s.agreedIndex) return;
@@ -170,15 +172,18 @@ export function choose(s: LogState): void {
 
 const ownOf = ({ disk }: LogState, voter: LogMember, value: number): number => (diskOf(voter) === disk ? value : 0);
 
-/** The leader's knowledge of this voter. Another disk of the same node is not the voter (P14), nor is one that has forgotten (P15). */
+/**
+ * Returns a voter's progress, or `null` if the peer's disk generation differs because its storage was replaced or
+ * corrupted.
+ */
 function peerOf({ leading }: LogState, voter: LogMember): Peer | null {
   const peer = leading!.peers.get(voter.id);
   return peer?.disk === diskOf(voter) ? peer : null;
 }
 
 /**
- * Notes the latest round that quorums for all slots to come have answered. No other leader was elected before that round
- * began.
+ * Records the latest round acknowledged by quorums of all current and future configurations. No other leader was
+ * elected before that round started.
  */
 function settleRound(s: LogState): void {
   const leading = s.leading!;
@@ -191,7 +196,7 @@ function settleRound(s: LogState): void {
   settleLease(leading, settled);
 }
 
-/** The highest number that a quorum of phase 2 has reached; `least` where that is none above it. */
+/** Returns the highest number that a phase 2 quorum has reached, but at least `least`. */
 function highestWithQuorum(members: LogMembers, reached: (voter: LogMember) => number, least: number): number {
   const { voters, phase2 } = members;
   let highest = least;
@@ -202,13 +207,14 @@ function highestWithQuorum(members: LogMembers, reached: (voter: LogMember) => n
   return highest;
 }
 
-/** A member that was silent for so many election timeouts is sent a snapshot when it comes back. */
+/** Number of election timeouts after which the leader stops retaining entries for an unresponsive member. */
 const AWAY_TIMEOUTS = 20;
 
-/** The log may let go of slots that no follower needs, but for those that wait for a snapshot. */
+/** Returns the index up to which the in-memory log can be compacted, retaining the slots that followers still need. */
 export function keptIndex(s: LogState, now: number): number {
   if (snapshotIndexOf(s) === 0) return 0;
-  // For a member that never comes back, memory would hold as many bytes of slots as the snapshot has.
+  // Exclude unresponsive members. Otherwise the log would retain up to a snapshot's size for a member that never
+  // returns.
   const since = now - AWAY_TIMEOUTS * s.settings.electionTimeoutMs.max;
   const peers = [...(s.leading?.peers.values() ?? [])].filter(({ heardAt }) => heardAt > since);
   return snapshots.keptBehind(s.log, s.snapshot!, peers, s.settings);

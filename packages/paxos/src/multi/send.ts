@@ -1,4 +1,4 @@
-/** Sends a message, with the head that all messages have. */
+/** Adds the common header to a message and sends it. */
 import type { Lane, NodeId } from '@dsys/transport';
 import type { LogMessage, LogMessageBody } from './message.js';
 import type { LogState, Outputs } from './state.js';

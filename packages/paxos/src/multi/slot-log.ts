@@ -1,17 +1,16 @@
 /**
- * The votes of this node in memory, by slot, behind a base that a snapshot covers. A slot without a vote is a hole:
+ * The in-memory log: this node's votes by slot, after a base that a snapshot covers. The log can have gaps:
  *
  *     slot     7      8  9  10  11
  *            base     v  –  v   v        lastIndex 11
  *
- * Beside each vote stands the write that puts it on disk. So the log knows for each slot by itself whether its vote is
- * durable: the durable votes are no prefix.
+ * Each vote is tagged with the ID of the write that persists it. Durability is tracked per slot, because the durable votes need not form a prefix.
  */
 import { assert } from '@dsys/codec';
 import { type SlotEntry, sizeOf } from './entry.js';
 
 /**
- * The end of the part that was let go of. `timeMs` is the latest time in it.
+ * The last compacted slot. `timeMs` is the highest timestamp up to it.
  *
  * @internal
  */
@@ -20,22 +19,22 @@ export interface LogBase {
   readonly timeMs: number;
 }
 
-/** The vote was not yet written, or its write was refused. */
+/** Write ID of a vote that has not been written yet, or whose write failed. */
 const UNASKED = Number.POSITIVE_INFINITY;
 
 /**
- * See the top of `slot-log.ts`.
+ * The in-memory log of votes by slot, with per-slot durability.
  *
  * @internal
  */
 export class SlotLog {
   base: LogBase;
-  /** No vote below this slot waits to be written. */
+  /** Lower bound on the slots that wait to be written. */
   unaskedFrom: number = Number.POSITIVE_INFINITY;
   private votes: (SlotEntry | null)[] = [];
-  /** The persist that has each vote: 0 for one that was there at the start. */
+  /** The write ID of each vote, or 0 for a recovered vote. */
   private writes: number[] = [];
-  /** Running sums of sizes, for as many slots as were asked for. A vote that is replaced cuts them off. */
+  /** Prefix sums of entry sizes, computed lazily and truncated when a vote is replaced. */
   private sums: number[] = [];
   private baseSum = 0;
 
@@ -43,7 +42,7 @@ export class SlotLog {
     this.base = base;
   }
 
-  /** The last slot that was let go of, 0 at first. */
+  /** The last compacted slot, initially 0. */
   get baseIndex(): number {
     return this.base.index;
   }
@@ -53,19 +52,19 @@ export class SlotLog {
     return this.base.index + this.votes.length;
   }
 
-  /** The vote in this slot; null for a hole, and behind the last one. */
+  /** Returns the vote in this slot, or `null` if there is none. */
   at(index: number): SlotEntry | null {
     return this.votes[index - this.base.index - 1] ?? null;
   }
 
-  /** The votes in the slots `from..to`, without holes. */
+  /** Returns the votes in the slots `from..to`, skipping gaps. */
   slice(from: number, to: number): SlotEntry[] {
     const first = this.base.index + 1;
     const votes = this.votes.slice(from - first, to - first + 1);
     return (votes.includes(null) ? votes.filter((vote) => vote !== null) : votes) as SlotEntry[];
   }
 
-  /** Puts a vote into its slot, in the place of an older one. The votes behind it stay (P20). */
+  /** Stores a vote, replacing any older one in its slot. Unlike in Raft, later slots are not truncated. */
   put(vote: SlotEntry, write: number = UNASKED): void {
     const { votes, writes, sums } = this;
     const i = vote.index - this.base.index - 1;
@@ -80,15 +79,15 @@ export class SlotLog {
     if (write === UNASKED && vote.index < this.unaskedFrom) this.unaskedFrom = vote.index;
   }
 
-  /** Whether the vote in this slot is durable, if all persists up to `persistedId` are. */
+  /** Whether this slot's vote is durable, given that all writes up to `persistedId` are. */
   isDurable(index: number, persistedId: number): boolean {
     const i = index - this.base.index - 1;
     return i < this.votes.length && this.votes[i] !== null && this.writes[i]! <= persistedId;
   }
 
   /**
-   * Takes out votes of one ballot, in slots that follow each other, that were not yet written, as the write `id`. At most so many
-   * bytes; one vote alone may exceed them. None where nothing is left.
+   * Assigns the next run of unwritten votes (consecutive slots in one ballot) to write `id`, and returns it. The run
+   * has at most `maxBytes`, unless it is a single vote. It is empty if nothing is left.
    */
   takeUnasked(id: number, maxBytes: number): SlotEntry[] {
     const { votes, writes, base } = this;
@@ -105,7 +104,7 @@ export class SlotLog {
     return votes.slice(first, i) as SlotEntry[];
   }
 
-  /** The writes from this one on were refused: their votes wait to be written again. */
+  /** Marks the votes of write `id` and all later writes as unwritten. */
   refuse(id: number): void {
     const { writes, base } = this;
     for (let i = writes.length - 1; i >= 0; i--) {
@@ -115,7 +114,9 @@ export class SlotLog {
     }
   }
 
-  /** The last slot of a batch that begins at `from` and holds at most so much; one slot alone may exceed the bytes. */
+  /**
+   * Returns the last slot of a batch that starts at `from` and fits the limits. A single slot may exceed `maxBytes`.
+   */
   batchEnd(from: number, maxBytes: number, maxSlots: number): number {
     const most = Math.min(this.lastIndex, from + maxSlots - 1);
     const limit = this.sumAt(from - 1) + maxBytes;
@@ -130,7 +131,7 @@ export class SlotLog {
     return this.sumAt(upTo) - this.sumAt(after);
   }
 
-  /** The lowest index such that the slots behind it, up to `upTo`, have at most so many bytes. */
+  /** Returns the lowest index such that the slots after it, up to `upTo`, total at most `bytes`. */
   keepFrom(upTo: number, bytes: number): number {
     let low = this.base.index;
     let high = upTo;
@@ -142,7 +143,7 @@ export class SlotLog {
     return low;
   }
 
-  /** Lets go of everything up to `index`, which is at most the last slot. */
+  /** Discards all slots up to `index`, which must not exceed `lastIndex`. */
   trimTo(index: number): void {
     const count = index - this.base.index;
     if (count <= 0) return;
@@ -155,7 +156,7 @@ export class SlotLog {
     this.base = { index, timeMs };
   }
 
-  /** Empties the log, which goes on behind `base`. */
+  /** Empties the log and sets a new base. */
   restart({ index, timeMs }: LogBase): void {
     this.baseSum = this.sumAt(this.lastIndex);
     this.base = { index, timeMs };
@@ -165,7 +166,7 @@ export class SlotLog {
     this.unaskedFrom = Number.POSITIVE_INFINITY;
   }
 
-  /** The same log, to be changed apart; votes are shared. */
+  /** Returns an independent copy that shares the immutable votes. */
   clone(): SlotLog {
     const copy = new SlotLog(this.base);
     copy.unaskedFrom = this.unaskedFrom;
@@ -176,12 +177,12 @@ export class SlotLog {
     return copy;
   }
 
-  /** For each slot behind the base: its vote, and the write that has it, as 0 where that is durable. */
+  /** Yields each slot's vote and write ID. The ID is 0 for a durable vote. */
   *shown(persistedId: number): Generator<readonly [vote: SlotEntry | null, write: number]> {
     for (const [i, vote] of this.votes.entries()) yield [vote, this.writes[i]! <= persistedId ? 0 : this.writes[i]!];
   }
 
-  /** Bytes of everything up to `index` since the log was made. */
+  /** Returns the cumulative size of all slots up to `index`. */
   private sumAt(index: number): number {
     const { sums, votes } = this;
     const i = Math.min(index - this.base.index, votes.length) - 1;

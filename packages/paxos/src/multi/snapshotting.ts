@@ -1,6 +1,6 @@
 /**
- * Snapshots, taken here or received from the leader; `@dsys/core/snapshots` has the rules that all logs share. A snapshot takes the
- * place of the slots that it covers. The votes behind it stay, whatever ballot they are of (P20).
+ * Takes snapshots and installs the leader's, using the shared logic in `@dsys/core/snapshots`. A snapshot replaces the
+ * slots that it covers. Votes in later slots are kept, whatever their ballot.
  */
 import {
   chunkWritten,
@@ -23,19 +23,19 @@ import type { LogMessage } from './message.js';
 import { keptIndex } from './replication.js';
 import { isPromiseDurable, type LogState, type Outputs, snapshotIndexOf } from './state.js';
 
-/** Takes a snapshot when enough was applied since the last one. */
+/** Takes a snapshot once `snapshotAfterBytes` have been applied since the last one. */
 export function maybeTakeSnapshot(s: LogState, now: number, out: Outputs): void {
   const { snapshotAfterBytes } = s.settings;
   if (snapshotAfterBytes === null || now < s.takeAgainAt || s.taking !== null) return;
   if (s.log.bytesBetween(snapshotIndexOf(s), s.handedIndex) > snapshotAfterBytes) takeSnapshot(s, out);
 }
 
-/** Takes a snapshot of everything that the state machine was handed, if that is more than the last one has. */
+/** Takes a snapshot of everything passed to the state machine, unless the latest snapshot already covers it. */
 export function takeSnapshot(s: LogState, out: Outputs): void {
   const { handedIndex: index, handedTimeMs: timeMs } = s;
-  // After damage the state machine may be ahead of the slots that this node knows as chosen.
+  // After corruption, the state machine may be ahead of the chosen index.
   if (s.taking !== null || index <= snapshotIndexOf(s) || index > s.chosenIndex || index < s.log.baseIndex) return;
-  // Changes of members in later slots are not in it.
+  // Exclude reconfigurations from later slots.
   const eras = erasBehind(
     s.eras.filter((era) => era.index <= index),
     index,
@@ -43,7 +43,7 @@ export function takeSnapshot(s: LogState, out: Outputs): void {
   take(s, { name: nameOf(s, 'taken', index), index, term: TERM, timeMs, eras }, out);
 }
 
-/** The snapshot is on disk, or came to nothing. */
+/** Handles the completion or failure of a snapshot. */
 export function onSnapshotted(s: LogState, name: string, info: SnapshotInfo | null, now: number, out: Outputs): void {
   const index = s.taking?.index ?? 0;
   const what = snapshotTaken(s, { name, info }, out);
@@ -56,7 +56,7 @@ export function onSnapshotted(s: LogState, name: string, info: SnapshotInfo | nu
   out.push({ type: 'event', event: { type: 'snapshot', what, index } });
 }
 
-/** A chunk of a snapshot that the leader sends, since it has the slots before its end no more. */
+/** Handles a snapshot chunk, which the leader sends in place of compacted slots. */
 export function onChunk(
   s: LogState,
   from: NodeId,
@@ -67,14 +67,14 @@ export function onChunk(
   if (!isFromLeader(s, from, message, now, out)) return;
   const { snapshot, offset, bytes } = message;
   if (snapshot.index > s.chosenIndex) {
-    // Ballots have no number of their own that rises by leader. The count of those that were joined here has.
+    // The shared logic needs a term that increases with each leader. The count of joined ballots provides one.
     const chunk = { term: s.joinedCount, snapshot, offset, bytes, isLast: offset + bytes.length === snapshot.bytes };
     if (takeChunk(s, chunk, { name: () => nameOf(s, 'received', snapshot.index) }, out) === null) return;
   }
   if (isPromiseDurable(s)) sayAccepted(s, 0, out);
 }
 
-/** A chunk is on disk, or writing has failed. */
+/** Handles the completion or failure of a chunk write. */
 export function onSnapshotWritten(
   s: LogState,
   written: { readonly name: string; readonly offset: number | null; readonly info: SnapshotInfo | null },
@@ -104,7 +104,7 @@ function cover(s: LogState, snapshot: LogSnapshot, out: Outputs): void {
   answerUnknown(s, (each) => each <= index, out);
 }
 
-/** Once the record that names the newest snapshot is durable, the state machine gets it if it is not further already. */
+/** Installs the latest snapshot once its record is durable, unless the state machine is already past it. */
 export function maybeInstall(s: LogState, out: Outputs): void {
   const { snapshot, durable } = s;
   if (snapshot === null || durable.snapshotIndex !== snapshot.index) return;
@@ -116,6 +116,6 @@ export function maybeInstall(s: LogState, out: Outputs): void {
   out.push({ type: 'install', index, name }, { type: 'event', event: { type: 'snapshot', what: 'installed', index } });
 }
 
-/** A name that this disk has not seen. */
+/** Returns a snapshot name that is unique on this disk. */
 const nameOf = (s: LogState, what: 'taken' | 'received', index: number): string =>
   snapshotName(what, index, s.boot, ++s.snapshotNumber);

@@ -12,22 +12,22 @@ import type { LogRole, MultiPaxosTypes } from './types.js';
 export type Outputs = Output<MultiPaxosTypes>[];
 
 /**
- * The part of a disk that is not in slots. Replaced as a whole.
+ * The on-disk state other than votes. Immutable.
  *
  * @internal
  */
 export interface Written {
-  /** The mark in the record that says whose disk it is; null without such a record. */
+  /** The configuration hash in the identity record, or `null` if there is no such record. */
   readonly mark: number | null;
   readonly promised: Ballot | null;
   /** 0 for none. */
   readonly snapshotIndex: number;
-  /** The first slot of the newest members that decide already, by what the records say is chosen. */
+  /** The first slot of the configuration in effect, according to the persisted chosen index. */
   readonly inForce: number;
 }
 
 /**
- * A write on its way to the disk, and the disk as it leaves it.
+ * An in-flight write, and the on-disk state after it.
  *
  * @internal
  */
@@ -40,7 +40,7 @@ export interface InFlight extends Written {
 }
 
 /**
- * No record up to `position` has a slot above `highestSlot`.
+ * A compaction point: no record up to `position` has a slot above `highestSlot`.
  *
  * @internal
  */
@@ -50,35 +50,35 @@ export interface Mark {
 }
 
 /**
- * The leader's knowledge of another member.
+ * The leader's replication state for one member.
  *
  * @internal
  */
 export interface Peer extends Fed<LogSnapshot> {
   /** The next slot to be sent to it. */
   nextIndex: number;
-  /** The first slot that was sent since the leader last learned what the member lacks. */
+  /** The first slot sent since the member last reported a gap. */
   fedFrom: number;
-  /** Its disk has every slot up to here. */
+  /** All slots up to this one are durable on the member. */
   matchIndex: number;
-  /** The disk that has said so; 0 before the first answer. */
+  /** The member's disk generation, or 0 before its first response. */
   disk: number;
   readonly address: string;
-  /** The highest version of the bytes that it reads; 0 before the first answer. */
+  /** The highest format version that the member reads, or 0 before its first response. */
   reads: number;
-  /** As `LogMessage` has it: what this member's disk knows of members. */
+  /** The first slot of the latest configuration that the member has persisted as being in effect. */
   inForce: number;
-  /** Since when it is no member any more. It is fed until it knows. */
+  /** When the member was removed. Replication continues until it learns of the removal. */
   leavingSince: number | null;
-  /** The latest round that it has answered, and when. */
+  /** The latest heartbeat round that the member acknowledged. */
   ackedRound: number;
   heardAt: number;
-  /** The round in which missing slots were last sent again: an answer from before asks for them in vain. */
+  /** The round in which missing slots were last resent. Gap reports from earlier rounds are ignored. */
   resentRound: number;
 }
 
 /**
- * A node's question about its reads, and the round that must be answered first.
+ * A node's read-index request, and the heartbeat round that must be acknowledged first.
  *
  * @internal
  */
@@ -91,74 +91,80 @@ export interface Question {
 }
 
 /**
- * The state of a leader alone.
+ * State that only a leader has.
  *
  * @internal
  */
 export interface Leading {
   readonly peers: Map<NodeId, Peer>;
-  /** Every slot up to here may have been chosen by an earlier leader, so no read takes place before these are (P12). */
+  /** An earlier leader may have chosen any slot up to this one, so reads wait until these slots are chosen. */
   readonly recoveredIndex: number;
-  /** The time in the log when this leader began, and its clock then. */
+  /** The log's timestamp and the local clock when this leader was elected. */
   readonly clock: { readonly timeMs: number; readonly at: number };
-  /** Counts rounds of heartbeats, and the latest that a quorum has answered. */
+  /** The current heartbeat round. */
   round: number;
+  /** The latest round that a quorum has acknowledged. */
   quorumRound: number;
-  /** The rounds that no quorum has answered yet; and when the newest began that one has, null where no lease may rest on it. */
+  /** Start times of the rounds that no quorum has acknowledged yet. */
   rounds: readonly { readonly round: number; readonly since: number }[];
+  /** Start time of the round that granted the lease, or `null` if there is no lease. */
   leaseSince: number | null;
-  /** At most one of each node. */
+  /** Pending read-index requests, at most one per node. */
   questions: ReadonlyMap<NodeId, Question>;
   /**
-   * The slot of a change of members that an earlier leader has begun. That leader may have gone on with the new members, of whom
-   * none was asked for a promise: so this one proposes nothing behind that slot, and stands anew once it is chosen (P17).
+   * The slot of a reconfiguration recovered from an earlier leader. That leader may have continued with the new
+   * members, which have not promised this ballot. This leader therefore proposes nothing after the slot, and reruns
+   * phase 1 once it is chosen.
    */
   readonly stopIndex: number | null;
-  /** A change of members of this leader's own that is not chosen yet, and the last slot before it counts (P17). */
+  /** This leader's unchosen reconfiguration entry, and the last slot before it takes effect. */
   proposed: { readonly index: number; readonly lastIndex: number } | null;
-  /** A caller's change of members. */
+  /** The pending membership change. */
   change: Change | null;
-  /** Whether members, or what they know, may want something of the leader. */
+  /** Whether `settleMembers` may have work to do. */
   isSettling: boolean;
 }
 
 /**
- * A change of members that a caller waits for.
+ * A pending membership change.
  *
  * @internal
  */
 export interface Change {
-  /** Null for a change of the leader's own, which names the disks that the voters have by now. */
+  /** `null` for a change that the leader started to readmit a voter after log corruption. */
   readonly ref: Ref | null;
   readonly target: LogMembers;
-  /** New voters have caught up once they have everything up to here, and little is behind it. */
+  /** New voters have caught up once they have this slot and are within one window of the log's end. */
   readonly endIndex: number;
-  /** How much the new voters have, and since when. */
+  /** Combined progress of the new voters. `movedAt` is when it last changed. */
   readonly progress: number;
   readonly movedAt: number;
-  /** It may be chosen, and can't be taken back. */
+  /** Whether the change has been proposed, after which it cannot be cancelled. */
   readonly isProposed: boolean;
 }
 
 /**
- * The first phase of a candidate.
+ * A candidate's phase 1 state.
  *
  * @internal
  */
 export interface Attempt {
   readonly ballot: Ballot;
-  /** The next slot that each other member is asked about; null once it has sent its last page, 0 if a snapshot covers some. */
+  /**
+   * The next slot to request from each member: `null` after its last page, or 0 if it is too far ahead to report its
+   * votes.
+   */
   readonly asked: ReadonlyMap<NodeId, number | null>;
-  /** The disks that have answered: no other one of the same node counts beside it. */
+  /** The disk generation of each responder. Pages from another generation are ignored. */
   readonly disks: ReadonlyMap<NodeId, number>;
-  /** Everything up to here is known as chosen by that member. */
+  /** Each responder's chosen index. */
   readonly chosen: ReadonlyMap<NodeId, number>;
-  /** In each slot the vote of the highest ballot among those reported. */
+  /** The highest-ballot vote reported per slot. */
   readonly votes: ReadonlyMap<number, SlotEntry>;
 }
 
 /**
- * A caller that waits for its command.
+ * A caller that waits for the result of its command.
  *
  * @internal
  */
@@ -169,7 +175,7 @@ export interface Waiting {
 }
 
 /**
- * A caller that wants to read. `index` is null while the leader has not said from which one on that is linearizable.
+ * A pending read. `index` is `null` until the leader provides the read index.
  *
  * @internal
  */
@@ -181,7 +187,8 @@ export interface PendingRead {
 }
 
 /**
- * A node as plain data. `log`, `random`, `marks`, `inFlight`, `waiting` and the peers are changed in place, all else is replaced.
+ * The state of a Multi-Paxos node as plain data. `log`, `random`, `marks`, `inFlight`, `waiting`, `reads` and the peers
+ * are mutated in place. Other field values are replaced.
  *
  * @internal
  */
@@ -190,37 +197,42 @@ export interface LogState extends Keeper<LogSnapshot>, Receiver<LogSnapshot>, Se
   readonly boot: number;
   readonly identity: Identity;
   readonly settings: LogSettings;
-  /** The highest version of the bytes that this release reads; the one that all members read, as the leader said last; and the candidate's. */
+  /** The highest format version that this release reads. */
   readonly highestVersion: number;
+  /** The highest format version that all members read, according to the leader. */
   readable: number;
+  /** The highest format version that the latest candidate reads. */
   candidateReads: number;
-  /** This disk and its memory, as `diskOf` counts them. */
+  /** This node's disk generation (see `diskOf`). */
   readonly disk: number;
-  /** The log on a damaged disk goes on here: the first write has to leave the rest behind. Null where the disk was sound. */
+  /**
+   * The position at which a corrupted log resumes, or `null` if the log was intact. The first write discards everything
+   * before it.
+   */
   readonly resumeAt: Position | null;
   readonly random: Random;
 
-  /** The checksum of the first members; 0 before a leader has told them. */
+  /** Hash of the initial configuration, or 0 until it is received. */
   mark: number;
-  /** The members that decide slots behind the log's base, as far as chosen slots say so. None before a leader has told them. */
+  /** The chosen configurations for the slots after the log's base. Empty until they are received. */
   eras: readonly Era[];
-  /** Slots up to here were looked at for changes of members. */
+  /** The last slot scanned for reconfigurations. */
   erasIndex: number;
-  /** Whether the transport has yet to be told of the members. */
+  /** Whether the transport's peers need an update. */
   arePeersNew: boolean;
 
-  /** The acceptor takes no ballot below this one. */
+  /** The highest promised ballot. */
   promised: Ballot | null;
-  /** The slot from which on the candidate of that ballot wants to know the votes. */
+  /** The first slot of the page that the candidate last requested. */
   pageFrom: number;
   readonly log: SlotLog;
-  /** Everything up to here is chosen, and the log has it. */
+  /** All slots up to this one are chosen and present in the log. */
   chosenIndex: number;
-  /** A leader has said last that everything up to here is chosen. Only `isBehind` asks for it. */
+  /** The chosen index that a leader last reported. Used only by `isBehind`. */
   toldIndex: number;
-  /** Every slot up to here is chosen, or has a vote of the ballot `promised`. */
+  /** All slots up to this one are chosen or have a vote in the ballot `promised`. */
   agreedIndex: number;
-  /** The same on disk. */
+  /** The durable counterpart of `agreedIndex`. */
   storedIndex: number;
 
   durable: Written;
@@ -228,48 +240,52 @@ export interface LogState extends Keeper<LogSnapshot>, Receiver<LogSnapshot>, Se
   lastId: number;
   persistedId: number;
   marks: Mark[];
-  /** The disk has refused votes; and, worse, a write that finds room on a full disk. */
+  /** Whether votes were rejected because the disk is full. */
   isFull: boolean;
+  /** Whether even an essential write was rejected. */
   isEssentialRefused: boolean;
-  /** When refused writes are tried again. */
+  /** When to retry rejected writes. */
   retryAt: number | null;
 
-  /** The state machine was given everything up to here, up to this time; and has applied this much. */
+  /** The last slot passed to the state machine. `handedTimeMs` is the highest timestamp up to it. */
   handedIndex: number;
   handedTimeMs: number;
-  /** False after damage, until the slots that the state machine has are here again. */
+  /** False after corruption, until the log again has the slots that the state machine has applied. */
   isTimeKnown: boolean;
   appliedIndex: number;
 
   role: LogRole;
-  /** The node that leads in the ballot `promised`, once it was heard. */
+  /** The leader of the ballot `promised`, once a message from it has arrived. */
   leader: NodeId | null;
   heardAt: number;
   heardRound: number;
-  /** This acceptor promises nothing before: see `leases.ts`. */
+  /** This acceptor makes no promises before this time (see `leases.ts`). */
   readonly silentUntil: number;
-  /** The highest round of a ballot that was heard of. */
+  /** The highest ballot round seen. */
   ballotRound: number;
-  /** When a follower stands, and when a leader or candidate speaks again. */
+  /** When a follower next campaigns. */
   electionAt: number;
+  /** When a leader next sends heartbeats, or a candidate resends `prepare`. */
   speakAt: number;
   attempt: Attempt | null;
   leading: Leading | null;
-  /** A caller waits for another node to lead, until then. */
+  /** The pending leadership transfer and its deadline. */
   transfer: { readonly ref: Ref; readonly to: NodeId; readonly until: number } | null;
 
-  /** By index. Those of a former leader are answered `unknown` at `giveUpAt`. */
+  /** Pending commands, sorted by slot. After a step-down, they resolve with `unknown` at `giveUpAt`. */
   waiting: Waiting[];
   giveUpAt: number | null;
-  /** The reads of this node, their number so far, and the question that is under way: its number (0 for none) and its time. */
+  /** Pending local reads. */
   reads: PendingRead[];
+  /** Number of reads requested since the start. */
   readNumber: number;
+  /** The number in the in-flight read-index request, or 0 if there is none. */
   askedNumber: number;
   askedAt: number;
 
   takeAgainAt: number;
   snapshotNumber: number;
-  /** Counts the ballots that were joined in this boot: it tells apart the senders of snapshots. */
+  /** Number of ballots joined since the start. Distinguishes snapshots from different leaders. */
   joinedCount: number;
 }
 
@@ -277,18 +293,18 @@ export const isSameBallot = (a: Ballot | null, b: Ballot | null): boolean =>
   a === b || (a !== null && b !== null && compareBallots(a, b) === 0);
 
 /**
- * Whether this disk is a voter in any slot to come. A disk that took the place of a lost one, or has lost records, has forgotten
- * promises, and is no voter until a change of members has named it (P14, P15).
+ * Whether this node is a voter in a current or future configuration. Replaced or corrupted storage has lost promises,
+ * so it is not a voter until a reconfiguration lists its new disk generation.
  */
 export const mayLead = ({ eras, chosenIndex, id, disk }: Readonly<LogState>): boolean =>
   erasBehind(eras, chosenIndex).some(({ members }) => isVoterIn(members, id, disk));
 
-/** Whether the disk has the promise by which this node goes: only then may it speak of its ballot. */
+/** Whether the current promise is durable. The node must not respond in that ballot before then. */
 export const isPromiseDurable = ({ durable, promised }: LogState): boolean => durable.promised === promised;
 
 export const snapshotIndexOf = ({ snapshot }: LogState): number => snapshot?.index ?? 0;
 
-/** The same state, to be changed apart. */
+/** Returns an independent copy of the state. */
 export function cloneState(s: LogState): LogState {
   return {
     ...s,

@@ -6,40 +6,40 @@ import type { LogMessage } from './message.js';
 import type { MultiPaxosOptions } from './options.js';
 import type { LogRecord } from './record.js';
 
-/** The members that a caller wants. */
+/** The target of a Multi-Paxos membership change. */
 export type LogTarget = Required<Pick<GivenMembers, 'voters' | 'learners'>> & Pick<GivenMembers, 'quorums'>;
 
-/** Answers of the log, beside *applied* and *unknown*, which every protocol has. */
+/** Results of a Multi-Paxos request, in addition to `applied` and `unknown`, which every protocol can return. */
 export type MultiPaxosAnswer =
-  /** Nothing was proposed: ask the leader. */
+  /** Nothing was proposed. Retry on the leader; `hint` is its ID if known. */
   | { readonly outcome: 'not-leader'; readonly hint: NodeId | null }
-  /** Nothing was proposed: too much waits to be chosen, or the disk is full. Ask again later. */
+  /** Nothing was proposed, because too much is unchosen or the disk is full. Retry later. */
   | { readonly outcome: 'busy' }
   /** Nothing was proposed: the command is larger than the option `commandBytes`. */
   | { readonly outcome: 'too-large'; readonly commandBytes: number }
   /** Another value was chosen for its slot: the command was not applied and never will be. */
   | { readonly outcome: 'superseded' }
-  /** Read now: the state machine has everything that was chosen when the read was asked for. */
+  /** It is safe to read: the state machine has applied everything that was chosen when the read was requested. */
   | { readonly outcome: 'readable'; readonly index: number }
-  /**
-   * The members are those of the target, since slot `index` says so. They decide by themselves: nodes that are no members any more can be
-   * stopped.
-   */
+  /** The target configuration, chosen in slot `index`, is in effect. Removed nodes can be stopped. */
   | { readonly outcome: 'changed'; readonly index: number; readonly configuration: LogMembers }
-  /** These members took too little for too long. They are no members: look whether they run, and ask again. */
+  /**
+   * These members made no progress for too long, so the change was abandoned. Check that they are running, then retry.
+   */
   | { readonly outcome: 'not-caught-up'; readonly members: readonly NodeId[] }
-  /** The change was given up before anything of it was proposed. */
+  /** The change was cancelled before it was proposed. */
   | { readonly outcome: 'cancelled' }
-  /** Nothing was proposed: leadership is being handed to this node. Ask it in a moment. */
+  /** Nothing was proposed, because leadership is being transferred to `to`. Retry on that node shortly. */
   | { readonly outcome: 'transferring'; readonly to: NodeId }
   | { readonly outcome: 'transferred'; readonly to: NodeId }
-  /** That node did not come to lead in time; `leader` does, or nobody that is known here. */
+  /** The target did not become leader in time. `leader` is the current leader, if known. */
   | { readonly outcome: 'not-transferred'; readonly leader: NodeId | null }
   | Refused;
 
-/** A change of members or of the leader that can't be, and why, for programs and for people. */
+/** A rejected membership change or leadership transfer. */
 export interface Refused {
   readonly outcome: 'refused';
+  /** Machine-readable reason. */
   readonly reason:
     | 'bad-member'
     | 'no-address'
@@ -50,33 +50,37 @@ export interface Refused {
     | 'leads-already'
     | 'unknown-member'
     | 'not-a-voter';
+  /** Human-readable explanation and remedy. */
   readonly message: string;
 }
 
-/** A `candidate` asks for promises, a `leader` has them from a quorum. */
+/** Role of a Multi-Paxos node. A `candidate` is running phase 1, and a `leader` has completed it. */
 export type LogRole = 'follower' | 'candidate' | 'leader';
 
-/** Events for users. */
+/** Events of Multi-Paxos. */
 export type MultiPaxosEvent =
   | {
       readonly type: 'role';
       readonly role: LogRole;
-      /** The ballot in which this node takes part, or that it asks for. Null before the first. */
+      /** The ballot that this node has promised or is campaigning with, or `null` before the first one. */
       readonly ballot: Ballot | null;
       readonly leader: NodeId | null;
-      /** Why, in a few words: `election timeout`, `heard a leader`, `higher ballot`, `no quorum`, `disk hangs`, `disk full`, `handed over`. */
+      /**
+       * Cause of the transition, such as `election timeout`, `heard a leader`, `higher ballot`, `no quorum`, `disk
+       * hangs`, `disk full` or `handed over`.
+       */
       readonly reason: string;
     }
   /** `failed`: a new snapshot could not be written. The node tries again later. */
   | { readonly type: 'snapshot'; readonly what: 'taken' | 'failed' | 'installed' | 'sent'; readonly index: number }
   /**
-   * The disk has lost records that were durable. Slots up to `index` are left. The node follows, and votes again once it has caught up and
-   * the leader has named it anew.
+   * The log is corrupted, and only the slots up to `index` remain. The node votes again after it catches up and the
+   * leader readmits it.
    */
   | { readonly type: 'damage'; readonly index: number }
-  /** `asked`: the node has everything, and is told to stand. */
+  /** Progress of a leadership transfer. `asked` means that the target has caught up and was instructed to campaign. */
   | { readonly type: 'transfer'; readonly what: 'begun' | 'asked' | 'failed'; readonly to: NodeId }
-  /** `chosen`: these members will decide from slot `from` on, as slot `index` says. `inForce`: they decide now. */
+  /** `chosen`: the configuration in slot `index` will take effect at slot `from`. `inForce`: it has taken effect. */
   | {
       readonly type: 'configuration';
       readonly what: 'chosen' | 'inForce';
@@ -85,25 +89,34 @@ export type MultiPaxosEvent =
       readonly configuration: LogMembers;
     };
 
-/** Inputs of the log, beside those of every core. */
+/** Inputs of Multi-Paxos, in addition to the inputs of every core. */
 export type MultiPaxosInput =
-  /** When may I read? `readable` answers, on each node; `not-leader` where no leader is known; `unknown` when the question got lost. */
+  /**
+   * Requests a linearizable read on any node. The result is `readable`, `not-leader` if no leader is known, or
+   * `unknown` after a timeout.
+   */
   | { readonly type: 'read'; readonly ref: Ref }
   /**
-   * Changes the members to this target. `changed` answers when the new members decide by themselves; `unknown` when this node leads no
-   * more: then ask the next leader for the same, which does no harm.
+   * Changes the membership. The result is `changed` once the old members are no longer needed, or `unknown` if this
+   * node loses leadership. It is safe to repeat the request on the next leader.
    */
   | { readonly type: 'changeMembers'; readonly ref: Ref; readonly target: LogTarget }
-  /** Gives up a change that is not proposed yet. */
+  /** Cancels a change that has not been proposed yet. */
   | { readonly type: 'cancelChange'; readonly ref: Ref }
-  /** Hands leadership to this voter. `transferred` answers when it leads; until then proposals are answered `transferring`. */
+  /**
+   * Transfers leadership to a voter. The result is `transferred` once it leads. Until then, proposals return
+   * `transferring`.
+   */
   | { readonly type: 'transfer'; readonly ref: Ref; readonly to: NodeId }
-  /** The node's clock has stood still for a time that nobody knows: a leader has no lease until a new round is answered. */
+  /**
+   * Revokes the lease after a system suspend, during which the clock stopped. The next acknowledged heartbeat round
+   * renews it.
+   */
   | { readonly type: 'endLease' }
-  /** Take a snapshot now, if anything was applied since the last. */
+  /** Takes a snapshot if anything has been applied since the last one. */
   | { readonly type: 'takeSnapshot' };
 
-/** The words of this protocol. */
+/** The protocol types of Multi-Paxos. */
 export type MultiPaxosTypes = {
   options: MultiPaxosOptions;
   message: LogMessage;

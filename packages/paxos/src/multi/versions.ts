@@ -1,10 +1,10 @@
 /**
- * The version of the bytes that a node speaks:
+ * Format version negotiation:
  *
- *     accepted { reads: 2 } ──► leader: all members read 2 ──► accept { readable: 2 } ──► everybody speaks and writes 2
+ *     accepted { reads: 2 } ──► leader: all members read 2 ──► accept { readable: 2 } ──► all nodes send and write 2
  *
- * Until then each node can be started as the older release again. Heartbeats and the questions of candidates stay in the first version for good:
- * a node that came back as older software understands them, and its answer says what it reads.
+ * Until then, any node can roll back. Heartbeats, `prepare` and `refused` always use version 1, so a node that has
+ * rolled back can decode them and advertise its version in the response.
  */
 import { FIRST_VERSION } from '../version.js';
 import type { LogMessage } from './message.js';
@@ -18,7 +18,9 @@ export function readableVersion({ leading, highestVersion, readable }: LogState)
   return Math.max(all, FIRST_VERSION);
 }
 
-/** Puts the messages and records of a step into the version that is spoken. Software of the first version has nothing to say. */
+/**
+ * Stamps a step's messages and records with the negotiated version. A no-op if this release supports only version 1.
+ */
 export function speakInVersion(s: LogState, out: Outputs): void {
   if (s.highestVersion === FIRST_VERSION) return;
   const version = Math.min(s.highestVersion, readableVersion(s));
@@ -36,6 +38,6 @@ const isOpening = (message: LogMessage): boolean =>
   message.type === 'refused' ||
   (message.type === 'accept' && message.entries.length === 0);
 
-/** A candidate may be older software than the last leader knew. */
+/** A candidate may have rolled back since the last leader negotiated the version. */
 const versionOf = ({ type }: LogMessage, version: number, { candidateReads }: LogState): number =>
   type === 'promise' || type === 'behind' ? Math.min(version, candidateReads) : version;

@@ -14,17 +14,17 @@ import type { CasRegister, CasRegisterHealth, CasRegisterStatus } from '../drive
 import { checkTarget } from '../driver/targets.js';
 import { isSameMembers } from './same-members.js';
 
-/** The answer of a `CasRegister` to `GET status`: plain data, to which later releases may add. */
+/** Response of a `CasRegister` to `GET status`. Later releases may add fields. */
 export interface CasOperatorStatus extends Omit<CasRegisterStatus, 'storage' | 'counts' | 'outstanding' | 'lag'> {
   readonly kind: 'dsys-cas-register-status';
   readonly version: 1;
-  /** Count of the requests that wait for an answer. */
+  /** Number of pending requests. */
   readonly waiting: number;
   readonly disk: Pick<StorageStatus, 'state' | 'full' | 'bytes'>;
   readonly health: CasRegisterHealth;
 }
 
-/** The routes of a node that keeps registers. */
+/** Admin API routes of a CASPaxos node. */
 export const casRoutes = (node: CasRegister): Routes => ({
   status: { GET: () => jsonReply(200, statusOf(node)) },
   ...probes({ health: () => node.health() }),
@@ -35,14 +35,14 @@ export const casRoutes = (node: CasRegister): Routes => ({
 async function changeMembers(node: CasRegister, question: Question): Promise<Reply> {
   const { voters, learners, from } = await jsonOf(question);
   const { members } = node.status();
-  // An operator has worked out this target from the members that they saw, and must not undo a later change.
+  // The target was computed from the members in `from`, and must not undo a later change.
   if (from !== undefined && !isSameMembers(from, members))
     return jsonReply(409, { outcome: 'members-changed', members });
   let target: CasTarget;
   try {
     target = checkTarget({ voters, learners } as CasTarget);
   } catch (error) {
-    // A log and a Raft node answer a bad target in this way.
+    // Multi-Paxos and Raft nodes respond to an invalid target in the same way.
     return jsonReply(409, { outcome: 'refused', reason: 'bad-member', message: (error as Error).message });
   }
   return outcomeReply(await node.changeMembers(target, { signal: question.signal }), ['changed']);

@@ -1,8 +1,6 @@
 /**
- * A node's face for its operators: status and health over HTTP, for probes and for programs of your own. It asks nobody who
- * they are: bind it to localhost, or put it behind TLS that demands a certificate.
- *
- * Start reading at `routes.ts`.
+ * HTTP admin API for Paxos nodes: status, health probes, backups and membership changes. It has no authentication, so
+ * bind it to localhost or put it behind mutual TLS.
  *
  * @module
  */

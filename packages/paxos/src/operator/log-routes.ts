@@ -14,19 +14,19 @@ import type { MultiPaxosHealth, MultiPaxosNode, MultiPaxosStatus } from '../driv
 import type { LogTarget } from '../multi/types.js';
 import { isSameMembers } from './same-members.js';
 
-/** The answer of a `MultiPaxosNode` to `GET status`: plain data, to which later releases may add. */
+/** Response of a `MultiPaxosNode` to `GET status`. Later releases may add fields. */
 export interface LogOperatorStatus extends Omit<MultiPaxosStatus, 'storage' | 'counts' | 'outstanding' | 'lag'> {
   readonly kind: 'dsys-multi-paxos-status';
   readonly version: 1;
-  /** Count of the requests that wait for an answer. */
+  /** Number of pending requests. */
   readonly waiting: number;
-  /** Slots that wait for the state machine. */
+  /** Number of entries that wait for the state machine. */
   readonly lagEntries: number;
   readonly disk: Pick<StorageStatus, 'state' | 'full' | 'bytes'>;
   readonly health: MultiPaxosHealth;
 }
 
-/** The routes of a node that keeps a log: those of a Raft node. */
+/** Admin API routes of a Multi-Paxos node. They match the routes of a Raft node. */
 export const logRoutes = (node: MultiPaxosNode): Routes => ({
   status: { GET: () => jsonReply(200, statusOf(node)) },
   ...probes({ health: () => node.health() }),
@@ -41,7 +41,7 @@ export const logRoutes = (node: MultiPaxosNode): Routes => ({
 async function changeMembers(node: MultiPaxosNode, question: Question): Promise<Reply> {
   const { voters, learners, quorums, from } = await jsonOf(question);
   const { members } = node.status();
-  // An operator has worked out this target from the members that they saw, and must not undo a later change.
+  // The target was computed from the members in `from`, and must not undo a later change.
   if (from !== undefined && !isSameMembers(from, members))
     return jsonReply(409, { outcome: 'members-changed', members });
   const target = { voters, learners, ...(quorums !== undefined && { quorums }) };

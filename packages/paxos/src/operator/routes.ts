@@ -1,20 +1,4 @@
-/**
- * The routes of a node of any kind; `@dsys/core/operator` has the frame round them.
- *
- *     GET  status       figures and health                      200
- *     GET  live, ready  for probes                              200, or 503 with the reasons
- *
- * A node that keeps a log has four more:
- *
- *     GET  backup       the file of `MultiPaxosNode.backup`      200
- *     POST members      { voters, learners, quorums?, from? }   200 when the new members decide
- *     POST cancel       {}                                      gives up a change of members
- *     POST transfer     { to }                                  200 when the other one leads
- *
- * A node that keeps registers has two more: `GET backup`, its part of a backup, and `POST members { voters, from? }`.
- *
- * A refusal by the node is 409, 503 or 504, with `outcome` as `MultiPaxosNode` or `CasRegister` has it. A bad target is 409 on both.
- */
+/** Selects the admin API routes for a node. `@dsys/core/operator` provides the router. */
 import { wrongType } from '@dsys/codec';
 import type { Health } from '@dsys/core/driver';
 import {
@@ -32,27 +16,66 @@ import type { PaxosNode, PaxosStatus } from '../driver/paxos-node.js';
 import { casRoutes } from './cas-routes.js';
 import { logRoutes } from './log-routes.js';
 
-/** The answer of a `PaxosNode` to `GET status`: plain data, to which later releases may add. */
+/** Response of a `PaxosNode` to `GET status`. Later releases may add fields. */
 export interface OperatorStatus
   extends Pick<
     PaxosStatus,
-    'id' | 'name' | 'state' | 'boot' | 'ballot' | 'promised' | 'isVoter' | 'votes' | 'peers' | 'troubles'
+    'id' | 'name' | 'state' | 'boot' | 'ballot' | 'promised' | 'isVoter' | 'votes' | 'peers' | 'warnings' | 'troubles'
   > {
   readonly kind: 'dsys-paxos-status';
   readonly version: 1;
-  /** The bytes of the decision in hexadecimal digits; null while the node doesn't know it. */
+  /** The decision in hexadecimal, or `null` if the node has not learned it. */
   readonly decision: string | null;
   readonly health: Health;
 }
 
-/** The face for `createServer` of `node:http` and `node:https`: `(request, response) => …`. Imports nothing of Node's. */
+/**
+ * Returns a request listener that serves the admin API. Pass it to `http.createServer` or `https.createServer`.
+ *
+ * | Route | Nodes | Description |
+ * | --- | --- | --- |
+ * | `GET status` | all | Status and health. |
+ * | `GET live`, `GET ready` | all | Probes: 200, or 503 with reasons. |
+ * | `GET backup` | Multi-Paxos, CASPaxos | A backup, or this CASPaxos node's part of one. |
+ * | `POST members` | Multi-Paxos | Changes the membership: `{ voters, learners, quorums?, from? }`. |
+ * | `POST members` | CASPaxos | Changes the membership: `{ voters, from? }`. |
+ * | `POST cancel` | Multi-Paxos | Cancels a membership change: `{}`. |
+ * | `POST transfer` | Multi-Paxos | Transfers leadership: `{ to }`. |
+ *
+ * A membership change or transfer returns 200 once it is complete. If the node rejects a request, the status is 409,
+ * 503 or 504 and the body has the node's `outcome`. An invalid target returns 409.
+ *
+ * @example
+ * ```ts
+ * import { createServer } from 'node:http';
+ * import type { PaxosNode } from '@dsys/paxos/driver';
+ * import { operatorListener } from '@dsys/paxos/operator';
+ *
+ * declare const node: PaxosNode;
+ *
+ * createServer(operatorListener(node)).listen(8080, '127.0.0.1');
+ * ```
+ */
 export function operatorListener(
   node: PaxosNode | MultiPaxosNode | CasRegister,
 ): (request: IncomingRequest, response: OutgoingReply) => void {
   return listenerFor(routesOf(node));
 }
 
-/** The face for servers that speak `Request` and `Response`: Deno, Bun, workers, and frameworks of Node. Never rejects. */
+/**
+ * Returns a Fetch API handler with the same routes as {@link operatorListener}, for Deno, Bun, workers and Node.js
+ * frameworks. The handler never rejects.
+ *
+ * @example
+ * ```ts
+ * import type { PaxosNode } from '@dsys/paxos/driver';
+ * import { operatorHandler } from '@dsys/paxos/operator';
+ *
+ * declare const node: PaxosNode;
+ *
+ * const response = await operatorHandler(node)(new Request('http://localhost/status'));
+ * ```
+ */
 export function operatorHandler(
   node: PaxosNode | MultiPaxosNode | CasRegister,
 ): (request: Request) => Promise<Response> {
@@ -68,7 +91,7 @@ function routesOf(node: PaxosNode | MultiPaxosNode | CasRegister): Routes {
 }
 
 function statusOf(node: PaxosNode): OperatorStatus {
-  const { id, name, state, boot, ballot, promised, isVoter, peers, troubles, decision } = node.status();
+  const { id, name, state, boot, ballot, promised, isVoter, peers, warnings, decision } = node.status();
   return {
     kind: 'dsys-paxos-status',
     version: 1,
@@ -82,14 +105,15 @@ function statusOf(node: PaxosNode): OperatorStatus {
     isVoter,
     votes: isVoter,
     peers,
-    troubles,
+    warnings,
+    troubles: warnings,
     health: node.health(),
   };
 }
 
 const DIGITS = new TextEncoder().encode('0123456789abcdef');
 
-/** Two digits a byte. Joining as many strings would hold the node up for 25 seconds at 16 MiB. */
+/** Encodes into a byte array, because joining one string per byte would block the node for 25 seconds at 16 MiB. */
 function hexOf(bytes: Uint8Array): string {
   const digits = new Uint8Array(2 * bytes.length);
   for (let i = 0; i < bytes.length; i++) {

@@ -1,6 +1,6 @@
 /**
- * Whether an operator's `from` names these members. A program may write the fields of an object in any order, and leave out those that are
- * null. The comparison goes no deeper than `members`, however deep `from` is.
+ * Whether a request's `from` field equals the current members. Ignores field order and treats missing fields as `null`.
+ * The recursion is bounded by the depth of `members`, however deeply `from` is nested.
  */
 export function isSameMembers(from: unknown, members: unknown): boolean {
   if (!isObject(from) || !isObject(members)) return (from ?? null) === (members ?? null);

@@ -26,7 +26,7 @@ async function threeNodes() {
   return Promise.all(options.members.map(({ id }) => start(network, id, 'bootstrap', options)));
 }
 
-test('registers that are made of a backup have the values of the old ones, take changes, and go to nodes that join', async () => {
+test('a restored cluster has the old values, accepts changes, and migrates keys to joining nodes', async () => {
   const [a, b, c] = await threeNodes();
   await a.set('flag', bytes('on'));
   await b.add('hits', 3);
@@ -52,7 +52,7 @@ test('registers that are made of a backup have the values of the old ones, take 
   expect((await other.get('many/77')).value).toEqual(new Uint8Array(1_000).fill(77));
 });
 
-test('a backup has what was decided while one of its nodes was away, and needs a majority', async () => {
+test('a backup needs a majority and includes values chosen while one of its nodes was down', async () => {
   const nodes = await threeNodes();
   const [a, b, c] = nodes;
   await a.set('k', bytes('1'));
@@ -64,7 +64,7 @@ test('a backup has what was decided while one of its nodes was away, and needs a
   await expect(openRegisterBackup(inChunks(await backupOf([a, a]), 100))).rejects.toThrow(/twice: n1,n1/);
 });
 
-test('a node that has ended gives no part of a backup: its disk may have gone on without it', async () => {
+test('a stopped node provides no backup part, because its storage may have changed since', async () => {
   const disk = new MemoryDisk();
   const options = { cluster: 'old', members: [{ id: 'n1' }] };
   const ended = await start(memoryNetwork(), 'n1', 'bootstrap', { ...options, storage: openMemory(disk) });
@@ -76,7 +76,7 @@ test('a node that has ended gives no part of a backup: its disk may have gone on
   expect(ended.status().votes).toBe(false);
 });
 
-test('version 1 is frozen, and bytes that are no whole backup are refused, wherever they are cut or damaged', async () => {
+test('backup format version 1 is stable, and any truncation or corruption is rejected', async () => {
   const node = await start(memoryNetwork(), 'n1', 'bootstrap', { cluster: 'frozen', members: [{ id: 'n1' }] });
   await node.set('flag', bytes('Zürich'));
   const all = await backupOf([node]);
@@ -92,7 +92,7 @@ test('version 1 is frozen, and bytes that are no whole backup are refused, where
   }
 });
 
-test('a group is made of a backup on a log with small segments, too, and with long keys', async () => {
+test('a restore works with small log segments and long keys', async () => {
   const registers = new Map(Array.from({ length: 500 }, (_, i) => [`${i}/`.padEnd(500, 'ü'), bytes('on')]));
   const disk = new MemoryDisk({ maxRecordBytes: 1 << 17, maxAppendBytes: 1 << 18 });
   const storage = openMemory(disk);
@@ -105,7 +105,7 @@ test('a group is made of a backup on a log with small segments, too, and with lo
   expect(node.status().keys).toBe(500);
 });
 
-test('no group is made of a backup under its old name, or on a disk that is used', async () => {
+test('a restore rejects the old cluster name and non-empty storage', async () => {
   const backup = await openRegisterBackup(inChunks(await backupOf(await threeNodes()), 100));
   const founder = { cluster: 'new', member: { id: 'n1' } };
   await expect(restoreRegisters(openMemory(), { ...founder, cluster: 'old' }, backup)).rejects.toThrow(

@@ -16,7 +16,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));
 
 describe('version 1 is frozen', () => {
-  test('every message has the bytes that it had, and they give it back', () => {
+  test('every message matches its fixture and round-trips', () => {
     const bytes = Object.entries(MESSAGES).map(([name, message]) => [name, hex(encodeMessage(message))]);
     expect(Object.fromEntries(bytes)).toEqual(frozen.messages);
     for (const [name, text] of Object.entries(frozen.messages))
@@ -24,7 +24,7 @@ describe('version 1 is frozen', () => {
     expect(new Set(Object.values(MESSAGES).flatMap(({ parts }) => parts.map(({ type }) => type))).size).toBe(10);
   });
 
-  test('every record has the bytes that it had, and they give it back', () => {
+  test('every record matches its fixture and round-trips', () => {
     const bytes = Object.entries(RECORDS).map(([name, record]) => [name, hex(encodeRecord(record))]);
     expect(Object.fromEntries(bytes)).toEqual(frozen.records);
     for (const [name, text] of Object.entries(frozen.records))
@@ -45,7 +45,7 @@ const LAWS = [
 ];
 for (const law of LAWS) test(law.name, law.check);
 
-test('a part is never longer than it is taken for, or messages outgrow their frames (P22)', () => {
+test('P22: the size estimate of a part is an upper bound, so messages fit their frames', () => {
   const id = 'ä'.repeat(127);
   const ballot = { round: 2 ** 48, incarnation: 2 ** 53 - 1, boot: 2 ** 53 - 1, id };
   const run = { ballot, since: 2 ** 48 };
@@ -71,7 +71,7 @@ test('a part is never longer than it is taken for, or messages outgrow their fra
     }
 });
 
-test('a request gives itself back, and no other bytes are one', () => {
+test('a request round-trips, and malformed bytes are rejected', () => {
   const request = { key: 'ä', change: 'set', argument: Uint8Array.of(1, 2) };
   const bytes = encodeRequest(request);
   expect(decodeRequest(bytes)).toEqual(request);
@@ -79,7 +79,7 @@ test('a request gives itself back, and no other bytes are one', () => {
     expect(decodeRequest(other)).toBeNull();
 });
 
-describe('a frame is refused, and the error names the field', () => {
+describe('decoding rejects a frame and names the field', () => {
   const refusalOf = (bytes: Uint8Array) => {
     try {
       decodeMessage(bytes);
@@ -91,20 +91,20 @@ describe('a frame is refused, and the error names the field', () => {
   const { accept, prepare } = MESSAGES as Record<'accept' | 'prepare', CasMessage>;
 
   test.each([
-    ['of another cluster', { ...GROUP, cluster: 'thawed' }, 'decode-invalid-value cluster'],
-    ['of other members', { ...GROUP, members: GROUP.members.slice(1) }, 'decode-invalid-value mark'],
-    ['of the same members in another order', { ...GROUP, members: GROUP.members.toReversed() }, null],
-    ['of a node with other change functions', { ...GROUP, changes: { wipe: () => null } }, null],
+    ['from another cluster', { ...GROUP, cluster: 'thawed' }, 'decode-invalid-value cluster'],
+    ['from other initial members', { ...GROUP, members: GROUP.members.slice(1) }, 'decode-invalid-value mark'],
+    ['but not from the same members in another order', { ...GROUP, members: GROUP.members.toReversed() }, null],
+    ['but not from a node with other change functions', { ...GROUP, changes: { wipe: () => null } }, null],
   ])('%s', (_whose, other, refusal) => {
     expect(refusalOf(casPaxos(other).encodeMessage(prepare))).toBe(refusal);
   });
 
-  test('of a single decision with the same name and nodes', () => {
+  test('from a single-decree instance with the same name and nodes', () => {
     const single = paxos({ name: 'frozen', acceptors: ['n1', 'n2', 'n3'] });
     expect(refusalOf(single.encodeMessage({ type: 'learn' }))).toBe('decode-invalid-value mark');
   });
 
-  test('of a later version', () => {
+  test('with a newer format version', () => {
     const bytes = encodeMessage(prepare);
     bytes[0] = 2;
     expect(refusalOf(bytes)).toBe('decode-unknown-version version');
@@ -113,17 +113,17 @@ describe('a frame is refused, and the error names the field', () => {
   test.each([
     ['a run that begins after its end', { since: 301 }, 'decode-too-large parts[0].vote.since'],
     [
-      'runs that don’t fall',
+      'runs that are not descending',
       { ballot: { round: 5, incarnation: 1, boot: 1, id: 'n1' }, since: 5 },
       'decode-invalid-value parts[0].vote.earlier',
     ],
     [
-      'the ballot of no node',
+      'a ballot that no proposer can create',
       { ballot: { round: 0, incarnation: 0, boot: 0, id: '' } },
       'decode-invalid-value parts[0].vote.ballot.boot',
     ],
     [
-      'a round that leaves no higher one',
+      'a round above the maximum',
       { ballot: { round: 2 ** 53 - 1, incarnation: 1, boot: 1, id: 'n1' } },
       'decode-too-large parts[0].vote.ballot.round',
     ],

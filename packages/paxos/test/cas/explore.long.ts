@@ -1,4 +1,4 @@
-/** Every state of a register that two nodes change at once. */
+/** Exhaustive model checking of a register that two nodes change concurrently. */
 import { expect, test } from 'vitest';
 import type { CasOp } from '../../sim/cas-work.js';
 import { type CasGroup, casPaxos } from '../../src/index.js';
@@ -10,13 +10,13 @@ const append = (node: string, value: string): { node: string; op: CasOp } => ({
 });
 const BOTH = { asked: [append('n1', 'x'), append('n2', 'y')], maxStates: 20_000 };
 
-test('each value is made from the one that was decided before it, in every state', () => {
+test('in every state, each chosen value derives from the previous one', () => {
   const { violation, isComplete, states, sometimes } = exploreSpace(BOTH);
   expect({ violation, isComplete, states }).toEqual({ violation: null, isComplete: true, states: 17_104 });
   for (const [what, count] of Object.entries(sometimes)) expect(count, what).toBeGreaterThan(0);
 });
 
-/** Broken: a proposer takes every key for a new one, whatever acceptors report. */
+/** Injected bug: a proposer ignores reported votes and treats every key as new. */
 function selfish(of: CasGroup): ReturnType<typeof casPaxos> {
   const protocol = casPaxos(of);
   return {
@@ -28,7 +28,7 @@ function selfish(of: CasGroup): ReturnType<typeof casPaxos> {
   };
 }
 
-test('the same explorer refutes proposers that don’t look at what acceptors report', () => {
+test('the model checker finds a counterexample if proposers ignore reported votes', () => {
   const { violation } = exploreSpace({ ...BOTH, protocol: selfish });
   expect(violation?.invariant).toBe('each value is made from the one that was decided before it');
 });

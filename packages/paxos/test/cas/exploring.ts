@@ -1,7 +1,7 @@
 /**
- * Registers as worlds of which every state is visited. The network only grows, so messages are lost, repeated and overtake one
- * another for nothing. Each node's timer runs out once at most: a proposer gives up then, and an acceptor sweeps. Further sweeps would
- * begin ballots without end.
+ * CASPaxos state spaces for model checking. Sent messages stay in the network, which models loss, duplication and
+ * reordering. Each node's timer fires at most once, to time out a request or run a sweep. More sweeps would start
+ * ballots indefinitely.
  */
 import { type Exploration, explore, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
@@ -50,7 +50,7 @@ export function exploreSpace({ asked, protocol, maxStates }: Space): Exploration
   });
 }
 
-/** Requests that an acceptor has passed can't matter any more: refusals are lost, so no node begins a second ballot. */
+/** Removes requests with superseded ballots. Rejections are dropped, so no node starts a second ballot. */
 function dropDeadLetters(world: CasWorld): void {
   for (const frame of world.network.inOrder()) {
     const { parts } = world.system.protocol.decodeMessage(frame.bytes);

@@ -1,6 +1,6 @@
 /**
- * Registers by hand: nothing happens but what a test lets happen. Messages wait in `mail` until they are delivered, writes until
- * their node's disk is flushed.
+ * Step-by-step test harness for CASPaxos. Messages wait in `mail` until a test delivers them, and writes wait until it
+ * flushes the node's disk.
  */
 import type { Answer, CoreOf, Input, Recovery } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
@@ -39,9 +39,9 @@ const bytesOf = (text: string) => new TextEncoder().encode(text);
 export class Hand {
   now = 0;
   mail: Letter[] = [];
-  /** Nodes whose disks have room only for what is essential. */
+  /** Nodes whose disks accept only essential writes. */
   readonly full = new Set<string>();
-  /** Where the transport of each node was told to reach others. */
+  /** The peer addresses that each node has passed to its transport. */
   readonly peers = new Map<string, readonly string[]>();
   private readonly answers = new Map<number, Answer<CasTypes>>();
   private readonly protocol: ReturnType<typeof casPaxos>;
@@ -49,7 +49,7 @@ export class Hand {
   private readonly options: CasOptions;
   private lastRef = 0;
 
-  /** Every node has begun, and its disk says so. */
+  /** Bootstraps all nodes and flushes their identity records. */
   constructor(options: CasOptions = {}, ids = ['n1', 'n2', 'n3']) {
     const append = (value: Uint8Array | null, more: Uint8Array) => new Uint8Array([...(value ?? []), ...more]);
     this.protocol = casPaxos({
@@ -64,7 +64,7 @@ export class Hand {
     }
   }
 
-  /** Asks a node for a change of the key `a`, or another one, and returns a number for `outcome`. */
+  /** Requests a change (of key `a` by default) and returns a reference for `outcome`. */
   ask(id: string, change: string, argument = '', key = 'a'): number {
     const ref = ++this.lastRef;
     const bytes = encodeRequest({ key, change, argument: bytesOf(argument) });
@@ -72,7 +72,7 @@ export class Hand {
     return ref;
   }
 
-  /** Asks a node for these members, each on its first disk or as `#2` says, and returns a number for `outcome`. */
+  /** Requests a membership change and returns a reference for `outcome`. A suffix such as `#2` sets the incarnation. */
   change(id: string, voters: readonly string[], at = 'at'): number {
     const ref = ++this.lastRef;
     const target = {
@@ -85,7 +85,7 @@ export class Hand {
     return ref;
   }
 
-  /** The answer, with its value as text; null while there is none. */
+  /** Returns the result with its value as text, or `null` if it is pending. */
   outcome(ref: number): string | null {
     const answer = this.answers.get(ref);
     if (answer === undefined) return null;
@@ -94,14 +94,17 @@ export class Hand {
     return answer.value === null ? 'no value' : new TextDecoder().decode(answer.value);
   }
 
-  /** Asks, and lets everything happen that needs no clock. */
+  /** Requests a change and runs everything that needs no timer. */
   done(id: string, change: string, argument = '', key = 'a'): string | null {
     const ref = this.ask(id, change, argument, key);
     this.settle();
     return this.outcome(ref);
   }
 
-  /** Lets time pass at this node until it has an answer, and returns that. The others hear it if they are among these. */
+  /**
+   * Advances this node's clock until the request completes, and returns the result. Only nodes in `among` receive
+   * messages.
+   */
   answered(id: string, ref: number, among?: readonly string[]): string | null {
     for (let i = 0; i < 10 && !this.answers.has(ref); i++) {
       this.wake(id);
@@ -110,13 +113,13 @@ export class Hand {
     return this.outcome(ref);
   }
 
-  /** The process ends, and starts again with what its disk has. */
+  /** Crashes the node and restarts it from its disk. */
   restart(id: string, damage: Recovery['damage'] = null): void {
     const { boot, records } = this.nodes.get(id)!;
     this.start(id, boot + 1, records, this.options, damage);
   }
 
-  /** Power fails during the write that is under way: of its records the first `count` are on the disk. */
+  /** Simulates a torn write: only the first `count` records of the in-flight write reach the disk. */
   tear(id: string, count: number): void {
     const { boot, records, writes } = this.nodes.get(id)!;
     const position = records.at(-1)!.position;
@@ -124,13 +127,13 @@ export class Hand {
     this.start(id, boot + 1, [...records, ...kept]);
   }
 
-  /** The disk is lost, and its place is taken by an empty one. */
+  /** Replaces the node's disk with an empty one. */
   replace(id: string, incarnation: number): void {
     this.start(id, 1, [], { ...this.options, incarnation });
     this.flush(id);
   }
 
-  /** Nodes with empty disks, which wait to be let in. */
+  /** Starts joining nodes on empty disks. */
   join(...ids: readonly string[]): void {
     for (const id of ids) {
       this.start(id, 1, []);
@@ -142,13 +145,13 @@ export class Hand {
     return this.nodes.get(id)!.records.length;
   }
 
-  /** Lets time pass until the node is due, and wakes it. */
+  /** Advances to the node's deadline and fires its timer. */
   wake(id: string): void {
     this.now = Math.max(this.now, this.nodes.get(id)!.core.deadline() ?? this.now);
     this.step(id, { type: 'timeout' });
   }
 
-  /** The first writes that this node has asked for, by default all, are on its disk, or refused if that is full. */
+  /** Completes the node's first `most` writes, or rejects them if its disk is full. */
   flush(id: string, most = Number.POSITIVE_INFINITY): void {
     const node = this.nodes.get(id)!;
     const refused = this.full.has(id) ? node.writes.findIndex(({ essential }) => !essential) : -1;
@@ -169,10 +172,10 @@ export class Hand {
     this.step(id, { type: 'persisted', id: last.id, position });
   }
 
-  /** Delivers the letters that wait now and are like this, in order. Fails where there are none. */
+  /** Delivers the matching queued messages in order. Throws if there are none. */
   deliver(which: Which = {}): void {
     const found = this.waiting(which);
-    if (found.length === 0) throw new Error(`nothing waits that is like ${JSON.stringify(which)}`);
+    if (found.length === 0) throw new Error(`no queued message matches ${JSON.stringify(which)}`);
     for (const letter of found) this.deliverOne(letter);
   }
 
@@ -186,7 +189,7 @@ export class Hand {
     });
   }
 
-  /** Takes letters out of the mail, to be lost or delivered later. */
+  /** Removes matching messages from the queue, to drop or delay them. */
   take(which: Which = {}): Letter[] {
     const taken = this.waiting(which);
     this.mail = this.mail.filter((letter) => !taken.includes(letter));
@@ -202,7 +205,7 @@ export class Hand {
     );
   }
 
-  /** Lets everything happen among these nodes that needs no clock. What they say to others is lost. */
+  /** Runs everything among these nodes that needs no timer. Messages to other nodes are dropped. */
   settle(among: readonly string[] = [...this.nodes.keys()]): void {
     for (;;) {
       for (const id of among) this.flush(id);

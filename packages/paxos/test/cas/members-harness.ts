@@ -1,11 +1,11 @@
-/** Registers by hand whose members change: three nodes that begin, and three that join. */
+/** Helpers for CASPaxos reconfiguration tests: three initial nodes and three joining nodes. */
 import { expect } from 'vitest';
 import { Hand } from './harness.js';
 
 export const OLD = ['n1', 'n2', 'n3'];
 export const NEW = ['n4', 'n5', 'n6'];
 
-/** The register `a` has the value 1 on all three nodes, by n1, and three others have joined. */
+/** Sets `a` to 1 through n1 on all three nodes, and starts three joining nodes. */
 export function begun(...given: ConstructorParameters<typeof Hand>): Hand {
   const hand = new Hand(...given);
   expect(hand.done('n1', 'set', '1')).toBe('1');
@@ -13,14 +13,14 @@ export function begun(...given: ConstructorParameters<typeof Hand>): Hand {
   return hand;
 }
 
-/** Changes the members, and lets everything happen. */
+/** Runs a membership change to completion. */
 export function changed(hand: Hand, id: string, voters: readonly string[]): string | null {
   const ref = hand.change(id, voters);
   hand.settle();
   return hand.answered(id, ref);
 }
 
-/** Lets things happen one by one, among these nodes, until this is so. */
+/** Runs single steps among these nodes until the condition holds. */
 export function until(
   hand: Hand,
   isSo: () => boolean,

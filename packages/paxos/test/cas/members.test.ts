@@ -1,8 +1,8 @@
-/** Members of registers change, by hand. The numbers are those of the bug museum: `test/cas/mutants.ts` has a mutant for each. */
+/** Scripted CASPaxos reconfiguration scenarios. Each ID in a title has a mutant in `test/cas/mutants.ts`. */
 import { expect, test } from 'vitest';
 import { begun, changed, eraOf, NEW, OLD, until } from './members-harness.js';
 
-test('three nodes are replaced by three others, which have all keys', () => {
+test('replacing all three nodes migrates all keys', () => {
   const hand = begun();
   for (let i = 0; i < 20; i++) hand.done(OLD[i % 3]!, 'set', `${i}`, `k${i}`);
   hand.done('n2', 'delete', '', 'k7');
@@ -15,7 +15,7 @@ test('three nodes are replaced by three others, which have all keys', () => {
   expect(hand.outcome(hand.ask('n1', 'get'))).toBe('unavailable');
 });
 
-test('the new members know who they are after a restart of all of them', () => {
+test('the new members recover the configuration after all of them restart', () => {
   const hand = begun();
   expect(changed(hand, 'n1', NEW)).toBe('changed');
   for (const id of NEW) hand.restart(id);
@@ -24,11 +24,11 @@ test('the new members know who they are after a restart of all of them', () => {
   expect(hand.outcome(asked)).toBe('12');
 });
 
-test('P17: former members count until each key has been decided by the new ones, too', () => {
+test('P17: old members stay in the quorum until every key has been migrated', () => {
   const hand = begun();
   const ref = hand.change('n1', NEW);
   for (let i = 0; i < 60; i++) {
-    // Nothing that is said about the key gets through.
+    // Drop all messages about the key.
     for (const { message } of hand.mail)
       Object.assign(message, { parts: message.parts.filter(({ key, type }) => key !== 'a' || type === 'forget') });
     for (const id of [...OLD, ...NEW]) hand.flush(id);
@@ -40,7 +40,7 @@ test('P17: former members count until each key has been decided by the new ones,
   expect(hand.answered('n1', ref)).toBe('changed');
 });
 
-test('P17: an acceptor that knows the next members never votes for the former ones alone', () => {
+test('P17: an acceptor in the joint configuration never votes in the old one', () => {
   const hand = begun();
   const late = hand.ask('n3', 'append', '2');
   const letters = hand.take({ to: 'n2' });
@@ -55,7 +55,7 @@ test('P17: an acceptor that knows the next members never votes for the former on
   expect(hand.outcome(late)).toBeNull();
 });
 
-test('P17: during a change a majority of both is needed', () => {
+test('P17: during a change, a request needs majorities of both configurations', () => {
   const hand = begun();
   hand.change('n1', NEW);
   until(hand, () => eraOf(hand, 'n1') === 2);
@@ -65,7 +65,7 @@ test('P17: during a change a majority of both is needed', () => {
   expect(hand.answered('n1', asked, ['n1', 'n2', 'n4', 'n5'])).toBe('12');
 });
 
-test('P16: a node that was left out and is let in again brings no deleted value back', () => {
+test('P16: a node that is removed and added again does not resurrect a deleted value', () => {
   const hand = begun();
   expect(changed(hand, 'n1', ['n1', 'n2', 'n4'])).toBe('changed');
   expect(hand.done('n1', 'delete')).toBe('no value');
@@ -76,7 +76,7 @@ test('P16: a node that was left out and is let in again brings no deleted value 
   expect(hand.outcome(read)).toBe('no value');
 });
 
-test('P16: new members can’t say either whether a change came before the deletion of its key', () => {
+test('P16: new members also report unknown if a change may have preceded a collected delete', () => {
   const hand = begun();
   const asked = hand.ask('n1', 'append', '2');
   hand.take({ to: 'n3' });
@@ -87,12 +87,13 @@ test('P16: new members can’t say either whether a change came before the delet
   const ref = hand.change('n2', ['n1', 'n4', 'n5']);
   hand.settle(['n2', 'n3', 'n4', 'n5']);
   expect(hand.answered('n2', ref, ['n2', 'n3', 'n4', 'n5'])).toBe('changed');
-  // n1 was away, and knows only former members. A new one looks after it. Its own disk, which would know, hangs.
+  // n1 was down and knows only the old members, so a new member contacts it. Its disk hangs, or it would supply the
+  // history.
   until(hand, () => hand.outcome(asked) !== null, ['n1', 'n4', 'n5'], ['n4', 'n5']);
   expect(hand.outcome(asked)).toBe('unknown');
 });
 
-test.each([1, 2])('a change whose node has died in era %i is ended by another', (era) => {
+test.each([1, 2])('another node completes a change whose coordinator crashed in epoch %i', (era) => {
   const hand = begun();
   hand.change('n1', ['n2', 'n3', 'n4']);
   until(hand, () => eraOf(hand, 'n2') === era + 1);
@@ -107,7 +108,7 @@ test.each([1, 2])('a change whose node has died in era %i is ended by another', 
   expect(hand.state('n4').members.voters.map(({ id }) => id)).toEqual(others);
 });
 
-test('a voter that was about to carry a key over leaves it to another that has', () => {
+test('a voter stops migrating a key that another voter has migrated', () => {
   const hand = begun();
   hand.change('n1', NEW);
   until(hand, () => eraOf(hand, 'n2') === 2);
@@ -121,7 +122,7 @@ test('a voter that was about to carry a key over leaves it to another that has',
   expect(hand.state('n2').waitingCount).toBe(works.size);
 });
 
-test('the transport reaches former members for a while, so that they hear of the change, and then no more', () => {
+test('removed members stay transport peers only long enough to learn of the change', () => {
   const hand = begun();
   expect(changed(hand, 'n1', ['n1', 'n2', 'n4'])).toBe('changed');
   expect(hand.peers.get('n4')).toEqual(['at n1', 'at n2', 'at n3']);
@@ -131,7 +132,7 @@ test('the transport reaches former members for a while, so that they hear of the
   expect(hand.peers.get('n2')).toEqual(['at n1', 'at n4']);
 });
 
-test('a new disk votes once the members name it (P14)', () => {
+test('P14: a replacement disk votes once the configuration lists its incarnation', () => {
   const hand = begun();
   hand.replace('n3', 2);
   expect(changed(hand, 'n1', ['n1', 'n2', 'n3#2'])).toBe('changed');
@@ -141,7 +142,7 @@ test('a new disk votes once the members name it (P14)', () => {
   expect(changed(hand, 'n1', ['n1', 'n2', 'n3'])).toBe('former-incarnation');
 });
 
-test('P14: a new disk does not count for the one that it replaces', () => {
+test('P14: a replacement disk does not count as the old incarnation', () => {
   const hand = begun();
   const asked = hand.ask('n2', 'append', '2');
   hand.settle(['n2', 'n3']);
@@ -155,7 +156,7 @@ test('P14: a new disk does not count for the one that it replaces', () => {
   expect(hand.answered('n1', read)).toBe('12');
 });
 
-test('P17: a vote from before a change, which nobody has heard of, outlives no later value', () => {
+test('P17: an unchosen vote from before a change never overrides a later value', () => {
   const hand = begun();
   for (let i = 0; i < 9; i++) hand.done('n3', 'set', '1', `k${i}`);
   hand.ask('n3', 'set', 'old', 'b');
@@ -179,7 +180,7 @@ test('P17: a vote from before a change, which nobody has heard of, outlives no l
   expect(hand.outcome(read)).toBe('new');
 });
 
-test('P14: a node that joins again on an empty disk, under the same incarnation, has no vote', () => {
+test('P14: a node that rejoins on an empty disk with the same incarnation does not vote', () => {
   const hand = begun();
   const ref = hand.change('n1', NEW);
   until(hand, () => hand.outcome(ref) !== null);
@@ -195,7 +196,7 @@ test('P14: a node that joins again on an empty disk, under the same incarnation,
   expect(hand.answered('n6', read)).toBe('12');
 });
 
-test('a change that can’t be says why, and the members stay as they are', () => {
+test('an invalid change is rejected with a reason and leaves the membership unchanged', () => {
   const hand = begun({ requestTimeoutMs: 1_000 });
   expect(hand.outcome(hand.change('n4', NEW))).toBe('not-a-member');
   expect(hand.outcome(hand.change('n1', []))).toBe('bad-member');
@@ -209,7 +210,7 @@ test('a change that can’t be says why, and the members stay as they are', () =
   expect(hand.done('n2', 'append', '2')).toBe('12');
 });
 
-test('a node that answered before an earlier change was given up, and has gone since, counts for no later one', () => {
+test('a response from an abandoned change does not count for a later one', () => {
   const hand = begun({ requestTimeoutMs: 1_000 });
   expect(hand.answered('n1', hand.change('n1', ['n4', 'n5']), [...OLD, 'n4'])).toBe('not-caught-up');
   expect(hand.answered('n1', hand.change('n1', ['n1', 'n4']), OLD)).toBe('not-caught-up');
@@ -217,7 +218,7 @@ test('a node that answered before an earlier change was given up, and has gone s
   expect(hand.answered('n2', asked, OLD)).toBe('12');
 });
 
-test('a node that was away doesn’t take its former members for the present ones', () => {
+test('a node that was down does not report its stale configuration as current', () => {
   const hand = begun();
   const ref = hand.change('n2', NEW);
   expect(hand.answered('n2', ref, ['n2', 'n3', ...NEW])).toBe('changed');
@@ -226,7 +227,7 @@ test('a node that was away doesn’t take its former members for the present one
   expect(hand.answered('n1', back)).toBe('change-under-way');
 });
 
-test('a node that was away doesn’t take a change that was undone for one that holds', () => {
+test('a node that was down does not report a reverted change as complete', () => {
   const hand = begun();
   const ref = hand.change('n2', NEW);
   until(hand, () => eraOf(hand, 'n1') === 2);

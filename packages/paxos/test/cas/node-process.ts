@@ -1,12 +1,12 @@
 /**
- * One node of a group in a process of its own, over TCP and with files: `n1 FOLDER {"n1":"127.0.0.1:7001",…}`. Its parent asks it, and is told
- * each result.
+ * Runs one CASPaxos node as a process with TCP and file storage: `n1 FOLDER {"n1":"127.0.0.1:7001",…}`. The parent
+ * sends requests and receives results over IPC.
  */
 import { openTcp } from '@dsys/transport/tcp';
 import { openLog } from '@dsys/wal/file';
 import { CasRegister, type CasResult } from '../../src/driver/index.js';
 
-/** A request of the parent: `number` ties the answer to it. */
+/** A request from the parent. `number` matches it to its response. */
 export interface Asked {
   readonly number: number;
   readonly f: 'read' | 'write' | 'cas' | 'append';
@@ -26,7 +26,7 @@ const [id, folder, addresses] = process.argv.slice(2) as [string, string, string
 const peers = new Map(Object.entries(JSON.parse(addresses) as Record<string, string>));
 
 const storage = await openLog(folder);
-// No disk is lost here, so an empty one is that of a node that never spoke.
+// These tests lose no disks, so empty storage means that the node has never sent anything.
 const how = storage.status().nextPosition > 1 ? 'restart' : 'bootstrap';
 const tcp = { clusterId: 'registers', incarnation: 1, boot: storage.boot, protocol: { min: 1, max: 1 } };
 const transport = await openTcp({ ...tcp, self: id, listen: peers.get(id)!, peers });

@@ -1,8 +1,8 @@
-/** Operators who change the members of registers: changes that can't be, are asked for twice, or lose their node. */
+/** CASPaxos membership changes that are invalid, repeated, or lose their coordinator. */
 import { expect, test } from 'vitest';
 import { begun, eraOf, NEW, OLD, until } from './members-harness.js';
 
-test('a change to members that could not decide does not begin', () => {
+test('a change does not start if the target has no reachable majority', () => {
   const hand = begun({ requestTimeoutMs: 1_000 });
   const among = ['n1', 'n2'];
   const ref = hand.change('n1', ['n1', 'n3']);
@@ -14,7 +14,7 @@ test('a change to members that could not decide does not begin', () => {
   expect(hand.answered('n2', hand.ask('n2', 'append', '2'), among)).toBe('12');
 });
 
-test('a damaged disk is not let in', () => {
+test('a node with corrupted storage is not added', () => {
   const hand = begun({ requestTimeoutMs: 1_000 });
   hand.restart('n4', { resumeAt: 100 });
   hand.settle();
@@ -27,7 +27,7 @@ test('a damaged disk is not let in', () => {
   expect(hand.answered('n2', hand.ask('n2', 'append', '2'))).toBe('12');
 });
 
-test('a change for which there is no majority is answered', () => {
+test('a change without a majority times out', () => {
   const hand = begun({ requestTimeoutMs: 1_000 });
   const ref = hand.change('n1', ['n1', 'n2', 'n4']);
   hand.settle(['n1', 'n4']);
@@ -38,7 +38,7 @@ test('a change for which there is no majority is answered', () => {
   expect(hand.outcome(ref)).toBe('unknown');
 });
 
-test('an operator who asks again for the change that is under way hears of its end', () => {
+test('repeating a change that is in progress returns its result', () => {
   const hand = begun();
   const first = hand.change('n1', NEW);
   const again = hand.change('n1', NEW);
@@ -48,7 +48,7 @@ test('an operator who asks again for the change that is under way hears of its e
   expect([first, again, elsewhere].map((ref) => hand.outcome(ref))).toEqual(['changed', 'changed', 'changed']);
 });
 
-test('a change is ended, though its node has died before anybody heard of the decision', () => {
+test('a change completes although its coordinator crashed before announcing the decision', () => {
   const hand = begun();
   hand.change('n1', ['n2', 'n3', 'n4']);
   until(hand, () => ['n2', 'n3'].every((id) => hand.state(id).slots.get('')?.durable.vote));
@@ -58,14 +58,14 @@ test('a change is ended, though its node has died before anybody heard of the de
   expect(hand.state('n4').members.voters.map(({ id }) => id)).toEqual(['n2', 'n3', 'n4']);
 });
 
-test('a member gets another address', () => {
+test('a member’s address can be changed', () => {
   const hand = begun();
   const ref = hand.change('n1', OLD, 'now at');
   until(hand, () => hand.outcome(ref) !== null);
   expect(hand.peers.get('n2')).toEqual(['now at n1', 'now at n3']);
 });
 
-test('the transport reaches new nodes before they are members, and no more where nothing comes of that', () => {
+test('new nodes become transport peers before they are members, and are removed if the change fails', () => {
   const hand = begun({ requestTimeoutMs: 1_000 });
   const ref = hand.change('n1', ['n1', 'n2', 'n4']);
   expect(hand.peers.get('n1')).toEqual(['at n2', 'at n3', 'at n4']);
@@ -73,7 +73,7 @@ test('the transport reaches new nodes before they are members, and no more where
   expect(hand.peers.get('n1')).toEqual(['at n2', 'at n3']);
 });
 
-test('voters that are late with many keys begin with different ones, and don’t refuse each other', () => {
+test('voters that take over many keys migrate them in different orders, which avoids contention', () => {
   const hand = begun();
   for (let i = 0; i < 2_000; i++) hand.ask('n1', 'set', '1', `key ${i}`);
   hand.settle();

@@ -1,4 +1,4 @@
-/** Three processes over TCP, with files, of which any is killed: their registers stay linearizable. */
+/** Checks linearizability on three processes with TCP and file storage while killing them. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
@@ -15,10 +15,10 @@ const IDS = ['n1', 'n2', 'n3'];
 const CLIENTS = 6;
 const KILLS = 6;
 const ANSWERS_BETWEEN_KILLS = 100;
-/** Nine starts of a program from its sources, on a machine that may be busy. */
+/** Allows for nine process starts from source on a busy machine. */
 const LIMIT_MS = 600_000;
 
-/** A process, and the requests that it has not answered. */
+/** A process and its pending requests. */
 interface Running {
   readonly child: ChildProcess;
   readonly waiting: Map<number, (told: Told | null) => void>;
@@ -68,7 +68,7 @@ test('registers are linearizable, whichever process is killed', { timeout: LIMIT
   const history: HistoryEvent[] = [];
   let [number, answered, isOver] = [0, 0, false];
   let onAnswered: () => void = () => undefined;
-  /** Asks a node that runs; null where it was killed before it answered. */
+  /** Sends a request to a running node. Resolves with `null` if the node is killed first. */
   const ask = (asked: Omit<Asked, 'number'>): Promise<Told | null> => {
     const ids = [...running.keys()];
     const { child, waiting } = running.get(ids[below(random, ids.length)]!)!;
@@ -107,7 +107,7 @@ test('registers are linearizable, whichever process is killed', { timeout: LIMIT
     await until(answered + ANSWERS_BETWEEN_KILLS);
     const victim = IDS[i % IDS.length]!;
     await kill(victim);
-    await until(answered + ANSWERS_BETWEEN_KILLS); // The two others go on.
+    await until(answered + ANSWERS_BETWEEN_KILLS); // The other two stay available.
     await start(victim, peers);
   }
   isOver = true;

@@ -1,11 +1,11 @@
-/** The laws that every protocol keeps, on registers, with messages and disks that are always full. */
+/** Protocol conformance tests for CASPaxos, with small limits that force message splitting and compaction. */
 
 import { below } from '@dsys/core';
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
 import { more, test } from '@dsys/machine-kit';
 import { type CasTypes, casPaxos, encodeRequest } from '../../src/index.js';
 
-/** The names that trials give their nodes. */
+/** The node IDs that the conformance tests use. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~'];
 const CHANGES = ['get', 'set', 'delete', 'add'];
 
@@ -29,7 +29,7 @@ const subject: ProtocolUnderTest<CasTypes> = {
   appliesProposals: false,
 };
 
-/** These look at each step several times, and take a second each. */
+/** These properties inspect each step several times and take about a second each. */
 const SLOW = /^(?:the same state|a clone|what a core was given|a fingerprint|a run repeats)/;
 
 for (const { name, run } of protocolCases(subject, { seeds: 1 })) (SLOW.test(name) ? more : test)(name, run);

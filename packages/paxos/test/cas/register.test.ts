@@ -1,4 +1,4 @@
-/** Nodes that run, over a network and disks in memory. */
+/** Tests of `CasRegister` with an in-memory network and storage. */
 import { type MemoryNetwork, memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -11,7 +11,7 @@ const bytes = (text: string) => new TextEncoder().encode(text);
 const shown = (result: CasResult) =>
   'value' in result ? `${result.outcome} ${result.value && new TextDecoder().decode(result.value)}` : result.outcome;
 
-/** Nodes, and the parts that a start left to its caller. */
+/** Nodes to close, and the transports and storage left open by failed starts. */
 const open: { close: () => Promise<void> }[] = [];
 afterEach(async () => {
   for (const each of open.splice(0)) await each.close();
@@ -38,8 +38,8 @@ async function three(more: Partial<CasRegisterOptions> = {}, network: MemoryNetw
   return nodes as [CasRegister, CasRegister, CasRegister];
 }
 
-describe('every node takes every request', () => {
-  test('and sees what was done at the others', async () => {
+describe('every node accepts requests', () => {
+  test('and sees the changes made on other nodes', async () => {
     const [first, second, third] = await three();
     expect(shown(await first.get('a'))).toBe('applied null');
     expect(shown(await first.set('a', bytes('1')))).toBe('applied 1');
@@ -51,7 +51,7 @@ describe('every node takes every request', () => {
     expect(shown(await third.compareAndSet('a', bytes('new'), null))).toBe('applied null');
   });
 
-  test('and each change counts once, however many nodes meet', async () => {
+  test('and applies each change once under contention', async () => {
     const nodes = await three();
     const results = await Promise.all(Array.from({ length: 90 }, (_, i) => nodes[i % 3]!.add('count', 1)));
     expect(new Set(results.map(shown)).size).toBe(90);
@@ -59,7 +59,7 @@ describe('every node takes every request', () => {
   });
 });
 
-test('a result is the caller’s to write to, or to transfer to a worker: registers and later calls go on', async () => {
+test('modifying or transferring a result does not affect the register or later calls', async () => {
   const [first, second] = await three();
   const value = bytes('ab');
   const results = [first.set('a', value), first.change('b', 'set')];
@@ -75,7 +75,7 @@ test('a result is the caller’s to write to, or to transfer to a worker: regist
   }
 });
 
-test('a number is one only as decimal digits, and within its range', async () => {
+test('add accepts only decimal integers within the safe range', async () => {
   const [node] = await three();
   await node.set('a', bytes('many'));
   expect(shown(await node.add('a', 1))).toBe('refused many');
@@ -86,7 +86,7 @@ test('a number is one only as decimal digits, and within its range', async () =>
   expect((await node.add('a', 1)).outcome).toBe('refused');
 });
 
-test('nothing is left of a deleted key once all nodes have voted for that', async () => {
+test('a tombstone is collected once all nodes have accepted it', async () => {
   const nodes = await three();
   await nodes[0].set('a', bytes('1'));
   await nodes[1].delete('a');
@@ -94,7 +94,7 @@ test('nothing is left of a deleted key once all nodes have voted for that', asyn
   expect(shown(await nodes[2].get('a'))).toBe('applied null');
 });
 
-test('operators see the figures and the health of a node', async () => {
+test('the admin API reports status and health', async () => {
   const node = await begin({ ...partsOf('n1'), members: [{ id: 'n1' }] });
   const ask = operatorHandler(node);
   await node.set('a', bytes('1'));
@@ -109,7 +109,7 @@ test('operators see the figures and the health of a node', async () => {
   expect((await ask(new Request('http://localhost/ready'))).status).toBe(200);
 });
 
-test('registers outlive a restart of all nodes', async () => {
+test('registers survive a restart of all nodes', async () => {
   const [network, disks] = [memoryNetwork(), IDS.map(() => new MemoryDisk())];
   const nodes = await Promise.all(IDS.map((id, i) => begin(partsOf(id, network, disks[i]))));
   await nodes[0]!.set('a', bytes('kept'));
@@ -118,7 +118,7 @@ test('registers outlive a restart of all nodes', async () => {
   expect(shown(await back[2]!.get('a'))).toBe('applied kept');
 });
 
-describe('change functions of your own', () => {
+describe('custom change functions', () => {
   const changes = {
     twice: (value: Uint8Array | null) => new Uint8Array([...(value ?? []), ...(value ?? [])]),
     spoils(value: Uint8Array | null) {
@@ -134,7 +134,7 @@ describe('change functions of your own', () => {
     later: async () => bytes('x'),
     nothing: () => undefined,
   };
-  test('change the register, and nothing else', async () => {
+  test('affect the register only through their return value', async () => {
     const [node] = await three({ changes: changes as never });
     await node.set('a', bytes('ab'));
     expect(shown(await node.change('a', 'twice'))).toBe('applied abab');
@@ -142,7 +142,7 @@ describe('change functions of your own', () => {
     expect(shown(await node.get('a'))).toBe('applied abab');
   });
 
-  test('may keep what they return, and callers what they get: the register has bytes of its own', async () => {
+  test('cannot modify the register through retained arrays, and neither can callers', async () => {
     const shared = Buffer.from('ab');
     const [node] = await three({ changes: { shared: () => shared } });
     const { value } = (await node.change('a', 'shared')) as { value: Uint8Array };
@@ -151,13 +151,13 @@ describe('change functions of your own', () => {
     expect(shown(await node.get('a'))).toBe('applied ab');
   });
 
-  test('are asked for with any argument: a built-in one refuses what it can’t read', async () => {
+  test('can receive any argument, and built-in ones refuse malformed input', async () => {
     const [node] = await three();
     await expect(node.change('a', 'compareAndSet', Uint8Array.of(1))).rejects.toMatchObject({ code: 'change-failed' });
     expect(shown(await node.change('a', 'add', bytes('1e3')))).toBe('refused null');
   });
 
-  test('that are asynchronous and throw end no process: their promise is looked at', async () => {
+  test('that are async and throw cause no unhandled rejection', async () => {
     const unhandled: unknown[] = [];
     const listener = (reason: unknown) => unhandled.push(reason);
     process.on('unhandledRejection', listener);
@@ -175,12 +175,12 @@ describe('change functions of your own', () => {
   });
 
   test.each([
-    ['throws', 'it has thrown no such luck'],
-    ['throwsNothing', 'it has thrown'],
+    ['throws', 'it threw no such luck'],
+    ['throwsNothing', 'it threw'],
     ['later', 'must return a Uint8Array, null or false, got object'],
     ['nothing', 'must return a Uint8Array, null or false, got undefined'],
     ['twice', 'must return at most 3 bytes'],
-  ])('%s: the caller hears of it, and the register stays', async (name, message) => {
+  ])('%s: the call rejects, and the register is unchanged', async (name, message) => {
     const [node] = await three({ changes: changes as never, valueBytes: 3 });
     await node.set('a', bytes('ab'));
     await expect(node.change('a', name)).rejects.toMatchObject({
@@ -192,7 +192,7 @@ describe('change functions of your own', () => {
 });
 
 describe('without a majority', () => {
-  test('a request is given up, and its change is not made later', async () => {
+  test('a request times out, and its change is never applied', async () => {
     const network = memoryNetwork();
     const alone = await begin({ ...partsOf('n1', network), requestTimeoutMs: 30, ballotTimeoutMs: 10 });
     expect(shown(await alone.set('a', bytes('1')))).toBe('unavailable');
@@ -200,7 +200,7 @@ describe('without a majority', () => {
     expect(shown(await alone.get('a'))).toBe('applied null');
   });
 
-  test('a signal ends the waiting', async () => {
+  test('a signal aborts the request', async () => {
     const alone = await begin(partsOf('n1'));
     const control = new AbortController();
     const waiting = alone.set('a', bytes('1'), { signal: control.signal });
@@ -208,7 +208,7 @@ describe('without a majority', () => {
     expect(shown(await waiting)).toBe('unknown');
   });
 
-  test('requests beyond the limits are refused', async () => {
+  test('requests beyond the limits are rejected', async () => {
     const alone = await begin({ ...partsOf('n1'), maxPendingRequests: 2, maxKeys: 1 });
     const control = new AbortController();
     const waiting = [1, 2].map(() => alone.get('a', { signal: control.signal }));
@@ -221,7 +221,7 @@ describe('without a majority', () => {
   });
 });
 
-test('a value that is too large for another node’s disk ends nobody', async () => {
+test('a value that exceeds a peer’s record limit stops no node', async () => {
   const network = memoryNetwork();
   const small = { ...partsOf('n3', network) };
   Object.defineProperty(small.storage, 'maxRecordBytes', { value: 20_000 });
@@ -231,7 +231,7 @@ test('a value that is too large for another node’s disk ends nobody', async ()
   await expect.poll(() => open.slice(0, 3).every((node) => (node as CasRegister).health().live)).toBe(true);
 });
 
-test('two values that are too much for one request are refused by the name that they have', async () => {
+test('oversized compareAndSet values are rejected with an error that names the argument', async () => {
   const options = { ...partsOf('n1'), members: [{ id: 'n1' }] };
   Object.defineProperty(options.storage, 'maxRecordBytes', { value: 20_000 });
   const node = await begin(options);
@@ -240,21 +240,21 @@ test('two values that are too much for one request are refused by the name that 
   await expect(node.compareAndSet('a', large, large)).rejects.toMatchObject({ code: 'bad-option', option: 'argument' });
 });
 
-describe('a clear error, and nothing written', () => {
+describe('invalid input causes a clear error and no write', () => {
   test.each([
     ['a list without the node itself', { members: [{ id: 'n2' }] }, { option: 'id' }],
     ['a member twice', { members: [{ id: 'n1' }, { id: 'n1' }] }, { option: 'members' }],
     ['no members', { members: [] }, { option: 'members' }],
-    ['a change that is no function', { changes: { wish: 'more' } }, { option: 'changes.wish' }],
-    ['a change under a name that is taken', { changes: { set: () => null } }, { option: 'changes' }],
-    ['times that can’t be', { retryMs: { min: 50, max: 5 } }, { option: 'retryMs.max' }],
+    ['a change that is not a function', { changes: { wish: 'more' } }, { option: 'changes.wish' }],
+    ['a change with a built-in name', { changes: { set: () => null } }, { option: 'changes' }],
+    ['retryMs.max below retryMs.min', { retryMs: { min: 50, max: 5 } }, { option: 'retryMs.max' }],
   ])('%s', async (_what, more, expected) => {
     const options = { ...partsOf('n1'), ...more } as CasRegisterOptions;
     await expect(CasRegister.bootstrap(options)).rejects.toMatchObject({ code: 'bad-option', ...expected });
     expect(options.storage.status()).toMatchObject({ state: 'open', nextPosition: 1 });
   });
 
-  test('keys, values and numbers that can’t be', async () => {
+  test('invalid keys, values and amounts', async () => {
     const node = await begin({ ...partsOf('n1'), members: [{ id: 'n1' }], valueBytes: 3 });
     const four = bytes('four');
     for (const call of [
@@ -271,7 +271,7 @@ describe('a clear error, and nothing written', () => {
       await expect(call()).rejects.toMatchObject({ code: 'bad-option' });
   });
 
-  test('the disk of another cluster, of other members, of nobody, or one that has begun', async () => {
+  test('storage that has another cluster, has other members, is empty, or is already initialized', async () => {
     const used = new MemoryDisk();
     const start = (how: 'bootstrap' | 'restart', on: MemoryDisk, more: Partial<CasRegisterOptions> = {}) =>
       CasRegister[how]({ ...partsOf('n1', memoryNetwork(), on), members: [{ id: 'n1' }], ...more });
@@ -293,18 +293,18 @@ describe('a clear error, and nothing written', () => {
   });
 });
 
-describe('members change', () => {
+describe('membership changes', () => {
   const NEW = ['n4', 'n5', 'n6'];
   const voters = NEW.map((id) => ({ id }));
 
-  test('and three nodes are replaced by three new ones while clients go on', async () => {
+  test('replace all three nodes while serving clients', async () => {
     const network = memoryNetwork();
     const nodes: CasRegister[] = await three({}, network);
     let isOver = false;
     const clients = nodes.map(async (_, own) => {
       let count = 0;
       while (!isOver) {
-        // A client goes on with another node where one can't help.
+        // A client retries on another node after a failure.
         const { outcome } = await nodes[(own + count) % nodes.length]!.add(`count ${own}`, 1);
         expect(['applied', 'unavailable', 'unknown']).toContain(outcome);
         if (outcome === 'applied') count++;
@@ -330,7 +330,7 @@ describe('members change', () => {
     expect(nodes[0]!.status().members).toMatchObject({ era: 3, voters, next: null });
   });
 
-  test('by the operators’ route, unless they have changed since', async () => {
+  test('work through the admin API, unless the membership has changed since it was read', async () => {
     const network = memoryNetwork();
     const [node] = await three({}, network);
     await begin(partsOf('n4', network), 'join');

@@ -1,4 +1,4 @@
-/** One of each message and record, and their borders. */
+/** Samples of every message and record, including edge cases. */
 import type { CasMessage, CasRecord, CasVote } from '../../src/index.js';
 
 const member = { id: 'n1', incarnation: 1, address: '', since: 1 };
@@ -65,7 +65,7 @@ const RECORD = {
   forgot: { type: 'forgot' },
 } as const satisfies Record<string, CasRecord>;
 
-/** The records of a write each. */
+/** The records of one write per sample. */
 export const RECORDS: Readonly<Record<string, readonly CasRecord[]>> = {
   ...Object.fromEntries(Object.entries(RECORD).map(([name, record]) => [name, [record]])),
   'all of them': Object.values(RECORD),

@@ -1,17 +1,17 @@
-/** The traps of CASPaxos, by hand. The numbers are those of the bug museum: `test/cas/mutants.ts` has a mutant for each. */
+/** Scripted scenarios for the known pitfalls of CASPaxos. Each ID in a title has a mutant in `test/cas/mutants.ts`. */
 import { expect, test } from 'vitest';
 import { newTurn, sendParts } from '../../src/cas/batch.js';
 import type { CasState } from '../../src/cas/state.js';
 import { Hand } from './harness.js';
 
-/** The register `a` has the value 1 on all nodes, by n1. */
+/** Sets `a` to 1 on all nodes through n1. */
 function begun(...given: ConstructorParameters<typeof Hand>): Hand {
   const hand = new Hand(...given);
   expect(hand.done('n1', 'set', '1')).toBe('1');
   return hand;
 }
 
-test('the first change takes two round trips, and each after it one (CASPaxos §2.2.1)', () => {
+test('the first change takes two round trips, and later ones take one (CASPaxos §2.2.1)', () => {
   const hand = new Hand();
   const first = hand.ask('n1', 'set', '1');
   hand.deliver({ to: 'n2', type: 'prepare' });
@@ -28,7 +28,7 @@ test('the first change takes two round trips, and each after it one (CASPaxos §
   expect([hand.outcome(first), hand.outcome(second)]).toEqual(['1', '12']);
 });
 
-test('all requests of a key that wait go into one ballot, in their order', () => {
+test('all pending requests for a key are batched into one ballot, in order', () => {
   const hand = begun();
   const asked = ['2', '3', '4'].map((text) => hand.ask('n1', 'append', text));
   hand.settle();
@@ -36,7 +36,7 @@ test('all requests of a key that wait go into one ballot, in their order', () =>
   expect(hand.state('n2').slots.get('a')!.saved.vote!.ballot.round).toBe(3);
 });
 
-test('P2: an acceptor that crashes before its promise or vote is durable has told nobody of it', () => {
+test('P2: an acceptor sends no promise or vote before it is durable', () => {
   const hand = new Hand();
   hand.ask('n1', 'set', '1');
   hand.deliver({ to: 'n2', type: 'prepare' });
@@ -52,7 +52,7 @@ test('P2: an acceptor that crashes before its promise or vote is durable has tol
   expect(hand.state('n2').slots.get('a')!.saved.vote!.value).toEqual(Uint8Array.of(0x31));
 });
 
-/** n1 has asked for a vote on 12 and heard nothing; n2 alone has it. */
+/** n1 has proposed 12 and received no response. Only n2 has accepted it. */
 function halfDone(): { readonly hand: Hand; readonly asked: number } {
   const hand = begun();
   const asked = hand.ask('n1', 'append', '2');
@@ -63,26 +63,26 @@ function halfDone(): { readonly hand: Hand; readonly asked: number } {
   return { hand, asked };
 }
 
-test('P7: a read that has found a value leaves it to all later ones', () => {
+test('P7: once a read returns a value, later reads cannot return an older one', () => {
   const { hand } = halfDone();
   const read = hand.ask('n2', 'get');
   hand.settle(['n2', 'n3']);
   expect(hand.outcome(read)).toBe('12');
-  // n2, which alone had the value before, is away. So is n1, whose disk has lost the write.
+  // n2, the only node that had the value before the read, is down. So is n1, which lost the write.
   hand.restart('n1');
   const later = hand.ask('n3', 'get');
   hand.settle(['n1', 'n3']);
   expect(hand.outcome(later)).toBe('12');
 });
 
-test('P11: a change that another proposer took over is not made again', () => {
+test('P11: a change that another proposer adopted is not applied again', () => {
   const { hand, asked } = halfDone();
   expect(hand.done('n2', 'append', '3')).toBe('123');
   expect(hand.answered('n1', asked)).toBe('12');
   expect(hand.done('n3', 'get')).toBe('123');
 });
 
-test('P11: a change that another proposer has passed over is made again', () => {
+test('P11: a change that another proposer did not adopt is retried', () => {
   const hand = begun();
   const asked = hand.ask('n1', 'append', '2');
   hand.take();
@@ -92,7 +92,7 @@ test('P11: a change that another proposer has passed over is made again', () => 
   expect(hand.answered('n1', asked)).toBe('132');
 });
 
-test('P14: a node on a new disk serves requests, and never votes', () => {
+test('P14: a node on a replacement disk serves requests but does not vote', () => {
   const hand = begun();
   hand.replace('n3', 2);
   expect(hand.answered('n3', hand.ask('n3', 'append', '2'))).toBe('12');
@@ -101,7 +101,7 @@ test('P14: a node on a new disk serves requests, and never votes', () => {
   expect(hand.outcome(alone)).toBeNull();
 });
 
-test('P15: a node whose disk has lost records never votes, also after the next restart', () => {
+test('P15: a node with a corrupted log never votes, even after another restart', () => {
   const hand = begun();
   hand.restart('n3', { resumeAt: 100 });
   hand.flush('n3');
@@ -111,18 +111,18 @@ test('P15: a node whose disk has lost records never votes, also after the next r
   expect(hand.outcome(alone)).toBeNull();
 });
 
-test('P16: a deleted key stays until all nodes have voted for that', () => {
+test('P16: a tombstone is kept until all nodes have accepted it', () => {
   const hand = begun();
   const deleted = hand.ask('n1', 'delete');
   hand.settle(['n1', 'n2']);
   expect(hand.outcome(deleted)).toBe('no value');
-  // n3 has the old value still, and n2 must know better.
+  // n3 still has the old value, so n2 must still have the tombstone.
   const read = hand.ask('n3', 'get');
   hand.settle(['n2', 'n3']);
   expect(hand.outcome(read)).toBe('no value');
 });
 
-test('P16: a message from before the deletion, however late, brings no value back', () => {
+test('P16: a delayed message from before a delete does not resurrect the value', () => {
   const hand = begun();
   hand.ask('n2', 'set', 'old');
   hand.settle(['n2']);
@@ -141,7 +141,7 @@ test('P16: a message from before the deletion, however late, brings no value bac
   expect(hand.done('n3', 'get')).toBe('no value');
 });
 
-test('P16: a node that has dropped a key knows so after a compaction and a restart', () => {
+test('P16: the ballot floor of a collected tombstone survives compaction and restart', () => {
   const hand = begun({ maxObsoleteRecords: 1 });
   expect(hand.done('n1', 'delete')).toBe('no value');
   const { floor } = hand.state('n2');
@@ -152,7 +152,7 @@ test('P16: a node that has dropped a key knows so after a compaction and a resta
   expect([...hand.state('n2').slots.keys()]).toEqual(['b']);
 });
 
-test('P16: nobody can say whether a change came before the deletion of its key', () => {
+test('P16: a change that may have preceded a collected delete returns unknown', () => {
   const { hand, asked } = halfDone();
   expect(hand.done('n2', 'delete')).toBe('no value');
   expect(hand.state('n1').slots.has('a')).toBe(false);
@@ -160,7 +160,7 @@ test('P16: nobody can say whether a change came before the deletion of its key',
   expect(hand.done('n3', 'get')).toBe('no value');
 });
 
-test('P16: a change that got lost on its way to a key without a value is made again', () => {
+test('P16: a lost change to an empty key is retried', () => {
   const hand = new Hand();
   expect(hand.done('n1', 'get')).toBe('no value');
   expect(hand.state('n2').slots.size).toBe(0);
@@ -171,7 +171,7 @@ test('P16: a change that got lost on its way to a key without a value is made ag
   expect(hand.done('n2', 'get')).toBe('1');
 });
 
-test('a deleted key that its proposer has left behind is dropped in time', () => {
+test('a tombstone abandoned by its proposer is eventually collected', () => {
   const hand = begun({ tombstoneGcIntervalMs: 10 });
   hand.ask('n1', 'delete');
   hand.settle(['n1', 'n2']);
@@ -184,9 +184,9 @@ test('a deleted key that its proposer has left behind is dropped in time', () =>
 });
 
 test.each([
-  ['goes on', false],
-  ['starts again', true],
-])('keys that were asked for without a majority are dropped once it is back, if their node %s', (_, isRestarted) => {
+  ['keeps running', false],
+  ['restarts', true],
+])('keys requested without a majority are collected once it returns, if their node %s', (_, isRestarted) => {
   const hand = new Hand({ maxKeys: 2, requestTimeoutMs: 1_000 });
   for (const key of ['a', 'b']) expect(hand.answered('n1', hand.ask('n1', 'get', '', key), ['n1'])).toBe('unavailable');
   expect(hand.done('n1', 'set', '1', 'c')).toBe('too-many-keys');
@@ -200,7 +200,7 @@ test.each([
   expect(hand.done('n1', 'set', '1', 'c')).toBe('1');
 });
 
-test('a key that a node has only promised keeps the value that the others have', () => {
+test('collecting a key that one node has only promised preserves its value on the others', () => {
   const hand = new Hand({ requestTimeoutMs: 1_000 });
   const set = hand.ask('n2', 'set', '1');
   hand.settle(['n2', 'n3']);
@@ -216,7 +216,7 @@ test('a key that a node has only promised keeps the value that the others have',
   expect(hand.done('n3', 'get')).toBe('1');
 });
 
-test('a deleted key is dropped, though a node has promised a higher ballot to a start of its proposer that is gone', () => {
+test('a tombstone is collected although a node promised a higher ballot to an earlier boot of its proposer', () => {
   const hand = begun({ tombstoneGcIntervalMs: 10 });
   hand.restart('n1');
   hand.ask('n1', 'get');
@@ -238,7 +238,7 @@ test('a deleted key is dropped, though a node has promised a higher ballot to a 
   expect(['n1', 'n2', 'n3'].map((id) => hand.state(id).slots.size)).toEqual([0, 0, 0]);
 });
 
-test('P18: answers about keys and ballots that a node doesn’t know change nothing', () => {
+test('P18: responses for unknown keys and ballots are ignored', () => {
   const hand = begun();
   const before = hand.state('n1').slots.get('a');
   const ballot = { round: 9, incarnation: 1, boot: 7, id: 'n1' };
@@ -254,7 +254,7 @@ test('P18: answers about keys and ballots that a node doesn’t know change noth
   expect(hand.done('n1', 'get')).toBe('1');
 });
 
-test('P19: two proposers that refuse each other wait random times, which grow', () => {
+test('P19: dueling proposers use randomized exponential backoff', () => {
   const hand = begun({ retryMs: { min: 10, max: 1_000 } });
   const pauses = new Set<number>();
   hand.ask('n1', 'append', '2');
@@ -270,11 +270,11 @@ test('P19: two proposers that refuse each other wait random times, which grow', 
   expect(pauses.size).toBeGreaterThan(3);
 });
 
-test('P22: a message has no more keys than fit a frame', () => {
+test('P22: messages are split to fit the frame limit', () => {
   const hand = new Hand({ batchBytes: 1_000 });
   for (let i = 0; i < 20; i++) hand.ask('n1', 'set', 'x'.repeat(200), `k${i}`);
   hand.settle();
-  // n2 asks for all keys in one turn: the promises that come back have all values.
+  // n2 requests all keys in one step, so the promises carry all values.
   hand.restart('n2');
   for (let i = 0; i < 20; i++) hand.ask('n2', 'get', '', `k${i}`);
   const prepares = hand.take({ to: 'n3' });
@@ -287,7 +287,7 @@ test('P22: a message has no more keys than fit a frame', () => {
   expect(Math.max(...answers.map(({ message }) => message.parts.length))).toBeLessThan(5);
 });
 
-test('P22: a message has no more keys than a node reads', () => {
+test('P22: messages are split at the decoder’s limit on parts', () => {
   const s = new Hand({ batchBytes: 16 << 20 }).state('n3');
   const ballot = { round: 1, incarnation: 1, boot: 1, id: 'n2' };
   const parts = Array.from({ length: 70_000 }, () => ({ type: 'accepted', key: 'a', ballot }) as const);
@@ -296,14 +296,14 @@ test('P22: a message has no more keys than a node reads', () => {
   expect(turn.out.map((output) => output.type === 'send' && output.message.parts.length)).toEqual([65_536, 4_464]);
 });
 
-test('a key that is being changed counts once against the limit', () => {
+test('a key with a pending change counts once toward maxKeys', () => {
   const hand = new Hand({ maxKeys: 4 });
   const refs = ['k1', 'k2', 'k3', 'k4', 'k5'].map((key) => hand.ask('n1', 'set', 'x', key));
   hand.settle();
   expect(refs.map((ref) => hand.outcome(ref))).toEqual(['x', 'x', 'x', 'x', 'too-many-keys']);
 });
 
-test('without a ballot that is left, requests are given up, and the node goes on', () => {
+test('when the rounds are exhausted, requests time out and the node keeps running', () => {
   const hand = begun({ requestTimeoutMs: 1_000 });
   const ballot = { round: 2 ** 48, incarnation: 1, boot: 1, id: 'n3' };
   const forged = { type: 'refused', key: 'b', ballot, promised: ballot } as const;
@@ -312,7 +312,7 @@ test('without a ballot that is left, requests are given up, and the node goes on
   expect(hand.done('n1', 'append', '2')).toBe('12');
 });
 
-test('a full disk refuses votes, and the node goes on with the others’', () => {
+test('a node with a full disk does not vote, but decides with the votes of its peers', () => {
   const hand = begun();
   hand.full.add('n1');
   expect(hand.done('n1', 'append', '2')).toBe('12');
@@ -324,27 +324,24 @@ test('a full disk refuses votes, and the node goes on with the others’', () =>
 test.each([
   ['nothing', 0],
   ['all', 1],
-])(
-  'a promise survives power that fails while a compaction writes it again, of which %s is on the disk',
-  (_what, count) => {
-    const hand = begun({ maxObsoleteRecords: 1 });
-    const ballot = { round: 50, incarnation: 1, boot: 1, id: 'n3' };
-    hand.deliverOne({ from: 'n3', to: 'n2', message: { parts: [{ type: 'prepare', key: 'a', ballot }] } });
+])('a promise survives a power failure during compaction, with %s of the write on disk', (_what, count) => {
+  const hand = begun({ maxObsoleteRecords: 1 });
+  const ballot = { round: 50, incarnation: 1, boot: 1, id: 'n3' };
+  hand.deliverOne({ from: 'n3', to: 'n2', message: { parts: [{ type: 'prepare', key: 'a', ballot }] } });
+  hand.flush('n2');
+  const isCompacting = () => hand.state('n2').inFlight.some(({ compactTo }) => compactTo !== null);
+  for (let i = 0; !isCompacting(); i++) {
+    expect(i).toBeLessThan(20);
+    hand.ask('n1', 'set', `${i}`, 'b');
+    hand.deliver({ to: 'n2' });
+    if (!isCompacting()) hand.settle();
+  }
+  while (hand.state('n2').inFlight[0]!.compactTo === null) hand.flush('n2', 1);
+  hand.tear('n2', count);
+  for (const i of [1, 2]) {
+    expect(hand.state('n2').slots.get('a')!.saved.promised, `restart ${i}`).toEqual(ballot);
     hand.flush('n2');
-    const isCompacting = () => hand.state('n2').inFlight.some(({ compactTo }) => compactTo !== null);
-    for (let i = 0; !isCompacting(); i++) {
-      expect(i).toBeLessThan(20);
-      hand.ask('n1', 'set', `${i}`, 'b');
-      hand.deliver({ to: 'n2' });
-      if (!isCompacting()) hand.settle();
-    }
-    while (hand.state('n2').inFlight[0]!.compactTo === null) hand.flush('n2', 1);
-    hand.tear('n2', count);
-    for (const i of [1, 2]) {
-      expect(hand.state('n2').slots.get('a')!.saved.promised, `restart ${i}`).toEqual(ballot);
-      hand.flush('n2');
-      for (let j = 0; j < 9; j++) hand.done('n1', 'set', `${j}`, 'b');
-      hand.restart('n2');
-    }
-  },
-);
+    for (let j = 0; j < 9; j++) hand.done('n1', 'set', `${j}`, 'b');
+    hand.restart('n2');
+  }
+});

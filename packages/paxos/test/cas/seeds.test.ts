@@ -1,8 +1,8 @@
-/** A few blind seeds; many are in `seeds.long.ts`, and any number of them is `npm run sim -- cas`. */
+/** A few simulation runs. For more, use `seeds.long.ts` or `npm run sim -- cas`. */
 import { expect, test } from 'vitest';
 import { SYSTEMS, seedsOf } from './seeds.js';
 
-test('three nodes keep linearizable registers, whatever fails', () => {
+test('registers on three nodes are linearizable under fault injection', () => {
   const [[, system]] = SYSTEMS as [(typeof SYSTEMS)[number]];
   const { failure, totals } = seedsOf(system, { operations: 200, tailUs: 500_000, from: 1, seeds: 2 });
   expect(failure).toBeNull();

@@ -1,4 +1,4 @@
-/** The systems that blind seeds run on. */
+/** The systems used for randomized simulation. */
 import { type SeedsResult, type SimulateSeedsOptions, type System, simulateSeeds } from '@dsys/sim';
 import { systems } from '../../sim/cas.systems.js';
 import { CAS_RUN } from '../../sim/cas-cluster.js';
@@ -14,7 +14,7 @@ export const SYSTEMS: readonly (readonly [name: string, system: CasSystem])[] = 
   ['members that change', systems['cas-members']!.system as CasSystem],
 ];
 
-/** So many seeds, from the first on; one alone where DSYS_SEED names it. */
+/** Runs the given number of seeds, or only the one in DSYS_SEED. */
 export function seedsOf(
   system: CasSystem,
   { from, seeds, ...run }: Omit<SimulateSeedsOptions, 'seeds'> & { readonly seeds: number },

@@ -1,4 +1,4 @@
-/** Registers on two releases. Many orders are tried by `npm run sim -- cas-upgrades`. */
+/** Rolling upgrades of CASPaxos. `npm run sim -- cas-upgrades` tests many more orders. */
 import { expect, test } from 'vitest';
 import type { CasRecord } from '../../src/index.js';
 import { mockCasUpgrade, needsNewer } from '../../src/upgrade-testing.js';
@@ -22,7 +22,7 @@ test.each([
   else expect(older.recover({}, recovery, records, 0).core).toBeDefined();
 });
 
-test('a node alone speaks its newest version at once', () => {
+test('a single node uses its newest format version immediately', () => {
   const recovery = { id: 'n1', boot: 1, appliedIndex: 0, nextPosition: 1, snapshots: [], damage: null };
   const { outputs } = newer.recover({}, recovery, [], 0);
   expect(outputs.find(({ type }) => type === 'persist')).toMatchObject({ writes: [{ type: 'identity', version: 2 }] });

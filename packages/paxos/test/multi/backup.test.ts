@@ -1,4 +1,4 @@
-/** A log is backed up while it runs, and another is made of the file. */
+/** Online backup and restore of Multi-Paxos. */
 import { inChunks } from '@dsys/machine-kit';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
@@ -23,7 +23,7 @@ async function fileOf(node: MultiPaxosNode): Promise<Uint8Array> {
   return file;
 }
 
-test('a backup has all that was chosen, whoever is asked for it, and becomes a new log that others join', async () => {
+test('a backup from any node has all chosen commands and restores to a cluster that others can join', async () => {
   await cluster.all();
   const leader = await cluster.leader();
   expect(await cluster.during(leader.backup())).toEqual({ outcome: 'no-snapshot' });
@@ -55,7 +55,7 @@ test('a backup has all that was chosen, whoever is asked for it, and becomes a n
   expect(cluster.words.get('n8')).toEqual(['one', 'two', 'three']);
 });
 
-test.each([0, 1])('a reader that leaves a backup after %i chunks lets go of its snapshot', async (count) => {
+test.each([0, 1])('a reader that abandons a backup after %i chunks releases its snapshot', async (count) => {
   const left: string[] = [];
   const storage = openMemory();
   const { snapshots } = storage;
@@ -80,7 +80,7 @@ test.each([0, 1])('a reader that leaves a backup after %i chunks lets go of its 
   expect(left).toHaveLength(1);
 });
 
-test('operators back a log up, and change its members', async () => {
+test('the admin API takes backups and changes the membership', async () => {
   await cluster.all();
   const leader = await cluster.leader();
   await cluster.during(leader.propose(bytesOf('one')));
@@ -102,7 +102,7 @@ test('operators back a log up, and change its members', async () => {
   expect((await ask('cancel', {})).status).toBe(409);
 });
 
-test('a file that is no whole backup makes no log, and neither does an old name or a used disk', async () => {
+test('a restore rejects an invalid backup, the old cluster name and non-empty storage', async () => {
   await cluster.all();
   await cluster.during((await cluster.leader()).propose(bytesOf('one')));
   const file = await fileOf(await cluster.leader());

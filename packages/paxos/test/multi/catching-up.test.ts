@@ -1,9 +1,9 @@
-/** Followers that come back to a leader that knows them from before. */
+/** Catch-up of followers for which the leader has stale progress. */
 import { expect, test } from 'vitest';
 import { isBehind } from '../../src/multi/follower.js';
 import { Hand } from './harness.js';
 
-/** The commands a and b by the leader n1; then n2 leads, and hears from n3 that it has both. */
+/** n1 gets a and b chosen. Then n2 becomes leader, and n3 acknowledges both. */
 function succeeded(): Hand {
   const hand = new Hand();
   hand.elect('n1', ['n2', 'n3']);
@@ -18,7 +18,7 @@ function succeeded(): Hand {
   return hand;
 }
 
-test('P18: a follower that has forgotten in a restart which slots are chosen is sent them again', () => {
+test('P18: a follower that lost its chosen index in a restart receives the slots again', () => {
   const hand = succeeded();
   expect(hand.applied('n3')).toEqual(['a', 'b']);
   hand.restart('n3');
@@ -30,7 +30,7 @@ test('P18: a follower that has forgotten in a restart which slots are chosen is 
   expect(hand.applied('n3')).toEqual(['a', 'b', 'c']);
 });
 
-test('P14: a late answer of a lost disk doesn’t count for the new one', () => {
+test('P14: a delayed response from a lost disk does not count for its replacement', () => {
   const hand = succeeded();
   hand.propose('n2', 'c');
   hand.settle(['n1', 'n2']);
@@ -54,7 +54,7 @@ test('P14: a late answer of a lost disk doesn’t count for the new one', () => 
   expect(hand.applied('n3')).toEqual(['a', 'b', 'c']);
 });
 
-test('P14: a late answer to reads of a lost disk is none to those of the new one', () => {
+test('P14: a delayed read index for a lost disk does not complete reads on its replacement', () => {
   const hand = succeeded();
   hand.read('n3');
   hand.deliver({ from: 'n3', type: 'readIndex' });
@@ -76,7 +76,7 @@ test('P14: a late answer to reads of a lost disk is none to those of the new one
   expect(hand.outcome(read)).toBeNull();
 });
 
-test('a follower that reads all the time is answered, though messages take longer than it waits', () => {
+test('a follower that reads continuously does not starve when latency exceeds its retry interval', () => {
   const hand = succeeded();
   const read = hand.read('n3');
   for (let turn = 0; turn < 25; turn++) {
@@ -86,7 +86,7 @@ test('a follower that reads all the time is answered, though messages take longe
   expect(hand.outcome(read)).toBe('readable');
 });
 
-test('G5: a follower knows that it lacks chosen slots', () => {
+test('G5: a follower detects that it is missing chosen slots', () => {
   const hand = succeeded();
   hand.propose('n2', 'c');
   hand.settle(['n1', 'n2']);

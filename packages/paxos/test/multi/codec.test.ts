@@ -13,7 +13,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));
 
 describe('version 1 is frozen', () => {
-  test('every message has the bytes that it had, and they give it back', () => {
+  test('every message matches its fixture and round-trips', () => {
     const bytes = Object.entries(MESSAGES).map(([name, message]) => [name, hex(encodeMessage(message))]);
     expect(Object.fromEntries(bytes)).toEqual(frozen.messages);
     for (const [name, text] of Object.entries(frozen.messages))
@@ -21,7 +21,7 @@ describe('version 1 is frozen', () => {
     expect(new Set(Object.values(MESSAGES).map(({ type }) => type)).size).toBe(10);
   });
 
-  test('every record has the bytes that it had, and they give it back', () => {
+  test('every record matches its fixture and round-trips', () => {
     const bytes = Object.entries(RECORDS).map(([name, record]) => [name, hex(encodeRecord(record))]);
     expect(Object.fromEntries(bytes)).toEqual(frozen.records);
     for (const [name, text] of Object.entries(frozen.records))
@@ -42,7 +42,7 @@ const LAWS = [
 ];
 for (const law of LAWS) test(law.name, law.check);
 
-describe('a frame is refused, and the error names the field', () => {
+describe('decoding rejects a frame and names the field', () => {
   const refusalOf = (bytes: Uint8Array) => {
     try {
       decodeMessage(bytes);
@@ -53,24 +53,24 @@ describe('a frame is refused, and the error names the field', () => {
   };
   const { heartbeat } = MESSAGES;
 
-  test.each([['of another cluster', { ...GROUP, cluster: 'thawed' }, 'decode-invalid-value cluster']])(
+  test.each([['from another cluster', { ...GROUP, cluster: 'thawed' }, 'decode-invalid-value cluster']])(
     '%s',
     (_whose, other, refusal) => {
       expect(refusalOf(multiPaxos(other).encodeMessage(heartbeat!))).toBe(refusal);
     },
   );
 
-  test('of a single decision with the same name and nodes', () => {
+  test('from a single-decree instance with the same name and nodes', () => {
     const single = paxos({ name: 'frozen', acceptors: ['n1', 'n2', 'n3'] });
     expect(refusalOf(single.encodeMessage({ type: 'learn' }))).toBe('decode-invalid-value cluster');
   });
 
-  test('with a ballot that no node of a log begins', () => {
+  test('with a ballot that no Multi-Paxos node can create', () => {
     const ballot = { round: 0, incarnation: 0, boot: 0, id: '' };
     expect(refusalOf(encodeMessage({ ...MESSAGES['prepare']!, ballot }))).toBe('decode-invalid-value ballot.boot');
   });
 
-  test('with more slots than it has bytes for', () => {
+  test('with an entry count that exceeds its length', () => {
     const bytes = encodeMessage(heartbeat!);
     const many = new Uint8Array([...bytes.subarray(0, -2), 0xff, 0xff, 3]);
     expect(refusalOf(many)).toBe('decode-truncated entries');

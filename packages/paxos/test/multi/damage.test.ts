@@ -1,9 +1,9 @@
-/** Disks that have lost records which others count on. */
+/** Recovery from corruption of acknowledged records. */
 import { expect, test } from 'vitest';
 import { type MultiPaxosCore, multiPaxos } from '../../src/index.js';
 import { Hand } from './harness.js';
 
-/** The leader n1 has chosen a, and b with n2 alone. Then the disk of n2 has lost all but its first record. */
+/** Leader n1 gets a chosen, and then b with only n2's vote. Then n2 loses all records but the first. */
 function damaged(): Hand {
   const hand = new Hand(undefined, { reconfigurationDelaySlots: 2 });
   hand.elect('n1', ['n2', 'n3']);
@@ -16,14 +16,14 @@ function damaged(): Hand {
   return hand;
 }
 
-test('P15: an acceptor whose disk has lost records is no voter until it is named anew', () => {
+test('P15: an acceptor with a corrupted log does not vote until it is readmitted', () => {
   const hand = damaged();
   hand.now += 1_000;
   hand.stand('n3');
   hand.pass(1_000, 1, ['n2', 'n3']);
   expect(hand.state('n3').role).not.toBe('leader'); // b would be lost
   expect(hand.state('n2').role).toBe('follower');
-  // The leader is back, names the disk anew, and needs nobody else.
+  // The leader returns and readmits n2 without needing n3.
   hand.pass(2_000, 1);
   const leader = ['n1', 'n3'].find((id) => hand.state(id).role === 'leader')!;
   const last = hand.propose(leader, 'c');
@@ -32,7 +32,7 @@ test('P15: an acceptor whose disk has lost records is no voter until it is named
   expect(hand.applied('n2')).toEqual(['a', 'b', 'c']);
 });
 
-test('a disk that is damaged again and again is another one each time', () => {
+test('each corruption produces a new disk generation', () => {
   const hand = damaged();
   for (const boot of [2, 3, 4]) {
     hand.pass(2_000, 1);
@@ -45,7 +45,7 @@ test('a disk that is damaged again and again is another one each time', () => {
   }
 });
 
-test('P21: a state machine that has more than its damaged log is told no earlier time', () => {
+test('P21: timestamps do not decrease for a state machine that is ahead of its corrupted log', () => {
   const { recover, encodeRecords, decodeMessage, encodeMessage } = multiPaxos({ cluster: 'by hand' });
   const recovery = { id: 'n2', boot: 2, appliedIndex: 2, nextPosition: 9, snapshots: [], damage: { resumeAt: 9 } };
   const { core, outputs } = recover({}, recovery, [], 0);

@@ -1,4 +1,4 @@
-/** Every state of larger logs, with their counts. They take some minutes. */
+/** Exhaustive model checking of larger logs, with expected state counts. Takes several minutes. */
 import { expect, test } from 'vitest';
 import { exploreSpace } from './exploring.js';
 
@@ -11,12 +11,12 @@ const SIGHTS = [
 test.each([
   ['two ballots, one command', 24_523, { ballots: 2, commands: 1 }, []],
   [
-    'one ballot, a change of members and a command',
+    'one ballot, a membership change and a command',
     1_268,
     { ballots: 1, commands: 2, voters: ['n1', 'n2'] },
     ['two nodes lead, in different ballots', 'the value of an older leader is recovered'],
   ],
-  ['two ballots and a change of members', 23_988, { ballots: 2, commands: 1, voters: ['n1', 'n2'] }, []],
+  ['two ballots and a membership change', 23_988, { ballots: 2, commands: 1, voters: ['n1', 'n2'] }, []],
 ])('a slot has one value in every state: %s', { timeout: 3_600_000 }, (what, states, space, never) => {
   const began = performance.now();
   const { violation, isComplete, sometimes, ...found } = exploreSpace({ ...space, maxStates: 1_000_000 });

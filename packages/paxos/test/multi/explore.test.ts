@@ -1,4 +1,4 @@
-/** Every state of the smallest log. Larger ones are in `explore.long.ts`. */
+/** Exhaustive model checking of the smallest log. Larger ones are in `explore.long.ts`. */
 import { expect, test } from 'vitest';
 import type { MultiPaxosCore } from '../../src/index.js';
 import { exploreSpace } from './exploring.js';
@@ -10,7 +10,7 @@ test('one leader, three nodes, one command: a slot has one value in every state'
   expect(sometimes['a command is chosen']).toBeGreaterThan(0);
 });
 
-test('one leader, three nodes of which it leaves out one: a slot has one list of members in every state', () => {
+test('one leader removes one of three nodes: a slot has one configuration in every state', () => {
   const { violation, isComplete, sometimes } = exploreSpace({
     ballots: 1,
     commands: 1,
@@ -21,7 +21,7 @@ test('one leader, three nodes of which it leaves out one: a slot has one list of
   expect(sometimes['members change']).toBeGreaterThan(0);
 });
 
-/** Takes over no value of an older leader (P1). */
+/** Injected bug (P1): the leader ignores the votes for earlier leaders. */
 function selfish(core: MultiPaxosCore): MultiPaxosCore {
   const step = core.step.bind(core);
   return Object.assign(core, {
@@ -32,7 +32,7 @@ function selfish(core: MultiPaxosCore): MultiPaxosCore {
   });
 }
 
-test('the same explorer refutes leaders that don’t look at what acceptors report', () => {
+test('the model checker finds a counterexample if leaders ignore reported votes', () => {
   const { violation } = exploreSpace({
     ballots: 2,
     commands: 2,

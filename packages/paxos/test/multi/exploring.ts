@@ -1,9 +1,9 @@
 /**
- * Small logs as worlds of which every state is visited, but for what makes no difference. The network only grows, so frames are
- * lost, repeated and overtake one another for nothing; those that can't matter any more are taken out. Flushes take no time.
+ * Multi-Paxos state spaces for model checking. Sent frames stay in the network, which models loss, duplication and
+ * reordering. Frames that can no longer have an effect are removed. Writes are instantaneous.
  *
- * Nodes have no clock in common. So a node that has heard a leader promises a candidate all the same, or no second ballot would
- * ever come; and nobody is woken but to begin a ballot.
+ * Nodes share no clock. A node therefore promises to a candidate even after hearing from a leader, or there would never
+ * be a second ballot. Timers fire only to start a ballot.
  */
 import { type Exploration, explore, worldSystem } from '@dsys/check';
 import type { CoreOf, Protocol } from '@dsys/core';
@@ -22,17 +22,17 @@ import {
 
 export type LogWorld = World<MultiPaxosTypes, MembersOp>;
 
-/** How large a space is. */
+/** The bounds of a state space. */
 export interface Space {
   readonly ballots: number;
-  /** Asked of any node that leads. */
+  /** Number of commands, which any leader can receive. */
   readonly commands: number;
-  /** The first of these commands names other members, for the slot behind its own. */
+  /** If set, the first command is a reconfiguration to these voters that takes effect in the next slot. */
   readonly voters?: readonly string[];
-  /** Changes the right core. */
+  /** Injects a bug into the core. */
   readonly spoil?: (core: MultiPaxosCore) => MultiPaxosCore;
   readonly maxStates: number;
-  /** Begins where n1 leads, and its first command is chosen by n1 and n2. Node n3 has heard nothing. */
+  /** Starts with n1 as leader and its first command chosen by n1 and n2. n3 has received nothing. */
   readonly isUnderWay?: boolean;
 }
 
@@ -80,7 +80,7 @@ export function exploreSpace({
   );
 }
 
-/** Every frame between n1 and n2 arrives once, and all others are lost. */
+/** Delivers every frame between n1 and n2 once, and drops all others. */
 function letTwoTalk(world: LogWorld): void {
   for (let [frame] = world.network.inOrder(); frame !== undefined; [frame] = world.network.inOrder()) {
     if (frame.from !== 'n3' && frame.to !== 'n3') world.perform(named({ type: 'deliver', frame: frame.id }));
@@ -91,7 +91,7 @@ function letTwoTalk(world: LogWorld): void {
 const BEGUN = 'a ballot is begun';
 const ASKED = 'a command is asked for';
 
-/** How many there were decides whether another can come, and so is part of a state. */
+/** The counts bound further actions, so they are part of the state. */
 const counted: Monitor<MultiPaxosTypes, readonly [ballots: number, commands: number]> = {
   name: 'ballots and commands',
   init: [0, 0],
@@ -131,7 +131,7 @@ function asks(world: LogWorld, commands: number, voters?: readonly string[]): Si
     .map(({ id }) => named({ type: 'ask', node: id, client: count, op }));
 }
 
-/** The core with a memory of leaders that is always too old to matter. */
+/** Wraps the core so that its last leader contact has always expired. */
 function timeless(
   protocol: Protocol<MultiPaxosTypes>,
   spoil: (core: MultiPaxosCore) => MultiPaxosCore,
@@ -158,7 +158,7 @@ function timeless(
   };
 }
 
-/** Takes out the frames that would change nothing, now and ever after. Nobody crashes, and nobody tries again. */
+/** Removes frames that can never have an effect, given that there are no crashes or retries. */
 function dropDeadLetters(world: LogWorld): void {
   for (const frame of world.network.inOrder()) {
     const state = stateOf(world.nodes.get(frame.to)!.executor!.core);
@@ -197,7 +197,7 @@ function isDead(message: LogMessage, from: string, to: Readonly<LogState>): bool
   }
 }
 
-/** Frames of all forks share their bytes. */
+/** Decoding cache. Forked states share frame bytes. */
 const READ = /* @__PURE__ */ new WeakMap<Uint8Array, LogMessage>();
 
 function messageIn(world: LogWorld, { bytes }: Frame): LogMessage {

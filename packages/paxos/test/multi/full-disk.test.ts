@@ -1,8 +1,8 @@
-/** A leader that can keep nothing more, while others can. */
+/** Behavior of a leader with a full disk. */
 import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
-test('a leader whose disk stays full makes way for a node that has room', () => {
+test('a leader whose disk stays full steps down for a node with free space', () => {
   const hand = new Hand();
   hand.elect('n1', ['n2', 'n3']);
   hand.full.add('n1');
@@ -16,7 +16,7 @@ test('a leader whose disk stays full makes way for a node that has room', () => 
   expect(hand.outcome(lost)).toBe('unknown');
 });
 
-test('where all disks are full, the leader stays, and answers reads', () => {
+test('if all disks are full, the leader remains and serves reads', () => {
   const hand = new Hand();
   hand.elect('n1', ['n2', 'n3']);
   for (const id of ['n1', 'n2', 'n3']) hand.full.add(id);

@@ -1,6 +1,6 @@
 /**
- * A log by hand: nothing happens but what a test lets happen. Messages wait in `mail` until they are delivered, writes until their
- * node's disk is flushed. State machines work at once.
+ * Step-by-step test harness for Multi-Paxos. Messages wait in `mail` until a test delivers them, and writes wait until
+ * it flushes the node's disk. State machines apply commands immediately.
  */
 import type { Answer, CoreOf, Input, Recovery } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
@@ -31,9 +31,9 @@ interface Letter {
 
 type Which = { readonly [Key in 'from' | 'to']?: string } & { readonly type?: LogMessage['type'] };
 
-/** Every snapshot has it. */
+/** The checksum of every snapshot. */
 export const CHECKSUM = 'sum';
-/** Those that nodes take themselves are so large, and can't be read. */
+/** Reported size of locally taken snapshots, which have no readable contents. */
 const SNAPSHOT_BYTES = 1_000_000;
 
 const OPTIONS: MultiPaxosOptions = {
@@ -45,18 +45,18 @@ const OPTIONS: MultiPaxosOptions = {
 export class Hand {
   now = 0;
   mail: Letter[] = [];
-  /** Nodes whose disks have room only for what is essential. */
+  /** Nodes whose disks accept only essential writes. */
   readonly full = new Set<string>();
   readonly answers = new Map<number, Answer<MultiPaxosTypes>>();
   private readonly protocol: ReturnType<typeof multiPaxos>;
   private readonly nodes = new Map<string, Node>();
   private readonly options: MultiPaxosOptions;
-  /** The names of all that were written, on any disk. */
+  /** The names of all snapshots written on any disk. */
   private readonly snapshots = new Set<string>();
   private readonly arrivals = new WeakMap<Letter, number>();
   private lastRef = 0;
 
-  /** Every node has begun, and its disk says so. */
+  /** Bootstraps all nodes and flushes their identity records. */
   constructor(ids = ['n1', 'n2', 'n3'], options: MultiPaxosOptions = {}, quorums?: MultiPaxosGroup['quorums']) {
     const members = ids.map((id) => ({ id, address: id }));
     this.protocol = multiPaxos({ cluster: 'by hand', members, ...(quorums !== undefined && { quorums }) });
@@ -67,26 +67,26 @@ export class Hand {
     }
   }
 
-  /** The process ends, and starts again with what its disk has. */
+  /** Crashes the node and restarts it from its disk. */
   restart(id: string): void {
     const { boot, records } = this.nodes.get(id)!;
     this.start(id, boot + 1, records);
   }
 
-  /** The process ends, and of its disk only the first records are left. */
+  /** Crashes the node and corrupts all but its first `left` records. */
   damage(id: string, left: number): void {
     const { boot, records } = this.nodes.get(id)!;
     const resumeAt = records.at(-1)!.position + 1;
     this.start(id, boot + 1, records.slice(0, left), 1, { resumeAt });
-    this.nodes.get(id)!.records = []; // Its first write leaves them behind.
+    this.nodes.get(id)!.records = []; // Its first write discards them.
   }
 
-  /** The disk is lost, and the node begins anew on an empty one. */
+  /** Replaces the node's disk with an empty one and restarts it. */
   replaceDisk(id: string): void {
     this.start(id, 1, [], 2);
   }
 
-  /** The node waits on an empty disk until a leader lets it in. */
+  /** Starts a joining node on an empty disk. */
   join(id: string): void {
     this.start(id, 1, []);
     this.flush(id);
@@ -99,14 +99,14 @@ export class Hand {
     return ref;
   }
 
-  /** Gives the ref under which the answer comes. */
+  /** Proposes a command and returns a reference for `outcome`. */
   propose(id: string, text: string): number {
     const ref = ++this.lastRef;
     this.step(id, { type: 'propose', commands: [{ ref, bytes: new TextEncoder().encode(text) }] });
     return ref;
   }
 
-  /** The machine of this node was suspended, and its clock stood still. */
+  /** Simulates a system suspend on this node. */
   endLease(id: string): void {
     this.step(id, { type: 'endLease' });
   }
@@ -137,18 +137,18 @@ export class Hand {
     return this.answers.get(ref)?.outcome ?? null;
   }
 
-  /** This node hears nobody for so long that it stands. */
+  /** Expires this node's election timer. */
   stand(id: string): void {
     while (this.state(id).role !== 'candidate') this.wake(id);
   }
 
-  /** The others have heard no leader for long enough. This node stands, and leads once they have promised. */
+  /** Elects this node with promises from `by`, after their last leader contact has expired. */
   elect(id: string, by: readonly string[]): void {
     this.now += 300;
     for (const other of by) while (this.state(other).role === 'leader') this.wake(other);
     for (let pages = 0; this.state(id).role !== 'leader' || pages === 0; pages++) {
-      if (pages > 100) throw new Error(`${id} does not lead`);
-      if (this.state(id).attempt === null) this.stand(id); // again, where a promise for a higher ballot was met
+      if (pages > 100) throw new Error(`${id} was not elected`);
+      if (this.state(id).attempt === null) this.stand(id); // Retry after a rejection with a higher ballot.
       for (const other of by) {
         if (this.waiting({ from: id, to: other, type: 'prepare' }).length > 0)
           this.deliver({ from: id, to: other, type: 'prepare' });
@@ -160,13 +160,13 @@ export class Hand {
     }
   }
 
-  /** Lets time pass at this node until it wants to be woken. */
+  /** Advances to the node's deadline and fires its timer. */
   wake(id: string): void {
     this.now = Math.max(this.now, this.nodes.get(id)!.core.deadline() ?? this.now);
     this.step(id, { type: 'timeout' });
   }
 
-  /** So many writes of this node, by default all, are on its disk, or refused if that is full. */
+  /** Completes the node's first `count` writes, or rejects them if its disk is full. */
   flush(id: string, count = Number.POSITIVE_INFINITY): void {
     const node = this.nodes.get(id)!;
     const refused = this.full.has(id) ? node.writes.findIndex(({ essential }) => !essential) : -1;
@@ -185,10 +185,10 @@ export class Hand {
     this.step(id, { type: 'persisted', id: last.id, position });
   }
 
-  /** Delivers the letters that wait now and are like this, in order. Fails where there are none. */
+  /** Delivers the matching queued messages in order. Throws if there are none. */
   deliver(which: Which = {}): void {
     const found = this.waiting(which);
-    if (found.length === 0) throw new Error(`nothing waits that is like ${JSON.stringify(which)}`);
+    if (found.length === 0) throw new Error(`no queued message matches ${JSON.stringify(which)}`);
     for (const letter of found) this.deliverOne(letter);
   }
 
@@ -197,7 +197,7 @@ export class Hand {
     this.step(letter.to, { type: 'receive', from: letter.from, message: letter.message });
   }
 
-  /** The letters are lost. */
+  /** Drops the matching messages. */
   lose(which: Which = {}): void {
     const lost = this.waiting(which);
     this.mail = this.mail.filter((letter) => !lost.includes(letter));
@@ -212,7 +212,7 @@ export class Hand {
     );
   }
 
-  /** Lets everything happen among these nodes that needs no clock. What the others are sent is lost. */
+  /** Runs everything among these nodes that needs no timer. Messages to other nodes are dropped. */
   settle(among: readonly string[] = [...this.nodes.keys()]): void {
     const isWriting = () => among.some((id) => this.nodes.get(id)!.writes.length > 0);
     do {
@@ -223,7 +223,10 @@ export class Hand {
     } while (this.mail.length > 0 || isWriting());
   }
 
-  /** Time passes for these nodes, disks work at once, and each message takes so long. What the others are sent is lost. */
+  /**
+   * Runs these nodes for `ms`, with instantaneous writes and a message delay of `delayMs`. Messages to other nodes are
+   * dropped.
+   */
   pass(ms: number, delayMs: number, among: readonly string[] = [...this.nodes.keys()]): void {
     const { arrivals } = this;
     for (const end = this.now + ms; this.now < end; this.now++) {
@@ -243,7 +246,7 @@ export class Hand {
     return (this.nodes.get(id)!.core as MultiPaxosCore).state;
   }
 
-  /** The commands that the state machine of this node has, in their order. */
+  /** Returns the commands that this node has applied, in order. */
   applied(id: string): string[] {
     return this.nodes.get(id)!.applied.map(({ text }) => text);
   }
@@ -252,7 +255,7 @@ export class Hand {
     return this.nodes.get(id)!.applied.map(({ timeMs }) => timeMs);
   }
 
-  /** As the receiver reads it: slots that are chosen already are votes of the leader's ballot there. */
+  /** Returns the message as its receiver decodes it: already chosen slots become votes in the leader's ballot. */
   private asRead(message: LogMessage): LogMessage {
     return this.protocol.decodeMessage(this.protocol.encodeMessage(message));
   }

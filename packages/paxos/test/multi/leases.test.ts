@@ -1,11 +1,11 @@
-/** Reads by a lease, and all that ends one. The election timeout is 300 ms, and so is a lease, less a tenth. */
+/** Lease reads and lease revocation. The election timeout is 300 ms, and a lease lasts 10% less. */
 import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
-/** The leader n1 has a lease from now on. */
+/** Elects n1 and grants it a fresh lease. */
 function leased(): Hand {
   const hand = new Hand(undefined, { leaseReads: { maxDriftPpm: 100_000 }, reconfigurationDelaySlots: 1 });
-  hand.pass(300, 1, []); // Nodes that have just started promise nothing yet.
+  hand.pass(300, 1, []); // Wait out the startup period in which nodes make no promises.
   hand.elect('n1', ['n2', 'n3']);
   hand.propose('n1', 'a');
   hand.settle();
@@ -14,7 +14,7 @@ function leased(): Hand {
   return hand;
 }
 
-test('a leader with a lease answers a read at once, and others by one question', () => {
+test('with a lease, the leader reads immediately and followers need one request', () => {
   const hand = leased();
   expect(hand.outcome(hand.read('n1'))).toBe('readable');
   const ref = hand.read('n2');
@@ -31,7 +31,7 @@ test('P13: a lease ends before another node can be elected', () => {
   expect(hand.outcome(hand.read('n1'))).toBeNull();
 });
 
-test('P13: a leader whose clock has stood still has no lease before a new round is answered', () => {
+test('P13: after a system suspend, a leader has no lease until a new round is acknowledged', () => {
   const hand = leased();
   hand.endLease('n1');
   const ref = hand.read('n1');
@@ -41,17 +41,17 @@ test('P13: a leader whose clock has stood still has no lease before a new round 
   expect(hand.outcome(hand.read('n1'))).toBe('readable');
 });
 
-test('P13: an acceptor that starts anew promises nothing while a leader may count on what it heard', () => {
+test('P13: a restarted acceptor makes no promise while a lease may depend on it', () => {
   const hand = leased();
   hand.restart('n3');
-  hand.stand('n2'); // too early: n2 has lost patience
+  hand.stand('n2'); // n2 campaigns prematurely.
   hand.now -= 200;
   hand.deliver({ from: 'n2', to: 'n3', type: 'prepare' });
   hand.flush('n3');
   expect(hand.waiting({ from: 'n3', type: 'promise' })).toEqual([]);
 });
 
-test('P13: a lease ends when members change, since none of the new ones was asked', () => {
+test('P13: a reconfiguration revokes the lease, which the new members did not grant', () => {
   const hand = leased();
   const ref = hand.changeMembers('n1', ['n1', 'n2']);
   hand.flush('n1');

@@ -1,11 +1,11 @@
-/** The largest that there can be of everything. */
+/** Behavior at the size limits. */
 import { expect, test } from 'vitest';
 import type { SlotEntry } from '../../src/index.js';
 import { encodeRecords, RECORD_BYTES } from '../../src/multi/codec/records.js';
 import { hasRoom } from '../../src/multi/leader.js';
 import { Hand } from './harness.js';
 
-test('a record of recovered votes is no larger than others, however long the names of nodes are', () => {
+test('a record of recovered votes stays within the size limit, even with long node IDs', () => {
   const ballot = { round: 2, incarnation: 1, boot: 1, id: 'n'.repeat(255) };
   const origin = { ...ballot, round: 1 };
   const entries = Array.from({ length: 12_000 }, (_, i): SlotEntry => {
@@ -15,7 +15,7 @@ test('a record of recovered votes is no larger than others, however long the nam
   expect(Math.max(...records.map(({ length }) => length))).toBeLessThanOrEqual(RECORD_BYTES);
 });
 
-test('a leader has no more slots under way than a candidate reads', () => {
+test('a leader has no more unchosen slots than a candidate accepts', () => {
   const hand = new Hand(undefined, { maxUnchosenBytes: 1 << 30 });
   hand.elect('n1', ['n2']);
   const ballot = hand.state('n1').promised!;

@@ -1,10 +1,12 @@
-/** A burst of reads. Each is a step of its own, so a step that looked at all waiting reads would hold the node up for minutes. */
+/**
+ * Bursts of reads. Each read is a separate step, so scanning the queue in every step would block the node for minutes.
+ */
 import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
 const WAITING = 1_000;
 
-/** Asks for one more read, and counts how often that step looks into the list of waiting reads. */
+/** Requests one more read and counts that step's accesses to the read queue. */
 function looksOfNextRead(hand: Hand, id: string): number {
   let looks = 0;
   const get = (list: object, name: string | symbol) => {
@@ -16,7 +18,7 @@ function looksOfNextRead(hand: Hand, id: string): number {
   return looks;
 }
 
-test.each(['n1', 'n2'])('a read at %s costs the same however many wait for a round, and all are answered', (id) => {
+test.each(['n1', 'n2'])('a read on %s has constant cost while many wait for a round, and all complete', (id) => {
   const hand = new Hand();
   hand.elect('n1', ['n2', 'n3']);
   hand.settle();
@@ -26,9 +28,9 @@ test.each(['n1', 'n2'])('a read at %s costs the same however many wait for a rou
   expect(new Set(refs.map((ref) => hand.outcome(ref)))).toEqual(new Set(['readable']));
 });
 
-test('a read by a lease costs the same however many wait for the state machine', () => {
+test('a lease read has constant cost while many wait for the state machine', () => {
   const hand = new Hand(undefined, { leaseReads: { maxDriftPpm: 100_000 } });
-  hand.pass(300, 1, []); // Nodes that have just started promise nothing yet.
+  hand.pass(300, 1, []); // Wait out the startup period in which nodes make no promises.
   hand.elect('n1', ['n2', 'n3']);
   hand.settle();
   hand.wake('n1');

@@ -1,4 +1,4 @@
-/** Nodes that run while the members change. */
+/** Reconfiguration of running `MultiPaxosNode` clusters. */
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster } from './running.js';
 
@@ -8,7 +8,7 @@ afterEach(async () => {
   cluster = new Cluster();
 });
 
-test('three nodes are replaced by three new ones, one by one, and a client that retries is always answered', async () => {
+test('a retrying client is always served while all three nodes are replaced one by one', async () => {
   await cluster.all({ snapshotAfterBytes: 500 });
   const said: string[] = [];
   let isOver = false;
@@ -49,7 +49,7 @@ test('three nodes are replaced by three new ones, one by one, and a client that 
   for (const id of members) expect(cluster.words.get(id)).toEqual(said);
 });
 
-test('P14: a new disk votes once the members name it', async () => {
+test('P14: a replacement disk votes once the configuration lists its incarnation', async () => {
   await cluster.all();
   const lost = await cluster.follower();
   await cluster.stop(lost);
@@ -63,7 +63,7 @@ test('P14: a new disk votes once the members name it', async () => {
   await cluster.until(() => cluster.words.get(lost.id)!.length === 1, 'the command');
 });
 
-test('new members are all that is needed, also after all of them have started again', async () => {
+test('the new members work without the old ones, even after all of them restart', async () => {
   await cluster.all({ reconfigurationDelaySlots: 50 });
   for (const id of ['n4', 'n5', 'n6']) await cluster.start('join', id);
   await cluster.change(['n4', 'n5', 'n6']);
@@ -73,7 +73,7 @@ test('new members are all that is needed, also after all of them have started ag
   expect(await cluster.during(leader.propose(bytesOf('a')))).toMatchObject({ outcome: 'applied' });
 });
 
-test('a member that is not there is named, and the others stay as they are', async () => {
+test('a change reports an unreachable new member and leaves the membership unchanged', async () => {
   await cluster.all({ electionTimeoutMs: { min: 30, max: 40 } });
   const leader = await cluster.leader();
   const voters = ['n1', 'n2', 'n3', 'n9'].map((id) => ({ id, incarnation: 1, address: id }));
@@ -84,7 +84,7 @@ test('a member that is not there is named, and the others stay as they are', asy
   expect(leader.status().members?.voters).toHaveLength(3);
 });
 
-test('bad members are refused with a reason', async () => {
+test('invalid members are rejected with a reason', async () => {
   await cluster.all({ members: cluster.ids.map((id) => ({ id })) });
   const leader = await cluster.leader();
   const member = (id: string, address = id) => ({ id, incarnation: 1, address });
@@ -108,7 +108,7 @@ test('bad members are refused with a reason', async () => {
   expect(await cluster.during(follower.cancelChange())).toEqual({ outcome: 'not-leader', hint: leader.id });
 });
 
-test('P15: a node with a damaged disk is brought up to date, and votes again', async () => {
+test('P15: a node with a corrupted log catches up and votes again', async () => {
   await cluster.all();
   const hurt = await cluster.follower();
   await cluster.during((await cluster.leader()).propose(bytesOf('a')));

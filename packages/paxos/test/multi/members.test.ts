@@ -1,11 +1,13 @@
-/** The traps of members that change, by hand. `test/multi/mutants.ts` has a mutant for each. */
+/** Scripted Multi-Paxos reconfiguration scenarios. Each ID in a title has a mutant in `test/multi/mutants.ts`. */
 import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
 const OLD = ['n1', 'n2', 'n3'];
 const NEW = ['n4', 'n5', 'n6'];
 
-/** All have the command `a` in slot 1, by the leader n1, and new nodes have caught up. Slot 2 is about to change the members. */
+/**
+ * Leader n1 has replicated `a` in slot 1, and the new nodes have caught up. Slot 2 is about to change the membership.
+ */
 function changing(options: ConstructorParameters<typeof Hand>[1] = {}): { readonly hand: Hand; readonly ref: number } {
   const hand = new Hand(OLD, { reconfigurationDelaySlots: 2, ...options });
   for (const id of NEW) hand.join(id);
@@ -31,7 +33,7 @@ function changing(options: ConstructorParameters<typeof Hand>[1] = {}): { readon
   return { hand, ref };
 }
 
-test('P17: nothing is proposed for new members before the slot that names them is chosen', () => {
+test('P17: no slot of a new configuration is used before the reconfiguration is chosen', () => {
   const { hand } = changing();
   hand.lose();
   const refs = ['b', 'c', 'd'].map((word) => hand.propose('n1', word));
@@ -39,9 +41,9 @@ test('P17: nothing is proposed for new members before the slot that names them i
   expect(hand.state('n1').log.lastIndex).toBe(3);
 });
 
-test('P17: a leader that finds new members among the votes doesn’t go on with the old ones', () => {
+test('P17: a leader that recovers a reconfiguration does not continue with the old members', () => {
   const { hand } = changing({ reconfigurationDelaySlots: 1 });
-  // The vote of n3 chooses the change, and n3 never hears so. The new members go on, and choose x.
+  // n3's vote completes the quorum for the change, but n3 never learns that. The new members then choose x.
   hand.flush('n1');
   hand.deliver({ to: 'n3', type: 'accept' });
   hand.flush('n3');
@@ -57,7 +59,7 @@ test('P17: a leader that finds new members among the votes doesn’t go on with 
   expect(hand.applied('n2')).toEqual(['a']);
 });
 
-test('P17: while slots of both are open, old members and new ones have to elect', () => {
+test('P17: while both configurations have open slots, an election needs quorums of both', () => {
   const { hand } = changing({ reconfigurationDelaySlots: 5 });
   hand.settle(['n1', 'n2', 'n4']);
   hand.lose();
@@ -67,7 +69,7 @@ test('P17: while slots of both are open, old members and new ones have to elect'
   expect(hand.state('n4').role).toBe('candidate');
 });
 
-test('P17: a node that was left out keeps nobody from electing a leader', () => {
+test('P17: a removed node does not disrupt elections', () => {
   const { hand, ref } = changing();
   hand.settle(['n1', 'n2', ...NEW]);
   for (let round = 0; hand.outcome(ref) === null && round < 10; round++) {
@@ -75,7 +77,7 @@ test('P17: a node that was left out keeps nobody from electing a leader', () => 
     hand.settle(['n1', 'n2', ...NEW]);
   }
   expect(hand.outcome(ref)).toBe('changed');
-  // Nobody leads, and n3 has heard of nothing.
+  // There is no leader, and n3 does not know that it was removed.
   hand.now += 10_000;
   const { promised } = hand.state('n4');
   hand.stand('n3');
@@ -83,10 +85,10 @@ test('P17: a node that was left out keeps nobody from electing a leader', () => 
   expect(hand.state('n4').promised).toEqual(promised);
 });
 
-test('P17: the old members can go as soon as the change is answered, even if all new ones start again', () => {
+test('P17: the old members can stop once the change completes, even if all new members restart', () => {
   const { hand, ref } = changing();
   for (let round = 0; hand.outcome(ref) === null; round++) {
-    if (round > 50) throw new Error('no answer comes');
+    if (round > 50) throw new Error('the change does not complete');
     if (hand.waiting().length === 0) hand.wake('n1');
     for (const letter of hand.waiting()) {
       if (hand.outcome(ref) !== null) break;
@@ -97,7 +99,7 @@ test('P17: the old members can go as soon as the change is answered, even if all
   hand.lose();
   for (const id of NEW) hand.restart(id);
   for (let turn = 0; !NEW.some((id) => hand.state(id).role === 'leader'); turn++) {
-    if (turn > 20) throw new Error('nobody is elected');
+    if (turn > 20) throw new Error('no leader is elected');
     hand.pass(200, 1, NEW);
   }
   const leader = NEW.find((id) => hand.state(id).role === 'leader')!;
@@ -106,7 +108,10 @@ test('P17: the old members can go as soon as the change is answered, even if all
   expect(hand.outcome(last)).toBe('applied');
 });
 
-/** The old members have chosen the change and all slots before it counts, and the new ones have heard nothing of it. */
+/**
+ * The old members have chosen the change and all slots before it takes effect, but the new members have received none
+ * of them.
+ */
 function cutOff(): Hand {
   const { hand } = changing({ electionTimeoutMs: { min: 20, max: 40 }, heartbeatMs: 5 });
   hand.settle(OLD);
@@ -116,7 +121,7 @@ function cutOff(): Hand {
   return hand;
 }
 
-test('new members that were away when the old ones made way for them get a leader', () => {
+test('new members that were down when the configuration took effect still get a leader', () => {
   const hand = cutOff();
   hand.pass(1_000, 1);
   const leader = NEW.find((id) => hand.state(id).role === 'leader')!;
@@ -125,7 +130,7 @@ test('new members that were away when the old ones made way for them get a leade
   expect(hand.outcome(ref)).toBe('applied');
 });
 
-test('old members that have the log only in a snapshot lead until the new ones have it', () => {
+test('old members that have the log only in a snapshot lead until the new members catch up', () => {
   const hand = cutOff();
   for (const id of OLD) {
     hand.takeSnapshot(id);
@@ -136,7 +141,7 @@ test('old members that have the log only in a snapshot lead until the new ones h
   expect(OLD.some((id) => hand.state(id).role === 'leader')).toBe(true);
 });
 
-test('P14: a leader doesn’t take a disk for its own that nobody has seen yet', () => {
+test('P14: a leader rejects a change that lists it with an incarnation that it does not have', () => {
   const hand = new Hand(['n1']);
   hand.elect('n1', []);
   const ref = hand.changeMembers('n1', ['n1'], 2);
@@ -144,7 +149,7 @@ test('P14: a leader doesn’t take a disk for its own that nobody has seen yet',
   expect(hand.answers.get(ref)).toMatchObject({ outcome: 'refused', reason: 'bad-member' });
 });
 
-test('a change that waits for one of the leader’s own can still be cancelled', () => {
+test('a change queued behind an automatic readmission can be cancelled', () => {
   const hand = new Hand();
   hand.elect('n1', ['n2', 'n3']);
   hand.propose('n1', 'a');
@@ -162,7 +167,7 @@ test('a change that waits for one of the leader’s own can still be cancelled',
   expect(hand.outcome(other)).toBe('changed');
 });
 
-test('a change that is chosen can’t be cancelled any more', () => {
+test('a chosen change cannot be cancelled', () => {
   const { hand, ref } = changing();
   hand.settle(OLD);
   expect(hand.state('n1').eras).toHaveLength(2);
@@ -170,7 +175,7 @@ test('a change that is chosen can’t be cancelled any more', () => {
   expect([hand.outcome(ref), hand.outcome(cancel)]).toEqual([null, 'refused']);
 });
 
-test('P15: a change waits for a voter whose disk was damaged while it was away, and which the new members can’t do without', () => {
+test('P15: a change waits for an indispensable voter whose log was corrupted while it was down', () => {
   const hand = new Hand(OLD, { reconfigurationDelaySlots: 2 });
   hand.join('n4');
   hand.elect('n1', ['n2', 'n3']);

@@ -1,6 +1,6 @@
 /**
- * One node of a log in a process of its own, over TCP and with files: `n1 FOLDER {"n1":"127.0.0.1:7001",…} 127.0.0.1:8001`. Clients add
- * words to a list, at the last address.
+ * Runs one Multi-Paxos node as a process with TCP and file storage: `n1 FOLDER {"n1":"127.0.0.1:7001",…}
+ * 127.0.0.1:8001`. Clients connect to the last address and append words to a list.
  */
 import { listenForClients } from '@dsys/core/clients';
 import { withSessions } from '@dsys/core/sessions';
@@ -12,7 +12,7 @@ const [id, folder, addresses, listen] = process.argv.slice(2) as [string, string
 const peers = new Map(Object.entries(JSON.parse(addresses) as Record<string, string>));
 
 const storage = await openLog(folder);
-// No disk is lost here, so an empty one is that of a node that never spoke.
+// These tests lose no disks, so empty storage means that the node has never sent anything.
 const how = storage.status().nextPosition > 1 ? 'restart' : 'bootstrap';
 const tcp = { clusterId: 'words', incarnation: 1, boot: storage.boot, protocol: { min: 1, max: 1 } };
 const transport = await openTcp({ ...tcp, self: id, listen: peers.get(id)!, peers });

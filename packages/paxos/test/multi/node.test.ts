@@ -11,7 +11,7 @@ afterEach(async () => {
   cluster = new Cluster();
 });
 
-test('a command is applied on all nodes, and each of them can be read', async () => {
+test('a command is applied on all nodes, and every node serves reads', async () => {
   await cluster.all();
   const leader = await cluster.leader();
   const applied = await cluster.during(leader.propose(bytesOf('a')));
@@ -24,14 +24,14 @@ test('a command is applied on all nodes, and each of them can be read', async ()
   expect(await cluster.during(follower.propose(bytesOf('b')))).toEqual({ outcome: 'not-leader', hint: leader.id });
 });
 
-test('a command of a session is applied once, whichever node leads when it is asked for again', async () => {
+test('a session command is applied once, even if it is retried on another leader', async () => {
   await cluster.all();
   const first = await cluster.leader();
   const opened = await cluster.during(first.openSession());
   if (opened.outcome !== 'opened') throw new Error(opened.outcome);
   const { session } = opened;
   const { bytes } = session.command(bytesOf('once'));
-  expect(await cluster.during(first.propose(bytes))).toMatchObject({ outcome: 'applied' }); // and its client never hears of it
+  expect(await cluster.during(first.propose(bytes))).toMatchObject({ outcome: 'applied' }); // Treat this response as lost.
   await cluster.stop(first);
   const second = await cluster.leader();
   const again = await cluster.during(second.propose(bytes, { session }));
@@ -39,7 +39,7 @@ test('a command of a session is applied once, whichever node leads when it is as
   expect(cluster.words.get(second.id)).toEqual(['once']);
 });
 
-test('a node that was away is sent a snapshot, and then the rest', async () => {
+test('a node that was down receives a snapshot and then the remaining entries', async () => {
   const options = { snapshotAfterBytes: 500 };
   await cluster.all(options);
   const away = await cluster.follower();
@@ -55,7 +55,7 @@ test('a node that was away is sent a snapshot, and then the rest', async () => {
   expect(events).toContainEqual(expect.objectContaining({ what: 'installed' }));
 });
 
-test('G5: a node is not ready before its state machine has the snapshot that it was sent', async () => {
+test('G5: a node is not ready until its state machine has installed a received snapshot', async () => {
   const options = { snapshotAfterBytes: 100 };
   await cluster.all(options);
   const away = await cluster.follower();
@@ -83,7 +83,7 @@ test('G5: a node is not ready before its state machine has the snapshot that it 
   await cluster.until(() => back.health().ready, 'readiness');
 });
 
-test('all nodes stop and start again, and go on', async () => {
+test('the cluster resumes after all nodes restart', async () => {
   await cluster.all();
   await cluster.during((await cluster.leader()).propose(bytesOf('a')));
   for (const node of [...cluster.nodes.values()]) await cluster.stop(node);
@@ -93,7 +93,7 @@ test('all nodes stop and start again, and go on', async () => {
   expect(cluster.words.get(leader.id)).toEqual(['a', 'b']);
 });
 
-test('a node whose snapshot is gone says so, and goes on once the file is back', async () => {
+test('a missing snapshot file fails the restart, which succeeds once the file is restored', async () => {
   await cluster.all();
   await cluster.during((await cluster.leader()).propose(bytesOf('one')));
   const node = await cluster.follower();
@@ -107,14 +107,14 @@ test('a node whose snapshot is gone says so, and goes on once the file is back',
   await storage.close();
   await expect(cluster.start('restart', node.id)).rejects.toMatchObject({
     code: 'lost-votes',
-    message: expect.stringMatching(/snapshot "taken-1-.*" is gone or damaged/),
+    message: expect.stringMatching(/snapshot "taken-1-.*" is missing or corrupted/),
   });
   cluster.disks.set(node.id, whole);
   await cluster.start('restart', node.id);
   await cluster.until(() => cluster.words.get(node.id)!.length === 1);
 });
 
-test('with quorums of its own, a cluster of four goes on with two nodes, and elects with three', async () => {
+test('with flexible quorums, four nodes replicate with two and elect with three', async () => {
   cluster = new Cluster(['n1', 'n2', 'n3', 'n4']);
   const counted = (needed: number) => ({ kind: 'counted', members: cluster.ids, needed }) as const;
   await cluster.all({ quorums: { phase1: counted(3), phase2: counted(2) } });
@@ -129,7 +129,7 @@ test('with quorums of its own, a cluster of four goes on with two nodes, and ele
   expect(last!.health()).toMatchObject({ live: true, ready: false, reasons: [{ code: 'no-leader' }] });
 });
 
-test('P14: a node on another disk than its first follows, and its votes don’t count', async () => {
+test('P14: a node on a replacement disk follows the leader, but its votes do not count', async () => {
   await cluster.all();
   const lost = await cluster.follower();
   await cluster.stop(lost);
@@ -147,7 +147,7 @@ test('P14: a node on another disk than its first follows, and its votes don’t 
   expect(await cluster.during(answer)).toMatchObject({ outcome: 'applied', index: 2 });
 });
 
-test('bad options are refused by name, and disks of others by their owners', async () => {
+test('invalid options and foreign storage are rejected with specific errors', async () => {
   await cluster.all();
   await cluster.leader();
   for (const node of [...cluster.nodes.values()]) await cluster.stop(node);
@@ -185,7 +185,7 @@ test('bad options are refused by name, and disks of others by their owners', asy
   });
 });
 
-test('a command may be as large as a node says', async () => {
+test('a command of the advertised maximum size is accepted', async () => {
   cluster = new Cluster(undefined, memoryNetwork({ maxFrameBytes: 5_000 }));
   await cluster.all({ commandBytes: 1 << 20 });
   const leader = await cluster.leader();
@@ -195,7 +195,7 @@ test('a command may be as large as a node says', async () => {
   expect(await cluster.during(leader.propose(bytesOf('a'.repeat(most + 1))))).toEqual(refused);
 });
 
-test('operators hand leadership over, and the node that they name leads', async () => {
+test('the admin API transfers leadership to the given node', async () => {
   await cluster.all();
   const [leader, follower] = [await cluster.leader(), await cluster.follower()];
   const body = JSON.stringify({ to: follower.id });
@@ -209,7 +209,7 @@ test('operators hand leadership over, and the node that they name leads', async 
   expect(await cluster.leader()).toBe(follower);
 });
 
-test('operators see how far each node has come', async () => {
+test('the admin API reports replication progress', async () => {
   await cluster.all();
   const leader = await cluster.leader();
   await cluster.during(leader.propose(bytesOf('a')));

@@ -1,8 +1,8 @@
-/** A member that never comes back: the members of a log are fixed, so it stays one. */
+/** A member that is down permanently but is not removed. */
 import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
-test('a leader keeps no slots in memory for a member that is away for long', () => {
+test('a leader retains no slots in memory for a member that has been down for a long time', () => {
   const hand = new Hand(undefined, { snapshotAfterBytes: 2_000, keepBytes: 500 });
   hand.elect('n1', ['n2']);
   for (let i = 0; i < 1_000; i++) {

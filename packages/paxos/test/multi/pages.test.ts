@@ -1,8 +1,8 @@
-/** Promises of many pages, over slow links. */
+/** Promises with many pages over slow links. */
 import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
-test('P22: an acceptor doesn’t stand while a candidate still reads its pages', () => {
+test('P22: an acceptor does not campaign while a candidate is fetching its pages', () => {
   const hand = new Hand(undefined, { appendBytes: 100 });
   hand.elect('n1', ['n2']);
   for (let i = 0; i < 60; i++) hand.propose('n1', `${i}`);
@@ -12,7 +12,7 @@ test('P22: an acceptor doesn’t stand while a candidate still reads its pages',
   expect([hand.applied('n2').length, hand.applied('n3').length]).toEqual([60, 60]);
 });
 
-test('P22: an acceptor that has sent its last page waits for those of the others', () => {
+test('P22: an acceptor that has sent its last page waits for the pages of other acceptors', () => {
   const members = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const counted = (needed: number) => ({ kind: 'counted', members, needed }) as const;
   const hand = new Hand(members, { appendBytes: 100 }, { phase1: counted(4), phase2: counted(2) });

@@ -1,4 +1,4 @@
-/** Three processes over TCP, with files, of which each is killed in turn. */
+/** Three processes with TCP and file storage, each of which is killed in turn. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
@@ -24,10 +24,10 @@ async function kill(id: string): Promise<void> {
   await once(child, 'exit');
 }
 
-/** Seven starts of a program from its sources, on a machine that may be busy. */
+/** Allows for seven process starts from source on a busy machine. */
 const LIMIT_MS = 600_000;
 
-test('every word that was acknowledged is in the list once, whichever process is killed', {
+test('every acknowledged word is in the list exactly once, whichever process is killed', {
   timeout: LIMIT_MS,
 }, async () => {
   const ids = ['n1', 'n2', 'n3'];

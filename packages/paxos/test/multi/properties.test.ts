@@ -1,9 +1,9 @@
-/** The laws that every protocol keeps, on the log: with snapshots and pages at every turn, and alone. */
+/** Protocol conformance tests for Multi-Paxos: with frequent snapshots and paged promises, and on a single node. */
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
 import { type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../../src/index.js';
 
-/** The names that trials give their nodes. */
+/** The node IDs that the conformance tests use. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~'];
 
 const subject = (options: MultiPaxosOptions, nodeCount = 3): ProtocolUnderTest<MultiPaxosTypes> => ({
@@ -29,6 +29,6 @@ const SUBJECTS: Record<string, ProtocolUnderTest<MultiPaxosTypes>> = {
 };
 
 for (const [name, each] of Object.entries(SUBJECTS))
-  describe(`${name} keep this law`, () => {
+  describe(`conformance: ${name}`, () => {
     for (const { name: law, run } of protocolCases(each, { seeds: 1 })) test(law, run);
   });

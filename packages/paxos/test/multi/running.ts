@@ -1,4 +1,7 @@
-/** Nodes that run: `MultiPaxosNode` on one manual clock, over a network and disks in memory. Each keeps a list of words. */
+/**
+ * A `MultiPaxosNode` test cluster with a manual clock and an in-memory network and storage. The state machine is a list
+ * of words.
+ */
 import { ManualClock } from '@dsys/core/driver';
 import { withSessions } from '@dsys/core/sessions';
 import { memoryNetwork } from '@dsys/transport';
@@ -42,7 +45,7 @@ export class Cluster {
     };
   }
 
-  /** Parts that a node has refused are closed by their maker. */
+  /** Starts a node. If that fails, closes its transport and storage. */
   async start(
     how: 'bootstrap' | 'join' | 'restart',
     id: string,
@@ -65,16 +68,16 @@ export class Cluster {
     return this;
   }
 
-  async until(is: () => boolean, what = 'what is waited for'): Promise<void> {
+  async until(is: () => boolean, what = 'the condition'): Promise<void> {
     for (let turns = 0; !is(); turns++) {
-      if (turns > 3000) throw new Error(`${what} does not come`);
+      if (turns > 3000) throw new Error(`timed out waiting for ${what}`);
       this.clock.advance(2);
       await this.clock.settle();
       await new Promise((resolve) => setImmediate(resolve));
     }
   }
 
-  /** Asks one leader after the other for these members until they are so. */
+  /** Changes the membership, retrying on each new leader until it succeeds. */
   async change(voters: readonly string[], incarnations: Readonly<Record<string, number>> = {}): Promise<void> {
     const named = voters.map((id) => ({ id, incarnation: incarnations[id] ?? 1, address: id }));
     for (;;) {

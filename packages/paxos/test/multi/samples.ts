@@ -1,4 +1,4 @@
-/** One of each kind of message and record, and more where a field can be absent. Their bytes are frozen. */
+/** Samples of every message and record, with and without optional fields. Fixtures pin their encodings. */
 import type { Ballot, Era, LogMember, LogMessage, LogRecord, Said, SlotEntry } from '../../src/index.js';
 import { encodeChange } from '../../src/multi/codec/members.js';
 import { checkMembers } from '../../src/multi/members.js';
@@ -15,7 +15,7 @@ const vote = (index: number, timeMs: number, of: Partial<SlotEntry> = {}): SlotE
   bytes: new Uint8Array([1, 2, 255]),
   ...of,
 });
-/** The second is earlier than the first, as after a recovery. */
+/** The second timestamp is lower than the first, as can happen after a recovery. */
 const entries = [vote(8, 500), vote(9, 120), vote(10, 120, { kind: 'noop', bytes: NOTHING }), vote(11, 70_000)];
 const again = [
   vote(12, 500, { ballot: higher }),

@@ -1,6 +1,5 @@
 /**
- * The traps of a log that Paxos keeps, by hand. The numbers are those of the bug museum: `test/multi/mutants.ts` has a mutant for
- * each.
+ * Scripted scenarios for the known pitfalls of Multi-Paxos. Each ID in a title has a mutant in `test/multi/mutants.ts`.
  */
 import { expect, test } from 'vitest';
 import type { LogMessage } from '../../src/index.js';
@@ -9,7 +8,7 @@ import { CHECKSUM, Hand } from './harness.js';
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const counted = (members: readonly string[], needed: number) => ({ kind: 'counted', members, needed }) as const;
 
-/** All nodes have the command `a` in slot 1, by the leader n1. */
+/** Leader n1 replicates the command `a` in slot 1 to all nodes. */
 function begun(...given: ConstructorParameters<typeof Hand>): Hand {
   const hand = new Hand(...given);
   hand.elect('n1', (given[0] ?? ['n1', 'n2', 'n3']).slice(1));
@@ -20,7 +19,7 @@ function begun(...given: ConstructorParameters<typeof Hand>): Hand {
   return hand;
 }
 
-test('P7: a leader answers no read before a quorum has answered it anew', () => {
+test('P7: a leader serves no read until a quorum acknowledges a new round', () => {
   const hand = begun();
   hand.elect('n2', ['n3']);
   hand.propose('n2', 'b');
@@ -32,17 +31,17 @@ test('P7: a leader answers no read before a quorum has answered it anew', () => 
   expect(hand.outcome(ref)).toBeNull();
 });
 
-test('P8: with quorums of two kinds, a leader is elected by the larger ones', () => {
+test('P8: with flexible quorums, an election needs a phase 1 quorum', () => {
   const hand = begun(FIVE, {}, { phase1: counted(FIVE, 4), phase2: counted(FIVE, 2) });
   hand.propose('n1', 'b');
   hand.settle(['n1', 'n2']);
   expect(hand.applied('n1')).toEqual(['a', 'b']);
   hand.stand('n3');
   hand.settle(['n3', 'n4', 'n5']);
-  expect(hand.state('n3').role).toBe('candidate'); // three nodes that have never heard of b
+  expect(hand.state('n3').role).toBe('candidate'); // None of the three nodes has b.
 });
 
-test('P11: a command that was chosen in the place of another is not taken for that one', () => {
+test('P11: a command is reported as superseded if another command is chosen in its slot', () => {
   const hand = begun();
   const lost = hand.propose('n1', 'same');
   hand.lose();
@@ -68,7 +67,7 @@ function withHole(): Hand {
   return hand;
 }
 
-test('P12: a new leader fills a hole, and what is behind it can be applied', () => {
+test('P12: a new leader fills a gap, so that later slots can be applied', () => {
   const hand = withHole();
   hand.elect('n2', ['n3']);
   hand.settle(['n2', 'n3']);
@@ -76,7 +75,7 @@ test('P12: a new leader fills a hole, and what is behind it can be applied', () 
   expect(hand.applied('n2')).toEqual(['a', 'c']);
 });
 
-test('P12: a new leader answers no read before the slots of older leaders are chosen', () => {
+test('P12: a new leader serves no read until the recovered slots are chosen', () => {
   const hand = begun();
   hand.propose('n1', 'b');
   hand.settle(['n1', 'n2']);
@@ -85,7 +84,7 @@ test('P12: a new leader answers no read before the slots of older leaders are ch
   const ref = hand.read('n2');
   for (const _round of [1, 2]) {
     hand.deliver({ to: 'n3' });
-    hand.deliver({ from: 'n3', type: 'accepted' }); // n3 answers the round, and its vote for b is not on disk
+    hand.deliver({ from: 'n3', type: 'accepted' }); // n3 acknowledges the round before its vote for b is durable.
   }
   expect(hand.outcome(ref)).toBeNull();
   hand.settle(['n2', 'n3']);
@@ -93,7 +92,7 @@ test('P12: a new leader answers no read before the slots of older leaders are ch
   expect(hand.applied('n2')).toEqual(['a', 'b']);
 });
 
-test('P18: a node that has missed slots is sent them again', () => {
+test('P18: a node that missed slots receives them again', () => {
   const hand = begun();
   hand.propose('n1', 'b');
   hand.lose({ to: 'n3' });
@@ -104,34 +103,34 @@ test('P18: a node that has missed slots is sent them again', () => {
   expect(hand.applied('n3')).toEqual(['a', 'b', 'c']);
 });
 
-test('P20: votes behind a slot stay when it is voted for anew, so a leader that dies while it recovers loses nothing', () => {
+test('P20: a new vote does not truncate later slots, so a leader crash during recovery loses nothing', () => {
   const hand = begun();
   hand.propose('n1', 'b');
   hand.propose('n1', 'c');
   hand.settle(['n1', 'n2']);
   expect(hand.applied('n1')).toEqual(['a', 'b', 'c']); // acknowledged
-  // n3 is elected, and gets only as far as to bring slot 2 to n2 again.
+  // n3 is elected, but only gets as far as resending slot 2 to n2.
   hand.elect('n3', ['n2']);
   const [accept] = hand.waiting({ from: 'n3', to: 'n2', type: 'accept' });
   if (accept?.message.type !== 'accept') throw new Error('no slot is recovered');
   hand.deliverOne({ ...accept, message: { ...accept.message, entries: accept.message.entries.slice(0, 1) } });
   hand.flush('n2');
   hand.lose();
-  // While n1 is away, n2 is the only one that has c and can say so.
+  // While n1 is down, only n2 can report c.
   hand.restart('n3');
   hand.elect('n2', ['n3']);
   hand.settle(['n2', 'n3']);
   expect(hand.applied('n2')).toEqual(['a', 'b', 'c']);
 });
 
-test('P21: the state machine is told the latest time so far, though times in the log fall', () => {
+test('P21: the state machine receives monotonic timestamps even if the log’s timestamps decrease', () => {
   const hand = begun();
-  // n1 has its own clock for slot 2, and nobody else hears of it.
+  // n1 stamps slot 2 with its own clock, and no other node receives it.
   hand.now += 10_000;
   hand.propose('n1', 'late');
   hand.flush('n1');
   hand.lose();
-  // n2 knows nothing of that time, and only n3 gets its slot 3.
+  // n2 has not seen that timestamp, and only n3 receives its slot 3.
   hand.elect('n2', ['n3']);
   hand.propose('n2', 'b');
   hand.lose();
@@ -148,7 +147,7 @@ test('P21: the state machine is told the latest time so far, though times in the
   expect(times.at(-1)).toBeGreaterThan(9_000);
 });
 
-test('P22: a promise comes in pages, and an acceptor counts with its last one', () => {
+test('P22: a paged promise counts only after its last page', () => {
   const hand = begun(undefined, { appendBytes: 100 });
   for (const word of ['b', 'c', 'd', 'e', 'f', 'g']) hand.propose('n1', word);
   hand.settle(['n1', 'n2']);
@@ -166,7 +165,7 @@ test('P22: a promise comes in pages, and an acceptor counts with its last one', 
   expect(hand.applied('n3')).toEqual(['a', 'b', 'c', 'd', 'e', 'f', 'g']);
 });
 
-test('P23: a slot that a full disk has refused is not taken for chosen after a restart', () => {
+test('P23: a slot rejected by a full disk is not considered chosen after a restart', () => {
   const hand = begun();
   // n3 alone has a vote for x in slot 2. It is not chosen: b is.
   hand.propose('n1', 'x');
@@ -182,7 +181,7 @@ test('P23: a slot that a full disk has refused is not taken for chosen after a r
   hand.settle();
   expect(hand.state('n3').chosenIndex).toBe(2);
   expect(hand.applied('n3')).toEqual(['a']);
-  // There is room again. The disk gets slot 2, and what it says of that must be true at each moment.
+  // Free space returns. The recorded chosen index must be correct after every write of slot 2.
   hand.full.delete('n3');
   hand.wake('n3');
   hand.flush('n3');
@@ -193,19 +192,19 @@ test('P23: a slot that a full disk has refused is not taken for chosen after a r
   expect(hand.applied('n3')).toEqual(['a', 'b']);
 });
 
-test('P2: a promise is on the disk before a candidate hears of it', () => {
+test('P2: a promise is durable before it is sent to the candidate', () => {
   const hand = begun();
   hand.now += 300;
   hand.stand('n2');
   const [prepare] = hand.waiting({ from: 'n2', to: 'n3', type: 'prepare' });
   hand.deliverOne(prepare!);
-  hand.deliverOne(prepare!); // It comes twice.
+  hand.deliverOne(prepare!); // Deliver a duplicate.
   expect(hand.waiting({ from: 'n3', type: 'promise' })).toEqual([]);
   hand.flush('n3');
   expect(hand.waiting({ from: 'n3', type: 'promise' })).toHaveLength(1);
 });
 
-test('P2: a vote is on the disk before a leader counts it', () => {
+test('P2: a vote is durable before the leader counts it', () => {
   const hand = begun();
   for (const word of ['b', 'c']) {
     hand.propose('n1', word);
@@ -220,7 +219,7 @@ test('P2: a vote is on the disk before a leader counts it', () => {
   expect(hand.applied('n1')).toEqual(['a', 'b', 'c']);
 });
 
-test('an answer about slots or rounds that there never were counts for nothing', () => {
+test('acknowledgements of nonexistent slots or rounds are ignored', () => {
   const hand = begun();
   hand.propose('n1', 'b');
   const read = hand.read('n1');
@@ -244,7 +243,7 @@ test('an answer about slots or rounds that there never were counts for nothing',
   expect(hand.outcome(read)).toBeNull();
 });
 
-test('votes that were on disk before a snapshot came count behind it', () => {
+test('durable votes after a gap count once a snapshot fills the gap', () => {
   const hand = new Hand();
   hand.elect('n1', ['n2']);
   const { mark, eras, promised } = hand.state('n1');
@@ -263,7 +262,7 @@ test('votes that were on disk before a snapshot came count behind it', () => {
   expect(hand.applied('n3')).toEqual(['c']);
 });
 
-test('a new leader is not deposed by the late refusal of a candidate that follows it by now', () => {
+test('a delayed rejection from a former candidate does not depose the new leader', () => {
   const hand = new Hand();
   hand.stand('n1');
   hand.stand('n2');
@@ -277,7 +276,7 @@ test('a new leader is not deposed by the late refusal of a candidate that follow
   expect([hand.state('n1').role, hand.state('n2').leader]).toEqual(['leader', 'n1']);
   hand.deliverOne(refusal!);
   expect(hand.state('n1').role).toBe('leader');
-  // An acceptor that goes on refusing has promised a higher ballot for good, and the leader has to pass that.
+  // Continued rejections mean a real promise of a higher ballot, which the leader must exceed.
   hand.now += 300;
   hand.deliverOne(refusal!);
   expect(hand.state('n1').role).toBe('follower');

@@ -1,4 +1,4 @@
-/** Blind seeds of each system, and the sights that there must be. */
+/** Randomized simulation of each system, with coverage assertions. */
 import { summaryLines } from '@dsys/sim';
 import { simMatchers } from '@dsys/sim/vitest';
 import { expect, test } from 'vitest';
@@ -7,7 +7,7 @@ import { SYSTEMS, seedsOf } from './seeds.js';
 expect.extend(simMatchers);
 const SEEDS = 500 * Number(process.env['DSYS_SCALE'] ?? 1);
 
-test.each(SYSTEMS)('%s keep one log in many seeds', { timeout: SEEDS * 20_000 }, (name, system) => {
+test.each(SYSTEMS)('%s: logs agree in many simulation runs', { timeout: SEEDS * 20_000 }, (name, system) => {
   const began = performance.now();
   const result = seedsOf(system, { from: 1_000, seeds: SEEDS });
   console.log([name, ...summaryLines(result.totals, performance.now() - began)].join('\n'));

@@ -1,8 +1,8 @@
-/** A few blind seeds; many are in `seeds.long.ts`, and any number of them is `npm run sim -- multi-paxos`. */
+/** A few simulation runs. For more, use `seeds.long.ts` or `npm run sim -- multi-paxos`. */
 import { expect, test } from 'vitest';
 import { SYSTEMS, seedsOf } from './seeds.js';
 
-test.each(SYSTEMS)('%s keep one log, whatever fails', (_name, system) => {
+test.each(SYSTEMS)('%s: logs agree under fault injection', (_name, system) => {
   const { failure, totals } = seedsOf(system, {
     operations: 150,
     maxUs: 20_000_000,

@@ -1,4 +1,4 @@
-/** The systems that blind seeds run on. */
+/** The systems used for randomized simulation. */
 import { type SeedsResult, type SimulateSeedsOptions, type System, simulateSeeds } from '@dsys/sim';
 import { RUN } from '../../sim/multi-cluster.js';
 import { systems } from '../../sim/multi-paxos.systems.js';
@@ -12,7 +12,7 @@ export const SYSTEMS: readonly (readonly [name: string, system: LogSystem])[] = 
   ['five nodes of which two choose and four elect', systems['multi-paxos-flexible']!.system as LogSystem],
 ];
 
-/** So many seeds, from the first on; one alone where DSYS_SEED names it. */
+/** Runs the given number of seeds, or only the one in DSYS_SEED. */
 export function seedsOf(
   system: LogSystem,
   { from, seeds, ...run }: Omit<SimulateSeedsOptions, 'seeds'> & { readonly seeds: number },

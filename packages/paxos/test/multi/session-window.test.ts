@@ -1,9 +1,9 @@
-/** Sessions at the limit of their answers. */
+/** Sessions at the limit of their response window. */
 import { withSessions } from '@dsys/core/sessions';
 import { expect, test } from 'vitest';
 import { bytesOf, Cluster, textOf } from './running.js';
 
-test('a command that found too many before it is applied once those were answered, and it is asked for again', async () => {
+test('a command rejected by a full session window is applied on retry once earlier commands complete', async () => {
   const words: string[] = [];
   const stateMachine = withSessions(
     {

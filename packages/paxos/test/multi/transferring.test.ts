@@ -1,8 +1,8 @@
-/** Handing leadership over. The election timeout is 300 ms. */
+/** Leadership transfer. The election timeout is 300 ms. */
 import { expect, test } from 'vitest';
 import { Hand } from './harness.js';
 
-/** The leader n1 has a command that n3 has not heard of. */
+/** Leader n1 has a command that n3 has not received. */
 function begun(): Hand {
   const hand = new Hand();
   hand.elect('n1', ['n2', 'n3']);
@@ -13,7 +13,7 @@ function begun(): Hand {
   return hand;
 }
 
-test('the other node stands once it has everything that is chosen, and nobody waits for an election timeout', () => {
+test('the target campaigns once it has caught up, without an election timeout', () => {
   const hand = begun();
   const ref = hand.transfer('n1', 'n3');
   expect(hand.waiting({ type: 'handOver' })).toEqual([]);
@@ -25,7 +25,7 @@ test('the other node stands once it has everything that is chosen, and nobody wa
     hand.flush(id);
     hand.deliver({ from: id, type: 'accepted' });
   }
-  // It has answered, and that it lacks the command.
+  // The target has reported that it is missing the command.
   expect(hand.waiting({ type: 'handOver' })).toEqual([]);
   const before = hand.now;
   hand.settle();
@@ -37,7 +37,7 @@ test('the other node stands once it has everything that is chosen, and nobody wa
   expect(hand.applied('n3')).toEqual(['a', 'c']);
 });
 
-test('a leader leads on where the other node does not come along', () => {
+test('the leader remains if the target does not catch up', () => {
   const hand = begun();
   const ref = hand.transfer('n1', 'n3');
   hand.pass(299, 1, ['n1', 'n2']);
@@ -49,7 +49,7 @@ test('a leader leads on where the other node does not come along', () => {
   expect(hand.applied('n1')).toEqual(['a', 'b']);
 });
 
-test('where the other node dies as it is told, somebody else is elected, and the caller hears it', () => {
+test('if the target crashes during the handover, another node is elected and the caller is notified', () => {
   const hand = begun();
   hand.settle();
   hand.wake('n1');
@@ -63,7 +63,7 @@ test('where the other node dies as it is told, somebody else is elected, and the
   expect(hand.outcome(ref)).toBe('not-transferred');
 });
 
-test('a copy of the message that comes late deposes nobody', () => {
+test('a delayed duplicate of handOver deposes no leader', () => {
   const hand = begun();
   const ref = hand.transfer('n1', 'n3');
   hand.wake('n1');
@@ -80,7 +80,7 @@ test('a copy of the message that comes late deposes nobody', () => {
   expect(hand.state('n3')).toMatchObject({ role: 'leader', ballotRound });
 });
 
-test('only a leader hands over, and only to another voter', () => {
+test('only a leader can transfer leadership, and only to another voter', () => {
   const hand = begun();
   hand.settle();
   expect(hand.answers.get(hand.transfer('n2', 'n3'))).toEqual({ outcome: 'not-leader', hint: 'n1' });

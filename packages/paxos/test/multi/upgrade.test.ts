@@ -1,8 +1,8 @@
-/** A log on two releases. Many orders are tried by `npm run sim -- multi-paxos-upgrades`. */
+/** Rolling upgrades of Multi-Paxos. `npm run sim -- multi-paxos-upgrades` tests many more orders. */
 import { expect, test } from 'vitest';
 import { mockLogUpgrade, needsNewer } from '../../src/upgrade-testing.js';
 
-test('an older release refuses a disk that the newer one has written, and says so', () => {
+test('an older release rejects storage written in a newer format with a clear error', () => {
   const of = { cluster: 'c', members: [{ id: 'n1' }] };
   const { older, newer } = mockLogUpgrade(of);
   const promise = { type: 'promise', ballot: { round: 1, incarnation: 1, boot: 1, id: 'n1' } } as const;

@@ -1,12 +1,15 @@
-/** Two proposers whose ballots always meet, on links that all take as long. */
+/** Dueling proposers on links with equal latency. */
 import { expect, test } from 'vitest';
 import { Hand } from '../harness.js';
 
 const LATENCY_MS = 30;
-/** Both wait for at least so long, and the second begins half of it later: each prepare comes before the other's votes. */
+/**
+ * The minimum retry delay. The second proposer starts half of it later, so each `prepare` arrives before the other's
+ * `accept`.
+ */
 const RETRY_MS = 100;
 
-/** How many ballots it takes until something is decided; null where none of 200 is enough. */
+/** Returns the number of ballots until a decision, or `null` if 200 are not enough. */
 function duel(retryMs: { min: number; max: number }): number | null {
   const hand = new Hand({ proposers: ['p', 'q'], learners: ['p'] }, { retryMs, learnIntervalMs: 86_400_000 });
   const due: { at: number; run: () => void }[] = [];
@@ -34,10 +37,10 @@ function duel(retryMs: { min: number; max: number }): number | null {
   return null;
 }
 
-test('P19: duelling proposers decide, since they wait random times that grow', () => {
+test('P19: dueling proposers reach a decision with randomized exponential backoff', () => {
   expect(duel({ min: RETRY_MS, max: 5_000 })).toBeLessThan(20);
 });
 
-test('P19: with waits that are all the same they refuse each other for ever', () => {
+test('P19: with a fixed retry delay, dueling proposers livelock', () => {
   expect(duel({ min: RETRY_MS, max: RETRY_MS })).toBeNull();
 });

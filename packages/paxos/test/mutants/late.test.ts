@@ -1,8 +1,8 @@
-/** Nodes that come late, or come back, when all who knew the decision are gone. */
+/** Learning a decision after all nodes that knew it have failed. */
 import { expect, test } from 'vitest';
 import { Hand } from '../harness.js';
 
-/** All nodes ask for the decision a few times, and what they say arrives. */
+/** Lets these nodes query for the decision a few times, and delivers their messages. */
 function ask(hand: Hand, ids: readonly string[]): void {
   for (let times = 0; times < 10; times++) {
     hand.now = Math.max(hand.now, ...ids.map((id) => hand.deadline(id)).filter(Number.isFinite));
@@ -11,7 +11,7 @@ function ask(hand: Hand, ids: readonly string[]): void {
   }
 }
 
-/** n1 gets its value chosen by itself and n2, answers its client, and crashes before anybody else hears of it. */
+/** n1 gets its value chosen by itself and n2, responds to its client, and crashes before notifying any peer. */
 function decideUnheard(): Hand {
   const hand = new Hand();
   hand.propose('n1', 'a');
@@ -29,7 +29,7 @@ function decideUnheard(): Hand {
   return hand;
 }
 
-test('P18: an acceptor that asks for the decision counts its own vote', () => {
+test('P18: an acceptor that queries for the decision counts its own vote', () => {
   const hand = decideUnheard();
   hand.restart('n2');
   hand.wake('n1');
@@ -38,7 +38,7 @@ test('P18: an acceptor that asks for the decision counts its own vote', () => {
   expect(hand.decisions).toEqual(['a']);
 });
 
-test('P18: a decision that only lives in votes of two ballots is found, though nobody proposes any more', () => {
+test('P18: a decision whose votes are split across two ballots is learned without a new proposal', () => {
   const hand = decideUnheard();
   // n3 gets the vote of n2 once more, in a higher ballot, and all of them crash.
   hand.propose('n3', 'b');

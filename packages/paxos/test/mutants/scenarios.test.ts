@@ -1,4 +1,4 @@
-/** The faults that implementations of Paxos shipped, each with the few steps in which it would show. */
+/** Minimal scripted scenarios for known bugs of Paxos implementations. */
 import { expect, test } from 'vitest';
 import { choose } from '../../src/index.js';
 import { Hand, textOf } from '../harness.js';
@@ -8,7 +8,7 @@ const vote = (round: number, value: string) => ({
   value: new TextEncoder().encode(value),
 });
 
-test('P1: a proposer takes over the value of the highest ballot, not of the lowest', () => {
+test('P1: a proposer adopts the value of the highest ballot, not the lowest', () => {
   const promises = new Map([
     ['n1', vote(1, 'old')],
     ['n2', vote(3, 'new')],
@@ -17,7 +17,7 @@ test('P1: a proposer takes over the value of the highest ballot, not of the lowe
   expect(textOf(choose(promises).value!)).toBe('new');
 });
 
-test('P1: a proposer takes over no value of a node that is no acceptor', () => {
+test('P1: a proposer ignores a vote from a node that is not an acceptor', () => {
   const hand = new Hand({ proposers: ['p'], learners: ['p', 'other'] });
   hand.propose('p', 'a');
   const { ballot } = hand.state('p').attempt!;
@@ -26,10 +26,10 @@ test('P1: a proposer takes over no value of a node that is no acceptor', () => {
   expect(hand.decisions).toEqual(['a']);
 });
 
-test('P1: an acceptor that votes again remembers the new ballot with the new value', () => {
+test('P1: an acceptor that votes again stores the new ballot with the new value', () => {
   const hand = new Hand();
   voteAlone(hand, 'n1', 'a');
-  // n2 gets b accepted at n1 and itself, without having heard of a.
+  // n2 gets b accepted by n1 and itself without having seen a.
   hand.propose('n2', 'b');
   hand.flush('n2');
   hand.deliver({ from: 'n2', to: 'n3', type: 'prepare' });
@@ -41,7 +41,7 @@ test('P1: an acceptor that votes again remembers the new ballot with the new val
   expect([latest!.ballot.id, textOf(latest!.value)]).toEqual(['n2', 'b']);
 });
 
-test('P2: an acceptor that crashes before its promise is durable has promised nobody anything', () => {
+test('P2: an acceptor sends no promise before it is durable', () => {
   const hand = new Hand();
   hand.propose('n1', 'a');
   hand.deliver({ to: 'n2', type: 'prepare' });
@@ -50,7 +50,7 @@ test('P2: an acceptor that crashes before its promise is durable has promised no
   expect(hand.state('n2').saved.promised).toBeNull();
 });
 
-test('P2: a vote is on the disk before anybody hears of it, and is there after a restart', () => {
+test('P2: a vote is durable before it is sent, and survives a restart', () => {
   const hand = new Hand();
   hand.propose('n1', 'a');
   hand.flush('n1');
@@ -65,7 +65,7 @@ test('P2: a vote is on the disk before anybody hears of it, and is there after a
   expect(textOf(hand.state('n2').saved.vote!.value)).toBe('a');
 });
 
-test('P2: a promise is there after a restart', () => {
+test('P2: a promise survives a restart', () => {
   const hand = new Hand();
   hand.propose('n3', 'a');
   hand.deliver({ to: 'n2', type: 'prepare' });
@@ -76,7 +76,7 @@ test('P2: a promise is there after a restart', () => {
   expect(hand.waiting({ from: 'n2', to: 'n1' }).map(({ message }) => message.type)).toEqual(['refused']);
 });
 
-test('P3: a proposer that has restarted takes no promise for an older ballot of its own', () => {
+test('P3: a restarted proposer ignores promises for its ballots from before the restart', () => {
   const hand = new Hand({ proposers: ['p'], learners: ['p'] });
   hand.propose('p', 'a');
   hand.deliver({ to: 'n1', type: 'prepare' });
@@ -89,7 +89,7 @@ test('P3: a proposer that has restarted takes no promise for an older ballot of 
   expect(hand.waiting({ type: 'accept' })).toEqual([]);
 });
 
-test('P3: a proposer on a new disk, of a higher incarnation, takes no promise for a ballot of the old one', () => {
+test('P3: a proposer with a higher incarnation ignores promises for ballots of its old disk', () => {
   const hand = new Hand({ proposers: ['p'], learners: ['p'] });
   hand.propose('p', 'a');
   for (const id of ['n1', 'n2']) {
@@ -102,7 +102,7 @@ test('P3: a proposer on a new disk, of a higher incarnation, takes no promise fo
   expect(hand.waiting({ type: 'accept' })).toEqual([]);
 });
 
-test('P4: a promise for one ballot doesn’t count for the next', () => {
+test('P4: a promise for one ballot does not count for the next', () => {
   const hand = new Hand({ proposers: ['p'], learners: ['p'] });
   hand.propose('p', 'a');
   for (const id of ['n1', 'n2']) {
@@ -114,7 +114,7 @@ test('P4: a promise for one ballot doesn’t count for the next', () => {
   expect(hand.waiting({ type: 'accept' })).toEqual([]);
 });
 
-test('P5: an acceptor that has missed the prepare votes all the same, and takes part in no lower ballot then', () => {
+test('P5: an acceptor that missed the prepare still votes, and then rejects lower ballots', () => {
   const hand = new Hand();
   hand.propose('n2', 'a');
   hand.flush('n2');
@@ -128,10 +128,10 @@ test('P5: an acceptor that has missed the prepare votes all the same, and takes 
   expect(hand.state('n1').durable.promised!.id).toBe('n2');
 });
 
-test('P6: a promise reports the ballot of the vote, not one that was only joined', () => {
+test('P6: a promise reports the ballot of the vote, not a ballot that was only promised', () => {
   const hand = new Hand();
   voteAlone(hand, 'n1', 'a');
-  // n1 joins the ballots of n2 and then of n3. It has voted in neither.
+  // n1 promises the ballots of n2 and then n3, and votes in neither.
   for (const id of ['n2', 'n3']) {
     hand.propose(id, id);
     hand.deliver({ from: id, to: 'n1', type: 'prepare' });
@@ -141,13 +141,13 @@ test('P6: a promise reports the ballot of the vote, not one that was only joined
   expect(promise!.message).toMatchObject({ ballot: { id: 'n3' }, vote: { ballot: { id: 'n1' } } });
 });
 
-test('P9: two popular values among more votes than a quorum are no reason to take either for chosen', () => {
+test('P9: with more votes than a quorum, two popular values are not both treated as possibly chosen', () => {
   const acceptors = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const votes = new Map(['x', 'x', 'y', 'y', 'z'].map((value, i) => [acceptors[i]!, vote(0, value)]));
   expect(choose(votes, { kind: 'counted', members: acceptors, needed: 4 }).isFree).toBe(true);
 });
 
-test('P9: an acceptor votes once in the fast round, also after a restart', () => {
+test('P9: an acceptor votes once in the fast round, even after a restart', () => {
   const hand = new Hand({ fast: true, proposers: ['p', 'q'], learners: ['p'] });
   hand.propose('p', 'a');
   hand.propose('q', 'b');
@@ -159,7 +159,7 @@ test('P9: an acceptor votes once in the fast round, also after a restart', () =>
   expect(textOf(hand.state('n2').durable.vote!.value)).toBe('a');
 });
 
-test('P9: a coordinator asks for votes only once its own is durable, and after a restart for no other value', () => {
+test('P9: a coordinator requests votes only after its own is durable, and keeps the value after a restart', () => {
   const hand = new Hand({ fast: true, proposers: ['p', 'q'], learners: ['p'] });
   hand.propose('p', 'a');
   hand.propose('q', 'b');
@@ -167,7 +167,7 @@ test('P9: a coordinator asks for votes only once its own is durable, and after a
   hand.deliver({ from: 'q', to: 'n2', type: 'accept' });
   hand.flush('n1');
   hand.flush('n2');
-  hand.deliver({ to: 'n1', type: 'accepted' }); // n1 coordinates, and sees that the two differ
+  hand.deliver({ to: 'n1', type: 'accepted' }); // n1 is the coordinator and detects the collision.
   expect(hand.waiting({ from: 'n1', type: 'accept' })).toEqual([]);
   hand.flush('n1');
   expect(hand.waiting({ from: 'n1', type: 'accept' })).toHaveLength(2);
@@ -176,7 +176,7 @@ test('P9: a coordinator asks for votes only once its own is durable, and after a
   expect(hand.decisions).toHaveLength(1);
 });
 
-test('P14: an acceptor on a new disk votes no more: it has forgotten what it promised', () => {
+test('P14: an acceptor on a replacement disk never votes, because it has lost its promises', () => {
   const hand = new Hand();
   hand.replace('n2', { incarnation: 2 });
   hand.propose('n1', 'a');
@@ -187,7 +187,7 @@ test('P14: an acceptor on a new disk votes no more: it has forgotten what it pro
   expect(hand.decisions).toEqual(['a']); // n1 and n3 are enough
 });
 
-/** This node votes for its value, and nobody else hears of it. */
+/** Makes this node vote for its own value without delivering any message. */
 function voteAlone(hand: Hand, id: string, value: string): void {
   hand.propose(id, value);
   hand.flush(id);

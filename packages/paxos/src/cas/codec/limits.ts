@@ -1,22 +1,22 @@
-/** The bounds of version 1: each size is checked before anything is allocated for it. Sizes are bytes. */
+/** Limits of format version 1. Every size is in bytes and is checked before allocation. */
 import { MAX_VALUE_BYTES } from '../../codec/limits.js';
 
-/** The version of messages and records that this release writes and reads. */
+/** The format version of this release's messages and records. */
 export const VERSION = 1;
-/** Longest name of a cluster, in UTF-8. */
+/** Maximum length of a cluster name in UTF-8. */
 export const MAX_CLUSTER_BYTES = 64;
-/** Longest key, in UTF-8. */
+/** Maximum length of a key in UTF-8. */
 export const MAX_KEY_BYTES = 1_024;
-/** Longest name of a change function. */
+/** Maximum length of a change function's name. */
 export const MAX_NAME_BYTES = 64;
-/** Two values, as `compareAndSet` takes them, and a few bytes. */
+/** Maximum size of an argument: the two values of `compareAndSet` plus framing. */
 export const MAX_ARGUMENT_BYTES: number = 2 * MAX_VALUE_BYTES + 16;
-/** Most keys of one message. */
+/** Maximum number of parts per message. */
 export const MAX_PARTS = 65_536;
-/** Most records of one write: each key has a vote and a promise at most. */
+/** Maximum number of records per write. Each key needs at most a vote and a promise. */
 export const MAX_RECORDS: number = 1 << 24;
 /**
- * At most so many bytes stand beside a value in a frame or a record: a key, and ballots with ids of up to 255 bytes each. A
- * promise that were too large for a frame would keep its key from being changed ever again (P22).
+ * Maximum overhead per value in a frame or record: a key, and ballots with IDs of up to 255 bytes. If a promise
+ * exceeded the frame limit, its key could never be changed again.
  */
 export const BESIDE_BYTES = 8_000;

@@ -1,6 +1,6 @@
 /**
- * Members as bytes: `era │ voters │ 0, or 1 and the next ones │ 0, or 1 and floor`. A list has its count, then for each member
- * `id │ incarnation │ since │ address`.
+ * Encoding of a configuration: `era │ voters │ 0, or 1 and next voters │ 0, or 1 and floor`. A list is a count followed
+ * by `id │ incarnation │ since │ address` per member.
  */
 import {
   ByteReader,
@@ -44,7 +44,7 @@ export const readMembers: Read<CasMembers> = (reader) => {
   const era = readVarint(reader, 'era');
   const voters = readVoters(reader, 'voters');
   if ((era === 0) !== (voters.length === 0))
-    throw reader.invalid('voters', 'some from era 1 on, and none before', voters.length);
+    throw reader.invalid('voters', 'empty in epoch 0 and non-empty in later epochs', voters.length);
   const next = readNullable(reader, 'next', (of) => readVoters(of, 'voters'));
   return { era, voters, next, floor: readNullable(reader, 'floor', readProposersBallot) };
 };
@@ -57,19 +57,18 @@ function readVoters(reader: ByteReader, field: string): readonly CasMember[] {
     address: readString(of, 'address', MAX_ADDRESS_BYTES),
   }));
   for (let i = 0; i < voters.length; i++)
-    if (voters[i]!.id <= (voters[i - 1]?.id ?? ''))
-      throw reader.invalid(field, 'nodes in the order of their ids', voters[i]!.id);
+    if (voters[i]!.id <= (voters[i - 1]?.id ?? '')) throw reader.invalid(field, 'nodes sorted by ID', voters[i]!.id);
   return voters;
 }
 
-/** The members as the value of a register. */
+/** Encodes a configuration as the value of the membership register. */
 export function encodeMembers(members: CasMembers): Uint8Array {
   const writer = new ByteWriter();
   writeMembers(writer, members);
   return writer.finish();
 }
 
-/** Null for bytes that `encodeMembers` doesn't give. */
+/** Returns `null` if the bytes are malformed. */
 export function decodeMembers(bytes: Uint8Array): CasMembers | null {
   try {
     const reader = new ByteReader(bytes);

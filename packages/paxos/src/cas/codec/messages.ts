@@ -1,7 +1,7 @@
 /**
- * Messages as bytes:
+ * Wire format of CASPaxos:
  *
- *     version 1 │ highest version that the sender reads │ name of the cluster │ its mark, 4 bytes │ era │ count │ parts
+ *     version 1 │ highest version that the sender reads │ cluster name │ configuration hash, 4 bytes │ era │ count │ parts
  *
  * Each part is `kind │ key`, then
  *
@@ -61,7 +61,7 @@ const KINDS = [
 
 const writerFor = /* @__PURE__ */ writers();
 
-/** The bytes of one frame between nodes of this group. Throws `EncodeError` for what they could not hold. */
+/** Encodes a message for this cluster. Throws `EncodeError` if a field exceeds the format's limits. */
 export function encodeMessage(of: Whose, message: CasMessage): Uint8Array {
   const { reads = VERSION, mark = of.mark, era = 1, parts } = message;
   let bytes = 100;
@@ -76,19 +76,22 @@ export function encodeMessage(of: Whose, message: CasMessage): Uint8Array {
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that `encodeMessage` doesn't give for this group. The bytes must stay as they are. */
+/**
+ * Decodes a message. Throws `DecodeError` if it is malformed or belongs to another cluster. The caller must not modify
+ * `bytes` afterwards.
+ */
 export function decodeMessage(of: Whose, bytes: Uint8Array): CasMessage {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');
   if (version !== VERSION) throw reader.invalid('version', `${VERSION}`, version, 'decode-unknown-version');
-  // A later release may say more here. This one speaks version 1 to all.
+  // A later release may advertise a higher version. This release always sends version 1.
   const reads = readU8(reader, 'reads');
-  if (reads < VERSION) throw reader.invalid('reads', `at least ${VERSION}, which is spoken`, reads);
+  if (reads < VERSION) throw reader.invalid('reads', `at least ${VERSION}, the version of this message`, reads);
   const cluster = readString(reader, 'cluster', MAX_CLUSTER_BYTES);
   if (cluster !== of.cluster) throw reader.invalid('cluster', of.cluster, cluster);
   const mark = readU32(reader, 'mark');
   if (mark !== of.mark && mark !== 0 && of.mark !== 0)
-    throw reader.invalid('mark', `${of.mark}: the same first members`, mark);
+    throw reader.invalid('mark', `${of.mark}, the hash of the initial members`, mark);
   const era = readVarint(reader, 'era');
   const parts = readList(reader, 'parts', { maxCount: MAX_PARTS, minItemBytes: 2 }, readPart);
   reader.end();
@@ -134,7 +137,7 @@ function writePart(writer: ByteWriter, part: CasPart): void {
 function readPart(reader: ByteReader): CasPart {
   const kind = readU8(reader, 'kind');
   const type = KINDS[kind - 1];
-  if (type === undefined) throw reader.invalid('kind', `a kind of part 1..${KINDS.length}`, kind);
+  if (type === undefined) throw reader.invalid('kind', `a part kind in 1..${KINDS.length}`, kind);
   const key = readString(reader, 'key', MAX_KEY_BYTES);
   if (type === 'accept') return { type, key, vote: readNested(reader, 'vote', readVote) };
   if (type === 'carried' || type === 'greeting') return { type, key };

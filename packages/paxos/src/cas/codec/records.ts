@@ -1,8 +1,7 @@
 /**
- * Records as bytes. The records of one write are one on the disk, since a disk takes as long for a small record as for a large
- * one. So all of a write is there after a crash, or nothing. `version 1 │ kind`, then
+ * Storage format of CASPaxos. The records of one write are stored as a single log record, because the cost of a disk write barely depends on its size. A write is therefore atomic. The layout is `version 1 │ kind`, then
  *
- *     1 identity   identity, as `writeIdentity` of core has it │ mark, 4 bytes │ members
+ *     1 identity   identity (`writeIdentity` from core) │ configuration hash, 4 bytes │ members
  *     2 promise    key │ ballot
  *     3 vote       key │ vote
  *     4 dropped    key │ ballot
@@ -38,7 +37,7 @@ const SEVERAL = 7;
 
 const writerFor = /* @__PURE__ */ writers();
 
-/** The records of one write, as one; none for none. */
+/** Encodes the records of one write as a single log record, or as none if the list is empty. */
 export function encodeRecords(records: readonly CasRecord[]): Uint8Array[] {
   const [first] = records;
   if (first === undefined) return [];
@@ -54,7 +53,7 @@ export function encodeRecords(records: readonly CasRecord[]): Uint8Array[] {
   return [writer.finish()];
 }
 
-/** Throws `DecodeError` for all that `encodeRecords` doesn't give. The bytes must stay as they are. */
+/** Decodes a log record. Throws `DecodeError` if it is malformed. The caller must not modify `bytes` afterwards. */
 export const decodeRecords = (bytes: Uint8Array): readonly CasRecord[] =>
   decodeOfKind(bytes, VERSION, (reader, kind) => {
     if (kind !== SEVERAL) return [readFields(reader, kind)];
@@ -116,6 +115,6 @@ function readFields(reader: ByteReader, kind: number): CasRecord {
     case 'forgot':
       return { type };
     default:
-      throw reader.invalid('kind', `a kind of record 1..${SEVERAL}`, kind);
+      throw reader.invalid('kind', `a record kind in 1..${SEVERAL}`, kind);
   }
 }

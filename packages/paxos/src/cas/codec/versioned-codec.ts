@@ -5,7 +5,10 @@ import { VERSION } from './limits.js';
 import { decodeMessage, encodeMessage } from './messages.js';
 import { decodeRecords, encodeRecords } from './records.js';
 
-/** The bytes that a release reads and writes: all versions up to its highest, each message and write in the version that it names. */
+/**
+ * The codec of one release. It supports all format versions up to `highest`, and encodes each message and write in the
+ * version that it specifies.
+ */
 export interface CasSpelling {
   readonly highest: number;
   encodeMessage(of: CheckedGroup, message: CasMessage): Uint8Array;
@@ -14,7 +17,7 @@ export interface CasSpelling {
   decodeRecords(bytes: Uint8Array): readonly CasRecord[];
 }
 
-/** The spelling of this release. */
+/** The codec of this release. */
 export const CAS_SPELLING: CasSpelling = {
   highest: VERSION,
   encodeMessage,

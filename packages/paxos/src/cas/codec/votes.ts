@@ -1,5 +1,5 @@
 /**
- * A vote as bytes, with the ballots from which its value has come:
+ * Encoding of a vote and its ballot history:
  *
  *     ballot │ since │ 0, or 1 and value │ count of earlier runs │ runs: ballot │ since │ 0, or 1 and forgotten
  */
@@ -44,10 +44,10 @@ function readValue(reader: ByteReader): Uint8Array | null {
   return new Uint8Array(buffer, shift, value.length);
 }
 
-/** A ballot that a proposer has begun: none is fast, and none a coordinator's. */
+/** Reads a regular ballot. CASPaxos has no fast or recovery ballots. */
 export function readProposersBallot(reader: ByteReader): Ballot {
   const ballot = readBallot(reader, '');
-  if (ballot.boot === 0) throw reader.invalid('boot', 'a start of a disk', 0);
+  if (ballot.boot === 0) throw reader.invalid('boot', 'a boot number of at least 1', 0);
   return ballot;
 }
 
@@ -60,14 +60,17 @@ function readRun(reader: ByteReader): Run {
 
 const RUNS = { maxCount: MAX_RUNS, minItemBytes: 6 };
 
-/** Most keys are changed by one node, and need no list of their own for that. */
+/** Avoids allocating a list in the common case of a key that only one node changes. */
 function readRuns(reader: ByteReader): readonly Run[] {
   if (reader.bytes[reader.offset] !== 0) return readList(reader, 'earlier', RUNS, readRun);
   reader.offset++;
   return NO_RUNS;
 }
 
-/** The value is a view of the reader's bytes, or a copy where it is a small part of them: it may be kept for long. */
+/**
+ * The value may be retained for a long time, so it is copied if it is a small part of the reader's buffer. Otherwise it
+ * is a view.
+ */
 export function readVote(reader: ByteReader): CasVote {
   const { ballot, since } = readRun(reader);
   const value = readValue(reader);
@@ -75,7 +78,7 @@ export function readVote(reader: ByteReader): CasVote {
   let later = ballot;
   for (const run of earlier) {
     if (compareBallots(run.ballot, later) >= 0)
-      throw reader.invalid('earlier', 'runs of ballots that fall', run.ballot.round);
+      throw reader.invalid('earlier', 'runs in descending ballot order', run.ballot.round);
     later = run.ballot;
   }
   return { ballot, since, value, earlier, forgotten: readNullable(reader, 'forgotten', readProposersBallot) };

@@ -1,12 +1,12 @@
 /**
- * The values of slots that follow each other, alike in messages and in records:
+ * Encoding of consecutive entries, shared by messages and records:
  *
  *     count │ kind │ timeMs − timeMs before │ origin, where kind is above 2 │ length, bytes │ kind │ …
  *
  *     1 command   2 noop   5 members        first proposed in the ballot of the list
  *     3 command   4 noop   6 members        first proposed in the ballot that follows
  *
- * Before the first one stands time 0. A noop has no bytes, and no length.
+ * The first timestamp is relative to 0. A noop has no length or bytes.
  */
 import {
   type ByteReader,
@@ -33,7 +33,7 @@ const LIMITS: ListLimits = { maxCount: MAX_SLOTS, minItemBytes: 2 };
 const KINDS = ['command', 'noop', 'command', 'noop', 'members', 'members'] as const;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
-/** The entries `from` up to, and without, `to`. All are votes of this ballot. */
+/** Writes the entries from index `from` (inclusive) to `to` (exclusive). All must be votes in `ballot`. */
 export function writeEntries(
   writer: ByteWriter,
   ballot: Ballot,
@@ -56,14 +56,16 @@ export function writeEntries(
   }
 }
 
-/** The values of the slots from `first` on. They may be kept for long, and the frame is not kept with them. */
+/**
+ * Reads the entries for the slots from `first` on. They can be retained without keeping a much larger frame in memory.
+ */
 export function readEntries(reader: ByteReader, ballot: Ballot, first: number): SlotEntry[] {
   const count = readCount(reader, 'entries', LIMITS);
   if (first + count > Number.MAX_SAFE_INTEGER)
     throw reader.invalid('entries', 'slots up to 2^53-1', `${count} from ${first} on`, 'decode-too-large');
   if (count === 0) return [];
   const { buffer, shift } = keepFrom(reader.bytes, reader.offset);
-  // The list grows by the entries that are really there, not by the count that was said.
+  // Grow the array as entries are decoded, because the declared count is untrusted.
   const entries: SlotEntry[] = [];
   let timeMs = 0;
   for (let index = first; index < first + count; index++) {
@@ -91,9 +93,9 @@ function readOrigin(reader: ByteReader, ballot: Ballot): Ballot {
   return origin;
 }
 
-/** A ballot that a node of a log has begun. Those without a start belong to single decisions. */
+/** Reads a regular ballot. Multi-Paxos has no fast or recovery ballots. */
 export function readLeadersBallot(reader: ByteReader): Ballot {
   const ballot = readBallot(reader, '');
-  if (ballot.boot === 0) throw reader.invalid('boot', 'a start of a disk', 0);
+  if (ballot.boot === 0) throw reader.invalid('boot', 'a boot number of at least 1', 0);
   return ballot;
 }

@@ -1,13 +1,13 @@
-/** The bounds of version 1: each size is checked before anything is allocated for it. Sizes are bytes. */
+/** Limits of format version 1. Every size is in bytes and is checked before allocation. */
 import { MAX_VALUE_BYTES } from '../../codec/limits.js';
 
-/** The version of messages and records that this release writes and reads. */
+/** The format version of this release's messages and records. */
 export const VERSION = 1;
-/** Longest name of a cluster, in UTF-8. */
+/** Maximum length of a cluster name in UTF-8. */
 export const MAX_CLUSTER_BYTES = 64;
-/** Most slots of one message, and of one record. */
+/** Maximum number of slots per message or record. */
 export const MAX_SLOTS = 65_536;
-/** Largest value of a slot, and largest chunk of a snapshot. */
+/** Maximum size of an entry or a snapshot chunk. */
 export const MAX_ENTRY_BYTES: number = MAX_VALUE_BYTES;
-/** Longest name of a snapshot, and longest checksum. */
+/** Maximum length of a snapshot's name or checksum. */
 export const MAX_NAME_BYTES = 100;

@@ -1,9 +1,9 @@
 /**
- * Members as bytes:
+ * Encoding of a configuration:
  *
  *     voters │ learners │ quorums         a list: its count, then the members; a member: id │ incarnation │ since │ address
  *
- * Majorities are an empty text. Other quorums are JSON: `[phase1, phase2]`, spelled in one way.
+ * Majority quorums are encoded as an empty string, and other quorums as canonical JSON: `[phase1, phase2]`.
  */
 import {
   ByteReader,
@@ -31,9 +31,9 @@ import {
 } from '../members.js';
 
 const LIMITS: ListLimits = { maxCount: MOST_MEMBERS, minItemBytes: 5 };
-/** Quorums that are written out have at most 4,000 names. */
+/** Enough for listed quorums with 4,000 node IDs. */
 const MAX_QUORUM_BYTES = 2 << 20;
-/** A log has one change of members under way. Others may have been given up. */
+/** Only one membership change is pending at a time, but others may have been abandoned. */
 const MAX_ERAS = 1_000;
 
 export const writeMembers: Write<LogMembers> = (writer, members) => {
@@ -57,16 +57,16 @@ export const readMembers: Read<LogMembers> = (reader: ByteReader) => {
     const [phase1, phase2] = text === '' ? [] : JSON.parse(text);
     ({ members } = checkMembers({ voters, learners, ...(text !== '' && { quorums: { phase1, phase2 } }) }));
   } catch (error) {
-    throw reader.invalid('members', 'members with quorums that meet', String(error));
+    throw reader.invalid('members', 'a valid configuration with intersecting quorums', String(error));
   }
   const isSorted = (given: readonly LogMember[], sorted: readonly LogMember[]): boolean =>
     given.every(({ id }, i) => id === sorted[i]!.id);
   if (text !== quorumsOf(members) || !isSorted(voters, members.voters) || !isSorted(learners, members.learners))
-    throw reader.invalid('members', 'lists in the order of the ids', text, 'decode-not-canonical');
+    throw reader.invalid('members', 'lists sorted by ID', text, 'decode-not-canonical');
   return members;
 };
 
-/** The fields that the system has by its kind, in one order. */
+/** Returns the system with only the fields of its kind, in canonical order. */
 function spelled(system: QuorumSystem): QuorumSystem {
   switch (system.kind) {
     case 'majority':
@@ -115,11 +115,11 @@ export const writeEras: Write<readonly Era[]> = (writer, eras) => writeList(writ
 export function readEras(reader: ByteReader): Era[] {
   const eras = readList(reader, 'eras', { maxCount: MAX_ERAS, minItemBytes: 5 }, readEra);
   if (eras.some(({ from }, i) => from <= (eras[i - 1]?.from ?? 0)))
-    throw reader.invalid('eras', 'slots that rise', 'another order');
+    throw reader.invalid('eras', 'in ascending slot order', 'another order');
   return eras;
 }
 
-/** The value of a slot that changes the members: `from │ members`. */
+/** Encodes a reconfiguration entry: `from │ members`. */
 export function encodeChange({ from, members }: Pick<Era, 'from' | 'members'>): Uint8Array {
   const writer = new ByteWriter();
   writeVarint(writer, from);
@@ -127,7 +127,7 @@ export function encodeChange({ from, members }: Pick<Era, 'from' | 'members'>): 
   return writer.view().slice();
 }
 
-/** The change in slot `index`. Throws `DecodeError` for all that `encodeChange` doesn't give. */
+/** Decodes the reconfiguration entry in slot `index`. Throws `DecodeError` if it is malformed. */
 export function decodeChange(bytes: Uint8Array, index: number): Era {
   const reader = new ByteReader(bytes);
   const from = readVarint(reader, 'from');

@@ -1,12 +1,12 @@
 /**
- * Messages as bytes. All begin with the same head:
+ * Wire format of Multi-Paxos. Every message starts with the same header:
  *
- *     version 1 │ name of the cluster │ its mark, 4 bytes, 0 for none │ disk of the sender │ kind
+ *     version 1 │ cluster name │ configuration hash, 4 bytes, 0 for none │ sender's disk generation │ kind
  *
  *     1 prepare     ballot │ first │ newest │ reads, 1 byte
  *     2 promise     ballot │ first │ next, 0 for none │ chosenIndex │ count of runs │ runs: ballot │ index of the first │ entries
  *     3 behind      ballot
- *     4 accept      ballot │ round │ chosenIndex │ first │ entries │ readable, 1 byte │ the first members, where first is 1
+ *     4 accept      ballot │ round │ chosenIndex │ first │ entries │ readable, 1 byte │ initial members, if first is 1
  *     5 accepted    ballot │ round │ index │ missing │ inForce │ snapshotIndex │ offset │ reads, 1 byte
  *     6 refused     ballot │ promised
  *     7 chunk       ballot │ round │ snapshot │ offset │ bytes
@@ -59,7 +59,7 @@ const KINDS = [
 
 const writerFor = /* @__PURE__ */ writers();
 
-/** The bytes of one frame between nodes of this log. Throws `EncodeError` for what they could not hold. */
+/** Encodes a message for this cluster. Throws `EncodeError` if a field exceeds the format's limits. */
 export function encodeMessage({ cluster }: Whose, message: LogMessage): Uint8Array {
   const writer = writerFor(bytesIn(message) + 200);
   writeU8(writer, VERSION);
@@ -71,7 +71,10 @@ export function encodeMessage({ cluster }: Whose, message: LogMessage): Uint8Arr
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that `encodeMessage` doesn't give for this log. The bytes must stay as they are. */
+/**
+ * Decodes a message. Throws `DecodeError` if it is malformed or belongs to another cluster. The caller must not modify
+ * `bytes` afterwards.
+ */
 export function decodeMessage(of: Whose, bytes: Uint8Array): LogMessage {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');
@@ -155,7 +158,7 @@ function writeFields(writer: ByteWriter, message: LogMessageBody): void {
 
 function readFields(reader: ByteReader, kind: number): LogMessageBody {
   const type = KINDS[kind - 1];
-  if (type === undefined) throw reader.invalid('kind', `a kind of message 1..${KINDS.length}`, kind);
+  if (type === undefined) throw reader.invalid('kind', `a message kind in 1..${KINDS.length}`, kind);
   if (type === 'readIndex') return { type, ...readQuestion(reader) };
   const ballot = readNested(reader, 'ballot', readLeadersBallot);
   switch (type) {
@@ -222,7 +225,7 @@ function readFields(reader: ByteReader, kind: number): LogMessageBody {
   }
 }
 
-/** Votes of one ballot in slots that follow each other make a run. */
+/** Encodes votes as runs of consecutive slots with the same ballot. */
 function writeVotes(writer: ByteWriter, votes: readonly SlotEntry[]): void {
   const starts = votes.flatMap((vote, i) => (i > 0 && isNext(votes[i - 1]!, vote) ? [] : [i]));
   writeVarint(writer, starts.length);
@@ -234,7 +237,7 @@ function writeVotes(writer: ByteWriter, votes: readonly SlotEntry[]): void {
   }
 }
 
-/** The votes in the slots `first` up to, and without, `end`, in their order. */
+/** Reads votes in ascending order for the slots from `first` (inclusive) to `end` (exclusive). */
 function readVotes(reader: ByteReader, first: number, end: number): SlotEntry[] {
   const runCount = readVarint(reader, 'votes', MAX_SLOTS);
   const votes: SlotEntry[] = [];
@@ -242,11 +245,12 @@ function readVotes(reader: ByteReader, first: number, end: number): SlotEntry[] 
     const ballot = readNested(reader, 'votes.ballot', readLeadersBallot);
     const index = readVarint(reader, 'votes.index');
     const last = votes.at(-1);
-    if (index < first || index <= (last?.index ?? 0)) throw reader.invalid('votes.index', 'slots that rise', index);
+    if (index < first || index <= (last?.index ?? 0))
+      throw reader.invalid('votes.index', 'in ascending slot order', index);
     const run = readEntries(reader, ballot, index);
     if (run.length === 0) throw reader.invalid('votes.entries', 'at least one', 'none');
     if (last !== undefined && isNext(last, run[0]!))
-      throw reader.invalid('votes', 'a run as long as can be', 'two that belong together', 'decode-not-canonical');
+      throw reader.invalid('votes', 'maximal runs', 'two adjacent runs with the same ballot', 'decode-not-canonical');
     for (const vote of run) votes.push(vote);
     if (votes.length > MAX_SLOTS || index + run.length > end)
       throw reader.invalid('votes', `at most ${MAX_SLOTS}, in slots before ${end}`, index + run.length);
@@ -265,7 +269,7 @@ function isNext(before: SlotEntry, { index, ballot }: SlotEntry): boolean {
 
 function readVersion(reader: ByteReader): number {
   const reads = readU8(reader, 'reads');
-  if (reads === 0) throw reader.invalid('reads', 'a version from 1', 0);
+  if (reads === 0) throw reader.invalid('reads', 'a version of at least 1', 0);
   return reads;
 }
 

@@ -1,14 +1,13 @@
 /**
- * Records as bytes. Each begins with version 1 and its kind; values are spelled as in messages.
+ * Storage format of Multi-Paxos. Each record starts with version 1 and its kind. Entries are encoded as in messages.
  *
- *     1 identity   cluster │ group │ id │ incarnation │ since │ mark, 4 bytes │ 0, or 1 and the first members
+ *     1 identity   cluster │ group │ id │ incarnation │ since │ mark, 4 bytes │ 0, or 1 and the initial members
  *     2 promise    ballot
  *     3 votes      ballot │ chosenIndex │ index of the first │ entries
  *     4 snapshot   name │ index │ timeMs │ bytes │ checksum │ eras
  *     5 chosen     index
  *
- * The votes of one write are cut into records of at most 256 KiB: a log takes records of 4 MiB by default, and compaction frees
- * whole ones.
+ * The votes of one write are split into records of at most 256 KiB, because the log's default record limit is 4 MiB and compaction frees only complete records.
  */
 import {
   assert,
@@ -36,19 +35,19 @@ import { readMembers, writeMembers } from './members.js';
 import { readSnapshot, writeSnapshot } from './snapshot.js';
 
 const KIND = { identity: 1, promise: 2, votes: 3, snapshot: 4, chosen: 5 } as const;
-/** A record of more than one vote is at most so large. */
+/** Maximum size of a record with more than one vote. */
 export const RECORD_BYTES: number = 256 * 1024;
 
-/** At most so many bytes stand beside a value, without its origin. */
+/** Maximum overhead per entry, excluding its origin. */
 const BESIDE_BYTES = 24;
 
-/** At least the bytes of this vote in a record. */
+/** Upper bound on the encoded size of a vote. */
 const spelledBytes = ({ bytes, ballot, origin }: SlotEntry): number =>
   bytes.length + BESIDE_BYTES + (origin === ballot ? 0 : BESIDE_BYTES + 3 * origin.id.length);
 
 const writerFor = /* @__PURE__ */ writers();
 
-/** The records of one persist, in order. Throws `EncodeError` for a record that can't be written. */
+/** Encodes the records of one write, in order. Throws `EncodeError` if a field exceeds the format's limits. */
 export function encodeRecords(records: readonly LogRecord[]): Uint8Array[] {
   const encoded: Uint8Array[] = [];
   for (const record of records) {
@@ -97,7 +96,7 @@ function encodeVotes({ chosenIndex, entries }: Extract<LogRecord, { type: 'votes
   }
 }
 
-/** Throws `DecodeError` for all that `encodeRecords` doesn't give. The bytes must stay as they are. */
+/** Decodes a record. Throws `DecodeError` if it is malformed. The caller must not modify `bytes` afterwards. */
 export const decodeRecord = (bytes: Uint8Array): LogRecord => decodeOfKind(bytes, VERSION, readFields);
 
 function readFields(reader: ByteReader, kind: number): LogRecord {
@@ -126,6 +125,6 @@ function readFields(reader: ByteReader, kind: number): LogRecord {
     case KIND.chosen:
       return { type: 'chosen', index: readVarint(reader, 'index') };
     default:
-      throw reader.invalid('kind', 'a kind of record 1..5', kind);
+      throw reader.invalid('kind', 'a record kind in 1..5', kind);
   }
 }

@@ -6,8 +6,8 @@ import { decodeMessage, encodeMessage } from './messages.js';
 import { decodeRecord, encodeRecords } from './records.js';
 
 /**
- * The bytes of a log that a release reads and writes: all versions up to its highest, each message and record in the version that it
- * names. Nodes that differ in this alone test upgrades before there is anything to upgrade to.
+ * The codec of one release. It supports all format versions up to `highest`, and encodes each message and record in the
+ * version that it specifies. Upgrade tests substitute a mock codec.
  */
 export interface LogSpelling {
   readonly highest: number;
@@ -17,7 +17,7 @@ export interface LogSpelling {
   decodeRecord(bytes: Uint8Array): LogRecord;
 }
 
-/** The spelling of this release. */
+/** The codec of this release. */
 export const LOG_SPELLING: LogSpelling = {
   highest: VERSION,
   encodeMessage,
