@@ -1,11 +1,13 @@
 /**
- * Replicas and clients in one process, with network and disks in memory, so that the processor time of all is known. Signatures are
- * most of it: each table has the time of those that must be made and checked, measured right before and after each round, and its share.
- * In batches of 100 the share should be at least 0.6.
+ * Runs replicas and clients in one process with in-memory network and storage, so that their total CPU time can be
+ * measured. Signatures dominate it. Each table reports the cost of the necessary signing and verification, measured
+ * immediately before and after each round, and its share of the total. With batches of 100, the share should be at
+ * least 0.6.
  *
- *     n replicas, a slot of b requests    made: b + 2n    checked: b·n + 2n(n − 1)
+ *     n replicas, a slot of b requests    signed: b + 2n    verified: b·n + 2n(n − 1)
  *
- * Then the log: how long a flush takes alone, beside our threads, and beside the threads that Node's files share. Last, how quick the simulator is.
+ * It also measures log flush latency (idle, with the verifier threads, and with Node's shared thread pool) and the
+ * simulator's speed.
  */
 import { createPublicKey, verify } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -25,14 +27,14 @@ const bench = new Bench('pbft', { peers: ['@noble/curves'], from: import.meta.ur
 const quick = bench.isQuick;
 const ROUNDS = quick ? 2 : 5;
 const SIZES = quick ? [4] : [4, 7, 10];
-/** Requests of a round, by batch and replicas: each round takes two or three seconds of two processors. */
+/** Requests per round, by batch size and number of replicas. A round takes two to three seconds on two processors. */
 const REQUESTS: Readonly<Record<number, Readonly<Record<number, number>>>> = {
   1: { 4: 320, 7: 120, 10: 64 },
   100: { 4: 3_200, 7: 2_400, 10: 1_600 },
 };
 const OPERATION = new Uint8Array(256);
 
-/** A state machine with no state. */
+/** A stateless state machine. */
 const nothing = {
   apply: (entries: readonly unknown[]) => entries.map(() => new Uint8Array(0)),
   async *snapshot() {
@@ -55,7 +57,7 @@ for (const batch of [1, 100]) {
   for (const n of SIZES) rows.push(await order(n, batch));
   bench.table(title, rows);
 }
-const FLUSHING = 'a flush of the log while 3,200 signatures are verified';
+const FLUSHING = 'log flush while 3,200 signatures are being verified';
 if (!bench.skips(FLUSHING)) bench.table(FLUSHING, await flush());
 const EVENTS = quick ? 100_000 : 200_000;
 const four = pbftSystem({ name: 'pbft' });
@@ -71,31 +73,34 @@ await bench.compare({
   rounds: 5,
   clock: 'cpu',
   contenders: [
-    { name: 'no faults, all monitors (wanted: 100,000/s)', run: () => run(NO_FAULTS) },
+    { name: 'no faults, all monitors (target: 100,000/s)', run: () => run(NO_FAULTS) },
     { name: 'harsh faults, all monitors', run: () => run() },
   ],
 });
 bench.end();
 
 async function order(n: number, batch: number): Promise<Record<string, unknown>> {
-  const [network, doors] = [memoryNetwork({ delivery: setImmediate }), memoryNetwork({ delivery: setImmediate })];
+  const [network, clientNetwork] = [
+    memoryNetwork({ delivery: setImmediate }),
+    memoryNetwork({ delivery: setImmediate }),
+  ];
   const replicas = Array.from({ length: n }, (_, i) => ({ id: `n${i + 1}`, publicKey: `${keyOf(i + 1).publicKey}` }));
   const cluster = { name: 'bench', replicas, batchRequests: batch };
-  // So many that a slot is full when its turn comes: each has 64 requests under way.
+  // Enough clients to fill each batch. Each client has 64 requests in flight.
   const keys = [101, 102, 103, 104, 105, 106, 107, 108].map(keyOf);
   const nodes: PbftNode[] = [];
   for (const [i, { id }] of replicas.entries()) {
     const node = await PbftNode.bootstrap({
       ...{ cluster, id, key: keyOf(i + 1), clients: keys.map((key) => `${key.publicKey}`) },
       ...{ transport: network.join(id), storage: openMemory(), stateMachine: nothing },
-      // Few slots at a time fill up. Nothing gets lost here, and a busy machine is no reason to say all again, or for another view.
+      // A short pipeline fills the batches. Long timeouts prevent retransmissions and view changes on a busy machine.
       ...{ pipeline: batch === 1 ? 64 : 2, resendMs: 5_000, viewChangeTimeoutMs: 600_000, threads: 1 },
     });
-    serveClients(node, doors.join(id));
+    serveClients(node, clientNetwork.join(id));
     nodes.push(node);
   }
   const clients = keys.map((key) =>
-    PbftClient.open({ cluster, key, transport: doors.join(`${key.publicKey}`), broadcastAfterMs: 600_000 }),
+    PbftClient.open({ cluster, key, transport: clientNetwork.join(`${key.publicKey}`), broadcastAfterMs: 600_000 }),
   );
   const rounds: { perSecond: number; ms: number[]; cost: number; limit: number; slots: number }[] = [];
   const requests = REQUESTS[batch]![n]!;
@@ -111,7 +116,7 @@ async function order(n: number, batch: number): Promise<Record<string, unknown>>
     const made = requests + slots * 2 * n;
     const checked = requests * n + slots * 2 * n * (n - 1);
     const limit = (made * makeUs + checked * checkUs) / requests;
-    // The first round only warms up.
+    // The first round is a warm-up.
     if (round > 0) rounds.push({ perSecond: requests / seconds, ms, cost, limit, slots });
   }
   for (const client of clients) await client.close();
@@ -120,16 +125,16 @@ async function order(n: number, batch: number): Promise<Record<string, unknown>>
   return {
     replicas: n,
     'signatures / all': of(({ cost, limit }) => limit / cost),
-    'requests a slot': of(({ slots }) => requests / slots),
+    'requests per slot': of(({ slots }) => requests / slots),
     'requests/s': of(({ perSecond }) => perSecond),
     'p50 ms': of(({ ms }) => quantile(ms, 0.5)),
     'p99 ms': of(({ ms }) => quantile(ms, 0.99)),
     'µs/request': of(({ cost }) => cost),
-    'of them signatures': of(({ limit }) => limit),
+    'signature time': of(({ limit }) => limit),
   };
 }
 
-/** So many requests, as many at a time as a client has open. Gives how long each took. */
+/** Submits `count` requests at the client's maximum concurrency, and returns their latencies. */
 async function ask(client: PbftClient, count: number): Promise<number[]> {
   const took: number[] = [];
   let left = count;
@@ -145,7 +150,7 @@ async function ask(client: PbftClient, count: number): Promise<number[]> {
   return took;
 }
 
-/** The processor time of making one signature, and of checking one. */
+/** Measures the CPU time of one signature and of one verification. */
 function signatures(): { readonly makeUs: number; readonly checkUs: number } {
   const key = keyOf(1);
   const signature = key.sign(OPERATION);
@@ -158,7 +163,7 @@ function signatures(): { readonly makeUs: number; readonly checkUs: number } {
 }
 
 async function flush(): Promise<Record<string, unknown>[]> {
-  // Beside the checkout, not in /tmp: that may be memory.
+  // Avoid /tmp, which may be in memory.
   const folder = await mkdtemp(join(process.cwd(), '.bench-'));
   const log = await openLog(folder);
   const verifiers = new Verifiers({ threads: 1 });
@@ -169,8 +174,8 @@ async function flush(): Promise<Record<string, unknown>[]> {
   const COUNT = 3_200;
   const works = {
     alone: () => Promise.resolve(),
-    'beside our threads': () => verifiers.verify(new Array(COUNT).fill(signed)),
-    'beside crypto.verify with a callback': () =>
+    'with verifier threads': () => verifiers.verify(new Array(COUNT).fill(signed)),
+    'with the callback form of crypto.verify': () =>
       Promise.all(
         Array.from({ length: COUNT }, () => {
           return new Promise((resolve) => verify(null, OPERATION, publicKey, signed.signature, resolve));
@@ -191,7 +196,7 @@ async function flush(): Promise<Record<string, unknown>[]> {
     const alone = median(took.get('alone')!);
     return Array.from(took, ([name, ms]) => ({
       flush: name,
-      'times as long': rounded(median(ms) / alone),
+      slowdown: rounded(median(ms) / alone),
       'median ms': rounded(median(ms)),
       'slowest ms': rounded(Math.max(...ms)),
     }));

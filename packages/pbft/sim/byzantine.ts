@@ -1,23 +1,24 @@
 /**
- * Replicas that lie, each frame in a way of its own. They sign as themselves and as each other, and as nobody else: `guardOf` has their keys.
+ * Byzantine behavior, chosen per frame. Byzantine replicas share their keys through `guardOf`, but cannot sign as
+ * honest replicas.
  *
- *     silence        says nothing, or says it much later, with older messages
- *     two stories    one batch for some, the empty batch for the others, and votes to go with each
- *     other words    any field of any message is another
- *     forgetting     a VIEW-CHANGE without what was prepared, a NEW-VIEW that doesn't follow from its view changes
- *     forging        votes and certificates with signatures that nobody has made
+ *     omission       drops a message, or replays an old one
+ *     equivocation   sends one batch to some replicas and the empty batch to others, with matching votes
+ *     mutation       changes any field of any message
+ *     concealment    sends a VIEW-CHANGE without its prepared slots, or a NEW-VIEW that contradicts its view changes
+ *     forgery        sends votes and certificates with invalid signatures
  */
 import { below, pick, type Random } from '@dsys/core';
 import type { Said, Tamper } from '@dsys/sim';
 import { EMPTY_DIGEST } from '../src/digest.js';
 import { type PbftCluster, type PbftMessage, pbft, UNSIGNED, type Vote } from '../src/index.js';
 
-type Lie = (message: PbftMessage, said: Said, random: Random) => readonly PbftMessage[];
+type Attack = (message: PbftMessage, said: Said, random: Random) => readonly PbftMessage[];
 
-/** Everything at once, as chance has it. */
-export const anyLie = (of: PbftCluster, liars: readonly string[]): Tamper => {
+/** Picks one of all the attacks at random for each frame. */
+export const anyAttack = (of: PbftCluster, liars: readonly string[]): Tamper => {
   const { encodeMessage, decodeMessage } = pbft(of);
-  const lies: readonly Lie[] = [twoStories(of, liars), twoStories(of, liars), otherWords, forget, forge(of)];
+  const lies: readonly Attack[] = [equivocate(of, liars), equivocate(of, liars), mutateField, forget, forge(of)];
   return (from, said, random, earlier) => {
     if (!liars.includes(from)) return [said];
     const kind = below(random, 10);
@@ -29,32 +30,32 @@ export const anyLie = (of: PbftCluster, liars: readonly string[]): Tamper => {
       try {
         return [{ ...said, bytes: encodeMessage(each) }];
       } catch (error) {
-        if (error instanceof RangeError) return []; // No bytes say that.
+        if (error instanceof RangeError) return []; // The message cannot be encoded.
         throw error;
       }
     });
   };
 };
 
-/** Two stories and nothing else, so that more than `f` liars are as dangerous as they can be. */
-export const onlyStories = (of: PbftCluster, liars: readonly string[]): Tamper => {
+/** Equivocation only. This is the most effective attack when more than `f` replicas are Byzantine. */
+export const onlyEquivocation = (of: PbftCluster, liars: readonly string[]): Tamper => {
   const { encodeMessage, decodeMessage } = pbft(of);
-  const lie = twoStories(of, liars);
+  const lie = equivocate(of, liars);
   return (from, said, random) => {
     if (!liars.includes(from)) return [said];
     return lie(decodeMessage(said.bytes), said, random).map((each) => ({ ...said, bytes: encodeMessage(each) }));
   };
 };
 
-/** An old message, to whoever was meant to get another one. */
+/** Replays an old message to the current message's receiver. */
 const late = (said: Said, earlier: readonly Said[], random: Random): Said =>
   earlier.length === 0 ? said : { ...pick(random, earlier), to: said.to };
 
 /**
- * Half of the honest replicas hear the truth about a slot, and the others that it is empty. Which half it is changes from slot to slot. All
- * liars vote for each story at once.
+ * Half of the honest replicas receive a slot's real batch, and the others the empty batch. The halves alternate between
+ * slots. All Byzantine replicas immediately vote for both batches.
  */
-function twoStories(of: PbftCluster, liars: readonly string[]): Lie {
+function equivocate(of: PbftCluster, liars: readonly string[]): Attack {
   const ids = of.replicas.map(({ id }) => id);
   const honest = ids.filter((id) => !liars.includes(id));
   const isFooled = (to: string, { view, sequence }: Vote) =>
@@ -77,8 +78,8 @@ function twoStories(of: PbftCluster, liars: readonly string[]): Lie {
   };
 }
 
-/** Some field, wherever it stands, has another value. */
-const otherWords: Lie = (message, _said, random) => [change(message, random) as PbftMessage];
+/** Changes one field at any depth. */
+const mutateField: Attack = (message, _said, random) => [change(message, random) as PbftMessage];
 
 function change(value: unknown, random: Random): unknown {
   if (value instanceof Uint8Array) return value.length === 64 ? UNSIGNED : value.map((byte) => byte ^ below(random, 2));
@@ -99,8 +100,8 @@ function change(value: unknown, random: Random): unknown {
   return { ...value, [key]: change((value as Record<string, unknown>)[key], random) };
 }
 
-/** The liar keeps back its prepared slots, and a new view proposes nothing. */
-const forget: Lie = (message, _said, random) => {
+/** Omits the prepared slots from a VIEW-CHANGE, and the proposals from a NEW-VIEW. */
+const forget: Attack = (message, _said, random) => {
   if (message.type === 'viewChange') {
     const { viewChange } = message;
     const prepared = viewChange.prepared.filter(() => below(random, 2) === 0);
@@ -114,9 +115,9 @@ const forget: Lie = (message, _said, random) => {
   return [{ type: 'newView', newView: { ...newView, proposals, signature: UNSIGNED } }];
 };
 
-/** Votes of others, and a certificate of nobody. */
+/** Forges other replicas' votes, and whole certificates. */
 const forge =
-  (of: PbftCluster): Lie =>
+  (of: PbftCluster): Attack =>
   (message, _said, random) => {
     const replica = below(random, of.replicas.length);
     if (message.type === 'prepare' || message.type === 'commit')

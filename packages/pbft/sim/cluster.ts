@@ -1,23 +1,23 @@
-/** A cluster of replicas as a system for seeds. Some of them may lie: see `byzantine.ts`. */
+/** A PBFT cluster as a simulated system, optionally with Byzantine replicas. */
 import type { Protocol } from '@dsys/core';
 import type { MinimumActivity, Profile, Show, SimulateOptions, System, Tamper, World } from '@dsys/sim';
 import { checkCluster, type PbftCluster, type PbftTypes, pbft } from '../src/index.js';
-import { oneOrder, saidIsDurable, sightings, stateOf } from './monitors.js';
+import { oneOrder, persistBeforeSend, coverage, stateOf } from './monitors.js';
 import { store } from './store.js';
 import { guardOf } from './symbolic.js';
 import { type Op, workloadOf } from './workload.js';
 
-/** The parts of a cluster that differ from the plain one. */
+/** Options of a simulated cluster. */
 export interface ClusterOptions {
   readonly name: string;
-  /** How many replicas. Default 4. */
+  /** Number of replicas. Defaults to 4. */
   readonly n?: number;
-  /** Default 16: checkpoints come often, so that logs are cut and states fetched. */
+  /** Defaults to 16, so that log compaction and state transfer are frequent. */
   readonly checkpointSlots?: number;
-  /** The replicas that lie, and how. Default: none. */
+  /** The Byzantine replicas and their behavior. Defaults to none. */
   readonly liars?: readonly string[];
   readonly tamper?: (of: PbftCluster, liars: readonly string[]) => Tamper;
-  /** Default: the right one. */
+  /** Defaults to the real protocol. */
   readonly protocol?: (of: PbftCluster) => Protocol<PbftTypes>;
 }
 
@@ -44,18 +44,18 @@ export function pbftSystem({
     name,
     protocol: protocol(of),
     nodes,
-    // With one slot at a time there would be fewer events, and hardly ever one that is decided at one replica alone when the view changes (B4).
+    // Without pipelining, a slot would rarely be decided at only one replica when a view change starts (B4).
     options: () => ({ viewChangeTimeoutMs: 300, resendMs: 60, pipeline: 4 }),
     machine: store,
     workload: workloadOf(cluster, honest),
-    monitors: [oneOrder(honest), saidIsDurable(honest), sightings(honest)],
+    monitors: [oneOrder(honest), persistBeforeSend(honest), coverage(honest)],
     guard: (id) => guardOf(cluster, liars.includes(id) ? liars : [id]),
     ...(tamper !== undefined && { tamper: tamper(of, liars), byzantineNodes: liars }),
     checkAfterRecovery: (world) => keptUp(world, honest),
   };
 }
 
-/** When faults have ended, all honest replicas execute what is ordered. */
+/** Checks that all honest replicas catch up once faults have stopped. */
 function keptUp(world: World<PbftTypes, Op>, honest: readonly string[]): string | null {
   const handed = honest.map((id) => stateOf(world.nodes.get(id)!.executor!.core).handed);
   const least = Math.min(...handed);
@@ -63,7 +63,10 @@ function keptUp(world: World<PbftTypes, Op>, honest: readonly string[]): string 
   return most - least > 2 * 16 ? `One replica has executed ${least} slots, and another ${most}.` : null;
 }
 
-/** A NEW-VIEW is a hundred times as large as the frames that links are made narrow for: on such a link no view would ever begin. */
+/**
+ * Link bandwidths. A NEW-VIEW is a hundred times larger than the frames that the default narrow links are sized for, so
+ * no view change could finish over them.
+ */
 const WIDTHS: readonly Partial<Profile>[] = [
   { bandwidth: null },
   { bandwidth: null },
@@ -72,9 +75,9 @@ const WIDTHS: readonly Partial<Profile>[] = [
 ];
 
 /**
- * How they are run: a request takes three flushes and four messages, and a view change as much again. So many clients ask at once that slots hold
- * several requests: a thousand of them take a third of the events that they take one by one. Three short seeds find more than a long one. In peace a
- * few requests are enough.
+ * Simulation options. A request takes three flushes and four message delays, and so does a view change. There are
+ * enough concurrent clients for batching, which cuts the number of events to a third. Three short runs find more bugs
+ * than one long run, and the fault-free phase needs only a few requests.
  */
 export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   scaleUs: 100_000,
@@ -87,10 +90,10 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   recoveryUs: 2_000_000,
 };
 
-/** A seed of the harsher half has about 300 acknowledged operations, and a dozen views. */
+/** A run with harsher than median faults has about 300 acknowledged operations and a dozen views. */
 export const MINIMUM_ACTIVITY: MinimumActivity = { acknowledged: 200, faultKinds: 3 };
 
-/** How a trace says what messages and nodes have. */
+/** Formats messages and nodes in traces. */
 export const SHOW: Show<PbftTypes> = {
   message: (message) => JSON.stringify(message, (_, value) => (value instanceof Uint8Array ? undefined : value)),
   core: (core) => {

@@ -1,17 +1,17 @@
-/** The promises of PBFT, kept by the replicas that don't lie. */
+/** The invariants of PBFT, checked on the honest replicas. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
 import type { PbftCore, PbftEntry, PbftMessage, PbftRecord, PbftState, PbftTypes } from '../src/index.js';
-import { Shelf } from './persistent-array.js';
+import { PersistentArray } from './persistent-array.js';
 
 type Event = WorldEvent<PbftTypes>;
 type Stepped = Extract<Event, { type: 'stepped' }>;
 
 export const stateOf = (core: unknown): Readonly<PbftState> => (core as PbftCore).state;
 
-/** Safety (PBFT §3): there is one order, and honest replicas execute it without a gap. */
-export const oneOrder = (honest: readonly string[]): Monitor<PbftTypes, Shelf<Executed>> => ({
+/** Safety (PBFT §3): honest replicas execute the same sequence of batches, without gaps. */
+export const oneOrder = (honest: readonly string[]): Monitor<PbftTypes, PersistentArray<Executed>> => ({
   name: 'honest replicas execute the same requests in the same order',
-  init: new Shelf(),
+  init: new PersistentArray(),
   only: ['apply', 'install'],
   sometimes: ['a slot is executed', 'a state is installed'],
   observe(order, event, report) {
@@ -52,20 +52,20 @@ function isSame(a: Executed, b: Executed): boolean {
   return true;
 }
 
-/** A claim that a record makes, or a message. Those about a view have neither slot nor digest. */
-interface SignedPayload {
+/** A statement in a record or message. Statements about a view have no slot or digest. */
+interface Claim {
   readonly type: 'proposal' | 'prepared' | 'view' | 'newView';
   readonly view: number;
   readonly sequence: number;
   readonly digest: string;
 }
 
-/** A claim that is on a disk, and those before it: most are looked for at once. */
-interface Durable extends SignedPayload {
+/** A linked list of durable statements, newest first, because most lookups are for the newest. */
+interface Durable extends Claim {
   readonly before: Durable | null;
 }
 
-/** The claims that are on a replica's disk, and the records on their way there. */
+/** A replica's durable statements and its writes in flight. */
 interface Memory {
   readonly durable: Durable | null;
   readonly writes: readonly { readonly id: number; readonly writes: readonly PbftRecord[] }[];
@@ -73,8 +73,11 @@ interface Memory {
 
 const NOTHING: Memory = { durable: null, writes: [] };
 
-/** The monitor counts for itself what a disk must have: it takes no core's word for it. It has a memory for each honest replica. */
-export const saidIsDurable = (honest: readonly string[]): Monitor<PbftTypes, readonly Memory[]> => ({
+/**
+ * Checks that statements are persisted before they are sent. It tracks each honest replica's writes itself, instead of
+ * trusting the core's state.
+ */
+export const persistBeforeSend = (honest: readonly string[]): Monitor<PbftTypes, readonly Memory[]> => ({
   name: 'a claim is on the disk before a replica makes it',
   init: honest.map(() => NOTHING),
   only: ['crashed', 'recover', 'persisted', 'refused', 'persist', 'send'],
@@ -89,14 +92,15 @@ export const saidIsDurable = (honest: readonly string[]): Monitor<PbftTypes, rea
     all[place] = after;
     return all;
   },
-  fingerprint: () => '', // It follows from the disks and from what is on its way there.
+  fingerprint: () => '', // Derived from the disks and the writes in flight.
 });
 
 function follow(before: Memory, { node, core, input, outputs }: Stepped, report: Report): Memory {
   let { durable, writes } = before;
-  // After a crash some of the flush that was in flight may be there: what the replica knows of it is on its disk.
+  // Part of an unacknowledged flush may survive a crash, so everything that the replica has recovered counts as
+  // durable.
   if (input === null) {
-    durable = signaturesIn(stateOf(core), durable);
+    durable = claimsIn(stateOf(core), durable);
     writes = [];
   } else if (input.type === 'persisted')
     while (writes.length > 0 && writes[0]!.id <= input.id) {
@@ -115,18 +119,18 @@ function follow(before: Memory, { node, core, input, outputs }: Stepped, report:
   return durable === before.durable && writes === before.writes ? before : { durable, writes };
 }
 
-function isAmong(durable: Durable | null, { type, view, sequence, digest }: SignedPayload): boolean {
+function isAmong(durable: Durable | null, { type, view, sequence, digest }: Claim): boolean {
   for (let each = durable; each !== null; each = each.before)
     if (each.sequence === sequence && each.type === type && each.view === view && each.digest === digest) return true;
   return false;
 }
 
-const shown = ({ type, view, sequence, digest }: SignedPayload): string =>
+const shown = ({ type, view, sequence, digest }: Claim): string =>
   digest === '' ? `${type} ${view}` : `${type} ${view} ${sequence} ${digest}`;
 
 const ofSlot = (
   type: 'proposal' | 'prepared',
-  { view, sequence, digest }: Omit<SignedPayload, 'type'>,
+  { view, sequence, digest }: Omit<Claim, 'type'>,
   before: Durable | null,
 ): Durable => ({ type, view, sequence, digest, before });
 
@@ -138,8 +142,8 @@ const ofView = (type: 'view' | 'newView', view: number, before: Durable | null):
   before,
 });
 
-/** The claims of a replica that has come back. */
-function signaturesIn({ slots, durableView, newView }: Readonly<PbftState>, before: Durable | null): Durable | null {
+/** Returns the statements in a recovered replica's state. */
+function claimsIn({ slots, durableView, newView }: Readonly<PbftState>, before: Durable | null): Durable | null {
   let claims = ofView('view', durableView, before);
   if (newView !== null) claims = ofView('newView', newView.view, claims);
   for (const { proposal, isProposalDurable, prepared } of slots.values()) {
@@ -164,8 +168,8 @@ function withRecord(record: PbftRecord, before: Durable | null): Durable | null 
   }
 }
 
-/** The claim that a message makes for the replica that sends it; null where it makes none. */
-function claimOfMessage(replica: number, message: PbftMessage): SignedPayload | null {
+/** Returns the sender's own statement in a message, or null if there is none. */
+function claimOfMessage(replica: number, message: PbftMessage): Claim | null {
   switch (message.type) {
     case 'prePrepare':
     case 'prepare':
@@ -181,8 +185,8 @@ function claimOfMessage(replica: number, message: PbftMessage): SignedPayload | 
   }
 }
 
-/** Rare things that seeds must have seen, or their silence proves nothing. */
-export const sightings = (honest: readonly string[]): Monitor<PbftTypes, null> => ({
+/** Coverage assertions: rare events that the runs must reach for a pass to be meaningful. */
+export const coverage = (honest: readonly string[]): Monitor<PbftTypes, null> => ({
   name: 'sightings',
   init: null,
   only: ['event', 'persist'],

@@ -1,4 +1,4 @@
-/** Four replicas that are started as this release and as the next one, in any order. `npm run sim -- pbft-upgrades` */
+/** Four replicas that restart as the current or the mock next release, in any order. `npm run sim -- pbft-upgrades` */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
 import type { PbftTypes } from '../src/index.js';
@@ -12,20 +12,20 @@ export { judge } from './workload.js';
 const { older, newer } = mockUpgrade(clusterOf(4));
 const plain = pbftSystem({ name: 'pbft-upgrades', protocol: () => newer });
 
-const SPOKEN = 'a message of version 2 is delivered';
+const VERSION_2_DELIVERED = 'a message of version 2 is delivered';
 const MIXED = 'a replica hears both versions from one peer';
 
-/** The peers of each replica that have spoken version 2 to it. */
+/** Tracks which peers have sent version 2 to each replica. */
 const versions: Monitor<PbftTypes, readonly string[]> = {
   name: 'versions',
   init: [],
-  sometimes: [SPOKEN, MIXED],
+  sometimes: [VERSION_2_DELIVERED, MIXED],
   observe(links, event, report) {
     if (event.type !== 'stepped' || event.input?.type !== 'receive') return links;
     const { from, message } = event.input;
     const link = `${from}>${event.node}`;
     const isNext = 'version' in message;
-    if (isNext) report.sometimes(SPOKEN);
+    if (isNext) report.sometimes(VERSION_2_DELIVERED);
     else if (links.includes(link)) report.sometimes(MIXED);
     return isNext && !links.includes(link) ? [...links, link].sort() : links;
   },

@@ -1,7 +1,7 @@
-/** A list by place that is never changed: to set a place copies 64 others. States of monitors are shared by forks. */
+/** A persistent array, for monitor states that forks share. An update copies a chunk of 64 elements. */
 const SIZE = 64;
 
-export class Shelf<T> {
+export class PersistentArray<T> {
   private readonly boards: readonly (readonly (T | undefined)[])[];
 
   constructor(boards: readonly (readonly (T | undefined)[])[] = []) {
@@ -12,17 +12,17 @@ export class Shelf<T> {
     return this.boards[Math.floor(place / SIZE)]?.[place % SIZE];
   }
 
-  set(place: number, value: T): Shelf<T> {
+  set(place: number, value: T): PersistentArray<T> {
     const boards = this.boards.slice();
     const at = Math.floor(place / SIZE);
     while (boards.length <= at) boards.push([]);
     const board = boards[at]!.slice();
     board[place % SIZE] = value;
     boards[at] = board;
-    return new Shelf(boards);
+    return new PersistentArray(boards);
   }
 
-  /** All of it, each value by its own text. */
+  /** Formats all values with `of`. */
   text(of: (value: T) => string): string {
     return JSON.stringify(this.boards.map((board) => board.map((value) => value && of(value))));
   }

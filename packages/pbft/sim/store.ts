@@ -1,4 +1,4 @@
-/** The state machine of simulated clusters: a few registers, behind the package's own table of clients. */
+/** The state machine of simulated clusters: a few registers, wrapped in the reply cache. */
 import type { SynchronousMachine } from '@dsys/core/sessions';
 import type { Machine } from '@dsys/sim';
 import { clientMachine } from '../src/reply-cache/client-machine.js';
@@ -6,7 +6,7 @@ import { clientMachine } from '../src/reply-cache/client-machine.js';
 /** Keys `0..KEYS − 1`. */
 export const KEYS = 48;
 
-/** Values are `1..255`; 0 stands for none. Reads are ordered as all else is. */
+/** Values are `1..255`, and 0 means empty. Reads are ordered like writes. */
 export type Command =
   | { readonly f: 'read'; readonly key: number }
   | { readonly f: 'write'; readonly key: number; readonly value: number }
@@ -14,7 +14,7 @@ export type Command =
 
 const CODE = { read: 0, write: 1, cas: 2 } as const;
 
-/** The operation of a request. */
+/** Encodes a command as an operation. */
 export function bytesOf(command: Command): Uint8Array {
   const { f, key } = command;
   if (f === 'read') return Uint8Array.of(CODE.read, key);
@@ -38,7 +38,7 @@ function registers(begin: Uint8Array): SynchronousMachine {
   };
 }
 
-/** A read gives the value, a write nothing, a comparison whether it was done. */
+/** A read returns the value, a write returns nothing, and a compare-and-set returns whether it succeeded. */
 function applyOne(values: Uint8Array, [code, key = 0, first = 0, second = 0]: Uint8Array): Uint8Array {
   if (code === CODE.read) return Uint8Array.of(values[key]!);
   if (code === CODE.cas) {

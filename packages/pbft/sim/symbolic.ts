@@ -1,6 +1,6 @@
 /**
- * Signatures without mathematics: a checksum of signer and text. Nobody can forge one, since nothing but `guardOf` makes any, and only
- * with the keys that it is given.
+ * Symbolic signatures: a checksum of signer and payload replaces cryptography. They cannot be forged in a simulation,
+ * because only `guardOf` signs for replicas, and only with the keys that it is given.
  */
 import { isDecodeError } from '@dsys/codec';
 import type { WorldGuard } from '@dsys/sim';
@@ -14,16 +14,19 @@ import {
   signaturesIn,
   signFrame,
 } from '../src/index.js';
-import { Lately, placeOf } from '../src/object-cache.js';
+import { ObjectCache, placeOf } from '../src/object-cache.js';
 
-/** Two words that depend on each byte of signer and text. The text is taken four bytes at a time: each message is signed and checked. */
+/**
+ * Hashes signer and payload to two 32-bit words. It reads four bytes at a time, because every message is signed and
+ * verified.
+ */
 function wordsOf(signer: string, text: Uint8Array): readonly [number, number] {
   let a = 0x811c9dc5;
   let b = text.length;
   for (let i = 0; i < signer.length; i++) a = Math.imul(a ^ signer.charCodeAt(i), 0x01000193);
   for (let i = 0; i < text.length; i += 4) {
     let word = text[i]!;
-    // A place behind the end would be read as 0 too, and takes much longer.
+    // An out-of-bounds read would also yield 0, but is much slower.
     if (i + 3 < text.length) word |= (text[i + 1]! << 8) | (text[i + 2]! << 16) | (text[i + 3]! << 24);
     else for (let k = 1; i + k < text.length; k++) word |= text[i + k]! << (8 * k);
     a = Math.imul(a ^ word, 0x01000193);
@@ -33,7 +36,7 @@ function wordsOf(signer: string, text: Uint8Array): readonly [number, number] {
   return [a, b];
 }
 
-/** The signature of this signer under this text. */
+/** Returns the symbolic signature of a payload. */
 export function symbolic(signer: string, text: Uint8Array): Uint8Array {
   const [a, b] = wordsOf(signer, text);
   const signature = new Uint8Array(64);
@@ -45,7 +48,7 @@ export function symbolic(signer: string, text: Uint8Array): Uint8Array {
   return signature;
 }
 
-/** Whether the claim is true. */
+/** Verifies a symbolic signature. */
 export function isTrue({ signer, text, signature }: SignedPayload): boolean {
   const [a, b] = wordsOf(signer.type === 'client' ? clientKey(signer.client) : signer.id, text);
   if (wordAt(signature, 0) !== a >>> 0 || wordAt(signature, 4) !== b >>> 0 || signature[8] !== 1) return false;
@@ -64,7 +67,7 @@ export function signRequest(cluster: Cluster, request: Omit<Request, 'signature'
   return { client, timestamp, operation, signature: symbolic(clientKey(client), requestText(cluster, request)) };
 }
 
-/** The same as a node is asked it. */
+/** Returns a signed and encoded request. */
 export const askedAs = (cluster: Cluster, request: Omit<Request, 'signature'>): Uint8Array =>
   encodeRequest(signRequest(cluster, request));
 
@@ -74,15 +77,15 @@ interface Sealed {
   readonly keys: readonly string[];
 }
 
-/** Receivers of one broadcast share its bytes, and so do forks: each frame is sealed once, and looked at once. */
+/** Receivers of a broadcast and forks share the same bytes, so each frame is signed and verified only once. */
 let latest: Sealed | null = null;
-/** View changes and new views are said again and again, in the same bytes. */
+/** VIEW-CHANGE and NEW-VIEW messages are retransmitted with the same bytes. */
 const LARGE = /* @__PURE__ */ new WeakMap<Uint8Array, Sealed>();
-const OPENED = /* @__PURE__ */ new Lately<Uint8Array, boolean>();
+const OPENED = /* @__PURE__ */ new ObjectCache<Uint8Array, boolean>();
 
 const LARGE_BYTES = 1_000;
 
-/** A liar may name replicas that don't exist: nobody can sign for them, and it is sent as it is. */
+/** Signs a frame. If a Byzantine replica names a nonexistent replica, the frame is sent unchanged. */
 function sign(cluster: Cluster, bytes: Uint8Array, keys: readonly string[]): Uint8Array {
   let made = 0;
   try {
@@ -91,7 +94,7 @@ function sign(cluster: Cluster, bytes: Uint8Array, keys: readonly string[]): Uin
       made++;
       return symbolic(replica, text);
     });
-    // A PREPARE or COMMIT has one signature alone: where it was made here, nobody need look whether it is valid.
+    // A PREPARE or COMMIT has a single signature. If it was made here, it needs no verification.
     const { type } = messageIn(cluster, sealed);
     if (made === 1 && (type === 'prepare' || type === 'commit')) OPENED.set(placeOf(sealed), sealed, true);
     return sealed;
@@ -101,7 +104,10 @@ function sign(cluster: Cluster, bytes: Uint8Array, keys: readonly string[]): Uin
   }
 }
 
-/** The guard of a node that has these replicas' keys: its own, and where it lies those of all liars. */
+/**
+ * Returns the authenticator of a node that holds these replicas' keys. A Byzantine node holds the keys of all Byzantine
+ * replicas.
+ */
 export const guardOf = (cluster: Cluster, keys: readonly string[]): WorldGuard => ({
   seal(_to, bytes) {
     if (latest?.bytes === bytes && latest.keys === keys) return latest.sealed;

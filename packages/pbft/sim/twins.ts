@@ -1,15 +1,16 @@
 /**
- * Twins: one replica runs twice, with one name and one key, and each copy is honest. Everybody hears both and speaks to both, and each copy knows
- * only what it has said itself. So it tells two stories whenever the network lets them hear different things (Bano et al., Twins, 2020).
+ * The Twins method (Bano et al., 2020): one replica runs twice, with the same ID and key. Both copies follow the
+ * protocol, but neither knows what the other has sent. The replica therefore equivocates whenever the network delivers
+ * different messages to its copies.
  */
 import type { CoreOf, Input, Output, Protocol } from '@dsys/core';
 import { type PbftCluster, type PbftCore, type PbftTypes, pbft } from '../src/index.js';
 
 const TWIN = 'n1';
-/** The second copy, as the world calls it. */
+/** The simulator's node ID for the second copy. */
 export const SECOND = 'n1b';
 
-/** The protocol in a world that has the second copy as a node of its own. */
+/** Wraps the protocol for a simulation in which the second copy is a separate node. */
 export function withTwins(of: PbftCluster): Protocol<PbftTypes> {
   const protocol = pbft(of);
   return {

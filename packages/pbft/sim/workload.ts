@@ -1,4 +1,4 @@
-/** The requests of clients in simulated clusters, and the judgement on the answers. Every fourth client is faulty. */
+/** The client workload of simulated clusters, and its checker. Every fourth client is faulty. */
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Workload } from '@dsys/sim';
@@ -7,17 +7,17 @@ import { decodeOutcome } from '../src/reply-cache/results.js';
 import { bytesOf, type Command, KEYS } from './store.js';
 import { askedAs } from './symbolic.js';
 
-/** A command, and the name under which it is asked for. `isAgain`: the same request was asked for before. */
+/** A command with its client and timestamp. `isAgain` marks a retry of an earlier request. */
 export type Op = Command & { readonly client: number; readonly timestamp: number; readonly isAgain: boolean };
 
-/** So few values that a comparison succeeds now and then, and so many that an old value shows. */
+/** Few enough values that a compare-and-set sometimes succeeds, and enough that a stale read is detected. */
 const VALUES = 12;
 
-/** Clients ask these replicas: an answer of one that lies would prove nothing to a client that asks it alone. */
+/** Clients use only honest replicas, because a simulated client relies on a single reply. */
 export const workloadOf = (cluster: Cluster, honest: readonly string[]): Workload<PbftTypes, Op> => ({
   next(random, client, count) {
     if (client % 4 !== 3) return draw(random, client, count + 1);
-    // A faulty client gives two requests one timestamp (B16); or it repeats one, which is no fault.
+    // A faulty client reuses a timestamp for a different operation (B16), or legitimately retries a request.
     const isSecond = count % 2 === 1;
     const isAgain = isSecond && below(random, 2) === 0;
     const value = isSecond && !isAgain ? 2 + below(random, VALUES) : 1;
@@ -54,5 +54,5 @@ function draw(random: Random, client: number, timestamp: number): Op {
   return { f: 'cas', key, from, to: 1 + below(random, VALUES), client, timestamp, isAgain: false };
 }
 
-/** Registers are linearizable, each by itself. */
+/** Checks that each register is linearizable. */
 export const judge = (history: readonly HistoryEvent[]): Judgement => linearizable(history, keyValue);

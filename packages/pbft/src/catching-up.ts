@@ -1,41 +1,41 @@
 /**
- * Messages get lost, and replicas are away for a while. Nobody keeps a list of what has to be repeated: a replica that doesn't get on says
- * how far it is, and each of the others answers with what it lacks.
+ * Retransmission. Replicas keep no list of messages to resend. Instead, a replica that makes no progress broadcasts its
+ * position, and the others respond with the messages that it is missing.
  *
- *     STATUS { view, executed } ─► a view that has begun, decisions with their certificates, votes for what is under way,
- *                                  or the proof of a checkpoint where the slots are gone
+ *     STATUS { view, executed } ─► the NEW-VIEW, decided slots with their certificates, votes for undecided slots,
+ *                                  or a stable checkpoint if the slots were discarded
  */
 import type { NodeId } from '@dsys/transport';
 import { retryCheckpoint } from './checkpoints.js';
 import { batchDigest } from './digest.js';
 import type { PbftMessage, Request } from './message.js';
-import { addBody, advance, bodyOf, maybeWriteProposal, sayProposal } from './normal-case.js';
-import { isOverdue, maybeTellAll } from './requests.js';
+import { addBody, advance, bodyOf, maybeWriteProposal, sendProposal } from './normal-case.js';
+import { isOverdue, maybeBroadcastPending } from './requests.js';
 import { isPrimary, lowWatermark, othersOf, type PbftState, type Slot } from './state.js';
 import { watchLent, watchTransfer } from './state-transfer.js';
 import type { Outputs } from './types.js';
 
-/** Slots, and bytes of their operations, that one STATUS is answered with. */
+/** Maximum number of slots, and bytes of operations, in the response to one STATUS. */
 const ANSWERED_SLOTS = 16;
 const ANSWERED_BYTES = 1 << 20;
-/** Slots that one replica is told of in `resendMs`. */
-const MOST_ANSWERED = 4 * ANSWERED_SLOTS;
-/** A replica that lacks nothing that it knows of asks so many times less often. */
-const IDLE_TIMES = 10;
+/** Maximum number of slots sent to one replica per `resendMs`. */
+const MAX_ANSWERED = 4 * ANSWERED_SLOTS;
+/** An idle replica broadcasts STATUS once per this many `resendMs`. */
+const IDLE_INTERVALS = 10;
 
-/** Called every `resendMs`. */
-export function askOthers(s: PbftState, now: number, out: Outputs): void {
+/** Broadcasts STATUS and retries fetches if the replica has stalled. Called every `resendMs`. */
+export function broadcastStatus(s: PbftState, now: number, out: Outputs): void {
   const { resendMs } = s.settings;
   s.resendAt = now + resendMs;
   s.answered.fill(0);
   watchLent(s, now, out);
   const to = othersOf(s);
   const { view, isActive } = s;
-  const waitsFor = isUnfinished(s) ? resendMs : IDLE_TIMES * resendMs;
-  const getsOn = now - s.movedAt < waitsFor;
-  // Others may be served while one request waits: all must know of it, or this replica alone is out of patience.
-  if (s.waiting.size > 0 && (!getsOn || !isActive || isOverdue(s, now))) maybeTellAll(s, now, out);
-  if (getsOn) return;
+  const waitsFor = isUnfinished(s) ? resendMs : IDLE_INTERVALS * resendMs;
+  const isProgressing = now - s.movedAt < waitsFor;
+  // One request can starve while others are executed. Forward it to all replicas, or only this one would time out.
+  if (s.waiting.size > 0 && (!isProgressing || !isActive || isOverdue(s, now))) maybeBroadcastPending(s, now, out);
+  if (isProgressing) return;
   if (!isUnfinished(s)) s.movedAt = now;
   const executed = reached(s);
   out.push({ type: 'send', to, message: { type: 'status', view, isActive, executed, stable: lowWatermark(s) } });
@@ -44,7 +44,7 @@ export function askOthers(s: PbftState, now: number, out: Outputs): void {
   retryCheckpoint(s, out);
 }
 
-/** Whether something waits here for others. */
+/** Whether this replica is waiting for messages from others. */
 function isUnfinished(s: PbftState): boolean {
   if (!s.isActive || s.waiting.size > 0 || s.transfer !== null || lowWatermark(s) > s.handed) return true;
   for (const { sequence } of s.slots.values()) if (sequence > s.handed) return true;
@@ -52,8 +52,8 @@ function isUnfinished(s: PbftState): boolean {
 }
 
 /**
- * Up to here the replica needs nothing but time. While it fetches a state, it asks for what is decided behind that one: once the state is there,
- * the others may have let go of it.
+ * Returns the last slot up to which the replica needs no retransmission. During a state transfer, it requests the slots
+ * after the snapshot, because the others may have discarded them by the time the transfer ends.
  */
 function reached(s: PbftState): number {
   if (s.transfer === null) return s.handed;
@@ -65,7 +65,7 @@ function reached(s: PbftState): number {
   }
 }
 
-/** Asks for the batches that the next slots lack. */
+/** Requests the missing batches of the next slots. */
 export function fetchBodies(s: PbftState, out: Outputs): void {
   const from = reached(s);
   for (let sequence = from + 1; sequence <= from + ANSWERED_SLOTS; sequence++) {
@@ -76,16 +76,16 @@ export function fetchBodies(s: PbftState, out: Outputs): void {
   }
 }
 
-/** The batch that a slot is about: the decided one, or else the one that is proposed. */
+/** Returns the digest of the slot's decided batch, or else of its proposal in the current view. */
 const wantedDigest = (s: PbftState, { decided, proposal }: Slot): string | null =>
   decided?.digest ?? (proposal?.view === s.view ? proposal.digest : null);
 
 /**
- * A question is short and its answer long, so a replica that asks without an end would keep this one busy. One that needs more asks again a little later
- * anyway.
+ * Rate-limits responses per replica. Requests are small and responses are large, so a flood of requests could overload
+ * this replica. An honest replica that needs more retries later.
  */
 function mayAnswer(s: PbftState, replica: number, slots: number): boolean {
-  if (s.answered[replica]! + slots > MOST_ANSWERED) return false;
+  if (s.answered[replica]! + slots > MAX_ANSWERED) return false;
   s.answered[replica]! += slots;
   return true;
 }
@@ -97,7 +97,7 @@ export function onFetchBatch(s: PbftState, from: number, sequence: number, diges
   out.push({ type: 'send', to: s.cluster.ids[from]!, message: { type: 'batch', sequence, batch } });
 }
 
-/** A batch is taken only where its digest is known: anybody may send it. */
+/** Accepts a fetched batch only if it matches a known digest, because the message is not signed. */
 export function onBatch(s: PbftState, sequence: number, batch: readonly Request[], out: Outputs): void {
   const slot = s.slots.get(sequence);
   if (slot === undefined) return;
@@ -116,53 +116,56 @@ export function onStatus(
 ): void {
   if (!mayAnswer(s, from, ANSWERED_SLOTS)) return;
   const to = s.cluster.ids[from]!;
-  const say = (message: PbftMessage) => out.push({ type: 'send', to, message });
+  const send = (message: PbftMessage) => out.push({ type: 'send', to, message });
   const isBehind = view < s.view || (view === s.view && !isActive);
-  if (isBehind && s.isActive && s.newView !== null && s.isNewViewDurable) say({ type: 'newView', newView: s.newView });
+  if (isBehind && s.isActive && s.newView !== null && s.isNewViewDurable) send({ type: 'newView', newView: s.newView });
   const own = s.viewChanges[s.replica];
-  if (!s.isActive && own?.view === s.view) say({ type: 'viewChange', viewChange: own });
-  sayCheckpoints(s, executed, say);
-  if (executed < s.handed) return sayDecisions(s, executed, say);
-  if (s.isActive && s.abstains === null) sayVotes(s, to, executed, out);
+  if (!s.isActive && own?.view === s.view) send({ type: 'viewChange', viewChange: own });
+  resendCheckpoints(s, executed, send);
+  if (executed < s.handed) return resendDecisions(s, executed, send);
+  if (s.isActive && s.abstains === null) resendVotes(s, to, executed, out);
 }
 
-/** The latest checkpoints of this replica, as long as they are not stable. */
-function sayCheckpoints(s: PbftState, executed: number, say: (message: PbftMessage) => void): void {
+/**
+ * Resends this replica's votes for checkpoints that are not stable yet, and the stable checkpoint if the peer has
+ * reached it.
+ */
+function resendCheckpoints(s: PbftState, executed: number, send: (message: PbftMessage) => void): void {
   for (const votes of s.checkpoints.values()) {
     const checkpoint = votes[s.replica] ?? null;
-    if (checkpoint !== null) say({ type: 'checkpoint', checkpoint });
+    if (checkpoint !== null) send({ type: 'checkpoint', checkpoint });
   }
-  if (s.stable !== null && executed >= s.stable.sequence) say({ type: 'stable', stable: s.stable });
+  if (s.stable !== null && executed >= s.stable.sequence) send({ type: 'stable', stable: s.stable });
 }
 
-function sayDecisions(s: PbftState, executed: number, say: (message: PbftMessage) => void): void {
+function resendDecisions(s: PbftState, executed: number, send: (message: PbftMessage) => void): void {
   let bytes = 0;
   for (let sequence = executed + 1; sequence <= Math.min(s.handed, executed + ANSWERED_SLOTS); sequence++) {
     const slot = s.slots.get(sequence);
     const certificate = slot?.decided ?? null;
     const batch = certificate === null ? null : bodyOf(slot!, certificate.digest);
     if (certificate === null || batch === null) {
-      if (s.base !== null && sequence === executed + 1) say({ type: 'stable', stable: s.base.stable });
+      if (s.base !== null && sequence === executed + 1) send({ type: 'stable', stable: s.base.stable });
       return;
     }
     bytes += batch.reduce((sum, { operation }) => sum + operation.length, 0);
     if (bytes > ANSWERED_BYTES && sequence > executed + 1) return;
-    say({ type: 'decided', certificate, batch });
+    send({ type: 'decided', certificate, batch });
   }
 }
 
-/** Everything that this replica has said about the next slots. */
-function sayVotes(s: PbftState, to: NodeId, executed: number, out: Outputs): void {
-  const say = (message: PbftMessage) => out.push({ type: 'send', to, message });
+/** Resends this replica's votes for the slots after `executed`. */
+function resendVotes(s: PbftState, to: NodeId, executed: number, out: Outputs): void {
+  const send = (message: PbftMessage) => out.push({ type: 'send', to, message });
   const { replica, view } = s;
   for (let sequence = executed + 1; sequence <= executed + ANSWERED_SLOTS; sequence++) {
     const slot = s.slots.get(sequence);
     if (slot === undefined) continue;
     const { isProposalDurable, prepares, commits } = slot;
-    if (isProposalDurable) sayProposal(s, slot, view, to, out);
+    if (isProposalDurable) sendProposal(s, slot, view, to, out);
     const prepare = prepares[replica]!;
-    if (prepare?.view === view && !isPrimary(s)) say({ type: 'prepare', vote: prepare });
+    if (prepare?.view === view && !isPrimary(s)) send({ type: 'prepare', vote: prepare });
     const commit = commits[replica]!;
-    if (commit?.view === view) say({ type: 'commit', vote: commit });
+    if (commit?.view === view) send({ type: 'commit', vote: commit });
   }
 }

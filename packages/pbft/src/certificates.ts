@@ -1,12 +1,12 @@
 /**
- * Certificates convince a replica. Their signatures were verified by the guard; here they are counted, as members of the cluster and not as a
- * list (B11).
+ * Builds and validates certificates. The authenticator has already verified the signatures. These functions count
+ * distinct cluster members, not list entries, so that a repeated signature cannot form a quorum.
  */
 import { type Cluster, primaryOf } from './cluster.js';
 import { EMPTY_DIGEST } from './digest.js';
 import type { Certificate, NewView, Proposal, Signature, StableCheckpoint, ViewChange, Vote } from './message.js';
 
-/** Whether a quorum of different replicas has signed. */
+/** Whether a quorum of distinct replicas has signed. */
 export function isQuorum({ ids, quorum }: Cluster, signatures: readonly Signature[]): boolean {
   const members = new Set<number>();
   for (const { replica } of signatures) if (replica < ids.length) members.add(replica);
@@ -14,8 +14,8 @@ export function isQuorum({ ids, quorum }: Cluster, signatures: readonly Signatur
 }
 
 /**
- * The votes for one batch in one view, by replica, as a certificate; null where they are fewer than `needed`. `proposal` counts as the vote of its
- * replica.
+ * Builds a certificate from the votes for one batch in one view. `votes` is indexed by replica, and `proposal` counts
+ * as the primary's vote. Returns null if fewer than `needed` votes match.
  */
 export function certify(
   of: Pick<Vote, 'view' | 'sequence' | 'digest'>,
@@ -24,7 +24,7 @@ export function certify(
   proposal: Vote | null = null,
 ): Certificate | null {
   const first = proposal?.replica ?? -1;
-  // Most calls end here: the votes come one by one.
+  // Count before allocating: votes arrive one at a time, so most calls return null.
   let count = 0;
   for (let i = 0; i < votes.length; i++) if (isFor(of, i === first ? proposal : votes[i]!)) count++;
   if (count < needed) return null;
@@ -39,16 +39,19 @@ export function certify(
 const isFor = ({ view, digest }: Pick<Vote, 'view' | 'digest'>, vote: Vote | null): vote is Vote =>
   vote !== null && vote.view === view && vote.digest === digest;
 
-/** A prepared certificate has the PRE-PREPARE of the view's primary among its votes. */
+/** Whether a prepared certificate is valid: it has a quorum that includes the PRE-PREPARE of the view's primary. */
 export const isPrepared = (cluster: Cluster, certificate: Certificate): boolean =>
   isQuorum(cluster, certificate.signatures) &&
   certificate.signatures.some(({ replica }) => replica === primaryOf(cluster, certificate.view));
 
-/** A checkpoint that a quorum has signed, at a place where there are checkpoints (B13). */
+/** Whether a checkpoint is at a checkpoint boundary and signed by a quorum. */
 export const isStable = (cluster: Cluster, { sequence, signatures }: StableCheckpoint): boolean =>
   sequence > 0 && sequence % cluster.checkpointSlots === 0 && isQuorum(cluster, signatures);
 
-/** A VIEW-CHANGE proves all that it claims: its checkpoint, and each slot that it calls prepared (PBFT §4.4). */
+/**
+ * Whether a VIEW-CHANGE has valid certificates for its checkpoint and for every slot that it lists as prepared (PBFT
+ * §4.4).
+ */
 export function isProven(cluster: Cluster, { view, replica, stable, prepared }: ViewChange): boolean {
   if (view === 0 || replica >= cluster.ids.length) return false;
   if (stable !== null && !isStable(cluster, stable)) return false;
@@ -70,9 +73,9 @@ export const highestStable = (viewChanges: readonly ViewChange[]): StableCheckpo
   );
 
 /**
- * The proposals that follow from view changes: for each slot behind the highest checkpoint the batch that was prepared in the highest
- * view, and the empty batch where none was (PBFT §4.4). Whatever was decided is among them, since a quorum has prepared it and any two
- * quorums share an honest replica (B4).
+ * Computes the proposals of a new view (PBFT §4.4). Each slot after the highest checkpoint gets the batch that was
+ * prepared in the highest view, or the empty batch if none was. This includes every decided batch, because a quorum
+ * prepared it and any two quorums share an honest replica.
  *
  *     n1  checkpoint 128   prepared 129: a in view 0, 130: b in view 0
  *     n2  checkpoint 128   prepared 129: a in view 0, 131: c in view 1
@@ -95,14 +98,17 @@ export function proposalsFrom(viewChanges: readonly ViewChange[]): readonly Omit
   });
 }
 
-/** Whether a NEW-VIEW follows from its view changes, which every replica works out for itself (B8). */
+/**
+ * Whether a NEW-VIEW has a quorum of valid view changes, and exactly the proposals that follow from them. Every backup
+ * recomputes the proposals, because the new primary may be Byzantine.
+ */
 export function isJustified(cluster: Cluster, { view, viewChanges, proposals }: NewView): boolean {
-  const askers = new Set<number>();
+  const senders = new Set<number>();
   for (const each of viewChanges) {
     if (each.view !== view || !isProven(cluster, each)) return false;
-    askers.add(each.replica);
+    senders.add(each.replica);
   }
-  if (askers.size < cluster.quorum) return false;
+  if (senders.size < cluster.quorum) return false;
   const expected = proposalsFrom(viewChanges);
   return (
     proposals.length === expected.length &&

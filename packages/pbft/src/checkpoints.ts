@@ -1,8 +1,8 @@
 /**
- * Checkpoints (PBFT §4.3): every so many slots each replica takes a snapshot and signs its digest. Once a quorum has signed the same one,
- * the slots before it are let go of, and whoever is far behind fetches the snapshot.
+ * Checkpoints (PBFT §4.3). Every `checkpointSlots` slots, each replica takes a snapshot and signs its digest. Once a
+ * quorum has signed the same digest, earlier slots are discarded, and a lagging replica must fetch the snapshot.
  *
- *     slot 128 handed on ─► snapshot ─► read for its SHA-256 ─► CHECKPOINT ─► a quorum: stable ─► record, then free the log before it
+ *     slot 128 executed ─► snapshot ─► SHA-256 ─► CHECKPOINT ─► quorum: stable ─► persist, then compact the log
  */
 import { type Digest, sha256, snapshotName } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
@@ -13,29 +13,36 @@ import { endOf } from './slots.js';
 import { lowWatermark, othersOf, type PbftState, type Taken } from './state.js';
 import type { Outputs } from './types.js';
 
+/** Size of the chunks in which snapshots are read and transferred. */
 export const CHUNK_BYTES: number = 256 << 10;
 
-/** The snapshots of honest replicas at one checkpoint differ: the state machine is not deterministic, or more than `f` replicas lie. */
+/**
+ * This replica's snapshot differs from the stable checkpoint. Either the state machine is not deterministic, or more
+ * than `f` replicas are Byzantine.
+ */
 export class StateDiverged extends Error {
   override readonly name: string = 'StateDiverged';
   readonly code = 'state-diverged';
 
   constructor(sequence: number) {
     super(
-      `The snapshot at slot ${sequence} is not the one that a quorum has signed. The state machine must give the same bytes on all replicas; start this one anew on an empty disk.`,
+      `The snapshot at slot ${sequence} differs from the checkpoint that a quorum has signed. Make the state machine produce identical snapshots on all replicas, then bootstrap this replica on empty storage with a higher incarnation.`,
     );
   }
 }
 
-/** Asks for a snapshot right behind the last entry of this slot. */
+/** Requests a snapshot immediately after the last entry of the slot. */
 export function takeCheckpoint(s: PbftState, sequence: number, out: Outputs): void {
   const name = snapshotName('taken', endOf(sequence), s.boot, ++s.snapshotNumber);
-  if (endOf(sequence) < s.appliedBefore) return; // Its state machine is past that point.
+  if (endOf(sequence) < s.appliedBefore) return; // The state machine is already past this slot.
   s.taken = [...s.taken, { sequence, name, bytes: 0, checksum: '', digest: null }];
   out.push({ type: 'snapshot', index: endOf(sequence), name });
 }
 
-/** The snapshot is on disk, or has failed: then others' snapshots will do. */
+/**
+ * Handles a finished snapshot. A failed one (`info` is null) is dropped: the other replicas can still make the
+ * checkpoint stable.
+ */
 export function onSnapshotted(s: PbftState, name: string, info: SnapshotInfo | null, out: Outputs): void {
   s.taken = s.taken.flatMap((taken) => {
     if (taken.name !== name) return [taken];
@@ -45,8 +52,8 @@ export function onSnapshotted(s: PbftState, name: string, info: SnapshotInfo | n
 }
 
 /**
- * A snapshot has failed, and the replica still stands where it was to be taken. Without this a disk that was full at some replicas would end the
- * cluster: the window moves only with checkpoints.
+ * Retries a failed snapshot if the replica is still at the checkpoint's slot. The window advances only with
+ * checkpoints, so otherwise a temporarily full disk on several replicas would halt the cluster permanently.
  */
 export function retryCheckpoint(s: PbftState, out: Outputs): void {
   const { handed, cluster, taken } = s;
@@ -56,7 +63,7 @@ export function retryCheckpoint(s: PbftState, out: Outputs): void {
 
 const NOTHING_READ: Digest = /* @__PURE__ */ sha256();
 
-/** Reads one snapshot after the other. */
+/** Starts hashing the next snapshot. Only one is hashed at a time. */
 function digestNext(s: PbftState, out: Outputs): void {
   if (s.digesting !== null) return;
   const taken = s.taken.find(({ digest, checksum }) => digest === null && checksum !== '');
@@ -65,8 +72,8 @@ function digestNext(s: PbftState, out: Outputs): void {
   out.push({ type: 'readSnapshot', name: taken.name, offset: 0, maxBytes: CHUNK_BYTES });
 }
 
-/** A part of a snapshot was read, perhaps to find out its digest. */
-export function goOnDigesting(
+/** Hashes a chunk that was read, if it belongs to the snapshot that is being hashed. */
+export function continueDigest(
   s: PbftState,
   read: { readonly name: string; readonly offset: number; readonly bytes: Uint8Array | null; readonly isLast: boolean },
   out: Outputs,
@@ -82,19 +89,19 @@ export function goOnDigesting(
   }
   const offset = digesting.offset + read.bytes.length;
   if (read.isLast) {
-    // Most snapshots are read at once, and need no digest that can go on.
+    // Most snapshots fit in one chunk and need no incremental hash.
     const digest = digesting.offset === 0 ? sha256Text(read.bytes) : digesting.digest.update(read.bytes).hex();
     const whole: Taken = { ...taken, digest };
     s.taken = s.taken.map((each) => (each.name === taken.name ? whole : each));
-    sayCheckpoint(s, whole, out);
+    sendCheckpoint(s, whole, out);
     return digestNext(s, out);
   }
   s.digesting = { taken, offset, digest: digesting.digest.update(read.bytes) };
   out.push({ type: 'readSnapshot', name: taken.name, offset, maxBytes: CHUNK_BYTES });
 }
 
-/** A checkpoint claims no more than the state machine's answer: it needs no record. */
-function sayCheckpoint(s: PbftState, { sequence, bytes, digest }: Taken, out: Outputs): void {
+/** Broadcasts a CHECKPOINT. It needs no log record, because it only reports the state machine's deterministic state. */
+function sendCheckpoint(s: PbftState, { sequence, bytes, digest }: Taken, out: Outputs): void {
   if (s.stable !== null && sequence <= s.stable.sequence) return keepOwn(s, s.stable);
   if (s.abstains !== null) return;
   const checkpoint: Checkpoint = { sequence, bytes, digest: digest!, replica: s.replica, signature: UNSIGNED };
@@ -106,12 +113,13 @@ export function onCheckpoint(s: PbftState, checkpoint: Checkpoint): void {
   const { sequence, replica } = checkpoint;
   const { checkpointSlots, windowSlots, ids } = s.cluster;
   if (replica === s.replica || replica >= ids.length || sequence % checkpointSlots !== 0) return;
-  // A replica that lags may hear of checkpoints far ahead. It keeps the latest of each, so that a quorum shows it the way.
+  // A lagging replica may receive checkpoints far beyond its window. It keeps the latest from each sender, so that it
+  // can still see a quorum.
   if (sequence > lowWatermark(s) + windowSlots) forgetOlder(s, checkpoint);
   count(s, checkpoint);
 }
 
-/** One checkpoint of each replica beyond the window is enough. */
+/** Bounds memory by keeping only one checkpoint per replica beyond the window. */
 function forgetOlder(s: PbftState, { replica }: Checkpoint): void {
   const high = lowWatermark(s) + s.cluster.windowSlots;
   for (const [sequence, votes] of s.checkpoints) {
@@ -136,41 +144,42 @@ function count(s: PbftState, checkpoint: Checkpoint): void {
   adoptStable(s, { sequence, bytes, digest, signatures });
 }
 
-/** A quorum has signed this checkpoint: the window moves behind it, also where this replica has yet to catch up. */
+/** Advances the window to a stable checkpoint, even if this replica has not executed that far. */
 export function adoptStable(s: PbftState, stable: StableCheckpoint): void {
   if (stable.sequence <= lowWatermark(s) || !isStable(s.cluster, stable)) return;
   s.stable = stable;
-  s.toWriteLater.push({ type: 'checkpoint' }); // On disk before any slot is prepared in the new window.
+  s.toWriteLater.push({ type: 'checkpoint' }); // Persisted before any slot is prepared in the new window.
   for (const sequence of s.checkpoints.keys()) if (sequence <= stable.sequence) s.checkpoints.delete(sequence);
   s.nextSequence = Math.max(s.nextSequence, stable.sequence + 1);
-  letGo(s);
+  discardOldSlots(s);
   keepOwn(s, stable);
 }
 
 /**
- * Slots stay one checkpoint longer than they are voted on: a replica that is a little late gets them singly. One that is far behind keeps all that
- * it has yet to execute, as long as there is room. Without room it needs the state of a later checkpoint.
+ * Discards old slots. One checkpoint interval below the low watermark is retained, so that a slightly lagging peer
+ * needs no state transfer. A replica that is far behind keeps all unexecuted slots up to a memory limit; beyond it, the
+ * replica needs a later checkpoint's state.
  */
-export function letGo(s: PbftState): void {
+export function discardOldSlots(s: PbftState): void {
   const low = lowWatermark(s);
-  const upTo = (s.handed >= low || hasRoom(s) ? Math.min(low, s.handed) : low) - s.cluster.checkpointSlots;
+  const upTo = (s.handed >= low || fitsInMemory(s) ? Math.min(low, s.handed) : low) - s.cluster.checkpointSlots;
   for (const sequence of s.slots.keys()) if (sequence <= upTo) s.slots.delete(sequence);
 }
 
-/** Memory for slots that wait for a state. */
+/** Memory limit for slots that are buffered during a state transfer. */
 const WAITING_BYTES = 256 << 20;
-/** The votes of a replica for a slot, and what a request takes beside its operation: about so much. */
+/** Approximate memory for one replica's votes on a slot, and for a request without its operation. */
 const VOTES_BYTES = 600;
 const REQUEST_BYTES = 300;
 
-function hasRoom({ slots, cluster }: PbftState): boolean {
+function fitsInMemory({ slots, cluster }: PbftState): boolean {
   let bytes = slots.size * cluster.ids.length * VOTES_BYTES;
   for (const { bodies } of slots.values())
     for (const { batch } of bodies) for (const { operation } of batch) bytes += REQUEST_BYTES + operation.length;
   return bytes <= WAITING_BYTES;
 }
 
-/** This replica's own snapshot at the checkpoint is what it starts from next time. */
+/** Makes this replica's snapshot at the stable checkpoint the base for its next restart. */
 function keepOwn(s: PbftState, stable: StableCheckpoint): void {
   const own = s.taken.find(({ sequence, digest }) => sequence === stable.sequence && digest !== null);
   if (own === undefined) return;

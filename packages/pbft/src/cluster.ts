@@ -1,13 +1,12 @@
 /**
- * A cluster of replicas, at most `f` of which may do anything at all. Its name, members, keys and limits are fixed for good and the
- * same everywhere. All of them go into the cluster's mark, and the mark into every text that is signed: no statement made for one
- * cluster can pass in another.
+ * The cluster configuration. Its name, members, keys and limits are immutable and the same on all replicas. Their hash
+ * (`mark`) is part of every signed payload, so a statement from one cluster is invalid in any other.
  *
- *     n replicas, n ≥ 3f + 1        quorum ⌈(n + f + 1) / 2⌉        any two quorums share f + 1 replicas, so one that is honest
+ *     n replicas, n ≥ 3f + 1        quorum ⌈(n + f + 1) / 2⌉        any two quorums share f + 1 replicas, one of them honest
  *
  *     n   4  5  6  7 …  10
  *     f   1  1  1  2     3
- *     q   3  4  4  5     7          2f + 1 would be too few for 5 and 6 (B11)
+ *     q   3  4  4  5     7          2f + 1 would be too few for n = 5 and n = 6
  */
 import {
   ByteWriter,
@@ -32,43 +31,69 @@ import {
   SIGNATURE_BYTES,
 } from './codec/limits.js';
 
-/** A replica, and the key that its statements are checked with. */
+/** A member of the cluster. */
 export interface PbftReplica {
+  /** The replica's node ID, as used by the transport. */
   readonly id: NodeId;
-  /** An Ed25519 public key, 64 digits in hexadecimal. */
+  /** The replica's Ed25519 public key, as 64 hexadecimal digits. */
   readonly publicKey: string;
 }
 
-/** Says who keeps the ledger, and within which limits. Plain data, the same on all replicas and clients. */
+/** The cluster configuration. It must be the same on all replicas and clients, and it can never change. */
 export interface PbftCluster {
-  /** Tells this cluster from others. 1 to 64 bytes of UTF-8. */
+  /** Cluster name, 1 to 64 bytes of UTF-8. */
   readonly name: string;
-  /** The order counts: view v is led by replica v mod n. At least 4, at most 64. */
+  /** The 4 to 64 members. Their order matters: replica v mod n is the primary of view v. */
   readonly replicas: readonly PbftReplica[];
-  /** How many of them may lie. Default: as many as possible, ⌊(n − 1) / 3⌋. */
+  /**
+   * Number of Byzantine replicas to tolerate.
+   *
+   * @defaultValue the maximum, ⌊(n − 1) / 3⌋
+   */
   readonly f?: number;
-  /** Slots between two checkpoints, each of which takes a snapshot. Default 128. */
+  /**
+   * Number of slots between checkpoints. Each checkpoint takes a snapshot.
+   *
+   * @defaultValue 128
+   */
   readonly checkpointSlots?: number;
-  /** Slots that may be under way behind the last stable checkpoint, at least two checkpoints. Default 256. */
+  /**
+   * Maximum number of slots after the last stable checkpoint (the distance between the watermarks), from 2 ×
+   * `checkpointSlots` to 4,096.
+   *
+   * @defaultValue 2 × `checkpointSlots`
+   */
   readonly windowSlots?: number;
-  /** Most bytes of an operation. Default 64 KiB, at most 1 MiB. */
+  /**
+   * Maximum size of an operation, in bytes. At most 1 MiB.
+   *
+   * @defaultValue 64 KiB
+   */
   readonly requestBytes?: number;
   /**
-   * Most bytes of the operations of one slot, at least `requestBytes`. Default 256 KiB, at most 8 MiB. A replica may have to keep so many
-   * for each slot of the window.
+   * Maximum size of the operations in one batch, in bytes, from `requestBytes` to 8 MiB. A replica may have to hold
+   * this much in memory for every slot of the window.
+   *
+   * @defaultValue 256 KiB, or `requestBytes` if that is larger
    */
   readonly batchBytes?: number;
-  /** Most requests of one slot. Default 256, at most 1,024. */
+  /**
+   * Maximum number of requests in one batch, at most 1,024.
+   *
+   * @defaultValue 256
+   */
   readonly batchRequests?: number;
 }
 
-/** A cluster with its defaults, and what follows from them. */
+/** A validated cluster configuration with defaults and derived values, as returned by {@link checkCluster}. */
 export interface Cluster extends Required<PbftCluster> {
+  /** The replica IDs, in the order of `replicas`. */
   readonly ids: readonly NodeId[];
-  /** Replicas that any decision needs. */
+  /** Number of replicas in a quorum: ⌈(n + f + 1) / 2⌉. */
   readonly quorum: number;
-  /** SHA-256 of all the above, which each signed text contains; and its first 32 bits, which each message does. */
+  /** SHA-256 hash of the configuration. Every signed payload contains it. */
   readonly mark: Uint8Array;
+  /** The first 32 bits of `mark`. Every message contains them. */
   readonly shortMark: number;
 }
 
@@ -91,12 +116,13 @@ const CLUSTER_SUGGESTIONS: Readonly<Record<string, string>> = {
   batchSize: 'batchRequests',
 };
 
-/** The replica that leads a view. */
+/** Returns the index in `cluster.ids` of the primary of a view. */
 export const primaryOf = ({ ids }: Pick<Cluster, 'ids'>, view: number): number => view % ids.length;
 
 /**
- * The largest message between replicas: a slot with all its requests, or a NEW-VIEW in which every replica has prepared the whole window. Frames
- * and records must have room for it, or a view change never ends (B20).
+ * Returns an upper bound on the size of a message between replicas, in bytes. The largest message is either a full
+ * batch or a NEW-VIEW in which every replica has prepared the whole window. The transport's frames and the storage's
+ * records must be at least this large, or a view change may never finish.
  */
 export function largestMessageBytes(cluster: Cluster): number {
   mustBeCluster(cluster);
@@ -109,12 +135,24 @@ export function largestMessageBytes(cluster: Cluster): number {
   return Math.max(newView, batchBytes + batchRequests * request + certificate) + 256;
 }
 
-/** Throws `TypeError` for all but a result of `checkCluster`. */
+/** Throws a `TypeError` unless `cluster` was returned by `checkCluster`. */
 export function mustBeCluster(cluster: Cluster): void {
   if (cluster?.mark === undefined) throw wrongType('cluster', 'the result of checkCluster', cluster);
 }
 
-/** Fills in the defaults. Throws `RangeError` or `TypeError` naming the field. */
+/**
+ * Validates a cluster configuration, fills in the defaults, and computes the quorum size and configuration hash.
+ *
+ * @throws A `RangeError` or `TypeError` that names the invalid field.
+ * @example
+ * ```ts
+ * import { checkCluster, type PbftReplica } from '@dsys/pbft';
+ *
+ * declare const replicas: PbftReplica[];
+ * const { f, quorum } = checkCluster({ name: 'ledger', replicas });
+ * console.log(`tolerates ${f} Byzantine replicas with quorums of ${quorum}`);
+ * ```
+ */
 export function checkCluster(of: PbftCluster): Cluster {
   const { name, replicas } = requireOptions(of);
   // A result of this function is a valid argument, although it has further fields.
@@ -129,7 +167,7 @@ export function checkCluster(of: PbftCluster): Cluster {
   if (!(Number.isInteger(f) && f >= 1 && f <= most))
     throw outOfRange(
       'f',
-      n < 4 ? `1 or more, which takes 4 replicas (there are ${n})` : `1..${most} of ${n} replicas`,
+      n < 4 ? `1 or more, which requires at least 4 replicas (there are ${n})` : `1..${most} of ${n} replicas`,
       f,
     );
   checkInteger('checkpointSlots', checkpointSlots, 1, MAX_WINDOW_SLOTS / 2);
@@ -157,7 +195,7 @@ export function checkCluster(of: PbftCluster): Cluster {
   };
 }
 
-/** The same text on all replicas, whatever the order of the fields they were given. */
+/** Serializes the configuration canonically, independent of the order of its fields. */
 function textOf({ replicas, ...limits }: Required<PbftCluster>): Uint8Array {
   const writer = new ByteWriter();
   const { name, f, checkpointSlots, windowSlots, requestBytes, batchBytes, batchRequests } = limits;
@@ -191,12 +229,12 @@ function checkReplicas(replicas: readonly PbftReplica[]): void {
     checkNodeId(`replicas[${i}].id`, id);
     if (typeof publicKey !== 'string') throw wrongType(`replicas[${i}].publicKey`, 'a string', publicKey);
     if (!/^[0-9a-f]{64}$/i.test(publicKey))
-      throw outOfRange(`replicas[${i}].publicKey`, '64 digits in hexadecimal', publicKey);
-    if (ids.has(id)) throw outOfRange(`replicas[${i}].id`, 'another than those before it', id);
+      throw outOfRange(`replicas[${i}].publicKey`, '64 hexadecimal digits', publicKey);
+    if (ids.has(id)) throw outOfRange(`replicas[${i}].id`, 'unique within the cluster', id);
     const key = publicKey.toLowerCase();
     const owner = keys.get(key);
     if (owner !== undefined)
-      throw outOfRange(`replicas[${i}].publicKey`, `a key of its own, not that of ${owner}`, publicKey);
+      throw outOfRange(`replicas[${i}].publicKey`, `unique, but ${owner} has the same key`, publicKey);
     ids.add(id);
     keys.set(key, id);
   }

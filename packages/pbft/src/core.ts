@@ -1,41 +1,50 @@
 /**
- * A replica. Its parts are in files of their own:
+ * The replica's state machine. It dispatches inputs to these modules:
  *
- *     requests.ts      what waits, batches, and the patience with the primary
- *     normal-case.ts         PRE-PREPARE, PREPARE, COMMIT
- *     executing.ts     decisions go to the state machine
- *     view-change.ts   another primary
- *     checkpoints.ts   snapshots that a quorum has signed, and the end of the log behind them
- *     state-transfer.ts      the state for whoever is far behind
- *     catching-up.ts   what was lost is said again
- *     durability.ts    what is on disk, and on its way there
+ *     requests.ts        pending requests, batching and the view change timer
+ *     normal-case.ts     PRE-PREPARE, PREPARE, COMMIT
+ *     executing.ts       execution of decided slots
+ *     view-change.ts     replacing the primary
+ *     checkpoints.ts     stable checkpoints and log garbage collection
+ *     state-transfer.ts  snapshots for lagging replicas
+ *     catching-up.ts     retransmission
+ *     durability.ts      log writes
  *
- * The core holds no key and sees only messages whose signatures were verified.
+ * The core holds no keys. It only receives messages whose signatures have been verified.
  */
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { askOthers, onBatch, onFetchBatch, onStatus } from './catching-up.js';
-import { goOnDigesting, onCheckpoint, onSnapshotted } from './checkpoints.js';
+import { broadcastStatus, onBatch, onFetchBatch, onStatus } from './catching-up.js';
+import { continueDigest, onCheckpoint, onSnapshotted } from './checkpoints.js';
 import { onPersisted, onWriteRefused, write } from './durability.js';
 import { execute, onApplied } from './executing.js';
 import { fingerprintState } from './fingerprint.js';
 import type { PbftMessage } from './message.js';
-import { advance, onCommit, onDecided, onPrePrepare, onPrepare, sayProposal } from './normal-case.js';
+import { advance, onCommit, onDecided, onPrePrepare, onPrepare, sendProposal } from './normal-case.js';
 import { fillSlots, onRequests, propose, watchOldest } from './requests.js';
 import { type Mark, othersOf, type PbftState } from './state.js';
-import { onBaseDurable, onFetchState, onSnapshotWritten, onStable, onState, passOn } from './state-transfer.js';
+import { onBaseDurable, onFetchState, onSnapshotWritten, onStable, onState, sendChunk } from './state-transfer.js';
 import type { Outputs, PbftTypes } from './types.js';
-import { onNewView, onViewChange, sayNewView, sayViewChange, startViewChange } from './view-change.js';
+import { onNewView, onViewChange, sendNewView, sendViewChange, startViewChange } from './view-change.js';
 
-/** See the top of `core.ts`. Made by the protocol's `recover`. */
+/**
+ * The deterministic core of a PBFT replica, created by `recover` of the {@link pbft} protocol. It does no I/O and holds
+ * no keys, so the signatures of every message must be verified before it reaches `step`.
+ */
 export class PbftCore implements CoreOf<PbftTypes> {
   private readonly s: PbftState;
 
+  /**
+   * Wraps a recovered state.
+   *
+   * @internal
+   */
   constructor(state: PbftState) {
     this.s = state;
   }
 
+  /** Processes one input at time `now`, in milliseconds, and returns the outputs for the driver. */
   step(input: Input<PbftTypes>, now: number): Output<PbftTypes>[] {
     const { s } = this;
     const out: Outputs = [];
@@ -47,16 +56,22 @@ export class PbftCore implements CoreOf<PbftTypes> {
     return out;
   }
 
+  /** Returns the time at which the core next needs a `timeout` input. */
   deadline(): number | null {
     const { resendAt, viewChangeAt, writeAgainAt } = this.s;
     return Math.min(resendAt, viewChangeAt ?? Infinity, writeAgainAt ?? Infinity);
   }
 
-  /** All of it, to be looked at: by monitors, and by whoever draws it. */
+  /**
+   * The complete state, for monitors, visualizations and `statementsOf`. Do not modify it.
+   *
+   * @internal
+   */
   get state(): Readonly<PbftState> {
     return this.s;
   }
 
+  /** Returns an independent copy. */
   clone(): this {
     const { s } = this;
     const slots = new Map(
@@ -81,6 +96,7 @@ export class PbftCore implements CoreOf<PbftTypes> {
     return new PbftCore(copy) as this;
   }
 
+  /** Returns a string that is equal for equivalent states, for model checking. */
   fingerprint(now: number, _rename?: Rename): string {
     return fingerprintState(this.s, now);
   }
@@ -95,7 +111,7 @@ function take(s: PbftState, input: Input<PbftTypes>, now: number, out: Outputs):
     case 'timeout':
       return onTimeout(s, now, out);
     case 'persisted':
-      for (const mark of onPersisted(s, input.id, input.position)) sayWhatFollows(s, mark, now, out);
+      for (const mark of onPersisted(s, input.id, input.position)) sendAfterPersist(s, mark, now, out);
       return;
     case 'refused':
       return onWriteRefused(s, input.id, now);
@@ -104,8 +120,8 @@ function take(s: PbftState, input: Input<PbftTypes>, now: number, out: Outputs):
     case 'snapshotted':
       return onSnapshotted(s, input.name, input.info, out);
     case 'snapshotRead':
-      goOnDigesting(s, input, out);
-      return passOn(s, input, out);
+      continueDigest(s, input, out);
+      return sendChunk(s, input, out);
     case 'snapshotWritten':
       return onSnapshotWritten(s, input, now, out);
     default:
@@ -150,18 +166,18 @@ function receive(s: PbftState, from: NodeId, message: PbftMessage, now: number, 
   }
 }
 
-/** Only now is it on disk, and nobody can be told otherwise any more (B17). */
-function sayWhatFollows(s: PbftState, mark: Mark, now: number, out: Outputs): void {
+/** Sends the messages that were waiting for this record to become durable. */
+function sendAfterPersist(s: PbftState, mark: Mark, now: number, out: Outputs): void {
   switch (mark.type) {
     case 'view':
-      return sayViewChange(s, now, out);
+      return sendViewChange(s, now, out);
     case 'newView':
-      return sayNewView(s, out);
+      return sendNewView(s, out);
     case 'proposal':
     case 'prepared': {
       const slot = s.slots.get(mark.sequence);
       if (slot === undefined) return;
-      if (mark.type === 'proposal') sayProposal(s, slot, mark.view, othersOf(s), out);
+      if (mark.type === 'proposal') sendProposal(s, slot, mark.view, othersOf(s), out);
       return advance(s, slot, out);
     }
     case 'base':
@@ -173,5 +189,5 @@ function sayWhatFollows(s: PbftState, mark: Mark, now: number, out: Outputs): vo
 
 function onTimeout(s: PbftState, now: number, out: Outputs): void {
   if (s.viewChangeAt !== null && now >= s.viewChangeAt) startViewChange(s, s.view + 1, out);
-  if (now >= s.resendAt) askOthers(s, now, out);
+  if (now >= s.resendAt) broadcastStatus(s, now, out);
 }

@@ -1,24 +1,28 @@
 /**
- * Digests are SHA-256, as text in hexadecimal: they are compared and looked up far more often than they are sent.
+ * Digests are SHA-256 hashes. They are kept as hexadecimal strings, because they are compared and looked up far more
+ * often than they are sent.
  *
- * The digest of a batch covers what its clients signed, and not their signatures. A signature can be replaced by another valid one, and
- * replicas that hold different ones must still agree.
+ * A batch digest covers the payloads that the clients signed, but not their signatures. One payload can have several
+ * valid signatures, and replicas that hold different ones must still agree.
  */
 import { hexToBytes } from '@noble/hashes/utils.js';
 import type { Cluster } from './cluster.js';
 import { DIGEST_BYTES } from './codec/limits.js';
 import type { Request } from './message.js';
-import { isSmall, Lately } from './object-cache.js';
+import { isSmall, ObjectCache } from './object-cache.js';
 import { sha256Text } from './sha256.js';
 import { requestText } from './statement.js';
 
-/** Requests and batches are immutable, and all who hold one need its digest. */
+/** Digests are cached by object identity, because requests and batches are immutable. */
 const OF_REQUESTS = /* @__PURE__ */ new WeakMap<Request, string>();
 const OF_BATCHES = /* @__PURE__ */ new WeakMap<readonly Request[], string>();
-const OF_SMALL_REQUESTS = /* @__PURE__ */ new Lately<Request, string>();
-const OF_SMALL_BATCHES = /* @__PURE__ */ new Lately<readonly Request[], string>();
+const OF_SMALL_REQUESTS = /* @__PURE__ */ new ObjectCache<Request, string>();
+const OF_SMALL_BATCHES = /* @__PURE__ */ new ObjectCache<readonly Request[], string>();
 
-/** Names a request: two of one client with the same timestamp and different operations differ (B16). */
+/**
+ * Returns the digest of a request. It covers the operation, so two requests with the same client and timestamp can
+ * differ.
+ */
 export function requestDigest(cluster: Cluster, request: Request): string {
   const { operation, signature } = request;
   const isBrief = isSmall(operation);
@@ -32,7 +36,7 @@ export function requestDigest(cluster: Cluster, request: Request): string {
   return digest;
 }
 
-/** Names a batch: its requests in their order. */
+/** Returns the digest of a batch, which covers its requests and their order. */
 export function batchDigest(cluster: Cluster, batch: readonly Request[]): string {
   const isBrief = batch.length === 1 && isSmall(batch[0]!.operation);
   const place = isBrief ? batch[0]!.signature[0]! : 0;
@@ -48,6 +52,6 @@ export function batchDigest(cluster: Cluster, batch: readonly Request[]): string
   return digest;
 }
 
-/** The batch without requests: a new view puts it where nothing can have been decided (PBFT §4.4). */
+/** The null request of PBFT §4.4. A new view proposes it for slots in which nothing can have been decided. */
 export const EMPTY_BATCH: readonly Request[] = [];
 export const EMPTY_DIGEST = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';

@@ -3,23 +3,36 @@ import type { Identity } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import { replay } from './replay.js';
 
-/** The contents of a replica's disk in a few figures, as plain data. */
+/** A summary of a replica's storage, as plain data. */
 export interface DiskState {
-  /** Null where no replica has begun. */
+  /** The replica that owns the storage, or null if it is not initialized. */
   readonly identity: Identity | null;
-  /** Records were lost once, so this replica never votes again. */
+  /** Whether the log has ever lost records. If so, the replica never votes again. */
   readonly hasLostState: boolean;
   /** @deprecated Use `hasLostState`. */
   readonly hasForgotten: boolean;
-  /** The replica takes part in no view below this one. */
+  /** The replica's view. It does not vote in any lower view. */
   readonly view: number;
-  /** The checkpoint from which it starts again, 0 for none. */
+  /** Sequence number of the checkpoint from which the replica restarts, or 0 if there is none. */
   readonly stable: number;
-  /** The slots behind it, and how many of them are prepared and decided, as far as the disk knows. */
+  /** The highest slot in the log, and the numbers of prepared and decided slots after the checkpoint. */
   readonly slots: { readonly last: number; readonly prepared: number; readonly decided: number };
 }
 
-/** Reads the records of a replica that is stopped. Throws `DecodeError` for those of another program, and `NewerDisk`. */
+/**
+ * Summarizes the log records of a stopped replica.
+ *
+ * @throws `DecodeError` if a record was not written by PBFT, or {@link NewerDisk} if it has a newer format.
+ * @example
+ * ```ts
+ * import { readDisk } from '@dsys/pbft';
+ * import type { StoredRecord } from '@dsys/wal';
+ *
+ * declare const records: StoredRecord[];
+ * const { view, stable, slots } = readDisk(records);
+ * console.log(`view ${view}, checkpoint ${stable}, last slot ${slots.last}`);
+ * ```
+ */
 export function readDisk(records: readonly StoredRecord[]): DiskState {
   if (!Array.isArray(records)) throw wrongType('records', 'an array of records', records);
   const { identity, hasForgotten, view, base, slots } = replay(records);

@@ -1,6 +1,6 @@
 /**
- * Keeps track of the disk. A step notes what has to be written as marks; the records are made of the state when they leave.
- * Once they are durable, `persisted` says what may be said now.
+ * Log writes. A step queues pending writes (`Mark`), and their records are built from the current state when the write
+ * is issued. The `persisted` input then releases the messages that depend on them.
  */
 import { unreachable } from '@dsys/codec';
 import type { Position } from '@dsys/wal';
@@ -10,16 +10,19 @@ import type { PbftRecord } from './record.js';
 import type { Base, Mark, PbftState, Slot } from './state.js';
 import type { Outputs } from './types.js';
 
-/** Needed on a full disk too: a promise is small, and a checkpoint makes room. */
+/**
+ * Whether a write must be attempted even on a full disk. Identity and view records are small, and a checkpoint frees
+ * space.
+ */
 const isEssential = ({ type }: Mark): boolean => type === 'head' || type === 'view' || type === 'base';
 
-/** Asks for everything that was noted, as few writes as the rules of the disk allow. */
+/** Issues the pending writes in as few `persist` outputs as possible. */
 export function write(s: PbftState, now: number, out: Outputs): void {
   const isFull = s.writeAgainAt !== null && now < s.writeAgainAt;
   if (!isFull) s.writeAgainAt = null;
   if (s.toWrite.length === 0) return;
-  const marks = isFull ? s.toWrite.filter((mark) => findsRoom(s, mark)) : s.toWrite;
-  s.toWrite = isFull ? s.toWrite.filter((mark) => !findsRoom(s, mark)) : [];
+  const marks = isFull ? s.toWrite.filter((mark) => isAttemptedWhenFull(s, mark)) : s.toWrite;
+  s.toWrite = isFull ? s.toWrite.filter((mark) => !isAttemptedWhenFull(s, mark)) : [];
   for (let from = 0; from < marks.length; ) {
     let end = from + 1;
     const isAlone = isCompaction(s, marks[from]!);
@@ -29,10 +32,11 @@ export function write(s: PbftState, now: number, out: Outputs): void {
   }
 }
 
-/** On a full disk. */
-const findsRoom = ({ isEssentialRefused }: PbftState, mark: Mark): boolean => isEssential(mark) && !isEssentialRefused;
+/** Whether a write is attempted while the disk is full. */
+const isAttemptedWhenFull = ({ isEssentialRefused }: PbftState, mark: Mark): boolean =>
+  isEssential(mark) && !isEssentialRefused;
 
-/** The first record of a damaged disk takes the place of all that is left on it. */
+/** Whether a write compacts the log. The first write to a corrupted log replaces all its remaining records. */
 const isCompaction = ({ resumeAt }: PbftState, { type }: Mark): boolean =>
   type === 'base' || (type === 'head' && resumeAt !== null);
 
@@ -45,7 +49,7 @@ function writeTogether(s: PbftState, noted: readonly Mark[], out: Outputs): void
   if (marks !== noted) s.toWriteLater = [];
   const writes: PbftRecord[] = [];
   for (const mark of marks) addRecords(s, mark, writes);
-  if (writes.length === 0) return; // All of it is out of date.
+  if (writes.length === 0) return; // All of the writes are obsolete.
   s.inFlight = [...s.inFlight, { id: ++s.lastId, marks }];
   const compactTo = first.type === 'base' ? freeable(s, first.base) : first.type === 'head' ? s.resumeAt : null;
   const id = s.lastId;
@@ -54,7 +58,7 @@ function writeTogether(s: PbftState, noted: readonly Mark[], out: Outputs): void
   else out.push({ type: 'persist', id, writes, essential, compactTo });
 }
 
-/** Adds the records that belong to a mark now; none where the replica has moved on. */
+/** Appends the records for a pending write, or none if it is obsolete. */
 function addRecords(s: PbftState, mark: Mark, writes: PbftRecord[]): void {
   const { type } = mark;
   switch (type) {
@@ -93,7 +97,7 @@ function slotRecord(slot: Slot, mark: Extract<Mark, { sequence: number }>): Pbft
     case 'prepared':
       return prepared?.view === mark.view ? { type: 'prepared', certificate: prepared } : null;
     case 'decided': {
-      // Without its batch a decision is of no use after a restart; others have it.
+      // A decision is useless after a restart without its batch. It can be fetched from other replicas.
       if (decided === null || bodyOf(slot, decided.digest) === null) return null;
       return { type: 'decided', certificate: decided, batch: unwritten(bodies, decided.digest) };
     }
@@ -102,7 +106,7 @@ function slotRecord(slot: Slot, mark: Extract<Mark, { sequence: number }>): Pbft
   }
 }
 
-/** The batch where no record has it yet. */
+/** Returns the batch if it is not yet in a durable record, and null otherwise. */
 function unwritten(bodies: Slot['bodies'], digest: string): readonly Request[] | null {
   for (const body of bodies) if (body.digest === digest) return body.isDurable ? null : body.batch;
   return null;
@@ -113,18 +117,18 @@ const headOf = ({ identity, cluster, abstains }: PbftState): readonly PbftRecord
   ...(abstains === 'damaged' ? [{ type: 'forgot' } as const] : []),
 ];
 
-/** Everything that the records before a checkpoint said, and is still of use. */
+/** Returns the records that must survive log compaction. */
 function allRecords(s: PbftState, base: Base | null): readonly PbftRecord[] {
   const records: PbftRecord[] = [...headOf(s)];
   if (s.durableView > 0) records.push({ type: 'view', view: s.durableView });
-  // Also where its own record has yet to be written: that of the view before goes now.
+  // Include it even if its own write is pending, because compaction deletes the previous view's record.
   if (s.newView !== null) records.push({ type: 'newView', newView: s.newView });
   if (base !== null) records.push({ type: 'stable', ...base });
   if (s.stable !== null && s.stable !== base?.stable) records.push({ type: 'checkpoint', stable: s.stable });
   return records;
 }
 
-/** Records before this position are only about slots up to the checkpoint. */
+/** Returns the position before which all records concern slots up to the checkpoint. */
 function freeable(s: PbftState, { stable }: Base): Position {
   let position = s.position + 1;
   for (const { sequence, since } of s.slots.values())
@@ -132,7 +136,7 @@ function freeable(s: PbftState, { stable }: Base): Position {
   return position;
 }
 
-/** All writes up to `id` are durable. Gives their marks, in order, for what may be said now. */
+/** Marks all writes up to `id` as durable and returns them in order, so that dependent messages can be sent. */
 export function onPersisted(s: PbftState, id: number, position: Position): readonly Mark[] {
   const { inFlight } = s;
   let count = 0;
@@ -179,8 +183,8 @@ function noteSlot(slot: Slot, mark: Extract<Mark, { sequence: number }>): void {
 }
 
 /**
- * The disk was full for this write and all behind it. Essential ones go first from now on, and at once: one of them may make room. The others are
- * tried again after a while, if they still matter then.
+ * Handles a full disk, which has rejected this write and all later ones. Essential writes are reissued first and
+ * immediately, because one of them may free space. The others are retried after `resendMs` if they are still needed.
  */
 export function onWriteRefused(s: PbftState, id: number, now: number): void {
   const refused = s.inFlight.filter((each) => each.id >= id).flatMap(({ marks }) => marks);

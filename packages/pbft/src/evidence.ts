@@ -1,11 +1,13 @@
 /**
- * Proofs against replicas that lie. An honest replica says one thing about a slot in a view, and never gives up what it has committed to. So two
- * signed statements that contradict each other convict whoever has signed both, before anybody, and without trust in the accuser.
+ * Proofs of equivocation. An honest replica votes for one batch per view and slot, and never omits a slot for which it
+ * has sent a COMMIT. Two contradictory signed statements therefore prove that their signer is Byzantine, without any
+ * trust in the accuser.
  *
- *     COMMIT  view 0, slot 7: a       and   COMMIT       view 0, slot 7: b                    two stories
- *     COMMIT  view 0, slot 7: a       and   VIEW-CHANGE  view 1, nothing prepared in slot 7    a promise forgotten
+ *     COMMIT  view 0, slot 7: a       and   COMMIT       view 0, slot 7: b                     conflicting votes
+ *     COMMIT  view 0, slot 7: a       and   VIEW-CHANGE  view 1, nothing prepared in slot 7    omitted commit
  *
- * Where two honest ledgers differ, any two quorums behind them share `f + 1` replicas, and each of those has signed both or has forgotten.
+ * If two honest ledgers diverge, the quorums behind them share `f + 1` replicas, and each of these has done one or the
+ * other.
  */
 import { wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
@@ -24,7 +26,7 @@ import type { SignedPayload } from './signing.js';
 import type { PbftState } from './state.js';
 import { checkpointText, viewChangeText, voteText } from './statement.js';
 
-/** Something that a replica has signed. Plain data. */
+/** A vote, checkpoint or view change that a replica has signed, as plain data. */
 export type Statement =
   | ({ readonly type: 'prePrepare' | 'prepare' | 'commit' } & Vote)
   | {
@@ -37,15 +39,19 @@ export type Statement =
     }
   | ({ readonly type: 'viewChange' } & ViewChange);
 
-/** Two statements of one replica, of which an honest one makes one at most. */
+/** Two contradictory statements signed by the same replica. An honest replica signs at most one of them. */
 export interface EquivocationProof {
+  /** The accused replica. */
   readonly replica: NodeId;
+  /** The contradictory statements. */
   readonly statements: readonly [Statement, Statement];
 }
 
 /**
- * Everything signed that a replica holds: about the slots since the last checkpoint but one, and about the last views. Keep it when ledgers are to be
- * compared later.
+ * Returns the signed statements in a core's state, for the last two checkpoint intervals and for recent views. Archive
+ * them if you want to audit ledgers later. With a running replica, use `PbftNode.statements`.
+ *
+ * @internal
  */
 export function statementsOf(state: Readonly<PbftState>): readonly Statement[] {
   if (typeof state?.slots?.values !== 'function') throw wrongType('state', 'the state of a PbftCore', state);
@@ -91,9 +97,25 @@ function fromNewView(cluster: Cluster, { view, viewChanges, proposals }: NewView
 }
 
 /**
- * The replicas that the statements of some ledgers convict, one proof for each, in the order of the cluster. Empty where nobody is caught: silence
- * proves nothing. A liar can hand in statements that nobody has signed, and hide others behind them: with `verify`, which checks one signature, they are
- * left out.
+ * Searches signed statements for proofs that a replica is Byzantine. An empty result does not prove that all replicas
+ * are honest.
+ *
+ * @param cluster - The result of {@link checkCluster}.
+ * @param statements - Statements collected from any number of replicas.
+ * @param verify - Verifies one signature; pass `verifyClaim` from `@dsys/pbft/keys`. By default signatures are not
+ * checked, so forged statements can produce a false proof or hide a real one.
+ * @returns At most one proof per replica, in cluster order.
+ * @example
+ * ```ts
+ * import { checkCluster, findEquivocations, type PbftCluster } from '@dsys/pbft';
+ * import type { PbftNode } from '@dsys/pbft/driver';
+ * import { verifyClaim } from '@dsys/pbft/keys';
+ *
+ * declare const cluster: PbftCluster;
+ * declare const nodes: PbftNode[];
+ * const statements = nodes.flatMap((node) => node.statements());
+ * for (const proof of findEquivocations(checkCluster(cluster), statements, verifyClaim)) console.log(proof.replica);
+ * ```
  */
 export function findEquivocations(
   cluster: Cluster,
@@ -110,7 +132,10 @@ export function findEquivocations(
   });
 }
 
-/** Two statements about one subject contradict each other, or a VIEW-CHANGE leaves out a slot that its replica has committed to. */
+/**
+ * Finds two conflicting statements about the same slot, or a VIEW-CHANGE that omits a slot for which its replica sent a
+ * COMMIT.
+ */
 function contradiction(said: readonly Statement[]): readonly [Statement, Statement] | null {
   const first = new Map<string, Statement>();
   for (const each of said) {
@@ -127,7 +152,7 @@ function contradiction(said: readonly Statement[]): readonly [Statement, Stateme
   return null;
 }
 
-/** Whether no honest replica makes both statements. */
+/** Whether an honest replica could not have signed both statements. */
 export function contradict(a: Statement, b: Statement): boolean {
   if (a.replica !== b.replica) return false;
   if (a.type === 'viewChange' || b.type === 'viewChange') {
@@ -144,7 +169,10 @@ export function contradict(a: Statement, b: Statement): boolean {
   return a.view === b.view && a.sequence === b.sequence && a.digest !== b.digest;
 }
 
-/** A replica that has said COMMIT names the slot in each later VIEW-CHANGE, with that view or a later one, until a checkpoint covers it. */
+/**
+ * Whether a VIEW-CHANGE contradicts an earlier COMMIT. After a COMMIT, every VIEW-CHANGE must list the slot with that
+ * view or a later one, until a checkpoint covers it.
+ */
 function hasForgotten({ view, stable, prepared }: ViewChange, commit: Vote): boolean {
   if (view <= commit.view || (stable?.sequence ?? 0) >= commit.sequence) return false;
   const named = prepared.find(({ sequence }) => sequence === commit.sequence);
@@ -153,8 +181,21 @@ function hasForgotten({ view, stable, prepared }: ViewChange, commit: Vote): boo
 }
 
 /**
- * Checks an accusation, whoever makes it: the statements contradict each other, and the accused has signed both. `verify` checks one signature with the
- * replica's public key.
+ * Verifies a proof from an untrusted source: the statements must contradict each other, and the accused replica must
+ * have signed both.
+ *
+ * @param cluster - The result of {@link checkCluster}.
+ * @param accusation - The proof.
+ * @param verify - Verifies one signature; pass `verifyClaim` from `@dsys/pbft/keys`.
+ * @example
+ * ```ts
+ * import { checkCluster, type EquivocationProof, type PbftCluster, verifyEquivocation } from '@dsys/pbft';
+ * import { verifyClaim } from '@dsys/pbft/keys';
+ *
+ * declare const cluster: PbftCluster;
+ * declare const proof: EquivocationProof;
+ * if (verifyEquivocation(checkCluster(cluster), proof, verifyClaim)) console.log(`${proof.replica} is Byzantine`);
+ * ```
  */
 export function verifyEquivocation(
   cluster: Cluster,
@@ -162,7 +203,7 @@ export function verifyEquivocation(
   verify: (claim: SignedPayload) => boolean,
 ): boolean {
   mustBeCluster(cluster);
-  if (!Array.isArray(accusation?.statements)) throw wrongType('accusation', 'an accusation', accusation);
+  if (!Array.isArray(accusation?.statements)) throw wrongType('accusation', 'an EquivocationProof', accusation);
   if (typeof verify !== 'function') throw wrongType('verify', 'a function', verify);
   const [first, second] = accusation.statements.map((statement) => asSent(cluster, statement));
   const replica = cluster.ids.indexOf(accusation.replica);
@@ -171,8 +212,8 @@ export function verifyEquivocation(
 }
 
 /**
- * The statement as a message would bring it; null for what none can bring. The accuser may have written anything, also a checkpoint 0, with which the text
- * of an honest VIEW-CHANGE can be read in another way.
+ * Normalizes an untrusted statement by encoding and decoding it. Returns null if no valid message can carry it. For
+ * example, a checkpoint at sequence 0 would let an accuser reinterpret the signed payload of an honest VIEW-CHANGE.
  */
 function asSent(cluster: Cluster, statement: Statement): Statement | null {
   try {
@@ -189,7 +230,7 @@ function asSent(cluster: Cluster, statement: Statement): Statement | null {
 const VOTES: readonly Statement['type'][] = ['prePrepare', 'prepare', 'commit'];
 
 function messageOf(statement: Statement): PbftMessage {
-  // A copy, which was never written before: the accuser's own object may have changed since.
+  // Copy it to bypass the encoding cache, because the accuser may have modified the object since it was cached.
   if (statement.type === 'viewChange') return { type: 'viewChange', viewChange: { ...statement } };
   if (statement.type === 'checkpoint') return { type: 'checkpoint', checkpoint: statement };
   return { type: 'commit', vote: statement };

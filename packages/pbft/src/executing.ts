@@ -1,4 +1,4 @@
-/** Decisions go to the state machine in the order of their slots, each once, and none over a gap (B9). */
+/** Passes decided batches to the state machine in slot order, each exactly once and without gaps. */
 import type { Entry } from '@dsys/core';
 import { takeCheckpoint } from './checkpoints.js';
 import { requestDigest } from './digest.js';
@@ -9,7 +9,7 @@ import { endOf, slotUpTo } from './slots.js';
 import type { PbftState } from './state.js';
 import type { Outputs, PbftEntry } from './types.js';
 
-/** Hands on all that is decided, up to the first gap. */
+/** Executes all decided slots up to the first gap. */
 export function execute(s: PbftState, now: number, out: Outputs): void {
   for (;;) {
     const slot = s.slots.get(s.handed + 1);
@@ -19,21 +19,21 @@ export function execute(s: PbftState, now: number, out: Outputs): void {
     if (batch === null) return;
     s.handed++;
     s.movedAt = now;
-    // An execution in the present view shows that its primary does its work (B10).
+    // Executing a request of the current view shows that its primary works, so reset the timeout backoff.
     if (view === s.view && s.isActive && batch.length > 0) s.attempts = 0;
-    hand(s, slot.sequence, batch, out);
+    applyBatch(s, slot.sequence, batch, out);
     if (slot.sequence % s.cluster.checkpointSlots === 0) takeCheckpoint(s, slot.sequence, out);
   }
 }
 
-function hand(s: PbftState, sequence: number, batch: readonly Request[], out: Outputs): void {
+function applyBatch(s: PbftState, sequence: number, batch: readonly Request[], out: Outputs): void {
   const first = endOf(sequence - 1) + 1;
   const entries: PbftEntry[] = [];
   for (const [i, request] of batch.entries()) {
     const { client, timestamp, operation } = request;
     const index = first + i;
     const refs = forget(s, requestDigest(s.cluster, request));
-    if (index <= s.appliedBefore) continue; // By a state machine that has kept it; nobody waits yet.
+    if (index <= s.appliedBefore) continue; // A durable state machine applied it before the restart. No caller is waiting.
     if (refs.length > 0) s.answers.set(index, refs);
     entries.push({ index, bytes: operation, client, timestamp });
   }
@@ -41,7 +41,7 @@ function hand(s: PbftState, sequence: number, batch: readonly Request[], out: Ou
   if (index > s.appliedBefore) out.push({ type: 'apply', index, entries, refs: entries.map(() => null) });
 }
 
-/** The state machine has done it: whoever asked here has the result. */
+/** Returns the state machine's results to the callers that wait for them. */
 export function onApplied(
   s: PbftState,
   index: number,

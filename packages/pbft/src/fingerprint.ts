@@ -1,10 +1,10 @@
-/** States, messages and what a disk holds, as texts that tell apart what a core can tell apart. */
+/** Fingerprints of states, messages and logs. Two values have equal fingerprints if a core cannot distinguish them. */
 import type { StoredRecord } from '@dsys/wal';
 import type { PbftMessage } from './message.js';
 import { replay } from './replay.js';
 import type { PbftState } from './state.js';
 
-/** Signatures are left out, and so is where on the disk something is. Replicas have places here, and no names. */
+/** Omits signatures, log positions and the configuration hash. Replicas appear by index, so IDs need no renaming. */
 function plain(key: string, value: unknown): unknown {
   if (key === 'signature' || key === 'since' || key === 'mark') return undefined;
   if (value instanceof Uint8Array) return hex(value);
@@ -14,7 +14,7 @@ function plain(key: string, value: unknown): unknown {
 
 export const fingerprintMessage = (message: PbftMessage): string => JSON.stringify(message, plain);
 
-/** The state that `recover` finds in these records, however they came about. */
+/** Fingerprints the state that `recover` derives from the records, regardless of their history. */
 export function fingerprintRecords(records: readonly StoredRecord[]): string {
   const { identity, ...past } = replay(records);
   return JSON.stringify([identity?.incarnation ?? 0, past], plain);

@@ -1,5 +1,9 @@
 /**
- * Practical Byzantine Fault Tolerance: one ledger among organisations that need not trust each other.
+ * Practical Byzantine Fault Tolerance (PBFT): state machine replication that tolerates f malicious replicas out of 3f +
+ * 1.
+ *
+ * This entry point has the protocol without I/O, its messages, and proofs of equivocation. To run a replica, use
+ * `PbftNode` from `@dsys/pbft/driver`.
  *
  * @module
  */

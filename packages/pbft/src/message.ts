@@ -1,132 +1,170 @@
 /**
- * The messages between replicas, and the statements in them. All of it is immutable.
+ * The messages between replicas, and the statements in them. All are immutable.
  *
- * A replica is named by its place in the cluster. A signature of 64 zeros is one that its own replica has yet to make: the core holds
- * no key, so the guard signs what leaves (`signing.ts`).
+ * A replica is identified by its index in the cluster. The core holds no keys, so it writes 64 zeros in place of its
+ * own signatures, and the authenticator fills them in when a message is sent.
  */
 import { SIGNATURE_BYTES } from './codec/limits.js';
 
 /** A client's operation, signed by the client. */
 export interface Request {
-  /** The client's name: a public key in hexadecimal, or what the replicas know its key by. */
+  /** The client's name: its public key in hexadecimal, or a name that the replicas map to its key. */
   readonly client: string;
-  /** Rises with each request of the client. A request at or below the last one that was executed is not executed. */
+  /**
+   * Identifies the request among those of its client, and increases with each request. At most one request is executed
+   * per client and timestamp.
+   */
   readonly timestamp: number;
+  /** The bytes that are passed to the state machine. */
   readonly operation: Uint8Array;
+  /** The client's signature of {@link requestText}. */
   readonly signature: Uint8Array;
 }
 
-/** The vote of a replica for a batch at a place in the order: PRE-PREPARE, PREPARE and COMMIT (PBFT §4.2). */
+/** A replica's vote for a batch in one view and slot: a PRE-PREPARE, PREPARE or COMMIT (PBFT §4.2). */
 export interface Vote {
+  /** The view of the vote. */
   readonly view: number;
+  /** The slot's sequence number. */
   readonly sequence: number;
-  /** The batch's digest: see `digest.ts`. */
+  /** SHA-256 digest of the batch, in hexadecimal. */
   readonly digest: string;
+  /** The voter's index in the cluster. */
   readonly replica: number;
+  /** The voter's signature. */
   readonly signature: Uint8Array;
 }
 
-/** A signature, and the replica that made it. */
+/** One replica's signature in a certificate. */
 export interface Signature {
+  /** The signer's index in the cluster. */
   readonly replica: number;
+  /** The Ed25519 signature. */
   readonly signature: Uint8Array;
 }
 
 /**
- * Votes of a quorum for one batch, which convince anybody. In a *prepared* certificate the signature of the view's primary is that of its
- * PRE-PREPARE, and the others are of PREPAREs; in a *committed* one all are of COMMITs. In the order of the replicas.
+ * A quorum of votes for one batch. A *prepared* certificate holds the primary's PRE-PREPARE and the backups' PREPAREs.
+ * A *commit* certificate holds COMMITs.
  */
 export interface Certificate {
+  /** The view of the votes. */
   readonly view: number;
+  /** The slot's sequence number. */
   readonly sequence: number;
+  /** SHA-256 digest of the batch, in hexadecimal. */
   readonly digest: string;
+  /** The signatures, in ascending replica order. */
   readonly signatures: readonly Signature[];
 }
 
-/** The state of a replica that has executed everything up to `sequence`: size and SHA-256 of its snapshot (PBFT §4.3). */
+/** A replica's signed description of its snapshot after executing all slots up to `sequence` (PBFT §4.3). */
 export interface Checkpoint {
+  /** The last slot that the snapshot includes. */
   readonly sequence: number;
+  /** Size of the snapshot, in bytes. */
   readonly bytes: number;
+  /** SHA-256 digest of the snapshot, in hexadecimal. */
   readonly digest: string;
+  /** The signer's index in the cluster. */
   readonly replica: number;
+  /** The replica's signature. */
   readonly signature: Uint8Array;
 }
 
-/** Checkpoints of a quorum: nobody needs the slots up to `sequence` any more. */
+/** A checkpoint that a quorum has signed. Slots up to `sequence` can be discarded. */
 export interface StableCheckpoint {
+  /** The last slot that the snapshot includes. */
   readonly sequence: number;
+  /** Size of the snapshot, in bytes. */
   readonly bytes: number;
+  /** SHA-256 digest of the snapshot, in hexadecimal. */
   readonly digest: string;
+  /** The signatures, in ascending replica order. */
   readonly signatures: readonly Signature[];
 }
 
-/** A replica gives up all views before `view`, and says what it has prepared in them (PBFT §4.4). */
+/**
+ * A VIEW-CHANGE: a replica leaves all views before `view` and reports the slots that it prepared in them (PBFT §4.4).
+ */
 export interface ViewChange {
+  /** The requested view. */
   readonly view: number;
+  /** The sender's index in the cluster. */
   readonly replica: number;
-  /** Null before the first checkpoint. */
+  /** The sender's last stable checkpoint, or null before the first one. */
   readonly stable: StableCheckpoint | null;
-  /** For each slot behind it the certificate of the highest view, in order. */
+  /** For each prepared slot after the checkpoint, the certificate of the highest view, in slot order. */
   readonly prepared: readonly Certificate[];
+  /** The sender's signature. */
   readonly signature: Uint8Array;
 }
 
-/** The primary's signature under one PRE-PREPARE of a new view. */
+/** A PRE-PREPARE inside a NEW-VIEW. */
 export interface Proposal {
+  /** The slot's sequence number. */
   readonly sequence: number;
+  /** SHA-256 digest of the batch, in hexadecimal. */
   readonly digest: string;
+  /** The new primary's signature. */
   readonly signature: Uint8Array;
 }
 
-/** The primary of `view` begins it, with view changes of a quorum and the proposals that follow from them. */
+/** A NEW-VIEW: the primary starts `view` with a quorum of VIEW-CHANGEs and the proposals derived from them. */
 export interface NewView {
+  /** The new view. */
   readonly view: number;
-  /** In the order of the replicas. */
+  /** The VIEW-CHANGEs, in ascending replica order. */
   readonly viewChanges: readonly ViewChange[];
+  /** The first proposals of the view, in slot order. */
   readonly proposals: readonly Proposal[];
+  /** The new primary's signature. */
   readonly signature: Uint8Array;
 }
 
-/** Everything that one replica says to another. */
+/** A message between replicas. */
 export type PbftMessage =
-  /** Requests that wait at the sender: the primary is to order them, or all are to see to it that it does. */
+  /** Forwards pending requests: to the primary for ordering, or to the backups so that they start their timers. */
   | { readonly type: 'requests'; readonly requests: readonly Request[] }
   | { readonly type: 'prePrepare'; readonly vote: Vote; readonly batch: readonly Request[] }
   | { readonly type: 'prepare' | 'commit'; readonly vote: Vote }
   | { readonly type: 'checkpoint'; readonly checkpoint: Checkpoint }
   | { readonly type: 'viewChange'; readonly viewChange: ViewChange }
   | { readonly type: 'newView'; readonly newView: NewView }
-  /** How far the sender is. The others send what it lacks. */
+  /** The sender's progress. The receivers retransmit what it is missing. */
   | {
       readonly type: 'status';
       readonly view: number;
-      /** False while it waits for the NEW-VIEW of `view`. */
+      /** False while the sender waits for the NEW-VIEW of `view`. */
       readonly isActive: boolean;
       readonly executed: number;
       readonly stable: number;
     }
-  /** A decision, for a replica that was not there. */
+  /** A decided slot, for a replica that missed it. */
   | { readonly type: 'decided'; readonly certificate: Certificate; readonly batch: readonly Request[] }
-  /** Asks for the batch with this digest, which belongs to this slot. */
+  /** Requests the batch with this digest for this slot. */
   | { readonly type: 'fetchBatch'; readonly sequence: number; readonly digest: string }
   | { readonly type: 'batch'; readonly sequence: number; readonly batch: readonly Request[] }
-  /** Nothing up to this checkpoint can be had in parts any more. */
+  /** A stable checkpoint. A receiver that is behind it needs a state transfer. */
   | { readonly type: 'stable'; readonly stable: StableCheckpoint }
-  /** Asks for a part of the snapshot at a checkpoint. */
+  /** Requests a chunk of a checkpoint's snapshot. */
   | { readonly type: 'fetchState'; readonly sequence: number; readonly offset: number }
   | {
       readonly type: 'state';
       readonly sequence: number;
-      /** XXH64 of the whole snapshot, as disks count it. It finds accidents; the checkpoint's digest finds lies. */
+      /**
+       * XXH64 of the whole snapshot, as computed by the storage. It detects corruption; the checkpoint's digest detects
+       * forgery.
+       */
       readonly checksum: string;
       readonly offset: number;
       readonly bytes: Uint8Array;
     };
 
-/** In place of a signature that its replica has yet to make. */
+/** The placeholder for a signature that the authenticator has yet to add: 64 zero bytes. */
 export const UNSIGNED: Uint8Array = /* @__PURE__ */ new Uint8Array(SIGNATURE_BYTES);
 
-/** Whether a signature was made, rightly or not. */
+/** Whether a signature is present. It may still be invalid. */
 export function isSigned(signature: Uint8Array): boolean {
   if (signature === UNSIGNED) return false;
   for (let i = 0; i < signature.length; i++) if (signature[i] !== 0) return true;

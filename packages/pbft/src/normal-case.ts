@@ -1,11 +1,10 @@
 /**
- * The normal case (PBFT §4.2): a batch gets its place in the order in three steps.
+ * The normal case (PBFT §4.2): a batch is ordered in three phases. Each message is persisted before it is sent.
  *
  *     primary ── PRE-PREPARE ──► backups ── PREPARE ──► all: prepared ── COMMIT ──► all: decided ──► executed in order
- *               its record first     its record first        its record first
  *
- * Prepared means: no other batch can be prepared here in this view. Decided means: every later view begins with it. Nothing is queued to
- * be said: `advance` says what follows from a slot, and only what is on disk (B17).
+ * Once a batch is *prepared*, no other batch can be prepared in that view and slot. Once it is *decided* (committed),
+ * every later view keeps it. There is no outgoing queue: `advance` derives the messages from a slot's durable state.
  */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
@@ -33,9 +32,9 @@ export function onPrePrepare(s: PbftState, vote: Vote, batch: readonly Request[]
   if (!isWithinLimits(s, batch) || batchDigest(cluster, batch) !== vote.digest) return;
   const slot = slotAt(s, vote.sequence);
   addBody(slot, vote.digest, batch);
-  // A replica that has given up its view alone has no vote in it, but executes what the others decide there.
+  // A replica that has left the view does not vote in it, but keeps the batch to execute what the others decide.
   if (!s.isActive || vote.view !== s.view || !isInWindow(s, vote.sequence)) return;
-  // A primary that tells two stories is believed the first one (PBFT §4.2).
+  // If the primary equivocates, keep its first proposal (PBFT §4.2).
   if (slot.proposal !== null && slot.proposal.view >= vote.view) {
     compare(s, { type: 'prePrepare', ...slot.proposal }, { type: 'prePrepare', ...vote }, out);
     return maybeWriteProposal(s, slot);
@@ -45,30 +44,30 @@ export function onPrePrepare(s: PbftState, vote: Vote, batch: readonly Request[]
   advance(s, slot, out);
 }
 
-/** Takes the proposal as that of the present view. It may be answered once it is on disk together with its batch. */
+/** Accepts a proposal for the current view. The PREPARE is sent once the proposal and its batch are durable. */
 export function accept(s: PbftState, slot: Slot, vote: Vote): void {
   slot.proposal = vote;
   slot.isProposalDurable = false;
   maybeWriteProposal(s, slot);
 }
 
-/** Asks for the record as soon as the batch is known. */
+/** Queues the proposal's record as soon as its batch is known. */
 export function maybeWriteProposal(s: PbftState, { sequence, proposal, isProposalDurable, bodies }: Slot): void {
   if (proposal === null || isProposalDurable || !hasBody(bodies, proposal.digest)) return;
   const { view } = proposal;
-  if (isAsked(s.toWrite, sequence, view)) return;
-  for (const { marks } of s.inFlight) if (isAsked(marks, sequence, view)) return;
+  if (isQueued(s.toWrite, sequence, view)) return;
+  for (const { marks } of s.inFlight) if (isQueued(marks, sequence, view)) return;
   s.toWrite.push({ type: 'proposal', sequence, view });
 }
 
-function isAsked(marks: readonly Mark[], sequence: number, view: number): boolean {
+function isQueued(marks: readonly Mark[], sequence: number, view: number): boolean {
   for (const mark of marks)
     if (mark.type === 'proposal' && mark.sequence === sequence && mark.view === view) return true;
   return false;
 }
 
 export function onPrepare(s: PbftState, vote: Vote, out: Outputs): void {
-  // The primary's vote is its PRE-PREPARE: it has one only.
+  // The primary's only vote in this phase is its PRE-PREPARE.
   if (vote.replica === primaryOf(s.cluster, vote.view) || !isInWindow(s, vote.sequence)) return;
   count(s, 'prepares', vote, out);
 }
@@ -77,11 +76,11 @@ export function onCommit(s: PbftState, vote: Vote, out: Outputs): void {
   if (isAhead(s, vote)) count(s, 'commits', vote, out);
 }
 
-/** Whether the slot is yet to be executed here, and near enough to be kept. */
+/** Whether the vote's slot is not executed yet, and is close enough to be buffered. */
 const isAhead = (s: PbftState, { sequence }: Vote): boolean =>
   sequence > s.handed && sequence <= Math.max(s.handed, lowWatermark(s)) + s.cluster.windowSlots;
 
-/** One vote of each replica counts in a view: the first. Votes of a view that has not begun here are kept for it. */
+/** Counts only the first vote of each replica in a view. Votes for a future view are kept until it starts. */
 function count(s: PbftState, kind: 'prepares' | 'commits', vote: Vote, out: Outputs): void {
   if (vote.replica === s.replica || vote.replica >= s.cluster.ids.length) return;
   const slot = slotAt(s, vote.sequence);
@@ -95,7 +94,7 @@ function count(s: PbftState, kind: 'prepares' | 'commits', vote: Vote, out: Outp
   advance(s, slot, out);
 }
 
-/** Two votes of a replica in one view are for the same batch, or it lies. */
+/** Reports equivocation, once per replica, if two of its votes conflict. */
 function compare(s: PbftState, first: Statement, second: Statement, out: Outputs): void {
   const { replica } = first;
   if (s.accused.includes(replica) || !contradict(first, second)) return;
@@ -104,27 +103,27 @@ function compare(s: PbftState, first: Statement, second: Statement, out: Outputs
   out.push({ type: 'event', event: { type: 'liar', accusation } });
 }
 
-/** COMMITs of a quorum decide, in whatever view, also where the slot was not prepared. */
+/** A quorum of COMMITs from any one view decides the slot, even if this replica has not prepared it. */
 function maybeDecide(s: PbftState, slot: Slot, vote: Vote): void {
   if (slot.decided !== null) return;
   const certificate = certify(vote, slot.commits, s.cluster.quorum);
   if (certificate !== null) decide(s, slot, certificate);
 }
 
-/** Notes a decision. Two for one slot mean that more than `f` replicas lie. */
+/** Records a decision. Conflicting decisions for a slot are only possible with more than `f` Byzantine replicas. */
 export function decide(s: PbftState, slot: Slot, certificate: Certificate): void {
   if (slot.decided !== null) return;
   slot.decided = certificate;
   s.toWriteLater.push({ type: 'decided', sequence: slot.sequence });
 }
 
-/** Says what follows from a slot and was not said yet. Called whenever something about it has changed. */
+/** Sends the votes that a slot's state allows and that are still unsent. Called after every change to the slot. */
 export function advance(s: PbftState, slot: Slot, out: Outputs): void {
   const { proposal } = slot;
   if (proposal === null || proposal.view !== s.view || !takesPart(s) || slot.sequence <= lowWatermark(s)) return;
   if (slot.isProposalDurable) prepare(s, slot, proposal, out);
   if (slot.prepared?.view !== s.view) {
-    // The primary may have voted in a later view meanwhile, as a backup: its PRE-PREPARE counts all the same.
+    // The primary may since have voted as a backup in a later view. Its PRE-PREPARE still counts.
     const certificate = certify(proposal, slot.prepares, s.cluster.quorum, proposal);
     if (certificate === null) return;
     assert(isPrepared(s.cluster, certificate), 'a prepared slot has the vote of its primary');
@@ -135,8 +134,8 @@ export function advance(s: PbftState, slot: Slot, out: Outputs): void {
   if (slot.isPreparedDurable) commit(s, slot, out);
 }
 
-/** The primary's disk has its proposal. Those of a NEW-VIEW were said with it. */
-export function sayProposal(
+/** Sends the primary's durable proposal, unless the NEW-VIEW already carried it. */
+export function sendProposal(
   s: PbftState,
   slot: Slot,
   view: number,
@@ -150,7 +149,7 @@ export function sayProposal(
   out.push({ type: 'send', to, message: { type: 'prePrepare', vote: proposal, batch } });
 }
 
-/** The answer to a PRE-PREPARE. The primary has said its own with it. */
+/** Broadcasts a backup's PREPARE. The primary's PRE-PREPARE takes the place of its PREPARE. */
 function prepare(s: PbftState, slot: Slot, { view, sequence, digest }: Vote, out: Outputs): void {
   const { replica } = s;
   if (isPrimary(s) || slot.prepares[replica]?.view === view) return;
@@ -169,10 +168,10 @@ function commit(s: PbftState, slot: Slot, out: Outputs): void {
   maybeDecide(s, slot, vote);
 }
 
-/** Takes a decision from a replica that has it. Its certificate stands for itself. */
+/** Accepts a decided slot from another replica. The certificate proves it, so the sender need not be trusted. */
 export function onDecided(s: PbftState, certificate: Certificate, batch: readonly Request[]): void {
   const { sequence, digest } = certificate;
-  // A replica that fetches a state collects what is decided behind it.
+  // During a state transfer, buffer the decisions that follow the snapshot.
   const high = Math.max(s.handed, s.transfer === null ? 0 : lowWatermark(s)) + s.cluster.windowSlots;
   if (sequence <= s.handed || sequence > high) return;
   if (!isQuorum(s.cluster, certificate.signatures) || batchDigest(s.cluster, batch) !== digest) return;
@@ -181,7 +180,7 @@ export function onDecided(s: PbftState, certificate: Certificate, batch: readonl
   addBody(slot, digest, batch);
 }
 
-/** The batch with this digest, if it was heard for the slot. */
+/** Returns the slot's batch with this digest, or null if it has not been received. */
 export function bodyOf({ bodies }: Slot, digest: string): readonly Request[] | null {
   if (digest === EMPTY_DIGEST) return EMPTY_BATCH;
   for (const body of bodies) if (body.digest === digest) return body.batch;
@@ -195,20 +194,20 @@ function hasBody(bodies: Slot['bodies'], digest: string): boolean {
 }
 
 /**
- * A second batch for a slot replaces one that nothing refers to: a liar can't fill the memory. One that is on disk was accepted here, and stays
- * until a checkpoint covers it. Somebody may hold a certificate for it, and show it only some views later.
+ * Stores a batch and drops unreferenced ones, so that a Byzantine replica cannot exhaust memory. A durable batch stays
+ * until a checkpoint covers it: this replica accepted it, and a certificate for it may surface several views later.
  */
 export function addBody(slot: Slot, digest: string, batch: readonly Request[]): void {
   if (hasBody(slot.bodies, digest)) return;
-  const kept = slot.bodies.filter((body) => body.isDurable || isOfUse(slot, body.digest));
+  const kept = slot.bodies.filter((body) => body.isDurable || isReferenced(slot, body.digest));
   kept.push({ digest, batch, isDurable: false });
   slot.bodies = kept;
 }
 
-const isOfUse = ({ proposal, prepared, decided }: Slot, digest: string): boolean =>
+const isReferenced = ({ proposal, prepared, decided }: Slot, digest: string): boolean =>
   digest === proposal?.digest || digest === prepared?.digest || digest === decided?.digest;
 
-/** The limits of the cluster hold for the primary too: a slot may not grow beyond what all have agreed to keep. */
+/** Whether a batch is within the cluster's size limits, which also bind the primary. */
 export function isWithinLimits({ cluster }: PbftState, batch: readonly Request[]): boolean {
   let bytes = 0;
   for (const { operation } of batch) {

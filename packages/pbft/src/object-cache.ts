@@ -1,12 +1,15 @@
 /**
- * Findings about small objects that were used lately, such as their digests, by the object itself. A `WeakMap` does the same for large ones. For all
- * of them it was a tenth of a simulated replica's work, since the garbage collector visits each of its entries.
+ * Caches values, such as digests, by the identity of small objects. Large objects use a `WeakMap`. A `WeakMap` for all
+ * objects costs a tenth of a simulated replica's CPU time, because the garbage collector visits every entry.
  */
 
 const PLACES = 256;
 
-/** See the top of `object-cache.ts`. Each object has one place, which the caller takes from some random bytes in it; the latest there is known. */
-export class Lately<K extends object, V> {
+/**
+ * A direct-mapped cache. The caller derives `place` from random bytes in the object, and each place holds its latest
+ * entry.
+ */
+export class ObjectCache<K extends object, V> {
   private readonly keys: (K | null)[] = new Array<K | null>(PLACES).fill(null);
   private readonly values: (V | undefined)[] = new Array<V | undefined>(PLACES).fill(undefined);
 
@@ -23,12 +26,15 @@ export class Lately<K extends object, V> {
 }
 
 const SMALL_BYTES = 1_024;
-/** As much as a socket gives at once. */
-const MOST_HELD_BYTES = 64 << 10;
+/** The size of one socket read. */
+const MAX_BUFFER_BYTES = 64 << 10;
 
-/** Whether an object with these bytes is small. A part of a large frame isn't: it keeps all of that in memory. Nor is what is no bytes at all. */
+/**
+ * Whether an object with these bytes may be cached here. A slice of a large buffer may not, because it would keep the
+ * whole buffer alive.
+ */
 export const isSmall = (bytes: Uint8Array): boolean =>
-  bytes instanceof Uint8Array && bytes.length <= SMALL_BYTES && bytes.buffer.byteLength <= MOST_HELD_BYTES;
+  bytes instanceof Uint8Array && bytes.length <= SMALL_BYTES && bytes.buffer.byteLength <= MAX_BUFFER_BYTES;
 
-/** The place of a frame, or of a request: both end in a signature, as a rule. */
+/** Returns the cache place of a frame or request. Both usually end in a signature, whose bytes are random. */
 export const placeOf = (bytes: Uint8Array): number => (bytes.length < 64 ? bytes.length : bytes[bytes.length - 64]!);

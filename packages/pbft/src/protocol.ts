@@ -7,8 +7,22 @@ import { recover } from './recover.js';
 import type { PbftTypes } from './types.js';
 
 /**
- * PBFT between the replicas of one cluster, for whoever drives it: `@dsys/core`'s driver, a world of `@dsys/sim`, a hand. It takes messages as
- * verified: put a guard before it. Throws `RangeError` or `TypeError` for a bad cluster.
+ * Returns the PBFT protocol for a cluster, without I/O, for `@dsys/sim` or a custom driver. To run a replica, use
+ * `PbftNode`.
+ *
+ * The protocol neither signs nor verifies. The driver must pass outgoing frames through {@link signFrame}, and verify
+ * the result of {@link signaturesIn} for incoming frames.
+ *
+ * @throws A `RangeError` or `TypeError` that names an invalid field of the cluster.
+ * @example
+ * ```ts
+ * import { type PbftReplica, pbft } from '@dsys/pbft';
+ *
+ * declare const replicas: PbftReplica[];
+ * const protocol = pbft({ name: 'ledger', replicas });
+ * const frame = protocol.encodeMessage({ type: 'status', view: 0, isActive: true, executed: 0, stable: 0 });
+ * console.log(protocol.decodeMessage(frame).type);
+ * ```
  */
 export function pbft(of: PbftCluster): Protocol<PbftTypes> {
   const cluster = checkCluster(of);

@@ -1,22 +1,22 @@
-/** The records of a replica. `recover` plays them in order: for one slot the highest view counts. */
+/** The log records of a replica. Recovery replays them in order, and the highest view wins for each slot. */
 import type { Identity } from '@dsys/core';
 import type { Certificate, NewView, Request, StableCheckpoint, Vote } from './message.js';
 
-/** One record on a replica's disk. Own signatures are 64 zeros here too: they are made again whenever they are needed. */
+/** A record in a replica's log. The replica's own signatures are stored as zeros and recomputed when they are sent. */
 export type PbftRecord =
-  /** Says whose disk it is. It can't go on with another `mark`, which stands for members, keys and limits. */
+  /** The owner of the storage. `mark` is the hash of the cluster configuration, which must match on restart. */
   | { readonly type: 'identity'; readonly identity: Identity; readonly mark: Uint8Array }
-  /** Records were lost: this replica may have forgotten what it said, and never votes again. */
+  /** Records were lost. The replica may not know all its earlier votes, so it never votes again. */
   | { readonly type: 'forgot' }
-  /** It takes part in no view below this one any more. */
+  /** The replica has left all views below this one. */
   | { readonly type: 'view'; readonly view: number }
-  /** It has entered this view. */
+  /** The replica has entered this view. */
   | { readonly type: 'newView'; readonly newView: NewView }
-  /** It has accepted this PRE-PREPARE. `batch` is null where an earlier record has it. */
+  /** The replica has accepted this PRE-PREPARE. `batch` is null if an earlier record holds it. */
   | { readonly type: 'proposal'; readonly vote: Vote; readonly batch: readonly Request[] | null }
   | { readonly type: 'prepared'; readonly certificate: Certificate }
   | { readonly type: 'decided'; readonly certificate: Certificate; readonly batch: readonly Request[] | null }
-  /** The window lies behind this checkpoint, whether or not this replica has come so far. */
+  /** The low watermark. The replica may not have executed this far. */
   | { readonly type: 'checkpoint'; readonly stable: StableCheckpoint }
-  /** Everything up to here is in this snapshot. */
+  /** The local snapshot that holds the state at this checkpoint. */
   | { readonly type: 'stable'; readonly stable: StableCheckpoint; readonly checksum: string; readonly name: string };

@@ -1,8 +1,8 @@
-/** How a replica comes back from its disk: with all that it has said, so that it never says otherwise. */
+/** Crash recovery. Restores all votes from the log, so that the replica never contradicts them. */
 import { outOfRange } from '@dsys/codec';
 import { type Identity, isSameIdentity, type Recovered, type Recovery, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { askOthers } from './catching-up.js';
+import { broadcastStatus } from './catching-up.js';
 import type { Cluster } from './cluster.js';
 import { PbftCore } from './core.js';
 import { write } from './durability.js';
@@ -13,16 +13,16 @@ import { type Past, type PastSlot, replay } from './replay.js';
 import { endOf, slotUpTo } from './slots.js';
 import { lowWatermark, type PbftState, slotAt } from './state.js';
 import type { Outputs, PbftTypes } from './types.js';
-import { sayViewChange, takeProposals } from './view-change.js';
+import { sendViewChange, takeProposals } from './view-change.js';
 
-/** The disk was begun in a cluster of this name with other replicas, keys or limits. */
+/** The storage was initialized for a cluster with the same name but different replicas, keys or limits. */
 export class OtherCluster extends Error {
   override readonly name: string = 'OtherCluster';
   readonly code = 'other-cluster';
 
   constructor({ cluster, id }: Identity) {
     super(
-      `Replica ${id} has begun in a cluster ${JSON.stringify(cluster)} with other replicas, keys or limits, and they are fixed for good. Start it with those that it had.`,
+      `The storage of replica ${id} was initialized for cluster ${JSON.stringify(cluster)} with different replicas, keys or limits. These cannot change; restart with the original cluster configuration.`,
     );
   }
 }
@@ -55,12 +55,12 @@ export function recover(
     s.handed = s.base.stable.sequence;
     out.push({ type: 'install', index: endOf(s.handed), name: s.base.name });
   }
-  goOn(s, past, now, out);
+  resume(s, past, now, out);
   return { core: new PbftCore(s), outputs: out };
 }
 
-/** Says again what the disk holds: nobody knows what had left before the crash. */
-function goOn(s: PbftState, past: Past, now: number, out: Outputs): void {
+/** Resends the votes in the log, because it is unknown which of them were sent before the crash. */
+function resume(s: PbftState, past: Past, now: number, out: Outputs): void {
   if (s.isActive && past.newView !== null) {
     const missing = past.newView.proposals.filter(
       ({ sequence }) => (s.slots.get(sequence)?.proposal?.view ?? -1) < s.view,
@@ -69,10 +69,10 @@ function goOn(s: PbftState, past: Past, now: number, out: Outputs): void {
   }
   s.nextSequence = Math.max(lowWatermark(s), s.handed, ...s.slots.keys()) + 1;
   for (const slot of s.slots.values()) advance(s, slot, out);
-  sayViewChange(s, now, out);
+  sendViewChange(s, now, out);
   execute(s, now, out);
-  s.movedAt = now - 10 * s.settings.resendMs; // The others are asked at once what has happened meanwhile.
-  if (past.identity !== null) askOthers(s, now, out);
+  s.movedAt = now - 10 * s.settings.resendMs; // Broadcast STATUS immediately to catch up.
+  if (past.identity !== null) broadcastStatus(s, now, out);
   write(s, now, out);
 }
 
@@ -82,7 +82,8 @@ function begin(given: Given, recovery: Recovery, past: Past, now: number): PbftS
   const { id, boot, appliedIndex, nextPosition, damage, snapshots } = recovery;
   const { cluster, settings, identity, replica, abstains } = given;
   const base = past.base !== null && snapshots.includes(past.base.name) ? past.base : null;
-  // Each field by its name: a state that begins as a copy of another object has a shape of its own in each engine's eyes, and all code is compiled anew for it.
+  // List every field instead of spreading: a spread gives each state its own hidden class, which forces the engine to
+  // recompile.
   const s: PbftState = {
     cluster,
     settings,
@@ -116,7 +117,7 @@ function begin(given: Given, recovery: Recovery, past: Past, now: number): PbftS
     told: null,
     answered: cluster.ids.map(() => 0),
     movedAt: now,
-    // Its view may have begun behind a checkpoint that its own snapshots have yet to reach: no slot up to there is voted on.
+    // The stable checkpoint can be ahead of the local snapshot. The replica must not vote on slots up to it.
     stable: past.stable,
     checkpoints: new Map(),
     taken: [],
@@ -137,12 +138,12 @@ function begin(given: Given, recovery: Recovery, past: Past, now: number): PbftS
     writeAgainAt: null,
     isEssentialRefused: false,
   };
-  // A damaged disk begins anew: its records are freed, so what is left of the slots is asked for again.
-  if (damage === null) for (const slot of past.slots.values()) bringBack(s, slot);
+  // A corrupted log is discarded, and its slots are fetched from the other replicas.
+  if (damage === null) for (const slot of past.slots.values()) restoreSlot(s, slot);
   return s;
 }
 
-function bringBack(s: PbftState, { sequence, proposal, prepared, decided, batches, since }: PastSlot): void {
+function restoreSlot(s: PbftState, { sequence, proposal, prepared, decided, batches, since }: PastSlot): void {
   const slot = slotAt(s, sequence);
   slot.bodies = Array.from(batches, ([digest, batch]) => ({ digest, batch, isDurable: true }));
   slot.since = since;

@@ -5,19 +5,22 @@ import { decodeRecord } from './codec/records.js';
 import type { Certificate, NewView, Request, StableCheckpoint, Vote } from './message.js';
 import type { Base } from './state.js';
 
-/** The disk has records that only a newer release reads. */
+/** The log has records in a format that only a newer release can read. */
 export class NewerDisk extends Error {
   override readonly name: string = 'NewerDisk';
   readonly code = 'pbft-newer-disk';
 
   constructor(version: number) {
     super(
-      `The records on this disk are of version ${version}, and this release reads version ${VERSION}. Nothing was changed: start the newer release again.`,
+      `The log has records of version ${version}, but this release reads only version ${VERSION}. Nothing was changed; restart with the newer release.`,
     );
   }
 }
 
-/** A slot as the disk knows it. `batches` are all that were accepted or decided for it, by digest. */
+/**
+ * A slot as recovered from the log. `batches` maps the digests of all its accepted or decided batches to their
+ * requests.
+ */
 export interface PastSlot {
   readonly sequence: number;
   readonly proposal: Vote | null;
@@ -27,23 +30,23 @@ export interface PastSlot {
   readonly since: Position;
 }
 
-/** The past of a replica, as its disk tells it. */
+/** A replica's state as recovered from its log. */
 export interface Past {
-  /** Null where nobody has begun on this disk. */
+  /** Null if the storage is not initialized. */
   readonly identity: Identity | null;
   readonly mark: Uint8Array | null;
   readonly hasForgotten: boolean;
   readonly view: number;
-  /** How the last view began that it has entered. */
+  /** The NEW-VIEW of the last view that the replica entered. */
   readonly newView: NewView | null;
   readonly base: Base | null;
-  /** The highest checkpoint that a quorum had signed. */
+  /** The highest stable checkpoint. */
   readonly stable: StableCheckpoint | null;
-  /** Behind the checkpoint, by sequence. */
+  /** The slots after `base`, by sequence number. */
   readonly slots: ReadonlyMap<number, PastSlot>;
 }
 
-/** Plays the records in order: what is of a higher view counts. Throws `DecodeError` for what is no record, and `NewerDisk`. */
+/** Replays the records in order; higher views win. Throws `DecodeError` for a malformed record, and `NewerDisk`. */
 export function replay(records: readonly StoredRecord[]): Past {
   let past: Past = {
     identity: null,

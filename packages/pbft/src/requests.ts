@@ -1,7 +1,7 @@
 /**
- * Requests that wait to be executed, and the patience with the primary. The timer runs for the *oldest* request and stops only when that
- * one is executed: a primary that serves all others and starves one is found out (B10). Each further view change doubles the time, and an
- * execution sets it back.
+ * Pending requests and the view change timer. The timer runs for the *oldest* request and resets only when that request
+ * is executed, so a primary cannot starve one request by serving others. Each consecutive view change doubles the
+ * timeout, and an execution resets it.
  */
 
 import { isDecodeError } from '@dsys/codec';
@@ -23,9 +23,9 @@ import {
 } from './state.js';
 import type { Outputs, WaitingLimit } from './types.js';
 
-/** Clients have asked this replica. The primary is told at once. */
+/** Accepts requests from clients. A backup forwards them to the primary immediately. */
 export function propose(s: PbftState, commands: readonly Command[], now: number, out: Outputs): void {
-  if (s.waiting.size === 0) s.movedAt = now; // Nothing was owed until now.
+  if (s.waiting.size === 0) s.movedAt = now; // The replica was idle, not stalled.
   const taken: Request[] = [];
   for (const { ref, bytes } of commands) {
     const request = readRequest(bytes);
@@ -40,7 +40,7 @@ export function propose(s: PbftState, commands: readonly Command[], now: number,
     else if (limit !== null) out.push({ type: 'answer', ref, answer: { outcome: 'too-many-open', limit } });
     else taken.push(request);
   }
-  if (!isPrimary(s)) tell(s, [s.cluster.ids[primaryOf(s.cluster, s.view)]!], taken, out);
+  if (!isPrimary(s)) forward(s, [s.cluster.ids[primaryOf(s.cluster, s.view)]!], taken, out);
 }
 
 function readRequest(bytes: Uint8Array): Request | null {
@@ -52,15 +52,16 @@ function readRequest(bytes: Uint8Array): Request | null {
   }
 }
 
-/** Another replica has these, and waits for them. */
+/** Accepts requests that another replica has forwarded. */
 export function onRequests(s: PbftState, from: number, requests: readonly Request[], now: number): void {
   if (s.waiting.size === 0) s.movedAt = now;
   if (isWithinLimits(s, requests)) for (const request of requests) wait(s, request, null, from);
 }
 
 /**
- * Lets the request wait here, or names the limit that it would pass. Each replica has room of its own here: a liar that repeats what clients have asked long ago keeps
- * out nothing new, and a client that asks each replica for something else can't have the primary refuse what the others wait for.
+ * Adds a pending request, or returns the limit that it would exceed. Quotas are per source replica. A Byzantine replica
+ * that replays old requests therefore cannot block new ones, and a client that sends different requests to each replica
+ * cannot make the primary reject those that the backups are waiting for.
  */
 function wait(s: PbftState, request: Request, ref: Ref | null, source: number): WaitingLimit | null {
   const digest = requestDigest(s.cluster, request);
@@ -77,25 +78,25 @@ function wait(s: PbftState, request: Request, ref: Ref | null, source: number): 
   const ofClient = s.open.get(nameOfClient) ?? NOTHING;
   if (all.requests >= Math.ceil(waitingRequests * part)) return 'waitingRequests';
   if (ofClient.requests >= openRequests) return 'openRequests';
-  // One alone is always taken, however large.
+  // A single request is always accepted, regardless of its size.
   if (all.requests > 0 && all.bytes + length > waitingBytes * part) return 'waitingBytes';
   if (ofClient.requests > 0 && ofClient.bytes + length > openBytes) return 'openBytes';
   s.open.set(nameOfAll, { requests: all.requests + 1, bytes: all.bytes + length });
   s.open.set(nameOfClient, { requests: ofClient.requests + 1, bytes: ofClient.bytes + length });
   s.waiting.set(digest, { digest, request, source, refs: ref === null ? [] : [ref] });
-  if (isPrimary(s)) s.queue.push(digest); // Others gather theirs when they begin to lead.
+  if (isPrimary(s)) s.queue.push(digest); // A backup builds its queue when it becomes the primary.
   return null;
 }
 
 const NOTHING: Share = { requests: 0, bytes: 0 };
 
-/** Names of what a replica has waiting here, and of what it has of this client. */
+/** Returns the quota keys for a source replica, and for this client within that source. */
 const sharesOf = (source: number, { client }: Request): readonly [string, string] => [
   `${source}`,
   `${source} ${client}`,
 ];
 
-/** The request is executed. Returns the callers that wait for its result. */
+/** Removes an executed request, and returns the callers that wait for its result. */
 export function forget(s: PbftState, digest: string): readonly Ref[] {
   const known = s.waiting.get(digest);
   if (known === undefined) return [];
@@ -108,7 +109,10 @@ export function forget(s: PbftState, digest: string): readonly Ref[] {
   return known.refs;
 }
 
-/** Some requests may have been executed unseen, in a state that came as a whole: the callers have to ask again. */
+/**
+ * Fails all pending requests with `unknown` after a state transfer, because the snapshot may include them. The callers
+ * must retry.
+ */
 export function forgetAll(s: PbftState, out: Outputs): void {
   for (const { refs } of s.waiting.values())
     for (const ref of refs) out.push({ type: 'answer', ref, answer: { outcome: 'unknown' } });
@@ -121,8 +125,8 @@ export function forgetAll(s: PbftState, out: Outputs): void {
 }
 
 /**
- * All waiting requests are proposed anew in a new view, but for those that its first slots hold. A slot that was executed long ago helps none of
- * them: a request that came again since would wait for ever, and view would follow view.
+ * Queues all pending requests in a new view, except those in its unexecuted slots. Executed slots do not count: a
+ * request that was resent after its execution would otherwise stay pending forever and cause endless view changes.
  */
 export function queueAgain(s: PbftState): void {
   const held = new Set<string>();
@@ -133,27 +137,28 @@ export function queueAgain(s: PbftState): void {
   s.queue = [...s.waiting.keys()].filter((digest) => !held.has(digest));
 }
 
-/** The primary fills the next slots with what has gathered. */
+/** On the primary, proposes the queued requests in the next slots. */
 export function fillSlots(s: PbftState): void {
   if (s.queue.length === 0 || !isPrimary(s) || !takesPart(s)) return;
-  while (s.queue.length > 0 && isInWindow(s, s.nextSequence) && underWay(s) < s.settings.pipeline) {
+  while (s.queue.length > 0 && isInWindow(s, s.nextSequence) && slotsInFlight(s) < s.settings.pipeline) {
     const batch = nextBatch(s);
     if (batch.length === 0) return;
     const { view, replica } = s;
     const sequence = s.nextSequence++;
     const digest = batchDigest(s.cluster, batch);
     const slot = slotAt(s, sequence);
-    // These requests were verified. A liar may have sent the same ones with other signatures, by which backups would refuse them.
+    // Use the verified copies. A Byzantine replica may have sent the same batch with invalid signatures, which backups
+    // would reject.
     slot.bodies = slot.bodies.filter((body) => body.digest !== digest);
     addBody(slot, digest, batch);
     accept(s, slot, { view, sequence, digest, replica, signature: UNSIGNED });
   }
 }
 
-/** Slots that are proposed and not yet handed on. */
-const underWay = ({ nextSequence, handed }: PbftState): number => nextSequence - 1 - handed;
+/** Number of slots that are proposed but not yet executed. */
+const slotsInFlight = ({ nextSequence, handed }: PbftState): number => nextSequence - 1 - handed;
 
-/** The oldest requests that are to be proposed. Some may have been executed meanwhile: an earlier primary had them too. */
+/** Dequeues the oldest requests. It skips those that were already executed from an earlier primary's proposal. */
 function nextBatch(s: PbftState): readonly Request[] {
   const { batchRequests } = s.cluster;
   const first: Request[] = [];
@@ -168,42 +173,43 @@ function nextBatch(s: PbftState): readonly Request[] {
   return batch;
 }
 
-/** Hands the oldest requests that wait here to the primary, as many as one slot holds. */
-export function tellPrimary(s: PbftState, out: Outputs): void {
-  if (!isPrimary(s)) tellOldest(s, [s.cluster.ids[primaryOf(s.cluster, s.view)]!], [...s.waiting.values()], out);
+/** Forwards the oldest pending requests to the primary, up to one batch. */
+export function forwardToPrimary(s: PbftState, out: Outputs): void {
+  if (!isPrimary(s)) forwardOldest(s, [s.cluster.ids[primaryOf(s.cluster, s.view)]!], [...s.waiting.values()], out);
 }
 
 /**
- * Tells all of them, each time after twice as long while the same one is the oldest: where there is too much to do, each repeat is one more thing to
- * verify. They are told at least once in the time that a primary has.
+ * Broadcasts the oldest pending requests, with exponential backoff while the oldest stays the same, because every
+ * repeat adds verification work to an overloaded cluster. The interval is capped at the view change timeout.
  */
-export function maybeTellAll(s: PbftState, now: number, out: Outputs): void {
+export function maybeBroadcastPending(s: PbftState, now: number, out: Outputs): void {
   const { resendMs, viewChangeMs } = s.settings;
   const [oldest] = s.waiting.keys();
   const before = s.told?.oldest === oldest ? s.told : null;
   if (before !== null && now < before.until) return;
   const forMs = before === null ? resendMs : Math.min(2 * before.forMs, viewChangeMs);
   s.told = { oldest: oldest!, forMs, until: now + forMs };
-  tellAll(s, out);
+  broadcastPending(s, out);
 }
 
 /**
- * Hands them to all. One that was executed here, and came again from another replica, goes to the primary alone: all others would wait for
- * it too. Where messages are slow they would tell each other of it again and again, and have it ordered for ever.
+ * Broadcasts pending requests. A forwarded request that this replica has already executed goes only to the primary.
+ * Otherwise the backups would wait for it too, and on a slow network they would keep forwarding it to each other and
+ * have it ordered forever.
  */
-function tellAll(s: PbftState, out: Outputs): void {
+function broadcastPending(s: PbftState, out: Outputs): void {
   const waiting = [...s.waiting.values()];
-  // Those that clients have asked for here are owed in any case.
-  const executed = waiting.every(({ refs }) => refs.length > 0) ? NOBODYS : executedLately(s);
+  // Requests with a local caller are always broadcast.
+  const executed = waiting.every(({ refs }) => refs.length > 0) ? NO_DIGESTS : recentlyExecuted(s);
   const isOwed = ({ digest, refs }: Waiting) => refs.length > 0 || !executed.has(digest);
-  tellOldest(s, othersOf(s), waiting.filter(isOwed), out);
-  if (!waiting.every(isOwed)) tellPrimary(s, out);
+  forwardOldest(s, othersOf(s), waiting.filter(isOwed), out);
+  if (!waiting.every(isOwed)) forwardToPrimary(s, out);
 }
 
-const NOBODYS: ReadonlySet<string> = new Set();
+const NO_DIGESTS: ReadonlySet<string> = new Set();
 
-/** The requests of the slots that are kept. */
-function executedLately(s: PbftState): ReadonlySet<string> {
+/** Returns the digests of the executed requests in the retained slots. */
+function recentlyExecuted(s: PbftState): ReadonlySet<string> {
   const executed = new Set<string>();
   for (const { sequence, decided, bodies } of s.slots.values())
     if (sequence <= s.handed)
@@ -212,12 +218,12 @@ function executedLately(s: PbftState): ReadonlySet<string> {
   return executed;
 }
 
-function tellOldest(s: PbftState, to: readonly string[], waiting: readonly Waiting[], out: Outputs): void {
+function forwardOldest(s: PbftState, to: readonly string[], waiting: readonly Waiting[], out: Outputs): void {
   const oldest = waiting.map(({ request }) => request);
-  tell(s, to, oldest.slice(0, fitting(s, oldest, 0)), out);
+  forward(s, to, oldest.slice(0, fitting(s, oldest, 0)), out);
 }
 
-function tell(s: PbftState, to: readonly string[], requests: readonly Request[], out: Outputs): void {
+function forward(s: PbftState, to: readonly string[], requests: readonly Request[], out: Outputs): void {
   for (let from = 0; from < requests.length; ) {
     const end = fitting(s, requests, from);
     out.push({ type: 'send', to, message: { type: 'requests', requests: requests.slice(from, end) } });
@@ -225,7 +231,7 @@ function tell(s: PbftState, to: readonly string[], requests: readonly Request[],
   }
 }
 
-/** Where a batch ends that begins with the request at `from`, and is as large as a slot may be. */
+/** Returns the end index of the largest batch that starts at `from`. */
 function fitting({ cluster }: PbftState, requests: readonly Request[], from: number): number {
   const { batchRequests, batchBytes } = cluster;
   let bytes = 0;
@@ -237,7 +243,7 @@ function fitting({ cluster }: PbftState, requests: readonly Request[], from: num
   return end;
 }
 
-/** Starts the timer for the oldest request, where it does not run for that one already. */
+/** Starts the view change timer for the oldest request, unless it is already running for that request. */
 export function watchOldest(s: PbftState, now: number): void {
   if (!s.isActive || s.abstains !== null) return;
   const oldest = isPrimary(s) ? undefined : s.waiting.keys().next().value;
@@ -250,13 +256,13 @@ export function watchOldest(s: PbftState, now: number): void {
   }
 }
 
-/** Whether the oldest request has waited for so long that its message may be lost. */
+/** Whether the oldest request has waited for `resendMs`, so that its forwarding may have been lost. */
 export const isOverdue = (s: PbftState, now: number): boolean =>
   s.viewChangeAt !== null && now >= s.viewChangeAt - viewChangeTimeout(s) + s.settings.resendMs;
 
-/** The time doubles no more often: when a full disk or a cut link is mended after hours, a faulty primary must not have hours too. */
+/** Caps the backoff. Otherwise, after an outage of hours, a faulty primary would also get hours. */
 const DOUBLINGS = 6;
 
-/** How long the primary of a view has. */
+/** The current view change timeout, including backoff. */
 export const viewChangeTimeout = ({ settings, attempts }: PbftState): number =>
   settings.viewChangeMs * 2 ** Math.min(Math.max(0, attempts - 1), DOUBLINGS);

@@ -1,4 +1,7 @@
-/** SHA-256 of bytes that are there as a whole. Its function in `node:crypto` is pure and takes a tenth of the time; other runtimes have `@noble/hashes`. */
+/**
+ * One-shot SHA-256. Uses `node:crypto`, which is pure and ten times faster, and falls back to `@noble/hashes` in other
+ * runtimes.
+ */
 import { sha256 as sha256OfNoble } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 
@@ -14,10 +17,10 @@ interface MaybeNode {
 const crypto: Crypto | undefined = /* @__PURE__ */ (() =>
   (globalThis as MaybeNode).process?.getBuiltinModule?.('node:crypto'))();
 
-/** 32 bytes. */
+/** Returns the 32-byte digest. */
 export const sha256Bytes = (bytes: Uint8Array): Uint8Array =>
   crypto?.hash === undefined ? sha256OfNoble(bytes) : crypto.hash('sha256', bytes, 'buffer');
 
-/** In hexadecimal. */
+/** Returns the digest in hexadecimal. */
 export const sha256Text = (bytes: Uint8Array): string =>
   crypto?.hash === undefined ? bytesToHex(sha256OfNoble(bytes)) : crypto.hash('sha256', bytes, 'hex');

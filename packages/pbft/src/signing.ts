@@ -1,11 +1,12 @@
 /**
- * For guards: the statements in a frame. A guard holds the keys, and stands between the core and the network.
+ * Finds and fills in the signatures in a frame. Used by the authenticator, which holds the keys and sits between the
+ * core and the network.
  *
- *     core ─► encode ─► signFrame: signatures that are still 64 zeros and belong to this replica are made ─► network
- *     network ─► signaturesIn: every signature that the frame rests on ─► all verified? ─► decode ─► core
+ *     core ─► encode ─► signFrame: replace this replica's placeholder signatures ─► network
+ *     network ─► signaturesIn: all signatures in the frame ─► all valid? ─► decode ─► core
  *
- * A core keeps its own statements unsigned, and they are signed whenever they leave, also inside a certificate. Ed25519 gives the same
- * signature each time.
+ * A core stores its own statements unsigned. They are signed whenever they are sent, including inside certificates.
+ * Ed25519 is deterministic, so the signature is the same each time.
  */
 import { DecodeError, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
@@ -23,22 +24,28 @@ import {
 } from './message.js';
 import { checkpointText, newViewText, requestText, viewChangeText, voteText } from './statement.js';
 
-/** A signature to be checked, and what it is said to sign. */
+/** A signature to verify, with its claimed signer and payload. */
 export interface SignedPayload {
-  /** The replica's public key is in the cluster; a client's is for the guard to know. */
+  /**
+   * The claimed signer. A replica's public key comes from the cluster configuration; the caller must look up a client's
+   * key.
+   */
   readonly signer:
     | { readonly type: 'replica'; readonly id: NodeId; readonly publicKey: string }
     | { readonly type: 'client'; readonly client: string };
+  /** The signed bytes. */
   readonly text: Uint8Array;
+  /** The Ed25519 signature. */
   readonly signature: Uint8Array;
 }
 
-/** Signs a text as this replica; null where the key is not here. */
+/** Signs a payload as the given replica. Returns null if that replica's key is not available. */
 export type Sign = (text: Uint8Array, replica: NodeId) => Uint8Array | null;
 
 /**
- * All signatures of a frame. The frame may be decoded once each of them is valid, and is refused otherwise. Throws `DecodeError` for bytes
- * that are no message, and for one with a signature that nobody has made, or by nobody of this cluster.
+ * Returns all signatures in a frame. Deliver the frame to the core only if every one of them is valid.
+ *
+ * @throws `DecodeError` if the frame is malformed or names a replica that is not in the cluster.
  */
 export function signaturesIn(cluster: Cluster, frame: Uint8Array): readonly SignedPayload[] {
   mustBeCluster(cluster);
@@ -50,7 +57,10 @@ export function signaturesIn(cluster: Cluster, frame: Uint8Array): readonly Sign
   return claims;
 }
 
-/** The frame with the signatures that it lacks, as far as `sign` can make them. The bytes given stay as they are. */
+/**
+ * Returns the frame with its placeholder signatures filled in, as far as `sign` has the keys. The input is not
+ * modified.
+ */
 export function signFrame(cluster: Cluster, frame: Uint8Array, sign: Sign): Uint8Array {
   mustBeCluster(cluster);
   if (typeof sign !== 'function') throw wrongType('sign', 'a function', sign);
@@ -64,10 +74,13 @@ export function signFrame(cluster: Cluster, frame: Uint8Array, sign: Sign): Uint
   return made === 0 ? frame : encodeMessage(cluster, message);
 }
 
-/** Gives the signature to put in place of this one. */
+/** Returns the signature that replaces the visited one. */
 type Visit = (signer: SignedPayload['signer'], text: () => Uint8Array, signature: Uint8Array) => Uint8Array;
 
-/** The same message with other signatures. All that a message rests on is visited: what is left out here is never verified. */
+/**
+ * Maps the signatures of a message. It must visit every signature that the core relies on, because any other is never
+ * verified.
+ */
 function withSignatures(cluster: Cluster, message: PbftMessage, visit: Visit): PbftMessage {
   if (message.type === 'prepare' || message.type === 'commit') {
     const { type, vote: it } = message;
@@ -108,11 +121,11 @@ class Visitor {
       case 'newView':
         return { ...message, newView: this.newView(message.newView) };
       case 'decided':
-        // The certificate names the batch, and the honest replicas in it have checked its clients' signatures.
+        // The certificate covers the batch's digest, and its honest signers have verified the clients' signatures.
         return { ...message, certificate: this.committed(message.certificate) };
       case 'stable':
         return { ...message, stable: this.stable(message.stable) };
-      default: // Questions, and bytes that are taken only for a digest that a quorum has signed.
+      default: // Status and fetch messages are unsigned. Fetched data is accepted only if it matches a signed digest.
         return message;
     }
   }
@@ -121,7 +134,7 @@ class Visitor {
     return this.visit(signerOf(this.cluster, replica), text, signature);
   }
 
-  /** Clients have signed them, and nobody signs for a client. */
+  /** Visits client signatures. They are only verified, never replaced. */
   private requests(batch: readonly Request[]): void {
     for (const request of batch)
       this.visit(

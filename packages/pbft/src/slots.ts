@@ -1,12 +1,12 @@
 /**
- * A slot has 1,024 places in the order of the entries, used or not, so that an entry's index follows from its place alone:
+ * Each slot reserves 1,024 entry indexes, so that an index depends only on the slot and the position in the batch:
  *
  *     slot 1: 1..1,024      slot 2: 1,025..2,048      slot 2, third request: 1,027
  */
 import { MAX_BATCH_REQUESTS } from './codec/limits.js';
 
-/** The last index of a slot. */
+/** Returns the last entry index of a slot. */
 export const endOf = (sequence: number): number => sequence * MAX_BATCH_REQUESTS;
 
-/** The last slot that lies at or below this index as a whole. */
+/** Returns the last slot whose indexes are all at or below `index`. */
 export const slotUpTo = (index: number): number => Math.floor(index / MAX_BATCH_REQUESTS);

@@ -1,18 +1,18 @@
 /**
- * A replica that is too far behind fetches the state of a checkpoint (PBFT §4.6), with proof: a quorum has signed the digest of the snapshot,
- * so its bytes may come from anybody. They come in parts from one replica at a time. One that is silent, or whose bytes have another digest,
- * is left for the next.
+ * State transfer. A replica that is far behind fetches the snapshot of a stable checkpoint. A quorum has signed its
+ * digest, so the source need not be trusted. Chunks come from one replica at a time. If the source stalls or the digest
+ * does not match, the next replica is tried.
  *
- * The cluster goes on meanwhile, and may reach the next checkpoints before the last part is there. So the source keeps a snapshot for as long as
- * somebody asks for its parts, and the one that fetches keeps what is decided behind it:
+ * The cluster may pass further checkpoints before the transfer ends. The source therefore retains a snapshot while its
+ * chunks are being requested, and the receiver buffers the slots that are decided after it:
  *
- *     others  128 ═══ 256 ═══ 384 ═══ 512 ══►        the snapshot at 128 stays while it is lent
- *     late    128 ◄── part ── part ── last part      then 129..512, which it has collected
+ *     others   128 ═══ 256 ═══ 384 ═══ 512 ══►         the snapshot at 128 is retained during the transfer
+ *     lagging  128 ◄── chunk ── chunk ── last chunk    then executes the buffered slots 129..512
  */
-import { chunkWritten, giveUpReceiving, sha256, snapshotName, takeChunk } from '@dsys/core/snapshots';
+import { chunkWritten, abortReceiving, sha256, snapshotName, receiveChunk } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
 import { isStable } from './certificates.js';
-import { adoptStable, CHUNK_BYTES, letGo } from './checkpoints.js';
+import { adoptStable, CHUNK_BYTES, discardOldSlots } from './checkpoints.js';
 import type { PbftMessage, StableCheckpoint } from './message.js';
 import { forgetAll } from './requests.js';
 import { endOf } from './slots.js';
@@ -20,12 +20,12 @@ import type { Base, PbftState } from './state.js';
 import type { Outputs } from './types.js';
 
 const TERM = 1;
-/** After so many times `resendMs` without a part another replica is asked. */
-const PATIENCE = 4;
-/** After so many times `resendMs` without a question a snapshot is no longer kept for the replica that fetched it. */
-const LENT_TIMES = 16;
+/** Number of `resendMs` intervals without a chunk after which the next replica is tried. */
+const STALL_INTERVALS = 4;
+/** Number of `resendMs` intervals without a request after which a snapshot is no longer retained for a receiver. */
+const RETENTION_INTERVALS = 16;
 
-/** The sender has nothing before this checkpoint any more. */
+/** Adopts a stable checkpoint, and starts a state transfer if this replica is behind it. */
 export function onStable(s: PbftState, from: number, stable: StableCheckpoint, now: number, out: Outputs): void {
   if (!isStable(s.cluster, stable)) return;
   adoptStable(s, stable);
@@ -33,37 +33,41 @@ export function onStable(s: PbftState, from: number, stable: StableCheckpoint, n
   const { transfer } = s;
   if (transfer === null || (transfer.source !== from && isStalled(s, now)))
     s.transfer = { stable, source: from, checksum: null, movedAt: now };
-  // Its source has let go of that state. To say so is no progress, or a liar would say nothing else. Once parts have come, they are not given up
-  // for a newer state: under load there is always one.
+  // The source has discarded the requested snapshot. Switch to the newer one, but do not count this as progress, or a
+  // Byzantine source could stall forever. Never switch once chunks have arrived, because under load there is always a
+  // newer snapshot.
   else if (transfer.source === from && transfer.checksum === null && transfer.stable.sequence < stable.sequence)
     s.transfer = { ...transfer, stable, checksum: null };
   else return;
-  askOn(s, out);
+  requestChunk(s, out);
 }
 
 const isStalled = ({ transfer, settings }: PbftState, now: number): boolean =>
-  transfer !== null && now - transfer.movedAt >= PATIENCE * settings.resendMs;
+  transfer !== null && now - transfer.movedAt >= STALL_INTERVALS * settings.resendMs;
 
-/** Called now and then: another replica is asked where nothing comes, and nobody once the state is reached otherwise. */
+/**
+ * Called periodically. Retries or switches the source of a stalled transfer, and aborts a transfer that is no longer
+ * needed.
+ */
 export function watchTransfer(s: PbftState, now: number, out: Outputs): void {
   if (s.transfer === null) return;
   if (s.transfer.stable.sequence <= s.handed) {
     s.transfer = null;
-    giveUpReceiving(s, out);
-  } else if (isStalled(s, now)) askNext(s, now, out);
-  else if (now - s.transfer.movedAt >= s.settings.resendMs) askOn(s, out); // Question or answer got lost.
+    abortReceiving(s, out);
+  } else if (isStalled(s, now)) fetchFromNextSource(s, now, out);
+  else if (now - s.transfer.movedAt >= s.settings.resendMs) requestChunk(s, out); // The request or response was lost.
 }
 
-function askNext(s: PbftState, now: number, out: Outputs): void {
+function fetchFromNextSource(s: PbftState, now: number, out: Outputs): void {
   const { transfer, cluster, replica } = s;
   const n = cluster.ids.length;
   let source = (transfer!.source + 1) % n;
   if (source === replica) source = (source + 1) % n;
   s.transfer = { ...transfer!, source, checksum: null, movedAt: now };
-  askOn(s, out);
+  requestChunk(s, out);
 }
 
-function askOn(s: PbftState, out: Outputs): void {
+function requestChunk(s: PbftState, out: Outputs): void {
   const { stable, source } = s.transfer!;
   const { sequence } = stable;
   const isSame = s.receiving?.point.index === endOf(sequence);
@@ -71,7 +75,7 @@ function askOn(s: PbftState, out: Outputs): void {
   out.push({ type: 'send', to: s.cluster.ids[source]!, message: { type: 'fetchState', sequence, offset } });
 }
 
-/** A part of the snapshot. Only the replica that was asked is listened to. */
+/** Handles a snapshot chunk. Only chunks from the current source are accepted. */
 export function onState(
   s: PbftState,
   from: number,
@@ -82,22 +86,22 @@ export function onState(
   const { transfer } = s;
   if (transfer === null || transfer.source !== from || transfer.stable.sequence !== sequence) return;
   const { stable } = transfer;
-  // A source that changes its mind would have this replica begin anew for ever.
+  // A source that changes the checksum could otherwise restart the transfer forever.
   if (transfer.checksum !== null && transfer.checksum !== checksum) return;
-  // Parts are as large as they can be: with a byte at a time a liar would keep this replica busy for years.
+  // Require full chunks. Otherwise a Byzantine source could send one byte at a time.
   if (bytes.length !== Math.min(CHUNK_BYTES, stable.bytes - offset)) return;
   const isLast = offset + bytes.length === stable.bytes;
   const index = endOf(sequence);
   const snapshot = { name: '', index, term: TERM, bytes: stable.bytes, checksum, digest: stable.digest };
   const name = () => snapshotName('received', index, s.boot, ++s.snapshotNumber);
   const before = out.length;
-  const goOnAt = takeChunk(s, { term: TERM, snapshot, offset, bytes, isLast }, { name, digest: sha256 }, out);
+  const nextOffset = receiveChunk(s, { term: TERM, snapshot, offset, bytes, isLast }, { name, digest: sha256 }, out);
   const isTaken = out.slice(before).some(({ type }) => type === 'writeSnapshot');
   s.transfer = { ...transfer, checksum, movedAt: isTaken ? now : transfer.movedAt };
-  if (goOnAt !== null) askOn(s, out);
+  if (nextOffset !== null) requestChunk(s, out);
 }
 
-/** A part is on disk. With the last one the digest is compared (B13). */
+/** Handles a written chunk. After the last one, the snapshot's digest must match the checkpoint. */
 export function onSnapshotWritten(
   s: PbftState,
   written: { readonly name: string; readonly offset: number | null; readonly info: SnapshotInfo | null },
@@ -109,18 +113,21 @@ export function onSnapshotWritten(
   const { transfer } = s;
   const { sequence } = transfer?.stable ?? { sequence: 0 };
   if (transfer === null || sequence <= s.handed || next.snapshot.index !== endOf(sequence)) {
-    // The state was reached otherwise, or that of a later checkpoint is fetched now.
+    // The replica has caught up without this snapshot, or is fetching a later one.
     if (next.offset === null) out.push({ type: 'removeSnapshot', name: next.snapshot.name });
     return;
   }
-  if (next.offset === 0) return askNext(s, now, out); // Its bytes were not those that were signed.
-  if (next.offset !== null) return askOn(s, out);
+  if (next.offset === 0) return fetchFromNextSource(s, now, out); // The digest did not match.
+  if (next.offset !== null) return requestChunk(s, out);
   const { name, checksum } = next.snapshot;
   s.transfer = null;
   s.toWrite.push({ type: 'base', base: { stable: transfer.stable, name, checksum } });
 }
 
-/** The record that names the snapshot is on disk: older ones may go, and a state that lies ahead is taken over. */
+/**
+ * Handles a durable snapshot record: removes older snapshots, and installs this one if it is ahead of the state
+ * machine.
+ */
 export function onBaseDurable(s: PbftState, base: Base, out: Outputs): void {
   const { sequence } = base.stable;
   if (s.base !== null) s.outdated = [...s.outdated, s.base.name];
@@ -130,24 +137,24 @@ export function onBaseDurable(s: PbftState, base: Base, out: Outputs): void {
   s.handed = sequence;
   out.push({ type: 'install', index: endOf(sequence), name: base.name });
   forgetAll(s, out);
-  letGo(s);
+  discardOldSlots(s);
 }
 
-/** Snapshots go once a newer one is named on disk, but for those that somebody is fetching. */
+/** Removes superseded snapshots, except those that another replica is fetching. */
 function removeOutdated(s: PbftState, out: Outputs): void {
   const isInUse = (name: string) => name === s.base?.name || s.lent.some(({ base }) => base.name === name);
   for (const name of s.outdated) if (!isInUse(name)) out.push({ type: 'removeSnapshot', name });
   s.outdated = s.outdated.filter((name) => name !== s.base?.name && isInUse(name));
 }
 
-/** Called now and then: a replica that asks no more has its state, or gets it elsewhere. */
+/** Called periodically. Releases snapshots whose receivers have stopped requesting chunks. */
 export function watchLent(s: PbftState, now: number, out: Outputs): void {
   if (s.lent.length === 0) return;
-  s.lent = s.lent.filter(({ askedAt }) => now - askedAt < LENT_TIMES * s.settings.resendMs);
+  s.lent = s.lent.filter(({ askedAt }) => now - askedAt < RETENTION_INTERVALS * s.settings.resendMs);
   removeOutdated(s, out);
 }
 
-/** Somebody is behind. */
+/** Serves a chunk request. If the snapshot is gone, responds with the newer stable checkpoint. */
 export function onFetchState(
   s: PbftState,
   from: number,
@@ -162,7 +169,7 @@ export function onFetchState(
       out.push({ type: 'send', to: s.cluster.ids[from]!, message: { type: 'stable', stable } });
     return;
   }
-  // One part at a time: who asks for many would have as many read.
+  // Allow one read per replica at a time, so that a flood of requests cannot cause unbounded reads.
   if (offset > base.stable.bytes || s.reads.some(({ to }) => to.includes(from))) return;
   s.lent = [...s.lent.filter(({ to }) => to !== from), { to: from, base, askedAt: now }];
   const { name } = base;
@@ -173,8 +180,8 @@ export function onFetchState(
   } else s.reads = s.reads.map((read) => (read === same ? { ...read, to: [...read.to, from] } : read));
 }
 
-/** A part of the own snapshot was read for others. */
-export function passOn(
+/** Sends a chunk that was read to the replicas that requested it. */
+export function sendChunk(
   s: PbftState,
   read: { readonly name: string; readonly offset: number; readonly bytes: Uint8Array | null },
   out: Outputs,

@@ -6,20 +6,28 @@ import { type Cluster, primaryOf } from './cluster.js';
 import type { Certificate, Checkpoint, NewView, Request, StableCheckpoint, ViewChange, Vote } from './message.js';
 import type { Settings } from './options.js';
 
-/** A batch that was heard for a slot, and whether a record on disk has it. */
+/**
+ * A batch that was received for a slot, and whether it is in a durable record.
+ *
+ * @internal
+ */
 export interface Body {
   readonly digest: string;
   readonly batch: readonly Request[];
   readonly isDurable: boolean;
 }
 
-/** A place in the order, and what is known about it here. */
+/**
+ * The state of one sequence number.
+ *
+ * @internal
+ */
 export interface Slot {
   readonly sequence: number;
   /** The PRE-PREPARE that was accepted in the highest view, and whether it is on disk. */
   proposal: Vote | null;
   isProposalDurable: boolean;
-  /** Each replica's vote of the highest view in which it voted, by its place in the cluster. The first one of a view counts. */
+  /** Each replica's first vote in the highest view in which it voted, by replica index. */
   prepares: (Vote | null)[];
   commits: (Vote | null)[];
   /** The certificate of the highest view in which the slot was prepared here, and whether it is on disk. */
@@ -27,27 +35,39 @@ export interface Slot {
   isPreparedDurable: boolean;
   decided: Certificate | null;
   bodies: readonly Body[];
-  /** All records about the slot are at this position or behind it. Null while there is none. */
+  /** A lower bound on the log positions of the slot's records, or null if it has none. */
   since: Position | null;
 }
 
-/** A request that is not executed yet. */
+/**
+ * A pending request.
+ *
+ * @internal
+ */
 export interface Waiting {
   readonly digest: string;
   readonly request: Request;
-  /** The replica that it came from, by its place. */
+  /** Index of the replica that the request came from. */
   readonly source: number;
-  /** The callers to be answered here. */
+  /** The local callers that wait for the result. */
   readonly refs: readonly Ref[];
 }
 
-/** Requests that wait, and the bytes of their operations. */
+/**
+ * Quota usage: a number of pending requests and the size of their operations.
+ *
+ * @internal
+ */
 export interface Share {
   readonly requests: number;
   readonly bytes: number;
 }
 
-/** A snapshot that this replica has taken at a checkpoint. `digest` is null while it is being read. */
+/**
+ * A local snapshot at a checkpoint. `digest` is null until it has been hashed.
+ *
+ * @internal
+ */
 export interface Taken {
   readonly sequence: number;
   readonly name: string;
@@ -56,14 +76,22 @@ export interface Taken {
   readonly digest: string | null;
 }
 
-/** The snapshot from which this replica starts again. */
+/**
+ * The snapshot from which this replica restarts.
+ *
+ * @internal
+ */
 export interface Base {
   readonly stable: StableCheckpoint;
   readonly name: string;
   readonly checksum: string;
 }
 
-/** A record that is to be made, from the state as it is then. */
+/**
+ * A pending write. Its record is built from the state at the time when the write is issued.
+ *
+ * @internal
+ */
 export type Mark =
   | { readonly type: 'head' | 'checkpoint' }
   | { readonly type: 'view' | 'newView'; readonly view: number }
@@ -71,35 +99,53 @@ export type Mark =
   | { readonly type: 'decided'; readonly sequence: number }
   | { readonly type: 'base'; readonly base: Base };
 
-/** All replicas were told of what waits here: the oldest request then, how long that is to do, and until when, ms. */
+/**
+ * Backoff state for broadcasting pending requests: the oldest request at the last broadcast, the interval and its end,
+ * in milliseconds.
+ *
+ * @internal
+ */
 export interface Told {
   readonly oldest: string;
   readonly forMs: number;
   readonly until: number;
 }
 
-/** The state is fetched from this replica, up to a checkpoint that a quorum has signed. */
+/**
+ * A state transfer in progress.
+ *
+ * @internal
+ */
 export interface Transfer {
   readonly stable: StableCheckpoint;
   readonly source: number;
-  /** The checksum that this source has named; null before it has. */
+  /** The snapshot checksum that the source has reported, or null before its first chunk. */
   readonly checksum: string | null;
-  /** When something last came of it, ms. */
+  /** Time of the last progress, in milliseconds. */
   readonly movedAt: number;
 }
 
-/** A snapshot that another replica is fetching: it stays, also when a newer one has taken its place here. */
+/**
+ * A snapshot that another replica is fetching. It is retained even after a newer one replaces it.
+ *
+ * @internal
+ */
 export interface Lent {
   readonly to: number;
   readonly base: Base;
-  /** When that replica last asked for a part, ms. */
+  /** Time of that replica's last chunk request, in milliseconds. */
   readonly askedAt: number;
 }
 
-/** A replica as plain data. Slots and lists belong to one state alone and change in place; all else in them is immutable. */
+/**
+ * The state of a replica, as plain data. Its slots, maps and mutable arrays are modified in place and never shared
+ * between states. Everything else is immutable.
+ *
+ * @internal
+ */
 export interface PbftState extends Receiver {
   readonly id: NodeId;
-  /** Its place in the cluster. */
+  /** This replica's index in the cluster. */
   readonly replica: number;
   readonly cluster: Cluster;
   /** All replicas but this one. */
@@ -107,58 +153,58 @@ export interface PbftState extends Receiver {
   readonly settings: Settings;
   readonly identity: Identity;
   readonly boot: number;
-  /** Its disk has forgotten what it said, so it says nothing more that counts. */
+  /** The reason why voting is disabled, or null. A replica that has lost its earlier votes could contradict them. */
   readonly abstains: 'damaged' | 'replaced' | null;
 
-  /** The view it is in, or waits for while it is not active. */
+  /** The current view or, while `isActive` is false, the view that the replica is waiting for. */
   view: number;
   isActive: boolean;
-  /** Its disk says that it has given up all views below this one. */
+  /** The highest view that is recorded on disk. */
   durableView: number;
-  /** How the present view began, to be passed on, and whether that is on disk. Null in view 0. */
+  /** The NEW-VIEW of the last view entered, kept for retransmission, and whether it is durable. Null in view 0. */
   newView: NewView | null;
   isNewViewDurable: boolean;
-  /** How earlier views began, for evidence; the newest last. */
+  /** The NEW-VIEWs of earlier views, oldest first, kept as evidence. */
   pastViews: readonly NewView[];
   /** The latest VIEW-CHANGE of each replica. */
   viewChanges: (ViewChange | null)[];
-  /** Replicas that were caught telling two stories. */
+  /** Replicas whose equivocation has been reported. */
   accused: readonly number[];
-  /** View changes since a request was executed. */
+  /** Number of view changes since a request was last executed. */
   attempts: number;
 
-  /** By sequence. Those behind `stable` are under way; earlier ones are kept a while for replicas that are late. */
+  /** Slots by sequence number. Some slots before `stable` are retained for lagging replicas. */
   slots: Map<number, Slot>;
   /** The next slot that this replica will fill when it is the primary. */
   nextSequence: number;
-  /** Everything up to here was handed to the state machine; and everything up to there was applied by it. */
+  /** The last slot that was passed to the state machine, and the last slot that it has applied. */
   handed: number;
   applied: number;
-  /** Entries up to this index were applied before the start by a state machine that is durable. */
+  /** The last entry index that a durable state machine had applied before this start. */
   readonly appliedBefore: number;
 
-  /** By digest, the oldest first. */
+  /** Pending requests by digest, oldest first. */
   waiting: Map<string, Waiting>;
-  /** How many of them came from each replica, and how many of these each client has: see `requests.ts`. */
+  /** Quota usage per source replica, and per client within each source. */
   open: Map<string, Share>;
-  /** The digests of those that the primary has yet to propose. */
+  /** Digests of the requests that the primary has yet to propose. */
   queue: string[];
-  /** Callers to be answered with the result of an entry, by its index. */
+  /** Callers that wait for the result of an entry, by entry index. */
   answers: Map<number, readonly Ref[]>;
 
-  /** The request for which the timer runs, or null; and when the present view is given up. */
+  /** Digest of the request for which the view change timer runs, and the timer's deadline. */
   timed: string | null;
   viewChangeAt: number | null;
   resendAt: number;
   told: Told | null;
-  /** Slots that each replica was told of since this one asked last: see `mayAnswer`. */
+  /** Number of slots retransmitted to each replica in the current `resendMs` interval. */
   answered: number[];
-  /** When a slot was last handed on, or a view began. */
+  /** Time of the last progress: an executed slot or a new view. */
   movedAt: number;
 
-  /** The highest checkpoint that a quorum has signed. No slot up to it is voted on any more. */
+  /** The last stable checkpoint. The replica does not vote on slots up to it. */
   stable: StableCheckpoint | null;
-  /** Checkpoints above it, by sequence and replica. */
+  /** Votes for later checkpoints, by sequence number and replica. */
   checkpoints: Map<number, (Checkpoint | null)[]>;
   /** Snapshots of this replica that are not stable yet, the oldest first. */
   taken: readonly Taken[];
@@ -168,26 +214,26 @@ export interface PbftState extends Receiver {
   outdated: readonly string[];
   snapshotNumber: number;
   transfer: Transfer | null;
-  /** At most one for each other replica. */
+  /** Snapshots that are being fetched, at most one per replica. */
   lent: readonly Lent[];
-  /** Parts of these and of `base` that are being read, and for whom. */
+  /** Chunk reads in progress, with the replicas that requested them. */
   reads: readonly { readonly name: string; readonly offset: number; readonly to: readonly number[] }[];
 
-  /** The writes that the disk has yet to be asked for, and those that it was asked for. */
+  /** Writes that have not been issued yet. */
   toWrite: Mark[];
-  /** Records that nobody waits for: they go with the next ones. */
+  /** Writes that no message waits for. They are issued with the next ordinary write. */
   toWriteLater: Mark[];
   inFlight: readonly { readonly id: number; readonly marks: readonly Mark[] }[];
   lastId: number;
   position: Position;
   readonly resumeAt: Position | null;
-  /** A full disk has refused a write: it is tried again then. */
+  /** Time at which to retry writes that a full disk has rejected. */
   writeAgainAt: number | null;
-  /** There was no room even for what is essential. */
+  /** Whether the disk has rejected even an essential write. */
   isEssentialRefused: boolean;
 }
 
-/** Up to here nothing is voted on any more; the window lies behind it. */
+/** The low watermark: the window of slots that can be voted on starts after it. */
 export const lowWatermark = ({ stable }: PbftState): number => stable?.sequence ?? 0;
 
 export const isInWindow = (s: PbftState, sequence: number): boolean =>
@@ -195,14 +241,14 @@ export const isInWindow = (s: PbftState, sequence: number): boolean =>
 
 export const isPrimary = ({ cluster, view, replica }: PbftState): boolean => primaryOf(cluster, view) === replica;
 
-/** Whether it takes part in its view: it says nothing while it waits for another, nor ever after it has forgotten what it said. */
+/** Whether the replica may vote: no view change is in progress, and voting is not disabled. */
 export const takesPart = ({ isActive, abstains }: PbftState): boolean => isActive && abstains === null;
 
 export const othersOf = ({ others }: PbftState): readonly NodeId[] => others;
 
 const noVote = (): Vote | null => null;
 
-/** The slot, which is begun if there is none. The caller has checked the sequence. */
+/** Returns a slot, creating it if necessary. The caller must have checked that the sequence number is in range. */
 export function slotAt(s: PbftState, sequence: number): Slot {
   let slot = s.slots.get(sequence);
   if (slot === undefined) {

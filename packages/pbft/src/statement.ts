@@ -1,8 +1,7 @@
 /**
- * The texts that are signed. A statement carries its own signature, whatever message brings it: certificates quote statements, and
- * frames can't be quoted (B18).
+ * The signed payloads. Statements are signed individually instead of whole frames, so that certificates can embed them.
  *
- *     "dsys-pbft" │ version 1 │ kind │ mark of the cluster, 32 bytes │ signer │ fields
+ *     "dsys-pbft" │ version 1 │ kind │ configuration hash, 32 bytes │ signer │ fields
  *
  *     1 request      timestamp │ operation                    signed by a client
  *     2 pre-prepare  view │ sequence │ digest                  by the primary
@@ -12,14 +11,14 @@
  *     6 view change  view │ checkpoint │ its digest │ count, view │ sequence │ digest of each prepared slot
  *     7 new view     view │ digest of the view changes and the proposals
  *
- * Kind, cluster, signer and all fields are in each text, and each text can be read in one way only. So no PREPARE can pass for a COMMIT
- * (B6), and nothing said in one view, slot or cluster for what is said in another.
+ * Each payload includes its kind, cluster, signer and all fields, and has only one possible parse. A PREPARE therefore
+ * cannot pass for a COMMIT, and no statement can be replayed in another view, slot or cluster.
  */
 import {
   type ByteWriter,
   writeBytes,
   writeFixedBytes,
-  writers,
+  writerPool,
   writeString,
   writeU8,
   writeVarint,
@@ -35,10 +34,10 @@ const DOMAIN = 'dsys-pbft';
 
 const KINDS = ['request', 'prePrepare', 'prepare', 'commit', 'checkpoint', 'viewChange', 'newView'] as const;
 
-/** The kinds of text. */
+/** The kinds of signed payload. */
 export type StatementKind = (typeof KINDS)[number];
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
 function begin(cluster: Cluster, kind: StatementKind, signer: string): ByteWriter {
   const writer = writerFor();
@@ -50,14 +49,14 @@ function begin(cluster: Cluster, kind: StatementKind, signer: string): ByteWrite
   return writer;
 }
 
-/** How the texts of replicas begin, by kind and place: they are half of each vote's text, and always the same. */
-const BEGINNINGS = /* @__PURE__ */ new WeakMap<Cluster, Map<StatementKind, Uint8Array[]>>();
+/** Caches payload prefixes by kind and replica. The prefix is constant and makes up half of a vote's payload. */
+const PREFIXES = /* @__PURE__ */ new WeakMap<Cluster, Map<StatementKind, Uint8Array[]>>();
 
 function beginAs(cluster: Cluster, kind: StatementKind, replica: number, byteCount = 0): ByteWriter {
-  let kinds = BEGINNINGS.get(cluster);
+  let kinds = PREFIXES.get(cluster);
   if (kinds === undefined) {
     kinds = new Map(KINDS.map((each) => [each, cluster.ids.map((id) => begin(cluster, each, id).finish())] as const));
-    BEGINNINGS.set(cluster, kinds);
+    PREFIXES.set(cluster, kinds);
   }
   const beginning = kinds.get(kind)![replica]!;
   const writer = writerFor(byteCount + 256);
@@ -65,9 +64,12 @@ function beginAs(cluster: Cluster, kind: StatementKind, replica: number, byteCou
   return writer;
 }
 
-/** The same of clients that have asked lately: a public key in hexadecimal takes longer to write than a small operation. */
+/**
+ * Caches the payload prefixes of recent clients. Encoding a hexadecimal public key takes longer than encoding a small
+ * operation.
+ */
 const OF_CLIENTS = /* @__PURE__ */ new WeakMap<Cluster, Map<string, Uint8Array>>();
-const MOST_CLIENTS = 1_000;
+const MAX_CACHED_CLIENTS = 1_000;
 
 function beginAsClient(cluster: Cluster, client: string, byteCount: number): ByteWriter {
   let clients = OF_CLIENTS.get(cluster);
@@ -75,7 +77,7 @@ function beginAsClient(cluster: Cluster, client: string, byteCount: number): Byt
   let beginning = clients.get(client);
   if (beginning === undefined) {
     beginning = begin(cluster, 'request', client).finish().slice();
-    if (clients.size >= MOST_CLIENTS) clients.clear();
+    if (clients.size >= MAX_CACHED_CLIENTS) clients.clear();
     clients.set(client, beginning);
   }
   const writer = writerFor(byteCount + 256);
@@ -83,7 +85,7 @@ function beginAsClient(cluster: Cluster, client: string, byteCount: number): Byt
   return writer;
 }
 
-/** The text that a client signs. */
+/** Returns the bytes that a client signs for a request. Needed only to implement a custom client. */
 export function requestText(cluster: Cluster, request: Omit<Request, 'signature'>): Uint8Array {
   mustBeCluster(cluster);
   if (!(request?.operation instanceof Uint8Array)) throw wrongType('request', 'a Request', request);
@@ -94,7 +96,7 @@ export function requestText(cluster: Cluster, request: Omit<Request, 'signature'
   return writer.finish();
 }
 
-/** The text of a PRE-PREPARE, PREPARE or COMMIT of this replica. */
+/** Returns the signed payload of a replica's PRE-PREPARE, PREPARE or COMMIT. */
 export function voteText(
   cluster: Cluster,
   kind: 'prePrepare' | 'prepare' | 'commit',
@@ -120,7 +122,10 @@ export function checkpointText(
   return writer.finish();
 }
 
-/** The certificates behind a VIEW-CHANGE prove themselves, so its text only names them. */
+/**
+ * Returns the signed payload of a VIEW-CHANGE. Its certificates have their own signatures, so the payload only
+ * identifies them.
+ */
 export function viewChangeText(cluster: Cluster, { view, replica, stable, prepared }: ViewChange): Uint8Array {
   const writer = beginAs(cluster, 'viewChange', replica, prepared.length * 48);
   writeVarint(writer, view);

@@ -4,42 +4,57 @@ import type { PbftMessage } from './message.js';
 import type { PbftOptions } from './options.js';
 import type { PbftRecord } from './record.js';
 
-/** A request at its place in the order. `bytes` is the operation. */
+/** An ordered request, as the state machine receives it. `bytes` is the operation. */
 export interface PbftEntry extends Entry {
+  /** The name of the client that signed the request. */
   readonly client: string;
+  /** The request's timestamp, which is unique per client. */
   readonly timestamp: number;
 }
 
-/** The options that bound what waits at a replica: of one client, and of all. */
+/**
+ * The limit that a request exceeded. The values stand for the options `maxRequestsPerClient`, `maxBytesPerClient`,
+ * `maxPendingRequests` and `maxPendingBytes`, in this order.
+ */
 export type WaitingLimit = 'openRequests' | 'openBytes' | 'waitingRequests' | 'waitingBytes';
 
-/** Beside *applied* and *unknown*, which every protocol has. Each says that this replica has not taken the request. */
+/** The reasons why a replica rejects a request. All protocols also have the outcomes `applied` and `unknown`. */
 export type PbftAnswer =
-  /** The bytes are no request: see `encodeRequest`. */
+  /** The bytes are not the output of {@link encodeRequest}. */
   | { readonly outcome: 'malformed' }
   /** The operation is larger than the cluster's `requestBytes`. */
   | { readonly outcome: 'too-large'; readonly operationBytes: number }
-  /** So many requests, or bytes of them, wait here that no more are taken: `limit` is the option that says how many. */
+  /** Too many requests or bytes are pending. `limit` identifies the limit. */
   | { readonly outcome: 'too-many-open'; readonly limit: WaitingLimit };
 
-/** Something that users may want to know of. */
+/**
+ * An event of the protocol core. `PbftNode` also emits `liar` as `equivocation`, and `abstains` as `votingDisabled`.
+ */
 export type PbftEvent =
-  /** The replica takes part in this view now; `primary` leads it. */
+  /** The replica has entered this view. */
   | { readonly type: 'view'; readonly view: number; readonly primary: string }
-  /** The replica has given up its view and asks for this one. */
+  /** The replica has started a view change to this view. */
   | { readonly type: 'viewChange'; readonly view: number }
-  /** A replica has signed two votes that contradict each other. Told once of each: `verifyEquivocation` checks the proof. */
+  /**
+   * A replica has signed two conflicting votes. Emitted once per replica; {@link verifyEquivocation} checks the proof.
+   */
   | { readonly type: 'liar'; readonly accusation: EquivocationProof }
-  /** This replica's disk has lost records, or is not its first: it votes no more. */
+  /** This replica never votes again, because its log has lost records or its disk was replaced. */
   | { readonly type: 'abstains'; readonly reason: 'damaged' | 'replaced' };
 
-/** The words of this protocol. */
+/** The types of the PBFT protocol, as the type argument of `Protocol`, `Driver` and `System`. */
 export type PbftTypes = {
+  /** Options of a replica. */
   options: PbftOptions;
+  /** Messages between replicas. */
   message: PbftMessage;
+  /** The records of one log write. */
   writes: readonly PbftRecord[];
+  /** Rejections of a request. */
   answer: PbftAnswer;
+  /** Events of the core. */
   event: PbftEvent;
+  /** PBFT has no custom inputs. */
   input: never;
 };
 

@@ -1,15 +1,14 @@
 /**
- * Rehearses an upgrade before there is one. A made-up next release reads and writes version 1 as this one does, and a version 2 of its own:
- * each message and record has one byte more, the sum of those before. It is for worlds of `@dsys/sim`, tests and demos; a replica in
- * service has no use for it.
+ * A mock next release, for testing rolling upgrades in `@dsys/sim`, tests and demos. It is not for production. The mock
+ * reads and writes format version 1, and a version 2 that appends a checksum byte to each message and record.
  *
- * Owners upgrade when they like, one replica may be gone for good, and one that lies can say anything about what it reads. So nobody waits
- * until all have upgraded. Each replica is spoken to as it speaks:
+ * An upgrade cannot wait for all replicas: owners upgrade independently, a replica may be permanently down, and a
+ * Byzantine one can misreport its version. Each peer is therefore addressed in the version that it uses:
  *
  *     next release ── version 2 ──► next release
  *                  └─ version 1 ──► this release
  *
- * That works since a signature belongs to a statement, and not to the frame that brings it: certificates pass from one version to the other.
+ * Signatures cover statements instead of frames, so certificates are valid in both versions.
  *
  * @module
  */
@@ -28,18 +27,20 @@ import type { PbftTypes } from './types.js';
 
 export { needsNewer } from '@dsys/codec/upgrade-testing';
 
-/** Each replica says these now and then, whether it gets on or not. They go out in both versions, and show what their sender reads. */
-const TELLING: readonly PbftMessage['type'][] = ['status', 'checkpoint'];
+/**
+ * Messages that every replica sends periodically. They are sent in both versions, to advertise the sender's version.
+ */
+const ADVERTISING: readonly PbftMessage['type'][] = ['status', 'checkpoint'];
 
-/** A message or a record, and the version in which it is written. Default: 1. */
+/** A message or record with its format version, which defaults to 1. */
 type Versioned<T> = T & { readonly version?: number };
 
 const versionOf = (it: PbftMessage | PbftRecord): number => (it as Versioned<PbftMessage>).version ?? 1;
 
-/** A replica of the next release: that of this one, and what it knows of the versions that others read. */
+/** The core of the mock release: the current core, plus the versions that its peers support. */
 class NextCore implements CoreOf<PbftTypes> {
   private readonly core: PbftCore;
-  /** The replicas that have last spoken version 2. */
+  /** The replicas that are known to read version 2. */
   private readers: readonly NodeId[];
 
   constructor(core: PbftCore, readers: readonly NodeId[] = []) {
@@ -52,19 +53,22 @@ class NextCore implements CoreOf<PbftTypes> {
   }
 
   step(input: Input<PbftTypes>, now: number): Output<PbftTypes>[] {
-    if (input.type === 'receive') this.hear(input.from, input.message);
-    return this.speak(this.core.step(input, now));
+    if (input.type === 'receive') this.trackVersion(input.from, input.message);
+    return this.convert(this.core.step(input, now));
   }
 
-  /** A replica that was started as the older release again is found out by what it says in version 1 alone. */
-  private hear(from: NodeId, message: PbftMessage): void {
+  /**
+   * Tracks a peer's version. A periodic message in version 1 marks the peer as rolled back, until its next message in
+   * version 2.
+   */
+  private trackVersion(from: NodeId, message: PbftMessage): void {
     const reads = versionOf(message) === NEXT_VERSION;
-    if (reads === this.readers.includes(from) || (!reads && !TELLING.includes(message.type))) return;
+    if (reads === this.readers.includes(from) || (!reads && !ADVERTISING.includes(message.type))) return;
     this.readers = reads ? [...this.readers, from] : this.readers.filter((id) => id !== from);
   }
 
-  /** Puts what leaves into the version of its receivers. The older release drops the frames that it can't read. */
-  speak(outputs: readonly Output<PbftTypes>[]): Output<PbftTypes>[] {
+  /** Converts outputs to the version of each receiver. The older release drops frames that it cannot read. */
+  convert(outputs: readonly Output<PbftTypes>[]): Output<PbftTypes>[] {
     return outputs.flatMap((output): Output<PbftTypes>[] => {
       if (output.type === 'persist') return [{ ...output, writes: this.written(output.writes) }];
       if (output.type !== 'send') return [output];
@@ -72,7 +76,7 @@ class NextCore implements CoreOf<PbftTypes> {
       const inNext: Versioned<PbftMessage> = { ...message, version: NEXT_VERSION };
       const all = [output.to].flat() as readonly NodeId[];
       const others = all.filter((id) => !this.readers.includes(id));
-      const next = TELLING.includes(message.type) ? all : all.filter((id) => this.readers.includes(id));
+      const next = ADVERTISING.includes(message.type) ? all : all.filter((id) => this.readers.includes(id));
       return [
         ...(others.length > 0 ? [{ ...output, to: others }] : []),
         ...(next.length > 0 ? [{ ...output, to: next, message: inNext }] : []),
@@ -80,7 +84,10 @@ class NextCore implements CoreOf<PbftTypes> {
     });
   }
 
-  /** A disk with version 2 is closed to the older release. That is put off until a quorum reads it, so that a bad release can be taken back. */
+  /**
+   * Writes version 2 only once a quorum reads it. The older release cannot open such a log, so this keeps rollback
+   * possible until then.
+   */
   private written(records: readonly PbftRecord[]): readonly Versioned<PbftRecord>[] {
     if (this.readers.length + 1 < this.state.cluster.quorum) return records;
     return records.map((record) => ({ ...record, version: NEXT_VERSION }));
@@ -99,21 +106,35 @@ class NextCore implements CoreOf<PbftTypes> {
   }
 }
 
-/** The same cluster as two releases run it. */
+/** The protocol of one cluster in the current release and in a mock next release. */
 export interface MockUpgrade {
   /** This release. */
   readonly older: Protocol<PbftTypes>;
-  /** The next release, which reads the bytes of both. */
+  /** The mock next release, which reads both format versions. */
   readonly newer: Protocol<PbftTypes>;
 }
 
-/** A message without effect: nobody has a batch for slot 0. */
+/** A no-op message: no replica has a batch for slot 0. */
 const NOTHING: PbftMessage = { type: 'fetchBatch', sequence: 0, digest: EMPTY_DIGEST };
 
 /**
- * Both releases, for `software` of a system: each replica can be started as either, as far as its disk allows (`needsNewer`). A replica in
- * service drops a frame that it can't read. In a simulated world that is a fault, so here the older release takes a frame of version 2 for one
- * that says nothing. Throws as `pbft`.
+ * Returns the current release and a mock next release, for the `software` of a simulated system. A replica can start as
+ * either, unless `needsNewer` reports that its log requires the newer one.
+ *
+ * A production replica drops frames that it cannot decode, but the simulator treats them as failures. The older release
+ * returned here therefore decodes a version 2 frame as a no-op.
+ *
+ * @throws A `RangeError` or `TypeError` that names an invalid field of the cluster.
+ * @example
+ * ```ts
+ * import type { PbftCluster } from '@dsys/pbft';
+ * import { mockUpgrade } from '@dsys/pbft/upgrade-testing';
+ *
+ * declare const cluster: PbftCluster;
+ * const { older, newer } = mockUpgrade(cluster);
+ * const frame = older.encodeMessage({ type: 'status', view: 0, isActive: true, executed: 0, stable: 0 });
+ * console.log(newer.decodeMessage(frame).type);
+ * ```
  */
 export function mockUpgrade(of: PbftCluster): MockUpgrade {
   const first = pbft(of);
@@ -124,7 +145,7 @@ export function mockUpgrade(of: PbftCluster): MockUpgrade {
       recover(options, recovery, records, now) {
         const { core, outputs } = first.recover(options, recovery, records.map(recordAsFirst), now);
         const next = new NextCore(core as PbftCore);
-        return { core: next, outputs: next.speak(outputs) };
+        return { core: next, outputs: next.convert(outputs) };
       },
       encodeMessage(message) {
         return toVersion(versionOf(message), first.encodeMessage(message));
@@ -142,15 +163,17 @@ export function mockUpgrade(of: PbftCluster): MockUpgrade {
 
 const recordAsFirst = (record: StoredRecord): StoredRecord => ({ ...record, bytes: toVersion1(record.bytes) });
 
-/** Signs and verifies the frames of one replica, as the guard of a simulated world does. */
+/** Signs and verifies the frames of one simulated replica. */
 export interface FrameGuard {
-  /** Returns the bytes in a frame, or null where one of its signatures is not valid. */
+  /** Returns the message bytes in a frame, or null if any of its signatures is invalid. */
   open(from: NodeId, frame: Uint8Array): Uint8Array | null;
-  /** Returns the frame for these bytes. */
+  /** Returns the signed frame for these message bytes. */
   seal(to: NodeId, bytes: Uint8Array): Uint8Array;
 }
 
-/** The guard for frames of both versions: they hold the same statements, with the same signatures. */
+/**
+ * Wraps an authenticator so that it handles frames of both versions, which carry the same statements and signatures.
+ */
 export function mockUpgradeAuthenticator(guard: FrameGuard): FrameGuard {
   if (typeof guard?.open !== 'function') throw wrongType('guard', 'an object with open and seal', guard);
   return {

@@ -1,24 +1,25 @@
 /**
- * Another primary (PBFT §4.4). A replica that has waited too long gives up its view and says what it has prepared:
+ * View changes (PBFT §4.4). A replica whose timer expires leaves its view and reports the slots that it has prepared:
  *
- *     view 0: silence ─► VIEW-CHANGE 1 ──► n2 leads view 1: a quorum asks for it ──► NEW-VIEW 1 ──► all go on with its proposals
+ *     view 0: timeout ─► VIEW-CHANGE 1 ──► n2, the primary of view 1, collects a quorum ──► NEW-VIEW 1 ──► normal case
  *
- * The constants matter (B10). `f + 1` replicas that want a later view include an honest one, so a replica joins them at once. The time for
- * the new primary begins only when a quorum wants its view *or a later one*: a replica that is alone never runs ahead.
+ * Liveness depends on two thresholds. A replica joins a view change as soon as `f + 1` replicas request later views,
+ * because one of them is honest. It starts the timer for the new primary only when a quorum requests that view *or a
+ * later one*, so an isolated replica never runs ahead.
  */
 import { highestStable, isJustified, isProven, proposalsFrom } from './certificates.js';
 import { adoptStable } from './checkpoints.js';
 import { primaryOf } from './cluster.js';
 import { type Certificate, type NewView, UNSIGNED, type ViewChange, type Vote } from './message.js';
 import { accept, advance } from './normal-case.js';
-import { queueAgain, tellPrimary, viewChangeTimeout } from './requests.js';
+import { queueAgain, forwardToPrimary, viewChangeTimeout } from './requests.js';
 import { isPrimary, lowWatermark, othersOf, type PbftState, slotAt } from './state.js';
 import type { Outputs } from './types.js';
 
-/** How many of the views before this one are kept for evidence. */
+/** Number of past NEW-VIEWs that are kept as evidence. */
 const PAST_VIEWS = 8;
 
-/** Gives up the present view. The VIEW-CHANGE leaves once that is on disk: see `sayViewChange`. */
+/** Leaves the current view. The VIEW-CHANGE is sent once this is durable. */
 export function startViewChange(s: PbftState, view: number, out: Outputs): void {
   s.view = view;
   s.isActive = false;
@@ -29,8 +30,11 @@ export function startViewChange(s: PbftState, view: number, out: Outputs): void 
   out.push({ type: 'event', event: { type: 'viewChange', view } });
 }
 
-/** The disk has given up all earlier views: now nobody can be told otherwise. */
-export function sayViewChange(s: PbftState, now: number, out: Outputs): void {
+/**
+ * Broadcasts the VIEW-CHANGE if the new view number is durable, so that the replica cannot vote in an earlier view
+ * after a restart.
+ */
+export function sendViewChange(s: PbftState, now: number, out: Outputs): void {
   const { view, replica } = s;
   if (s.isActive || s.abstains !== null || s.durableView < view) return;
   let viewChange = s.viewChanges[replica]!;
@@ -39,7 +43,7 @@ export function sayViewChange(s: PbftState, now: number, out: Outputs): void {
     s.viewChanges[replica] = viewChange;
   }
   out.push({ type: 'send', to: othersOf(s), message: { type: 'viewChange', viewChange } });
-  goOnChanging(s, now, out);
+  advanceViewChange(s, now, out);
 }
 
 function preparedSlots(s: PbftState): readonly Certificate[] {
@@ -52,15 +56,18 @@ function preparedSlots(s: PbftState): readonly Certificate[] {
 export function onViewChange(s: PbftState, viewChange: ViewChange, now: number, out: Outputs): void {
   const { view, replica } = viewChange;
   if (replica === s.replica || view < s.view || !isProven(s.cluster, viewChange)) return;
-  if ((s.viewChanges[replica]?.view ?? -1) >= view) return; // A late one moves nothing back (B7).
+  if ((s.viewChanges[replica]?.view ?? -1) >= view) return; // Ignore a delayed VIEW-CHANGE for an older view.
   s.viewChanges[replica] = viewChange;
   const later = s.viewChanges.flatMap((each) => (each !== null && each.view > s.view ? [each.view] : []));
   if (later.length > s.cluster.f) startViewChange(s, Math.min(...later), out);
-  goOnChanging(s, now, out);
+  advanceViewChange(s, now, out);
 }
 
-/** The timer begins with a quorum; the new primary begins its view with one. */
-function goOnChanging(s: PbftState, now: number, out: Outputs): void {
+/**
+ * Starts the timer once a quorum has requested this view or a later one. The new primary starts the view once a quorum
+ * has requested exactly this view.
+ */
+function advanceViewChange(s: PbftState, now: number, out: Outputs): void {
   const { view, cluster, viewChanges, replica } = s;
   if (s.isActive) return;
   const wanted = viewChanges.filter((each) => each !== null && each.view >= view);
@@ -76,8 +83,8 @@ function beginView(s: PbftState, viewChanges: readonly ViewChange[], now: number
   enterView(s, { view: s.view, viewChanges, proposals, signature: UNSIGNED }, now, out);
 }
 
-/** The primary's disk has the new view: its backups may hear of it. */
-export function sayNewView(s: PbftState, out: Outputs): void {
+/** On the primary, broadcasts the NEW-VIEW after it has become durable. */
+export function sendNewView(s: PbftState, out: Outputs): void {
   if (s.newView === null || !s.isActive || !isPrimary(s) || s.abstains !== null) return;
   out.push({ type: 'send', to: othersOf(s), message: { type: 'newView', newView: s.newView } });
 }
@@ -108,10 +115,10 @@ function enterView(s: PbftState, newView: NewView, now: number, out: Outputs): v
   if (isPrimary(s)) {
     s.nextSequence = Math.max(lowWatermark(s), s.handed, proposals.at(-1)?.sequence ?? 0) + 1;
     queueAgain(s);
-  } else tellPrimary(s, out);
+  } else forwardToPrimary(s, out);
 }
 
-/** The first slots of a view are those that its NEW-VIEW proposes. */
+/** Accepts the proposals of a NEW-VIEW as the first slots of the view. */
 export function takeProposals(s: PbftState, { view, proposals }: NewView): void {
   const replica = primaryOf(s.cluster, view);
   for (const { sequence, digest, signature } of proposals) {

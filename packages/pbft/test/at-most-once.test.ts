@@ -7,7 +7,7 @@ import { encodeReply, type Reply } from '../src/clients/wire-format.js';
 import { decodeRequest } from '../src/codec/messages.js';
 import type { Request } from '../src/message.js';
 import { encodeOutcome } from '../src/reply-cache/results.js';
-import { ClientTable, judgeAll, REMEMBERED } from '../src/reply-cache/table.js';
+import { ClientTable, classifyAll, REMEMBERED } from '../src/reply-cache/table.js';
 import { bytes, clusterOf, keyOf, textOf } from './node-parts.js';
 
 const cluster = clusterOf(4);
@@ -31,7 +31,7 @@ class Replicas {
   private readonly table = new ClientTable();
 
   order({ client, timestamp, operation }: Omit<Request, 'signature'>): Reply {
-    const { toExecute, resultsOf } = judgeAll(this.table, [{ index: 1, client, timestamp, bytes: operation }]);
+    const { toExecute, resultsOf } = classifyAll(this.table, [{ index: 1, client, timestamp, bytes: operation }]);
     this.executed.push(...toExecute.map((entry) => textOf(entry.bytes)));
     return { type: 'result', view: 0, bytes: resultsOf(toExecute.map((entry) => entry.bytes))[0]! };
   }

@@ -1,10 +1,10 @@
-/** A guard signs its own statements, lets in true ones, and refuses the rest. */
+/** The authenticator signs its own replica's statements, accepts valid frames and rejects all others. */
 import { describe, expect, test } from 'vitest';
 import { checkCluster } from '../src/cluster.js';
 import { encodeMessage } from '../src/codec/messages.js';
-import { PbftGuard } from '../src/driver/authenticator.js';
+import { PbftAuthenticator } from '../src/driver/authenticator.js';
 import { ClientKeys } from '../src/driver/client-keys.js';
-import { Claims } from '../src/driver/signature-cache.js';
+import { SignatureCache } from '../src/driver/signature-cache.js';
 import type { Signed } from '../src/driver/verifiers.js';
 import { findEquivocations, verifyEquivocation } from '../src/evidence.js';
 import { verifyClaim } from '../src/keys/index.js';
@@ -24,8 +24,8 @@ function guardOf(n: number, clients: ConstructorParameters<typeof ClientKeys>[0]
       return signed.every(({ key, message, signature }) => key.verify(message, signature));
     },
   };
-  const claims = new Claims(cluster, new ClientKeys(clients), verifiers);
-  return { guard: new PbftGuard({ cluster, id: `n${n}`, key: keyOf(n), claims }), verified };
+  const claims = new SignatureCache(cluster, new ClientKeys(clients), verifiers);
+  return { guard: new PbftAuthenticator({ cluster, id: `n${n}`, key: keyOf(n), claims }), verified };
 }
 
 const vote = (replica: number) => ({ view: 0, sequence: 1, digest, replica, signature: UNSIGNED });
@@ -37,22 +37,22 @@ const requestOf = (name = `${client.publicKey}`, key = client): Request => {
 };
 const sent = (message: PbftMessage, by = 2) => guardOf(by).guard.seal('n1', encodeMessage(cluster, message));
 
-describe('a guard', () => {
-  test('signs what its replica says, once for all receivers', async () => {
+describe('the authenticator', () => {
+  test('signs its replica’s statements once for all receivers', async () => {
     const { guard } = guardOf(2);
     const frame = encodeMessage(cluster, prepare(1));
     const sealed = guard.seal('n1', frame);
     expect(guard.seal('n3', frame)).toBe(sealed);
     const other = guardOf(1).guard;
     expect(await other.open('n2', sealed)).toBe(sealed);
-    expect(await other.open('n2', frame)).toBeNull(); // as it was before: 64 zeros
+    expect(await other.open('n2', frame)).toBeNull(); // The original frame is still unsigned.
   });
 
   test('never signs for another replica', async () => {
     expect(await guardOf(1).guard.open('n2', sent(prepare(2)))).toBeNull();
   });
 
-  test('refuses a PREPARE that is sent as a COMMIT (B6)', async () => {
+  test('rejects a PREPARE that is replayed as a COMMIT (B6)', async () => {
     const sealed = sent(prepare(1)).slice();
     const commit = encodeMessage(cluster, { type: 'commit', vote: vote(1) });
     const kindAt = sealed.findIndex((byte, i) => byte !== commit[i]);
@@ -60,7 +60,7 @@ describe('a guard', () => {
     expect(await guardOf(1).guard.open('n2', sealed)).toBeNull();
   });
 
-  test('verifies each signature once, also while it is being verified', async () => {
+  test('verifies each signature once, even if it arrives again during verification', async () => {
     const { guard, verified } = guardOf(1);
     const requests = { type: 'requests', requests: [requestOf()] } as const;
     const batch = { type: 'prePrepare', vote: vote(0), batch: [requestOf()] } as const;
@@ -71,10 +71,10 @@ describe('a guard', () => {
     ];
     expect((await Promise.all(opened)).every(Boolean)).toBe(true);
     expect(verified).toHaveLength(2);
-    expect(guard.open('n4', sent(requests))).toBeInstanceOf(Uint8Array); // at once
+    expect(guard.open('n4', sent(requests))).toBeInstanceOf(Uint8Array); // Cached, so the result is synchronous.
   });
 
-  test('a bad signature in one frame spoils no other that came with it', async () => {
+  test('accepts a valid frame that arrives together with an invalid one', async () => {
     const { guard } = guardOf(1);
     const forged = { ...requestOf(), timestamp: 2 };
     const [spoilt, good] = [
@@ -84,7 +84,7 @@ describe('a guard', () => {
     expect([await spoilt, Boolean(await good)]).toEqual([null, true]);
   });
 
-  test('lets in the requests of clients that are known, by a list or by a function', async () => {
+  test('accepts requests of clients that a list or a function authorizes', async () => {
     const stranger = sent({ type: 'requests', requests: [requestOf(`${keyOf(8).publicKey}`, keyOf(8))] });
     const named = sent({ type: 'requests', requests: [requestOf('alice')] });
     const byName = async (name: string) => (name === 'alice' ? `${client.publicKey}` : null);
@@ -97,7 +97,7 @@ describe('a guard', () => {
     );
   });
 
-  test('refuses what is no message of this cluster', () => {
+  test('rejects bytes that are not a message of this cluster', () => {
     expect(() => guardOf(1).guard.open('n2', new Uint8Array(9))).toThrow(
       expect.objectContaining({ name: 'DecodeError' }),
     );
@@ -106,7 +106,7 @@ describe('a guard', () => {
   });
 });
 
-test('two signed stories convict their primary before anybody who has the public keys', () => {
+test('anyone with the public keys can verify a proof that the primary equivocated', () => {
   const told = [digest, 'cd'.repeat(32)].map((each) => {
     const vote = { ...vote0, digest: each };
     return { type: 'prePrepare', ...vote, signature: keyOf(1).sign(voteText(cluster, 'prePrepare', vote, 0)) } as const;
@@ -119,12 +119,12 @@ test('two signed stories convict their primary before anybody who has the public
 });
 
 test.each([
-  ['a key of a client that can’t be used', () => new ClientKeys(['00'.repeat(32)]), 'bad-key'],
+  ['an invalid client key', () => new ClientKeys(['00'.repeat(32)]), 'bad-key'],
   ['clients that are neither a list nor a function', () => new ClientKeys('x' as never), 'bad-option'],
   [
-    'a key of a replica that is not on the curve',
+    'a replica key that is not on the curve',
     () =>
-      new Claims(
+      new SignatureCache(
         checkCluster({
           ...clusterOf(4),
           replicas: [...clusterOf(3).replicas, { id: 'n4', publicKey: `02${'00'.repeat(31)}` }],
@@ -134,6 +134,6 @@ test.each([
       ),
     'bad-key',
   ],
-])('%s is refused with a code', (_what, make, code) => {
+])('%s is rejected with an error code', (_what, make, code) => {
   expect(make).toThrow(expect.objectContaining({ code }));
 });

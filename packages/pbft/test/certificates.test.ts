@@ -19,13 +19,13 @@ const asking = (
   signature: UNSIGNED,
 });
 
-test('B4: of two prepared batches a new view takes that of the higher view', () => {
+test('B4: of two prepared batches, a new view proposes the one from the higher view', () => {
   const viewChanges = [asking(0, null, [1, 3, 'new']), asking(1, null, [1, 2, 'old']), asking(2, null)];
   expect(proposalsFrom(viewChanges)).toEqual([{ sequence: 1, digest: 'new' }]);
   expect(proposalsFrom(viewChanges.toReversed())).toEqual([{ sequence: 1, digest: 'new' }]);
 });
 
-test('slots begin behind the highest checkpoint, and gaps are filled with the empty batch', () => {
+test('proposals start after the highest checkpoint, and gaps are filled with the empty batch', () => {
   const viewChanges = [
     asking(0, stableAt(128), [129, 0, 'a'], [132, 1, 'd']),
     asking(1, stableAt(128), [130, 0, 'b']),

@@ -1,75 +1,75 @@
 /** Checkpoints (PBFT §4.3). */
 import { expect, test } from 'vitest';
 import type { PbftMessage } from '../src/index.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
-test('the window stands still while no snapshot can be taken, and moves on afterwards', () => {
-  const hand = new Hand({ checkpointSlots: 2 }, { viewChangeTimeoutMs: 100_000, resendMs: 100 });
-  for (const id of hand.cluster.ids) hand.full.add(id);
+test('the window stalls while snapshots fail, and advances once they succeed', () => {
+  const harness = new Harness({ checkpointSlots: 2 }, { viewChangeTimeoutMs: 100_000, resendMs: 100 });
+  for (const id of harness.cluster.ids) harness.full.add(id);
   for (let timestamp = 1; timestamp < 7; timestamp++) {
-    hand.ask('n1', `${timestamp}`, { timestamp });
-    hand.settle();
+    harness.ask('n1', `${timestamp}`, { timestamp });
+    harness.settle();
   }
-  expect(hand.applied('n2')).toHaveLength(4);
-  hand.full.clear();
+  expect(harness.applied('n2')).toHaveLength(4);
+  harness.full.clear();
   for (let times = 0; times < 3; times++) {
-    for (const id of hand.cluster.ids) hand.wake(id);
-    hand.settle();
+    for (const id of harness.cluster.ids) harness.wake(id);
+    harness.settle();
   }
-  expect(hand.state('n2').stable).toMatchObject({ sequence: 4 });
-  for (const id of hand.cluster.ids) expect(hand.applied(id)).toHaveLength(6);
+  expect(harness.state('n2').stable).toMatchObject({ sequence: 4 });
+  for (const id of harness.cluster.ids) expect(harness.applied(id)).toHaveLength(6);
 });
 
-test('a replica that was away fetches the state, and goes on from there after a restart', () => {
-  const hand = new Hand({ checkpointSlots: 2 });
+test('a lagging replica fetches the state and resumes from it after a restart', () => {
+  const harness = new Harness({ checkpointSlots: 2 });
   const ask = (from: number, to: number, ids: readonly string[]) => {
     for (let timestamp = from; timestamp <= to; timestamp++) {
-      hand.ask('n1', `${timestamp}`, { timestamp });
-      hand.settle(ids);
+      harness.ask('n1', `${timestamp}`, { timestamp });
+      harness.settle(ids);
     }
   };
   ask(1, 7, ['n1', 'n2', 'n3']);
-  hand.lose();
+  harness.lose();
   for (let times = 0; times < 12; times++) {
-    hand.wake('n4');
-    hand.settle();
+    harness.wake('n4');
+    harness.settle();
   }
-  expect(hand.applied('n4')).toEqual(['1', '2', '3', '4', '5', '6', '7']);
-  hand.restart('n4');
-  hand.settle();
-  ask(8, 8, hand.cluster.ids);
-  expect(hand.applied('n4').slice(-2)).toEqual(['7', '8']);
+  expect(harness.applied('n4')).toEqual(['1', '2', '3', '4', '5', '6', '7']);
+  harness.restart('n4');
+  harness.settle();
+  ask(8, 8, harness.cluster.ids);
+  expect(harness.applied('n4').slice(-2)).toEqual(['7', '8']);
 });
 
-test('a replica that has lost its disk follows, and votes no more', () => {
-  const hand = new Hand();
-  hand.replace('n4', { incarnation: 2 });
-  hand.ask('n1', 'a');
-  hand.settle();
-  expect(hand.applied('n4')).toEqual(['a']);
-  expect(hand.sent.filter(({ from, message }) => from === 'n4' && 'vote' in message)).toEqual([]);
-  expect(hand.events('n4')).toMatchObject([{ type: 'abstains', reason: 'replaced' }]);
+test('a replica that has lost its disk catches up but no longer votes', () => {
+  const harness = new Harness();
+  harness.replace('n4', { incarnation: 2 });
+  harness.ask('n1', 'a');
+  harness.settle();
+  expect(harness.applied('n4')).toEqual(['a']);
+  expect(harness.sent.filter(({ from, message }) => from === 'n4' && 'vote' in message)).toEqual([]);
+  expect(harness.events('n4')).toMatchObject([{ type: 'abstains', reason: 'replaced' }]);
 });
 
-test('a source that sends the state in crumbs is left for another', () => {
-  const hand = new Hand({ checkpointSlots: 2 });
+test('a replica switches sources if the state arrives in tiny chunks', () => {
+  const harness = new Harness({ checkpointSlots: 2 });
   for (let timestamp = 1; timestamp < 3; timestamp++) {
-    hand.ask('n1', `${timestamp}`, { timestamp });
-    hand.settle(['n1', 'n2', 'n3']);
+    harness.ask('n1', `${timestamp}`, { timestamp });
+    harness.settle(['n1', 'n2', 'n3']);
   }
-  hand.lose();
-  hand.hear({ from: 'n1', to: 'n4', message: { type: 'stable', stable: hand.state('n1').stable! } });
-  hand.deliver({ type: 'fetchState' });
-  const [letter] = hand.waiting({ type: 'state' });
+  harness.lose();
+  harness.hear({ from: 'n1', to: 'n4', message: { type: 'stable', stable: harness.state('n1').stable! } });
+  harness.deliver({ type: 'fetchState' });
+  const [letter] = harness.waiting({ type: 'state' });
   const message = letter!.message as Extract<PbftMessage, { type: 'state' }>;
-  hand.lose();
-  hand.hear({ ...letter!, message: { ...message, bytes: message.bytes.subarray(0, 1) } });
-  expect(hand.state('n4').receiving).toBeNull();
+  harness.lose();
+  harness.hear({ ...letter!, message: { ...message, bytes: message.bytes.subarray(0, 1) } });
+  expect(harness.state('n4').receiving).toBeNull();
   for (let times = 0; times < 8; times++) {
-    hand.wake('n4');
-    hand.lose({ from: 'n1' });
-    hand.lose({ to: 'n1' });
-    hand.settle();
+    harness.wake('n4');
+    harness.lose({ from: 'n1' });
+    harness.lose({ to: 'n1' });
+    harness.settle();
   }
-  expect(hand.applied('n4')).toEqual(['1', '2']);
+  expect(harness.applied('n4')).toEqual(['1', '2']);
 });

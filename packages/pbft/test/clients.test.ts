@@ -1,4 +1,4 @@
-/** The table that has each request executed once, and a client's own bookkeeping. */
+/** The reply cache, and the client's reply tally and timestamps. */
 import { below, pick, seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
 import { Tally } from '../src/clients/tally.js';
@@ -6,7 +6,7 @@ import { SPAN, Timestamps } from '../src/clients/timestamps.js';
 import { decodeReply, encodeReply, type Reply } from '../src/clients/wire-format.js';
 import { clientMachine } from '../src/reply-cache/client-machine.js';
 import { decodeOutcome, encodeOutcome } from '../src/reply-cache/results.js';
-import { ClientTable, judgeAll, REMEMBERED } from '../src/reply-cache/table.js';
+import { ClientTable, classifyAll, REMEMBERED } from '../src/reply-cache/table.js';
 import { withClients } from '../src/reply-cache/with-clients.js';
 import type { PbftEntry } from '../src/types.js';
 import { bytes, Ledger, textOf } from './node-parts.js';
@@ -18,9 +18,9 @@ const entry = (timestamp: number, operation = `${timestamp}`, client = 'alice'):
   client,
   timestamp,
 });
-/** The outcome of each request; the state machine's result is the operation itself. */
+/** Returns the outcome of each request. By default, the state machine echoes the operation. */
 function execute(table: ClientTable, entries: readonly PbftEntry[], result = (of: PbftEntry) => of.bytes) {
-  const { toExecute, resultsOf } = judgeAll(table, entries);
+  const { toExecute, resultsOf } = classifyAll(table, entries);
   return resultsOf(toExecute.map(result)).map((each) => {
     const said = decodeOutcome(each);
     return said.outcome === 'executed' ? textOf(said.result) : said;
@@ -28,7 +28,7 @@ function execute(table: ClientTable, entries: readonly PbftEntry[], result = (of
 }
 
 describe('a request', () => {
-  test('is executed once, also twice in a batch, and gives the same result each time', () => {
+  test('is executed once and returns the same result each time, even if it occurs twice in a batch', () => {
     const [table, ledger] = [new ClientTable(), new Ledger()];
     const run = (entries: readonly PbftEntry[]) => execute(table, entries, (of) => ledger.apply([of])[0]!);
     expect(run([entry(1), entry(1), entry(2)])).toEqual(['1', '1', '2']);
@@ -36,27 +36,27 @@ describe('a request', () => {
     expect(ledger.lines).toEqual(['1', '2', '3']);
   });
 
-  test('is executed where a later one of its client came first', () => {
+  test('is executed even if a later request of its client came first', () => {
     const table = new ClientTable();
     expect(execute(table, [entry(5), entry(4), entry(7), entry(6)])).toEqual(['5', '4', '7', '6']);
     expect(execute(table, [entry(4), entry(5)])).toEqual(['4', '5']);
   });
 
-  test('is passed over once its client has come too far', () => {
+  test('is passed over once its timestamp is below the reply cache', () => {
     const table = new ClientTable();
     execute(
       table,
       Array.from({ length: REMEMBERED }, (_, i) => entry(10 + i)),
     );
     const last = 10 + REMEMBERED - 1;
-    expect(execute(table, [entry(3)])).toEqual(['3']); // the oldest of so many, and at once the one that is dropped
+    expect(execute(table, [entry(3)])).toEqual(['3']); // It is the oldest entry, so it is evicted immediately.
     expect(execute(table, [entry(2), entry(3)])).toEqual([
       { outcome: 'passed-over', last },
       { outcome: 'passed-over', last },
     ]);
   });
 
-  test('B16: with the timestamp of another is not executed', () => {
+  test('B16: is not executed if it reuses the timestamp of another operation', () => {
     const table = new ClientTable();
     expect(execute(table, [entry(1, 'pay'), entry(1, 'pay twice'), entry(1, 'pay', 'bob')])).toEqual([
       'pay',
@@ -65,7 +65,7 @@ describe('a request', () => {
     ]);
   });
 
-  test('whose result is too large to keep stays known as executed', () => {
+  test('whose result is too large to cache stays marked as executed', () => {
     const table = new ClientTable();
     const large = () => new Uint8Array(700_000);
     execute(table, [entry(1), entry(2)], large);
@@ -74,8 +74,8 @@ describe('a request', () => {
   });
 });
 
-describe('the table', () => {
-  test('keeps up to 1 MiB of results for each client, the newest', () => {
+describe('the reply cache', () => {
+  test('keeps the newest 1 MiB of results per client', () => {
     const table = new ClientTable();
     const large = () => new Uint8Array(9_500);
     for (let timestamp = 1; timestamp <= 300; timestamp++) execute(table, [entry(timestamp)], large);
@@ -89,7 +89,7 @@ describe('the table', () => {
     return table;
   };
 
-  test('comes back from its bytes, which are equal for equal tables', () => {
+  test('survives encoding and decoding, and equal caches have equal encodings', () => {
     const encoded = filled().encode();
     expect(filled().encode()).toEqual(encoded);
     const back = ClientTable.decode(encoded);
@@ -97,7 +97,7 @@ describe('the table', () => {
     expect(execute(back, [entry(1), entry(2)])).toEqual(['1', '2']);
   });
 
-  test('has the same bytes whether or not snapshots were taken before', () => {
+  test('has the same encoding whether or not snapshots were taken before', () => {
     const random = seededRandom(24);
     const [often, once] = [new ClientTable(), new ClientTable()];
     const sizes = [0, 1, 9, 200, 1_100_000];
@@ -114,7 +114,7 @@ describe('the table', () => {
     }
   });
 
-  test('refuses every cut and every lengthened form of its bytes', () => {
+  test('rejects every truncated or extended encoding', () => {
     const encoded = filled().encode();
     const refused = expect.objectContaining({ name: 'DecodeError' });
     for (let end = 0; end < encoded.length; end++)
@@ -122,7 +122,7 @@ describe('the table', () => {
     expect(() => ClientTable.decode(new Uint8Array([...encoded, 0]))).toThrow(refused);
   });
 
-  test('stands in front of a snapshot, in services and in worlds', async () => {
+  test('is prepended to snapshots, in production and in simulation', async () => {
     const [one, other] = [new Ledger(), new Ledger()];
     const [from, to] = [withClients(one), withClients(other)];
     await from.apply([entry(1, 'a'), entry(2, 'b')]);
@@ -148,7 +148,7 @@ describe('the table', () => {
     expect(copy.apply([entry(1, 'a')])).toEqual(world.clone().apply([entry(1, 'a')]));
   });
 
-  test('refuses a state machine that is durable by itself', () => {
+  test('rejects a durable state machine', () => {
     const durable = Object.assign(new Ledger(), { appliedIndex: () => 0 });
     expect(() => withClients(durable)).toThrow(expect.objectContaining({ code: 'bad-option' }));
     expect(() => withClients({} as never)).toThrow(expect.objectContaining({ code: 'bad-option' }));
@@ -156,7 +156,7 @@ describe('the table', () => {
 });
 
 describe('a client', () => {
-  test('believes f + 1 equal answers, and the last word of each replica', () => {
+  test('accepts f + 1 equal replies, counting only the latest of each replica', () => {
     const result = (text: string): Reply => ({ type: 'result', view: 0, bytes: bytes(text) });
     const tally = new Tally(2);
     expect(tally.add('n1', result('lie'))).toBeNull();
@@ -166,14 +166,14 @@ describe('a client', () => {
     expect(tally.add('n4', result('true'))).toEqual(result('true'));
   });
 
-  test('has requests under way only as close together as the replicas remember them', async () => {
+  test('keeps its timestamps in flight within the range of the reply cache', async () => {
     const timestamps = new Timestamps(1_000);
     const over = new AbortController();
     const given: (number | null)[] = [];
     const all = Array.from({ length: SPAN + 1 }, () => timestamps.next(over.signal).then((each) => given.push(each)));
     await Promise.all(all.slice(0, SPAN));
     expect(given.at(-1)! - given[0]!).toBe(SPAN - 1);
-    timestamps.done(given[1]!); // the oldest is still open
+    timestamps.done(given[1]!); // The oldest request is still in flight.
     await Promise.resolve();
     expect(given).toHaveLength(SPAN);
     timestamps.done(given[0]!);
@@ -187,7 +187,7 @@ describe('a client', () => {
     { type: 'result', view: 7, bytes: bytes('x') },
     { type: 'later', view: 0, reason: 'busy' },
     { type: 'refused', view: 2 ** 40, reason: 'not-signed' },
-  ])('reads the reply that a replica writes: %o', (reply) => {
+  ])('decodes the reply that a replica encodes: %o', (reply) => {
     const encoded = encodeReply(reply);
     expect(decodeReply(encoded)).toEqual(reply);
     for (let end = 0; end < (reply.type === 'result' ? 3 : encoded.length); end++)
@@ -200,6 +200,6 @@ test.each([
   { outcome: 'forgotten' },
   { outcome: 'passed-over', last: 300 },
   { outcome: 'reused', last: 2 ** 50 },
-] as const)('an outcome comes back from its bytes: %o', (outcome) => {
+] as const)('an outcome survives encoding and decoding: %o', (outcome) => {
   expect(decodeOutcome(encodeOutcome(outcome))).toEqual(outcome);
 });

@@ -1,4 +1,4 @@
-/** The largest messages and records, attacked byte by byte. */
+/** Byte-level fuzzing of the largest messages and records. */
 import { codecLaws } from '@dsys/codec/testing';
 import { test } from 'vitest';
 import { decodeMessage, encodeMessage } from '../src/codec/messages.js';

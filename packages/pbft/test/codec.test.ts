@@ -14,7 +14,7 @@ const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, '
 const encodeRecord = (record: PbftRecord): Uint8Array => encodeRecords([record])[0]!;
 
 describe('version 1 is frozen', () => {
-  test('every message has the bytes that it had, and they give it back', () => {
+  test('every message encodes to its frozen bytes and decodes from them', () => {
     const bytes = Object.entries(MESSAGES).map(([name, message]) => [name, hex(encode(message))]);
     expect(Object.fromEntries(bytes)).toEqual(frozen.messages);
     for (const [name, text] of Object.entries(frozen.messages))
@@ -22,7 +22,7 @@ describe('version 1 is frozen', () => {
     expect(new Set(Object.values(MESSAGES).map(({ type }) => type)).size).toBe(14);
   });
 
-  test('every record has the bytes that it had, and they give it back', () => {
+  test('every record encodes to its frozen bytes and decodes from them', () => {
     const bytes = Object.entries(RECORDS).map(([name, record]) => [name, hex(encodeRecord(record))]);
     expect(Object.fromEntries(bytes)).toEqual(frozen.records);
     for (const [name, text] of Object.entries(frozen.records))
@@ -30,12 +30,12 @@ describe('version 1 is frozen', () => {
     expect(new Set(Object.values(RECORDS).map(({ type }) => type)).size).toBe(9);
   });
 
-  test('every signed text has the bytes that it had: signatures outlive a release', () => {
+  test('every signed payload matches its frozen bytes, because signatures outlive a release', () => {
     expect(Object.fromEntries(textsOf(cluster).map(([name, text]) => [name, hex(text)]))).toEqual(frozen.texts);
   });
 });
 
-/** Each byte of a sample is attacked; those of certificates in certificates are in `codec.long.ts`. */
+/** Selects the small samples for byte-level fuzzing. `codec.long.ts` covers the samples with nested certificates. */
 const small = <T>(samples: Record<string, T>, toBytes: (value: T) => Uint8Array): T[] =>
   Object.values(samples).filter((sample) => toBytes(sample).length < 180);
 

@@ -57,7 +57,7 @@ test('PbftClient applies patienceMs and tryMs', async () => {
       return () => undefined;
     },
   };
-  const options = { cluster: c.of, key: keyOf(100), transport: c.doors.join('client'), clock };
+  const options = { cluster: c.of, key: keyOf(100), transport: c.clientNetwork.join('client'), clock };
   expect(() => clients.PbftClient.open({ ...options, tryMs: 0 })).toThrow(badOption('tryMs', 'timeoutMs'));
   const client = clients.PbftClient.open({ ...options, patienceMs: 123, tryMs: 456 });
   const proposed = client.propose(bytes('x'));
@@ -67,7 +67,7 @@ test('PbftClient applies patienceMs and tryMs', async () => {
 });
 
 test('serveClients validates openRequests and openBytes as their replacements', async () => {
-  const [node, transport] = [await c.start('n1'), c.doors.join('second')];
+  const [node, transport] = [await c.start('n1'), c.clientNetwork.join('second')];
   const serve = (options: driver.ServeClientsOptions) => () => driver.serveClients(node, transport, options);
   expect(serve({ openRequests: 0 })).toThrow(badOption('openRequests', 'maxRequestsPerClient'));
   expect(serve({ openBytes: 0 })).toThrow(badOption('openBytes', 'maxBytesPerClient'));

@@ -1,53 +1,53 @@
-/** Disks that are full, that lose a snapshot, and replicas that start again from what is on them. */
+/** Full disks, lost snapshots, and recovery from them. */
 import { expect, test } from 'vitest';
 import { findEquivocations, statementsOf } from '../src/index.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const BACKUPS = ['n2', 'n3', 'n4'];
 const TIMES = { viewChangeTimeoutMs: 100, resendMs: 100 };
 
-/** These replicas wait in vain for a request, and go on to the next view without their primary. */
-function changeView(hand: Hand, ids: readonly string[], timestamp: number): void {
-  for (const id of ids) hand.ask(id, 'x', { timestamp });
-  hand.lose();
-  for (const id of ids) if (hand.state(id).viewChangeAt !== null) hand.wake(id, hand.state(id).viewChangeAt!);
-  hand.lose({ type: 'requests' });
-  hand.settle(ids);
+/** Makes these replicas time out on a request and move to the next view without their primary. */
+function changeView(harness: Harness, ids: readonly string[], timestamp: number): void {
+  for (const id of ids) harness.ask(id, 'x', { timestamp });
+  harness.lose();
+  for (const id of ids) if (harness.state(id).viewChangeAt !== null) harness.wake(id, harness.state(id).viewChangeAt!);
+  harness.lose({ type: 'requests' });
+  harness.settle(ids);
 }
 
-test('B17: a replica whose snapshot is lost still knows what was settled, fetches the state, and nobody calls it a liar', () => {
-  const hand = new Hand({ checkpointSlots: 2 }, TIMES);
-  hand.order(1, 4);
-  const before = statementsOf(hand.state('n2'));
-  hand.loseSnapshots('n4');
-  hand.restart('n4');
-  hand.lose();
-  changeView(hand, BACKUPS, 5);
-  expect(hand.state('n2').newView).toMatchObject({ view: 1 });
-  expect(findEquivocations(hand.cluster, [...before, ...statementsOf(hand.state('n2'))])).toEqual([]);
-  hand.pass(10);
-  expect(hand.applied('n4')).toEqual(['1', '2', '3', '4', 'x']);
+test('B17: a replica that loses its snapshot keeps its stable checkpoint, fetches the state and does not equivocate', () => {
+  const harness = new Harness({ checkpointSlots: 2 }, TIMES);
+  harness.order(1, 4);
+  const before = statementsOf(harness.state('n2'));
+  harness.loseSnapshots('n4');
+  harness.restart('n4');
+  harness.lose();
+  changeView(harness, BACKUPS, 5);
+  expect(harness.state('n2').newView).toMatchObject({ view: 1 });
+  expect(findEquivocations(harness.cluster, [...before, ...statementsOf(harness.state('n2'))])).toEqual([]);
+  harness.pass(10);
+  expect(harness.applied('n4')).toEqual(['1', '2', '3', '4', 'x']);
 });
 
-test('a replica whose disk is full asks for another view all the same', () => {
-  const hand = new Hand({}, TIMES);
-  hand.crowded.add('n4');
-  hand.order(1, 1);
-  changeView(hand, BACKUPS, 2);
-  expect(hand.state('n2')).toMatchObject({ view: 1, isActive: true });
+test('a replica with a full disk still takes part in a view change', () => {
+  const harness = new Harness({}, TIMES);
+  harness.crowded.add('n4');
+  harness.order(1, 1);
+  changeView(harness, BACKUPS, 2);
+  expect(harness.state('n2')).toMatchObject({ view: 1, isActive: true });
 });
 
-test('a checkpoint makes room on a full disk, and keeps how the present view began', () => {
-  const hand = new Hand({ checkpointSlots: 2 }, TIMES);
-  changeView(hand, BACKUPS, 1);
-  hand.settle();
-  hand.crowded.add('n4');
-  changeView(hand, ['n1', 'n3', 'n4'], 2);
+test('a checkpoint frees space on a full disk and keeps the current NEW-VIEW', () => {
+  const harness = new Harness({ checkpointSlots: 2 }, TIMES);
+  changeView(harness, BACKUPS, 1);
+  harness.settle();
+  harness.crowded.add('n4');
+  changeView(harness, ['n1', 'n3', 'n4'], 2);
   for (let timestamp = 3; timestamp <= 5; timestamp++) {
-    hand.ask('n3', `${timestamp}`, { timestamp });
-    hand.settle();
+    harness.ask('n3', `${timestamp}`, { timestamp });
+    harness.settle();
   }
-  expect(hand.state('n4').base).not.toBeNull();
-  hand.restart('n4');
-  expect(hand.state('n4')).toMatchObject({ view: 2, isActive: true });
+  expect(harness.state('n4').base).not.toBeNull();
+  harness.restart('n4');
+  expect(harness.state('n4')).toMatchObject({ view: 2, isActive: true });
 });

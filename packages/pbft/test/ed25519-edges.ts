@@ -62,10 +62,10 @@ export const PUBLISHED: readonly (readonly [key: string, message: string, signat
     '85e241a07d148b41e47d62c63f830dc7a6851a0b1f33ae4bb2f507fb6cffec40',
     '8ce5b96c8f26d0ab6c47958c9e68b937104cd36e13c33566acd2fe8d38aa19427e71f98a473474f2f13f06f97c20d58cc3f54b8bd0d272f42b695dd7e89a8c22',
   ],
-  // R small, in another encoding than its own
+  // R small, non-canonical encoding
   [MIXED, MESSAGE, `${MINUS_ZERO}03be9678ac102edcd92b0210bb34d7428d12ffc5df5f37e359941266a4e35f0f`],
   [MIXED, MESSAGE, `${MINUS_ZERO}ca8c5b64cd208982aa38d4936621a4775aa233aa0505711d8fdcfdaa943d4908`],
-  // A small, in another encoding than its own
+  // A small, non-canonical encoding
   [
     MINUS_ZERO,
     'e96b7021eb39c1a163b6da4e3093dcd3f21387da4cc4572be588fafae23c155b',

@@ -1,4 +1,7 @@
-/** With more liars than the cluster stands two honest ledgers differ, and the liars are named. */
+/**
+ * Accountability: with more than f Byzantine replicas, honest ledgers can diverge, and the Byzantine replicas are
+ * identified.
+ */
 import { replay, runOf, simulate } from '@dsys/sim';
 import { expect, test } from 'vitest';
 import { clusterOf, RUN } from '../sim/cluster.js';
@@ -15,12 +18,12 @@ import {
   verifyEquivocation,
 } from '../src/index.js';
 import { viewChangeText, voteText } from '../src/statement.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const cluster = checkCluster(clusterOf(4));
 
 test.each([1, 3])(
-  'seed %i: two liars of four make two ledgers, and the statements of the honest replicas name both',
+  'seed %i: two Byzantine replicas of four fork the ledger, and the honest replicas’ statements identify both',
   (seed) => {
     const system = variants['two-liars']!;
     const result = simulate(system, { ...RUN, seed, operations: 100, record: true });
@@ -33,50 +36,54 @@ test.each([1, 3])(
   },
 );
 
-test('nobody is convicted by statements that agree, were altered, or were signed by somebody else', () => {
-  const hand = new Hand();
-  hand.ask('n1', 'a');
-  hand.settle();
-  const said = hand.cluster.ids.flatMap((id) => statementsOf(hand.state(id)));
-  expect(findEquivocations(hand.cluster, said)).toEqual([]);
+test('statements that agree, were altered or have another signer prove no equivocation', () => {
+  const harness = new Harness();
+  harness.ask('n1', 'a');
+  harness.settle();
+  const said = harness.cluster.ids.flatMap((id) => statementsOf(harness.state(id)));
+  expect(findEquivocations(harness.cluster, said)).toEqual([]);
 
   const vote = said.find(({ type }) => type === 'commit')!;
-  const voter = hand.cluster.ids[vote.replica]!;
+  const voter = harness.cluster.ids[vote.replica]!;
   const altered = { ...vote, digest: 'ab'.repeat(32) } as typeof vote;
-  const [forged] = findEquivocations(hand.cluster, [vote, altered]);
-  expect(verifyEquivocation(hand.cluster, forged!, isTrue)).toBe(false);
-  const blamed: EquivocationProof = { ...forged!, replica: hand.cluster.ids.find((id) => id !== voter)! };
-  expect(verifyEquivocation(hand.cluster, blamed, () => true)).toBe(false);
-  expect(verifyEquivocation(hand.cluster, { replica: voter, statements: [vote, vote] }, isTrue)).toBe(false);
+  const [forged] = findEquivocations(harness.cluster, [vote, altered]);
+  expect(verifyEquivocation(harness.cluster, forged!, isTrue)).toBe(false);
+  const blamed: EquivocationProof = { ...forged!, replica: harness.cluster.ids.find((id) => id !== voter)! };
+  expect(verifyEquivocation(harness.cluster, blamed, () => true)).toBe(false);
+  expect(verifyEquivocation(harness.cluster, { replica: voter, statements: [vote, vote] }, isTrue)).toBe(false);
 });
 
-test('a VIEW-CHANGE without a slot that its replica has committed to convicts it, across views', () => {
-  const hand = new Hand();
-  hand.ask('n1', 'a');
-  hand.settle();
-  const commit = statementsOf(hand.state('n1')).find(({ type }) => type === 'commit')!;
+test('a VIEW-CHANGE that omits a slot committed in an earlier view proves equivocation', () => {
+  const harness = new Harness();
+  harness.ask('n1', 'a');
+  harness.settle();
+  const commit = statementsOf(harness.state('n1')).find(({ type }) => type === 'commit')!;
   const { replica } = commit;
   const forgetful = { type: 'viewChange', view: 1, replica, stable: null, prepared: [], signature: UNSIGNED } as const;
-  expect(findEquivocations(hand.cluster, [commit, forgetful])).toMatchObject([{ replica: hand.cluster.ids[replica] }]);
-  const prepared = [hand.state('n4').slots.get(1)!.prepared!];
-  expect(findEquivocations(hand.cluster, [commit, { ...forgetful, prepared }])).toEqual([]);
+  expect(findEquivocations(harness.cluster, [commit, forgetful])).toMatchObject([
+    { replica: harness.cluster.ids[replica] },
+  ]);
+  const prepared = [harness.state('n4').slots.get(1)!.prepared!];
+  expect(findEquivocations(harness.cluster, [commit, { ...forgetful, prepared }])).toEqual([]);
 });
 
-test('a replica that hears two stories tells its users, with the proof', () => {
-  const hand = new Hand();
-  hand.ask('n1', 'a');
-  hand.settle();
-  const { commits } = hand.state('n1').slots.get(1)!;
+test('a replica that receives conflicting votes emits an event with the proof', () => {
+  const harness = new Harness();
+  harness.ask('n1', 'a');
+  harness.settle();
+  const { commits } = harness.state('n1').slots.get(1)!;
   const second = { ...commits[3]!, sequence: 2 };
-  hand.hear({ from: 'n4', to: 'n1', message: { type: 'commit', vote: { ...second, signature: UNSIGNED } } });
+  harness.hear({ from: 'n4', to: 'n1', message: { type: 'commit', vote: { ...second, signature: UNSIGNED } } });
   const other = { ...second, digest: 'ab'.repeat(32), signature: UNSIGNED };
-  hand.hear({ from: 'n4', to: 'n1', message: { type: 'commit', vote: other } });
-  const [event] = hand.events('n1').filter(({ type }) => type === 'liar');
+  harness.hear({ from: 'n4', to: 'n1', message: { type: 'commit', vote: other } });
+  const [event] = harness.events('n1').filter(({ type }) => type === 'liar');
   expect(event).toMatchObject({ type: 'liar', accusation: { replica: 'n4' } });
-  expect(verifyEquivocation(hand.cluster, (event as { accusation: EquivocationProof }).accusation, isTrue)).toBe(true);
+  expect(verifyEquivocation(harness.cluster, (event as { accusation: EquivocationProof }).accusation, isTrue)).toBe(
+    true,
+  );
 });
 
-test('nobody is convicted by a VIEW-CHANGE that is read in another way than it was signed', () => {
+test('a VIEW-CHANGE that is reinterpreted after signing proves no equivocation', () => {
   // Its bytes `2 │ 0 │ 1 │ digest …` are read as the digest of a checkpoint 0, and the rest of them as one prepared slot.
   const digest = `${'cd'.repeat(29)}018080`;
   const commit = { type: 'commit', view: 0, sequence: 1, digest, replica: 0 } as const;
@@ -101,11 +108,8 @@ test('nobody is convicted by a VIEW-CHANGE that is read in another way than it w
 test.each([
   ['nothing', null],
   ['no digest', { type: 'commit', view: 0, sequence: 1, digest: 'no', replica: 0, signature: UNSIGNED }],
-  [
-    'a kind that there is not',
-    { type: 'no', view: 0, sequence: 1, digest: 'ab'.repeat(32), replica: 0, signature: UNSIGNED },
-  ],
-])('an accusation with %s convicts nobody', (_, statement) => {
+  ['an unknown type', { type: 'no', view: 0, sequence: 1, digest: 'ab'.repeat(32), replica: 0, signature: UNSIGNED }],
+])('a proof with %s is rejected', (_, statement) => {
   const other = { type: 'commit', view: 0, sequence: 1, digest: 'cd'.repeat(32), replica: 0, signature: UNSIGNED };
   for (const statements of [
     [statement, other],
@@ -116,18 +120,18 @@ test.each([
     );
 });
 
-test('a liar can hide nobody behind statements that it has made up', () => {
-  const hand = new Hand();
-  hand.ask('n1', 'a');
-  hand.settle();
-  const commit = statementsOf(hand.state('n2')).find((each) => each.type === 'commit');
-  if (commit?.type !== 'commit') throw new Error('somebody has committed');
+test('forged statements cannot hide a real equivocation', () => {
+  const harness = new Harness();
+  harness.ask('n1', 'a');
+  harness.settle();
+  const commit = statementsOf(harness.state('n2')).find((each) => each.type === 'commit');
+  if (commit?.type !== 'commit') throw new Error('expected a COMMIT');
   const { replica } = commit;
-  const liar = hand.cluster.ids[replica]!;
+  const liar = harness.cluster.ids[replica]!;
   const other = { ...commit, digest: 'ab'.repeat(32) };
-  const lie = { ...other, signature: symbolic(liar, voteText(hand.cluster, 'commit', other, replica)) };
+  const lie = { ...other, signature: symbolic(liar, voteText(harness.cluster, 'commit', other, replica)) };
   const madeUp = [null, { type: 'no' }, { ...commit, digest: 'cd'.repeat(32) }] as unknown as Statement[];
-  const accusations = findEquivocations(hand.cluster, [...madeUp, commit, lie], isTrue);
+  const accusations = findEquivocations(harness.cluster, [...madeUp, commit, lie], isTrue);
   expect(accusations).toMatchObject([{ replica: liar }]);
-  expect(verifyEquivocation(hand.cluster, accusations[0]!, isTrue)).toBe(true);
+  expect(verifyEquivocation(harness.cluster, accusations[0]!, isTrue)).toBe(true);
 });

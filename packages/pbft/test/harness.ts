@@ -1,4 +1,7 @@
-/** Replicas whose messages, disks and clocks go as a test says: for scenarios in which the order matters. */
+/**
+ * A manual test harness. The test controls message delivery, disks and clocks, for scenarios in which their order
+ * matters.
+ */
 import { joinBytes } from '@dsys/codec';
 import type { Output } from '@dsys/core';
 import { MemoryDisk, SnapshotDigest, type SnapshotInfo } from '@dsys/wal';
@@ -17,14 +20,14 @@ import {
 } from '../src/index.js';
 import { clusterOf } from './samples.js';
 
-/** A message on its way. */
-export interface Letter {
+/** A message in flight. */
+export interface Envelope {
   readonly from: string;
   readonly to: string;
   readonly message: PbftMessage;
 }
 
-/** Which letters are meant: all that are given must be the same. */
+/** A message filter. All given fields must match. */
 export interface Which {
   readonly from?: string;
   readonly to?: string;
@@ -38,29 +41,29 @@ interface Node {
   readonly disk: MemoryDisk;
   persists: Persist[];
   applied: string[];
-  /** Everything that the state machine was ever given. */
+  /** All operations that the state machine has received. */
   readonly executed: string[];
   answers: unknown[];
   events: PbftEvent[];
-  /** Finished ones, and parts of those that come from others. */
+  /** Finished snapshots, and partially received ones. */
   readonly snapshots: Map<string, Uint8Array>;
-  /** The work that its store of snapshots has done and not reported yet. */
+  /** Completed snapshot operations that have not been reported to the core yet. */
   readonly late: Parameters<PbftCore['step']>[0][];
 }
 
-export class Hand {
+export class Harness {
   readonly cluster: ReturnType<typeof checkCluster>;
-  readonly mail: Letter[] = [];
-  /** Everything that was ever sent, one line for each receiver. */
-  readonly sent: Letter[] = [];
+  readonly mail: Envelope[] = [];
+  /** All messages ever sent, one entry per receiver. */
+  readonly sent: Envelope[] = [];
   now = 0;
-  /** Messages of these types wait, also when all else is settled. */
+  /** Message types that `settle` does not deliver. */
   readonly held = new Set<PbftMessage['type']>();
-  /** Replicas whose disks take no snapshot. */
+  /** Replicas whose snapshots fail. */
   readonly full = new Set<string>();
-  /** Replicas whose disks have no room for records, but for essential ones. */
+  /** Replicas whose disks accept only essential records. */
   readonly crowded = new Set<string>();
-  /** Replicas whose store of snapshots takes its time: see `finishSnapshots`. */
+  /** Replicas whose snapshot operations complete only on `finishSnapshots`. */
   readonly slow = new Set<string>();
   private readonly of: PbftCluster;
   private readonly options: PbftOptions;
@@ -75,7 +78,7 @@ export class Hand {
     this.sent.length = 0;
   }
 
-  /** Its disk is lost, and it begins anew on another. */
+  /** Restarts a replica on an empty disk. */
   replace(id: string, options: PbftOptions): void {
     this.start(id, new MemoryDisk(), new Map(), options);
   }
@@ -105,13 +108,13 @@ export class Hand {
 
   events = (id: string): readonly PbftEvent[] => this.nodes.get(id)!.events;
 
-  /** A client asks this replica. */
+  /** Submits a client request to a replica. */
   ask(id: string, text: string, { client = 'c1', timestamp = 1 } = {}): void {
     const bytes = askedAs(this.cluster, { client, timestamp, operation: new TextEncoder().encode(text) });
     this.step(id, { type: 'propose', commands: [{ ref: this.sent.length + 1, bytes }] });
   }
 
-  /** The client asks n1 for the requests `first` to `last`, one after the other, while these replicas can reach each other. */
+  /** Submits the requests `first` to `last` to n1, one at a time, with only these replicas connected. */
   order(first: number, last: number, ids: readonly string[] = this.cluster.ids): void {
     for (let timestamp = first; timestamp <= last; timestamp++) {
       this.ask('n1', `${timestamp}`, { timestamp });
@@ -123,8 +126,8 @@ export class Hand {
     this.perform(id, this.nodes.get(id)!.core.step(input, this.now));
   }
 
-  /** The letters that wait. */
-  waiting = ({ from, to, type }: Which): Letter[] =>
+  /** Returns the matching messages in flight. */
+  waiting = ({ from, to, type }: Which): Envelope[] =>
     this.mail.filter(
       (letter) =>
         (from ?? letter.from) === letter.from &&
@@ -132,7 +135,7 @@ export class Hand {
         (type ?? letter.message.type) === letter.message.type,
     );
 
-  /** Delivers them, in the order in which they were sent. */
+  /** Delivers the matching messages in the order in which they were sent. */
   deliver(which: Which = {}): void {
     for (const letter of this.waiting(which)) {
       this.mail.splice(this.mail.indexOf(letter), 1);
@@ -140,8 +143,8 @@ export class Hand {
     }
   }
 
-  /** A replica hears this, whoever has written it: through the guards, as from the network. */
-  hear({ from, to, message }: Letter): void {
+  /** Injects a message. It passes through the authenticators, as it would on the network. */
+  hear({ from, to, message }: Envelope): void {
     const { encodeMessage, decodeMessage } = pbft(this.of);
     const frame = guardOf(this.cluster, [from]).seal(to, encodeMessage(message));
     if (guardOf(this.cluster, [to]).open(from, frame) === null) return;
@@ -152,13 +155,13 @@ export class Hand {
     for (const letter of this.waiting(which)) this.mail.splice(this.mail.indexOf(letter), 1);
   }
 
-  /** The disk has done all that it was asked for. */
+  /** Completes all of a replica's pending writes. */
   flush(id: string): void {
     const node = this.nodes.get(id)!;
     while (node.persists.length > 0) {
       const { id: persist, writes, compactTo, essential } = node.persists.shift()!;
       if (this.crowded.has(id) && !essential) {
-        node.persists = []; // A disk refuses all that waits behind what it refuses.
+        node.persists = []; // A rejected write also fails all later ones.
         this.step(id, { type: 'refused', id: persist });
         continue;
       }
@@ -171,34 +174,34 @@ export class Hand {
     }
   }
 
-  /** The writes that the disk was asked for and has not made yet. */
+  /** Returns the records of a replica's pending writes. */
   unwritten = (id: string): readonly PbftRecord[] => this.nodes.get(id)!.persists.flatMap(({ writes }) => writes);
 
-  /** All that is not on the disk is gone. */
+  /** Crashes and restarts a replica. Everything that is not on disk is lost. */
   restart(id: string): void {
     const { disk, snapshots } = this.nodes.get(id)!;
     disk.crash({ survivors: 0 });
     this.start(id, disk, snapshots);
   }
 
-  /** The names of the snapshots on its disk. */
+  /** Returns the names of a replica's snapshots. */
   snapshots = (id: string): readonly string[] => [...this.nodes.get(id)!.snapshots.keys()];
 
-  /** Its finished snapshots can't be read any more. */
+  /** Deletes a replica's finished snapshots. */
   loseSnapshots = (id: string): void => this.nodes.get(id)!.snapshots.clear();
 
-  /** A slow store of snapshots says what it has done. */
+  /** Reports the delayed snapshot operations to the core. */
   finishSnapshots(id: string): void {
     for (const input of this.nodes.get(id)!.late.splice(0)) this.step(id, input);
   }
 
-  /** Time passes, and this replica notices. */
+  /** Advances the clock and fires a replica's timeout. */
   wake(id: string, at: number = this.nodes.get(id)!.core.deadline()!): void {
     this.now = Math.max(this.now, at);
     this.step(id, { type: 'timeout' });
   }
 
-  /** Time passes for these replicas, again and again, and all that they say is delivered. */
+  /** Repeatedly advances the clock for these replicas and delivers their messages. */
   pass(times: number, ids: readonly string[] = this.cluster.ids): void {
     for (let i = 0; i < times; i++) {
       for (const id of ids) this.wake(id);
@@ -206,7 +209,7 @@ export class Hand {
     }
   }
 
-  /** Everything is delivered and written, until nothing is left. */
+  /** Delivers messages and completes writes until none are left. */
   settle(ids: readonly string[] = this.cluster.ids): void {
     for (;;) {
       for (const id of ids) this.flush(id);
@@ -220,7 +223,7 @@ export class Hand {
   }
 
   private perform(id: string, outputs: readonly Output<PbftTypes>[]): void {
-    // As in an executor: all outputs of a step first, and then what comes of them.
+    // Like the real executor, process all outputs of a step before the inputs that they cause.
     const owed: Parameters<PbftCore['step']>[0][] = [];
     for (const output of outputs) this.performOne(id, output, owed);
     for (const input of owed)
@@ -293,7 +296,7 @@ export class Hand {
   }
 }
 
-/** A snapshot's size and checksum, as its disk says them. */
+/** Returns a snapshot's size and checksum, as the storage reports them. */
 export function infoOf(name: string, bytes: Uint8Array): SnapshotInfo {
   const digest = new SnapshotDigest();
   digest.update(bytes);

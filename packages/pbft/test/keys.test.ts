@@ -1,4 +1,4 @@
-/** Keys, and the one set of signatures that all runtimes take. */
+/** Keys, and the set of signatures that all runtimes accept. */
 import { generateKeyPairSync } from 'node:crypto';
 import { inspect } from 'node:util';
 import { ed25519 } from '@noble/curves/ed25519.js';
@@ -22,7 +22,7 @@ const libraries = [
 ] as const;
 
 describe.each(libraries)('%s', (_name, library) => {
-  test('signs and verifies as RFC 8032 §7.1 says', () => {
+  test('signs and verifies the test vector of RFC 8032 §7.1', () => {
     const [seed, publicKey, message, signature] = RFC_8032.map(bytes) as [
       Uint8Array,
       Uint8Array,
@@ -35,8 +35,8 @@ describe.each(libraries)('%s', (_name, library) => {
     expect(library.verifier(publicKey)(message, signature.subarray(1))).toBe(false);
   });
 
-  test('B19: refuses what other libraries take, also with a key that was checked', () => {
-    // A signer can make R whatever it likes: r·B + T, with T of small order. S then solves the equation but for T.
+  test('B19: rejects crafted signatures that other libraries accept, even with a valid key', () => {
+    // A signer can choose R = r·B + T, where T has small order. S then satisfies the equation except for T.
     const secret = 7n;
     const key = Point.BASE.multiply(secret).toBytes();
     const message = bytes('00');
@@ -51,19 +51,19 @@ describe.each(libraries)('%s', (_name, library) => {
     expect(verify(message, signed(5n, plain.toBytes(), Fn.ORDER))).toBe(false); // S + L
     expect(verify(message, signed(5n, plain.add(torsion).toBytes()))).toBe(false); // R of mixed order
     expect(verify(message, signed(0n, torsion.toBytes()))).toBe(false); // R of small order
-    expect(verify(message, signed(0n, Point.ZERO.toBytes()))).toBe(true); // R = 0 satisfies the equation: all take it
+    expect(verify(message, signed(0n, Point.ZERO.toBytes()))).toBe(true); // R = 0 satisfies the equation, so all libraries accept it.
     const otherZeros = [little(1n + (1n << 255n)), little(2n ** 255n - 18n), little(2n ** 256n - 18n)];
     expect(otherZeros.map((zero) => verify(message, signed(0n, zero)))).toEqual([false, false, false]);
   });
 });
 
-test('B19: no published edge case is taken, since its key is refused, or else its signature by both libraries', () => {
+test('B19: every published edge case is rejected, either by key validation or by both libraries', () => {
   const taken = PUBLISHED.filter(([key, message, signature]) => {
     if (checkPoint(bytes(key)) !== null) return false;
     return libraries.some(([, library]) => library.verifier(bytes(key))(bytes(message), bytes(signature)));
   });
   expect(taken).toEqual([]);
-  // Without the check of keys, some would be: this is what the check is for.
+  // Without key validation, some of them would be accepted.
   const without = PUBLISHED.map(([key, ...rest]) =>
     native.verifier(bytes(key))(...(rest.map(bytes) as [Uint8Array, Uint8Array])),
   );
@@ -71,7 +71,7 @@ test('B19: no published edge case is taken, since its key is refused, or else it
 });
 
 describe('a key', () => {
-  test('is read from PEM of other programs, from digits and from bytes', () => {
+  test('is parsed from third-party PEM, hexadecimal digits and bytes', () => {
     const pair = generateKeyPairSync('ed25519');
     const pem = pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
     const key = SigningKey.from(pem);
@@ -82,7 +82,7 @@ describe('a key', () => {
     expect(publicKey.verify(bytes('02'), key.sign(bytes('01')))).toBe(false);
   });
 
-  test('that is secret is not shown by accident', () => {
+  test('that is private is never printed', () => {
     const [seed] = RFC_8032;
     const key = SigningKey.from(seed);
     const shown = [inspect(key, { depth: 9, showHidden: true }), JSON.stringify(key), String(key)].join();
@@ -94,20 +94,24 @@ describe('a key', () => {
   });
 
   test.each([
-    ['too few bytes', new Uint8Array(31), 'has 32 bytes, and this one 31'],
-    ['no point of the curve', bytes(`02${'00'.repeat(31)}`), 'is no point of the curve'],
-    ['a point in a second encoding', little(2n ** 255n - 18n), 'is no point of the curve'],
+    ['too few bytes', new Uint8Array(31), 'must have 32 bytes, got 31'],
+    ['a point that is not on the curve', bytes(`02${'00'.repeat(31)}`), 'is not a point on the curve'],
+    ['a non-canonical encoding', little(2n ** 255n - 18n), 'is not a point on the curve'],
     ['the neutral point', little(1n), 'is a point of small order'],
     ['a point of small order', bytes(PUBLISHED[0]![0]), 'is a point of small order'],
-    ['a point of mixed order', bytes(PUBLISHED[4]![0]), 'is a point outside the group of prime order'],
-    ['some text', 'hello', 'neither 64 hexadecimal digits nor the PEM'],
-    ['a secret key', generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }), 'nor the PEM'],
+    ['a point of mixed order', bytes(PUBLISHED[4]![0]), 'is a point outside the prime-order subgroup'],
+    ['some text', 'hello', 'must be 64 hexadecimal digits or an Ed25519'],
+    [
+      'a private key',
+      generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }),
+      'in PEM format',
+    ],
     [
       'a key of another kind',
       generateKeyPairSync('x25519').publicKey.export({ type: 'spki', format: 'pem' }),
-      'nor the PEM',
+      'in PEM format',
     ],
-  ])('is refused with a code: %s', (_what, key, message) => {
+  ])('is rejected with an error code: %s', (_what, key, message) => {
     const make = () => PublicKey.from(key as Uint8Array);
     expect(make).toThrow(expect.objectContaining({ code: 'bad-key', message: expect.stringContaining(message) }));
   });

@@ -1,87 +1,87 @@
-/** The rules that keep a cluster going although a replica, or a client, lies. */
+/** Liveness with a Byzantine replica or client. */
 import { expect, test } from 'vitest';
 import type { PbftMessage } from '../src/index.js';
 import { bodyOf } from '../src/normal-case.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const FIRST = ['n1', 'n2', 'n3'];
 
-test('B10: a request that one replica alone knows of is ordered, also while others are served', () => {
-  const hand = new Hand({}, { viewChangeTimeoutMs: 1_000, resendMs: 100 });
-  hand.ask('n3', 'lost', { client: 'poor' });
-  hand.lose({ type: 'requests' });
+test('B10: a request that only one replica has received is ordered while others are being served', () => {
+  const harness = new Harness({}, { viewChangeTimeoutMs: 1_000, resendMs: 100 });
+  harness.ask('n3', 'lost', { client: 'poor' });
+  harness.lose({ type: 'requests' });
   for (let timestamp = 1; timestamp <= 10; timestamp++) {
-    hand.now += 20;
-    hand.order(timestamp, timestamp);
-    hand.step('n3', { type: 'timeout' });
-    hand.settle();
+    harness.now += 20;
+    harness.order(timestamp, timestamp);
+    harness.step('n3', { type: 'timeout' });
+    harness.settle();
   }
-  expect(hand.applied('n1')).toContain('lost');
+  expect(harness.applied('n1')).toContain('lost');
 });
 
-test('B10: a replica that has given up its view alone still tells all of the requests that it knows', () => {
-  const hand = new Hand({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
-  hand.ask('n3', 'lost', { client: 'poor' });
-  hand.lose();
-  hand.wake('n3', hand.state('n3').viewChangeAt!);
-  hand.lose();
-  expect(hand.state('n3')).toMatchObject({ view: 1, isActive: false });
+test('B10: a replica that has left its view alone still broadcasts its pending requests', () => {
+  const harness = new Harness({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
+  harness.ask('n3', 'lost', { client: 'poor' });
+  harness.lose();
+  harness.wake('n3', harness.state('n3').viewChangeAt!);
+  harness.lose();
+  expect(harness.state('n3')).toMatchObject({ view: 1, isActive: false });
   for (let timestamp = 1; timestamp <= 4; timestamp++) {
-    hand.order(timestamp, timestamp);
-    hand.now += 50;
-    hand.step('n3', { type: 'timeout' });
-    hand.settle();
+    harness.order(timestamp, timestamp);
+    harness.now += 50;
+    harness.step('n3', { type: 'timeout' });
+    harness.settle();
   }
-  expect(hand.applied('n1')).toContain('lost');
+  expect(harness.applied('n1')).toContain('lost');
 });
 
-test('a replica that has given up its view alone executes what the others decide, without asking for it', () => {
-  const hand = new Hand({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
-  hand.ask('n3', 'late', { client: 'poor' });
-  hand.lose();
-  hand.wake('n3', hand.state('n3').viewChangeAt!);
-  hand.lose();
-  hand.order(1, 40);
-  expect(hand.state('n3')).toMatchObject({ view: 1, isActive: false });
-  expect(hand.applied('n3')).toEqual(hand.applied('n1'));
-  expect(hand.sent.some(({ message }) => message.type === 'fetchBatch')).toBe(false);
+test('a replica that has left its view alone executes the others’ decisions without fetching them', () => {
+  const harness = new Harness({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
+  harness.ask('n3', 'late', { client: 'poor' });
+  harness.lose();
+  harness.wake('n3', harness.state('n3').viewChangeAt!);
+  harness.lose();
+  harness.order(1, 40);
+  expect(harness.state('n3')).toMatchObject({ view: 1, isActive: false });
+  expect(harness.applied('n3')).toEqual(harness.applied('n1'));
+  expect(harness.sent.some(({ message }) => message.type === 'fetchBatch')).toBe(false);
 });
 
-test('where messages take longer than resendMs, replicas do not have one request ordered for ever', () => {
-  const hand = new Hand();
-  hand.ask('n2', 'once');
+test('a request is not reordered forever when message delays exceed resendMs', () => {
+  const harness = new Harness();
+  harness.ask('n2', 'once');
   for (let i = 0; i < 30; i++) {
-    hand.now += 350;
-    hand.deliver(); // What was sent in this round comes in the next one.
-    for (const id of hand.cluster.ids) {
-      hand.step(id, { type: 'timeout' });
-      hand.flush(id);
+    harness.now += 350;
+    harness.deliver(); // Messages of this round arrive in the next one.
+    for (const id of harness.cluster.ids) {
+      harness.step(id, { type: 'timeout' });
+      harness.flush(id);
     }
   }
-  expect(hand.executed('n1').length).toBeLessThan(5);
-  expect(hand.cluster.ids.map((id) => hand.state(id).waiting.size)).toEqual([0, 0, 0, 0]);
+  expect(harness.executed('n1').length).toBeLessThan(5);
+  expect(harness.cluster.ids.map((id) => harness.state(id).waiting.size)).toEqual([0, 0, 0, 0]);
 });
 
-test('a liar that repeats an executed request before a view change does not have the others change views for ever', () => {
-  const hand = new Hand();
-  hand.order(1, 1);
-  const old = hand.sent.flatMap(({ message }) => (message.type === 'prePrepare' ? [message.batch] : []))[0]!;
+test('replaying an executed request before a view change does not cause endless view changes', () => {
+  const harness = new Harness();
+  harness.order(1, 1);
+  const old = harness.sent.flatMap(({ message }) => (message.type === 'prePrepare' ? [message.batch] : []))[0]!;
   const others = ['n2', 'n3', 'n4']; // The primary is silent.
-  for (const to of ['n2', 'n3']) hand.hear({ from: 'n4', to, message: { type: 'requests', requests: old } });
-  hand.pass(40, others);
-  // The first slots of the new view have the request too, and were executed long ago.
-  expect(others.map((id) => hand.state(id).waiting.size)).toEqual([0, 0, 0]);
-  expect(hand.state('n2')).toMatchObject({ view: 1, isActive: true });
+  for (const to of ['n2', 'n3']) harness.hear({ from: 'n4', to, message: { type: 'requests', requests: old } });
+  harness.pass(40, others);
+  // The first slots of the new view contain the request too, but were executed long ago.
+  expect(others.map((id) => harness.state(id).waiting.size)).toEqual([0, 0, 0]);
+  expect(harness.state('n2')).toMatchObject({ view: 1, isActive: true });
 });
 
-test('a liar that repeats what a client has asked long ago keeps no new request out', () => {
-  const hand = new Hand({}, { maxRequestsPerClient: 2 });
-  hand.order(1, 2);
-  const old = hand.sent.flatMap(({ message }) => (message.type === 'prePrepare' ? message.batch : []));
-  hand.hear({ from: 'n4', to: 'n1', message: { type: 'requests', requests: old } });
-  hand.ask('n1', 'new', { timestamp: 3 });
-  hand.settle();
-  expect(hand.applied('n1')).toContain('new');
+test('replaying a client’s old requests does not block its new ones', () => {
+  const harness = new Harness({}, { maxRequestsPerClient: 2 });
+  harness.order(1, 2);
+  const old = harness.sent.flatMap(({ message }) => (message.type === 'prePrepare' ? message.batch : []));
+  harness.hear({ from: 'n4', to: 'n1', message: { type: 'requests', requests: old } });
+  harness.ask('n1', 'new', { timestamp: 3 });
+  harness.settle();
+  expect(harness.applied('n1')).toContain('new');
 });
 
 test.each([
@@ -89,126 +89,127 @@ test.each([
   ['openBytes', { maxBytesPerClient: 20 }, ['c1', 'c1', 'c1']],
   ['waitingRequests', { maxPendingRequests: 2 }, ['c1', 'c2', 'c3']],
   ['waitingBytes', { maxPendingBytes: 20 }, ['c1', 'c2', 'c3']],
-])('a request beyond %s is refused by that name, until another one is executed', (limit, options, clients) => {
-  const hand = new Hand({}, options);
-  for (const [i, client] of clients.entries()) hand.ask('n1', 'ten bytes.', { client, timestamp: i + 1 });
-  expect(hand.answers('n1')).toEqual([{ outcome: 'too-many-open', limit }]);
-  hand.settle();
-  hand.ask('n1', 'more than all the bytes at once', { client: 'c3', timestamp: 9 });
-  hand.settle();
-  expect(hand.applied('n1')).toHaveLength(3);
+])('a request that exceeds %s is rejected with that limit until another is executed', (limit, options, clients) => {
+  const harness = new Harness({}, options);
+  for (const [i, client] of clients.entries()) harness.ask('n1', 'ten bytes.', { client, timestamp: i + 1 });
+  expect(harness.answers('n1')).toEqual([{ outcome: 'too-many-open', limit }]);
+  harness.settle();
+  harness.ask('n1', 'more than all the bytes at once', { client: 'c3', timestamp: 9 });
+  harness.settle();
+  expect(harness.applied('n1')).toHaveLength(3);
 });
 
-test('a replica that asks without an end is answered a few times, and later again', () => {
-  const hand = new Hand();
-  hand.order(1, 16, FIRST);
-  hand.lose();
+test('a flood of catch-up messages from one replica is rate-limited', () => {
+  const harness = new Harness();
+  harness.order(1, 16, FIRST);
+  harness.lose();
   const ask = () => {
-    const digest = hand.state('n1').slots.get(1)!.proposal!.digest;
+    const digest = harness.state('n1').slots.get(1)!.proposal!.digest;
     const status = { type: 'status', view: 0, isActive: true, executed: 0, stable: 0 } as const;
-    for (let i = 0; i < 100; i++) hand.hear({ from: 'n4', to: 'n1', message: status });
+    for (let i = 0; i < 100; i++) harness.hear({ from: 'n4', to: 'n1', message: status });
     for (let i = 0; i < 100; i++)
-      hand.hear({ from: 'n4', to: 'n1', message: { type: 'fetchBatch', sequence: 1, digest } });
-    return hand.mail.splice(0).length;
+      harness.hear({ from: 'n4', to: 'n1', message: { type: 'fetchBatch', sequence: 1, digest } });
+    return harness.mail.splice(0).length;
   };
   expect(ask()).toBe(4 * 16);
   expect(ask()).toBe(0);
-  hand.wake('n1');
-  hand.lose();
+  harness.wake('n1');
+  harness.lose();
   expect(ask()).toBe(4 * 16);
 });
 
-test('a client that asks the primary for other things than the backups does not have it deposed', () => {
-  const hand = new Hand({}, { maxRequestsPerClient: 1 });
-  hand.ask('n1', 'a', { timestamp: 1 });
-  hand.ask('n2', 'b', { timestamp: 2 });
-  hand.deliver({ type: 'requests' });
-  hand.settle();
-  expect(hand.applied('n1')).toEqual(['a', 'b']);
+test('a client that sends different requests to the primary and the backups causes no view change', () => {
+  const harness = new Harness({}, { maxRequestsPerClient: 1 });
+  harness.ask('n1', 'a', { timestamp: 1 });
+  harness.ask('n2', 'b', { timestamp: 2 });
+  harness.deliver({ type: 'requests' });
+  harness.settle();
+  expect(harness.applied('n1')).toEqual(['a', 'b']);
 });
 
-test('a batch that was accepted is kept through later views, since a liar may hold the certificate for it', () => {
-  const hand = new Hand();
+test('an accepted batch is kept across views, because a Byzantine replica may hold its certificate', () => {
+  const harness = new Harness();
   const flush = () => {
-    for (const id of FIRST) hand.flush(id);
+    for (const id of FIRST) harness.flush(id);
   };
-  hand.ask('n1', 'a');
-  hand.settle(['n1']);
-  hand.deliver({ type: 'prePrepare' });
-  for (const id of hand.cluster.ids) hand.flush(id);
-  hand.deliver({ type: 'prepare', to: 'n4' }); // It alone can show that the batch was prepared.
-  hand.lose();
+  harness.ask('n1', 'a');
+  harness.settle(['n1']);
+  harness.deliver({ type: 'prePrepare' });
+  for (const id of harness.cluster.ids) harness.flush(id);
+  harness.deliver({ type: 'prepare', to: 'n4' }); // Only n4 can prove that the batch was prepared.
+  harness.lose();
   for (const text of ['b', 'c']) {
-    for (const id of ['n2', 'n3']) hand.ask(id, text, { client: `${text} ${id}` });
-    hand.lose();
-    for (const id of FIRST) if (hand.state(id).viewChangeAt !== null) hand.wake(id, hand.state(id).viewChangeAt!);
+    for (const id of ['n2', 'n3']) harness.ask(id, text, { client: `${text} ${id}` });
+    harness.lose();
+    for (const id of FIRST)
+      if (harness.state(id).viewChangeAt !== null) harness.wake(id, harness.state(id).viewChangeAt!);
     for (const type of ['viewChange', 'viewChange', 'newView', 'prePrepare'] as const) {
       flush();
-      hand.lose({ to: 'n4' });
-      hand.deliver({ type });
+      harness.lose({ to: 'n4' });
+      harness.deliver({ type });
     }
     flush();
-    hand.lose();
+    harness.lose();
   }
-  const { digest } = hand.state('n4').slots.get(1)!.prepared!;
+  const { digest } = harness.state('n4').slots.get(1)!.prepared!;
   for (const id of FIRST) {
-    expect(hand.state(id)).toMatchObject({ view: 2, isActive: true });
-    expect(bodyOf(hand.state(id).slots.get(1)!, digest)).not.toBeNull();
+    expect(harness.state(id)).toMatchObject({ view: 2, isActive: true });
+    expect(bodyOf(harness.state(id).slots.get(1)!, digest)).not.toBeNull();
   }
-  hand.restart('n2');
-  expect(bodyOf(hand.state('n2').slots.get(1)!, digest)).not.toBeNull();
+  harness.restart('n2');
+  expect(bodyOf(harness.state('n2').slots.get(1)!, digest)).not.toBeNull();
 });
 
-test('a primary proposes requests with their clients’ own signatures, whatever a liar has sent in their place', () => {
-  const hand = new Hand({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
+test('a primary proposes verified client signatures, not those that a Byzantine replica substituted', () => {
+  const harness = new Harness({}, { viewChangeTimeoutMs: 100, resendMs: 100 });
   const wait = (ids: readonly string[]) => {
-    for (const id of ids) if (hand.state(id).viewChangeAt !== null) hand.wake(id, hand.state(id).viewChangeAt!);
+    for (const id of ids)
+      if (harness.state(id).viewChangeAt !== null) harness.wake(id, harness.state(id).viewChangeAt!);
   };
   const play = (types: readonly PbftMessage['type'][], ids: readonly string[]) => {
     for (const type of types) {
-      for (const id of ids) hand.flush(id);
-      for (const to of ids) for (const from of ids) hand.deliver({ type, from, to });
+      for (const id of ids) harness.flush(id);
+      for (const to of ids) for (const from of ids) harness.deliver({ type, from, to });
     }
-    for (const id of ids) hand.flush(id);
-    hand.lose();
+    for (const id of ids) harness.flush(id);
+    harness.lose();
   };
-  hand.ask('n1', 'a');
+  harness.ask('n1', 'a');
   play(['prePrepare'], ['n1', 'n2', 'n4']);
-  hand.restart('n2'); // It says its PREPARE again, and n4 alone hears it.
-  hand.deliver({ type: 'prepare', to: 'n4' });
-  hand.lose();
-  expect(hand.state('n4').slots.get(1)!.prepared).not.toBeNull();
-  // View 1 begins with the certificate of n4, and n3 has yet to see the batch.
-  for (const id of ['n2', 'n3']) hand.ask(id, 'a');
-  hand.lose();
+  harness.restart('n2'); // It resends its PREPARE, and only n4 receives it.
+  harness.deliver({ type: 'prepare', to: 'n4' });
+  harness.lose();
+  expect(harness.state('n4').slots.get(1)!.prepared).not.toBeNull();
+  // View 1 starts with n4's certificate, and n3 has not received the batch.
+  for (const id of ['n2', 'n3']) harness.ask(id, 'a');
+  harness.lose();
   wait(['n2', 'n3']);
   play(['viewChange', 'viewChange', 'newView'], ['n2', 'n3', 'n4']);
-  const { vote, batch } = hand.sent.map(({ message }) => message).find(({ type }) => type === 'prePrepare') as Extract<
-    PbftMessage,
-    { type: 'prePrepare' }
-  >;
-  expect(hand.state('n3').slots.get(1)!.proposal).toMatchObject({ view: 1, digest: vote.digest });
+  const { vote, batch } = harness.sent
+    .map(({ message }) => message)
+    .find(({ type }) => type === 'prePrepare') as Extract<PbftMessage, { type: 'prePrepare' }>;
+  expect(harness.state('n3').slots.get(1)!.proposal).toMatchObject({ view: 1, digest: vote.digest });
   const forged = batch.map((request) => ({ ...request, signature: new Uint8Array(64).fill(1) }));
-  hand.hear({ from: 'n4', to: 'n3', message: { type: 'batch', sequence: 1, batch: forged } });
-  hand.lose();
-  // View 2 begins without n4. Its primary n3 has the request from its client.
-  hand.ask('n1', 'a');
-  hand.lose();
-  hand.pass(10, FIRST);
-  expect(hand.applied('n1')).toEqual(['a']);
-  expect(hand.state('n1').view).toBe(2);
+  harness.hear({ from: 'n4', to: 'n3', message: { type: 'batch', sequence: 1, batch: forged } });
+  harness.lose();
+  // View 2 starts without n4. Its primary, n3, received the request from the client.
+  harness.ask('n1', 'a');
+  harness.lose();
+  harness.pass(10, FIRST);
+  expect(harness.applied('n1')).toEqual(['a']);
+  expect(harness.state('n1').view).toBe(2);
 });
 
-test('a request that waits for long is told to all less and less often, and at least once while a primary has time', () => {
-  const hand = new Hand({}, { viewChangeTimeoutMs: 1_600, resendMs: 100 });
-  hand.ask('n3', 'slow');
+test('a pending request is rebroadcast with backoff, and at least once per view change timeout', () => {
+  const harness = new Harness({}, { viewChangeTimeoutMs: 1_600, resendMs: 100 });
+  harness.ask('n3', 'slow');
   const told: number[] = [];
   for (let ms = 0; ms < 1_600 * 4; ms += 100) {
-    hand.lose();
-    hand.sent.length = 0;
-    hand.now += 100;
-    hand.step('n3', { type: 'timeout' });
-    if (hand.sent.some(({ to, message }) => to === 'n4' && message.type === 'requests')) told.push(hand.now);
+    harness.lose();
+    harness.sent.length = 0;
+    harness.now += 100;
+    harness.step('n3', { type: 'timeout' });
+    if (harness.sent.some(({ to, message }) => to === 'n4' && message.type === 'requests')) told.push(harness.now);
   }
   const pauses = told.slice(1).map((at, i) => at - told[i]!);
   expect(pauses).toEqual([100, 200, 400, 800, 1_600, 1_600, 1_600]);

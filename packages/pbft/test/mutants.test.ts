@@ -1,4 +1,4 @@
-/** Each fault has its regression test in the suite. `mutants.long.ts` runs them all; *tidy* sees that each finds its place. */
+/** Checks that every mutant has a regression test. `mutants.long.ts` runs the mutants. */
 import { checkRows } from '@dsys/mutation-kit';
 import { rows } from './mutants.js';
 

@@ -1,4 +1,4 @@
-/** Keys and clusters for tests of nodes and clients. Their secrets are known to everybody. */
+/** Keys and clusters for node and client tests. The keys are not secret. */
 import type { Entry, StateMachine } from '@dsys/core';
 import { type MemoryNetwork, memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
@@ -7,7 +7,7 @@ import type { PbftCluster } from '../src/cluster.js';
 import { PbftNode, type PbftNodeOptions, serveClients } from '../src/driver/index.js';
 import { SigningKey } from '../src/keys/index.js';
 
-/** The n-th key, the same each time. */
+/** Returns the n-th deterministic test key. */
 export const keyOf = (n: number): SigningKey => SigningKey.from(new Uint8Array(32).fill(n));
 
 /** Replicas n1, n2 … with the keys 1, 2 … */
@@ -22,7 +22,7 @@ export function clusterOf(count: number, more: Partial<PbftCluster> = {}): PbftC
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const textOf = (of: Uint8Array): string => new TextDecoder().decode(of);
 
-/** Keeps all operations in a row. The result is how many there are. */
+/** Appends each operation to a list and returns the list's length. */
 export class Ledger implements StateMachine {
   lines: string[] = [];
 
@@ -41,10 +41,10 @@ export class Ledger implements StateMachine {
   }
 }
 
-/** Replicas over a network and disks in memory, and clients that come in by another network. */
+/** Replicas with in-memory network and storage, and clients on a separate network. */
 export class Cluster {
   readonly network: MemoryNetwork = memoryNetwork({ delivery: setImmediate });
-  readonly doors: MemoryNetwork = memoryNetwork({ delivery: setImmediate });
+  readonly clientNetwork: MemoryNetwork = memoryNetwork({ delivery: setImmediate });
   readonly of: PbftCluster;
   readonly nodes = new Map<string, PbftNode>();
   readonly ledgers = new Map<string, Ledger>();
@@ -55,7 +55,7 @@ export class Cluster {
     this.of = of;
   }
 
-  /** The options of a replica. What it opens is closed with the cluster. */
+  /** Returns the options of a replica. Its transport and storage are closed with the cluster. */
   partsOf(id: string, more: Partial<PbftNodeOptions> = {}): PbftNodeOptions {
     const disk = this.disks.get(id) ?? new MemoryDisk();
     this.disks.set(id, disk);
@@ -63,7 +63,7 @@ export class Cluster {
     this.open.add(transport).add(storage);
     const key = keyOf(Number(id.slice(1)));
     const clients = [keyOf(100), keyOf(101)].map((each) => `${each.publicKey}`);
-    const times = { viewChangeTimeoutMs: 60_000 }; // a busy machine is no reason for another view
+    const times = { viewChangeTimeoutMs: 60_000 }; // Prevents view changes on a busy machine.
     return {
       cluster: this.of,
       id,
@@ -87,10 +87,10 @@ export class Cluster {
     const node = await PbftNode[how](parts);
     this.nodes.set(id, node);
     this.ledgers.set(id, parts.stateMachine as Ledger);
-    const door = this.doors.join(id);
-    this.open.add(node).add(door);
-    serveClients(node, door);
-    void node['driver'].ended.then(() => door.close());
+    const endpoint = this.clientNetwork.join(id);
+    this.open.add(node).add(endpoint);
+    serveClients(node, endpoint);
+    void node['driver'].ended.then(() => endpoint.close());
     return node;
   }
 
@@ -99,13 +99,13 @@ export class Cluster {
   }
 
   client(n = 100, more: Partial<PbftClientOptions> = {}): PbftClient {
-    const transport = this.doors.join(`${keyOf(n).publicKey}`);
+    const transport = this.clientNetwork.join(`${keyOf(n).publicKey}`);
     const client = PbftClient.open({ cluster: this.of, key: keyOf(n), transport, broadcastAfterMs: 100, ...more });
     this.open.add(client);
     return client;
   }
 
-  /** Resolves once the ledgers of these replicas hold so many lines, and gives them. */
+  /** Resolves with the ledgers of these replicas once each has `count` lines. */
   async lines(count: number, ids: Iterable<string> = this.nodes.keys()): Promise<string[][]> {
     const ledgers = Array.from(ids, (id) => this.ledgers.get(id)!);
     while (ledgers.some(({ lines }) => lines.length < count)) await new Promise((resolve) => setTimeout(resolve, 5));

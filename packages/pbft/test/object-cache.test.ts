@@ -4,7 +4,7 @@ import { requestDigest } from '../src/digest.js';
 import { isSmall } from '../src/object-cache.js';
 import { clusterOf } from './samples.js';
 
-test('requests that share a place have digests of their own, in whatever order they are asked for', () => {
+test('requests that collide in the cache get their own digests, in any order', () => {
   const cluster = checkCluster(clusterOf(4));
   const requestOf = (timestamp: number) => ({
     client: 'c',
@@ -18,7 +18,7 @@ test('requests that share a place have digests of their own, in whatever order t
   for (const at of [2, 0, 1, 1, 0, 2]) expect(requestDigest(cluster, requests[at]!)).toBe(digests[at]);
 });
 
-test('a short part of a large frame is not small, since it keeps all of that in memory', () => {
+test('a short slice of a large frame is not small, because it keeps the whole frame in memory', () => {
   const frame = new Uint8Array(200_000);
   expect(isSmall(frame.slice(0, 10))).toBe(true);
   expect(isSmall(frame.subarray(0, 10))).toBe(false);

@@ -1,4 +1,4 @@
-/** Replicas that run, over networks and disks in memory, and their clients. */
+/** Running replicas and their clients, with in-memory network and storage. */
 import { requestReply } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
 import { afterEach, describe, expect, test, vi } from 'vitest';
@@ -19,18 +19,18 @@ afterEach(async () => {
   for (const each of clusters.splice(0)) await each.close();
 });
 
-/** The answer as text; fails where there is none. */
+/** Submits an operation, asserts that it was applied, and returns the result as text. */
 async function ask(client: ReturnType<Cluster['client']>, operation: string): Promise<string> {
   const proposed = await client.propose(bytes(operation));
   expect(proposed).toMatchObject({ outcome: 'applied' });
   return textOf((proposed as { answer: Uint8Array }).answer);
 }
 
-/** With these a primary that does nothing is given up soon. */
-const IMPATIENT = { viewChangeTimeoutMs: 200 };
+/** A short timeout, so that an unresponsive primary is replaced quickly. */
+const SHORT_TIMEOUT = { viewChangeTimeoutMs: 200 };
 
 describe('four replicas', () => {
-  test('order the requests of two clients alike, each once', async () => {
+  test('execute the requests of two clients in the same order, each once', async () => {
     const c = cluster();
     await c.startAll();
     const [alice, bob] = [c.client(100), c.client(101)];
@@ -42,9 +42,9 @@ describe('four replicas', () => {
     expect(c.nodes.get('n2')!.status()).toMatchObject({ view: 0, primary: 'n1', isActive: true, f: 1, quorum: 3 });
   });
 
-  test('go on under another primary when theirs is gone', async () => {
+  test('change views when the primary stops', async () => {
     const c = cluster();
-    for (const { id } of c.of.replicas) await c.start(id, 'bootstrap', IMPATIENT);
+    for (const { id } of c.of.replicas) await c.start(id, 'bootstrap', SHORT_TIMEOUT);
     const client = c.client();
     await ask(client, 'before');
     await c.nodes.get('n1')!.close();
@@ -52,7 +52,7 @@ describe('four replicas', () => {
     expect(c.nodes.get('n2')!.status().view).toBeGreaterThan(0);
   });
 
-  test('come back from their disks with all that was answered', async () => {
+  test('recover all acknowledged requests after a restart', async () => {
     const c = cluster(clusterOf(4, { checkpointSlots: 4 }));
     await c.startAll();
     const client = c.client();
@@ -67,7 +67,7 @@ describe('four replicas', () => {
 });
 
 describe('a client', () => {
-  test('believes no single replica', async () => {
+  test('ignores a wrong result from a single replica', async () => {
     const c = cluster();
     class Liar extends Ledger {
       override apply(entries: Parameters<Ledger['apply']>[0]) {
@@ -79,7 +79,7 @@ describe('a client', () => {
     expect(await ask(c.client(), 'x')).toBe('1');
   });
 
-  test('whose clock went back goes on above its old requests', async () => {
+  test('whose clock was set back continues above its earlier timestamps', async () => {
     const c = cluster();
     await c.startAll();
     const client = c.client();
@@ -97,7 +97,7 @@ describe('a client', () => {
     expect((await c.lines(71))[0]).toHaveLength(71);
   });
 
-  test('with the clock of its last session is not taken for that one', async () => {
+  test('that restarts with the same clock value does not collide with its earlier requests', async () => {
     const random = vi.spyOn(Math, 'random');
     const c = cluster();
     await c.startAll();
@@ -116,22 +116,22 @@ describe('a client', () => {
     random.mockRestore();
   });
 
-  test('that repeats what another client has signed is refused', async () => {
+  test('that replays another client’s signed request is rejected', async () => {
     const c = cluster();
     const node = await c.start('n1');
-    const door = c.doors.join(`${keyOf(101).publicKey}`);
+    const endpoint = c.clientNetwork.join(`${keyOf(101).publicKey}`);
     const { signal } = new AbortController();
-    const calls = requestReply(door, { boot: 1, watch: door });
+    const calls = requestReply(endpoint, { boot: 1, watch: endpoint });
     const request = { client: `${keyOf(100).publicKey}`, timestamp: 1, operation: bytes('x') };
     const signature = keyOf(100).sign(requestText(checkCluster(c.of), request));
     const reply = decodeReply(await calls.request('n1', encodeRequest({ ...request, signature }), { signal }));
     expect(reply).toMatchObject({ type: 'refused', reason: 'not-signed' });
     expect(node['driver'].core).toMatchObject({ state: { waiting: new Map() } });
     await calls.close();
-    await door.close();
+    await endpoint.close();
   });
 
-  test('that is not known is refused, and so is a request that is too large', async () => {
+  test('that is unknown is rejected, and so is an oversized request', async () => {
     const c = cluster(clusterOf(4, { requestBytes: 10 }));
     await c.startAll();
     expect(await c.client(99).propose(bytes('x'))).toEqual({ outcome: 'failed', reason: 'not-signed' });
@@ -139,7 +139,7 @@ describe('a client', () => {
     expect(await c.nodes.get('n1')!.request(new Uint8Array(3))).toEqual({ outcome: 'malformed' });
   });
 
-  test('that gives up has no sure answer', async () => {
+  test('that times out gets the outcome unknown', async () => {
     const c = cluster();
     await c.start('n1');
     const client = c.client(100, { timeoutMs: 50 });
@@ -153,7 +153,7 @@ const timer = (ms: number, call: () => void) => {
   return () => clearTimeout(set);
 };
 
-test('operators see the view and the health of a replica', async () => {
+test('the admin API reports the view and health of a replica', async () => {
   const c = cluster();
   const node = await c.start('n1');
   const get = operatorHandler(node);
@@ -171,7 +171,7 @@ test('operators see the view and the health of a replica', async () => {
   expect((await get(new Request('http://localhost/ready'))).status).toBe(503);
 });
 
-describe('a clear error, and nothing written', () => {
+describe('startup fails with a clear error and writes nothing', () => {
   const [, second, third, fourth] = clusterOf(4).replicas;
   const withFirst = (publicKey: string) => ({
     ...clusterOf(4),
@@ -196,24 +196,28 @@ describe('a clear error, and nothing written', () => {
       { code: 'bad-key' },
     ],
     ['the key of another replica', { key: keyOf(2) }, { code: 'wrong-key' }],
-    ['a key that is none', { key: 'secret' }, { code: 'bad-key' }],
-    ['a client’s key that is none', { clients: ['alice'] }, { code: 'bad-key' }],
+    ['a malformed key', { key: 'secret' }, { code: 'bad-key' }],
+    ['a malformed client key', { clients: ['alice'] }, { code: 'bad-key' }],
     [
-      'frames that are too small for a new view',
+      'frames that are too small for a NEW-VIEW',
       { cluster: clusterOf(4, { windowSlots: 4_096, batchBytes: 8 << 20 }) },
       { code: 'bad-option' },
     ],
-    ['a patience of no time', { viewChangeTimeoutMs: 0 }, { code: 'bad-option', option: 'viewChangeTimeoutMs' }],
+    [
+      'a view change timeout of zero',
+      { viewChangeTimeoutMs: 0 },
+      { code: 'bad-option', option: 'viewChangeTimeoutMs' },
+    ],
   ])('%s', async (_what, more, expected) => {
     const options = cluster().partsOf('n1', more);
     await expect(PbftNode.bootstrap(options)).rejects.toMatchObject(expected);
     expect(options.storage.status()).toMatchObject({ state: 'open', nextPosition: 1 });
   });
 
-  test('the disk of another cluster, with other members, of nobody, or one that has begun', async () => {
+  test('storage that belongs to another cluster, has other members, is empty on restart, or is initialized on bootstrap', async () => {
     const used = cluster();
     const node = await used.start('n1');
-    while (node.status().storage.nextPosition === 1) await new Promise(setImmediate); // its identity is on the way
+    while (node.status().storage.nextPosition === 1) await new Promise(setImmediate); // Wait until the identity record is written.
     await node.close();
     const refusal = async (
       how: 'bootstrap' | 'restart',

@@ -1,4 +1,4 @@
-/** The laws that take one look at each step. `properties.long.ts` has them all, with more seeds. */
+/** The quick protocol conformance tests. `properties.long.ts` runs all of them, with more seeds. */
 import { protocolCases } from '@dsys/core/testing';
 import { expect, test } from 'vitest';
 import { subject } from './properties.js';
@@ -8,4 +8,4 @@ const QUICK = /nothing is thrown|recover is a function|what a compaction leaves|
 const quick = protocolCases(subject, { seeds: 1 }).filter(({ name }) => QUICK.test(name));
 for (const { name, run } of quick) test(name, run);
 
-test('four laws are quick', () => expect(quick).toHaveLength(4));
+test('four conformance tests are selected', () => expect(quick).toHaveLength(4));

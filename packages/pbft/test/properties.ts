@@ -1,9 +1,9 @@
-/** PBFT for the laws that every protocol keeps, with checkpoints so frequent that all of it is met. */
+/** PBFT as the subject of the protocol conformance tests. Checkpoints are frequent, so that the tests reach them. */
 import { below, type Random } from '@dsys/core';
 import type { ProtocolUnderTest } from '@dsys/core/testing';
 import { encodeRequest, type PbftTypes, pbft, UNSIGNED } from '../src/index.js';
 
-/** The names that trials give their nodes. */
+/** The node IDs that the conformance tests use. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~', '~Grace~'];
 
 export const subject: ProtocolUnderTest<PbftTypes> = {

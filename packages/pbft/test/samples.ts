@@ -1,4 +1,4 @@
-/** One of each kind of message and record, and more where a field can be absent. Their bytes are frozen. */
+/** A sample of each message and record type, with variants for optional fields. Their encodings are frozen. */
 import type {
   Certificate,
   Cluster,
@@ -80,7 +80,7 @@ export const RECORDS: Record<string, PbftRecord> = {
   stable: { type: 'stable', stable, checksum: '0123456789abcdef', name: 'taken-262144-1-1' },
 };
 
-/** One text of each kind, by name. */
+/** Returns one signed payload of each kind, by name. */
 export function textsOf(cluster: Cluster): readonly (readonly [string, Uint8Array])[] {
   const votes = (['prePrepare', 'prepare', 'commit'] as const).map(
     (kind) => [kind, voteText(cluster, kind, vote, vote.replica)] as const,

@@ -1,10 +1,10 @@
-/** A few blind seeds; many are in `seeds.long.ts`, and any number of them is `npm run sim -- pbft-liar`. */
+/** A short randomized simulation. For more seeds, use `seeds.long.ts` or `npm run sim -- pbft-liar`. */
 import { expect, test } from 'vitest';
 import { SYSTEMS, seedsOf } from './seeds.js';
 
 const SHORT = { operations: 30, maxUs: 5_000_000, recoveryUs: 500_000 };
 
-test('with a liar among four, the others execute one order, and get on', () => {
+test('with one Byzantine replica of four, the others agree on one order and make progress', () => {
   const { failure, totals } = seedsOf(SYSTEMS.liar, { ...SHORT, from: 3, seeds: 2 });
   expect(failure).toBeNull();
   expect(totals.sometimes['a slot is executed']).toBeGreaterThan(40);

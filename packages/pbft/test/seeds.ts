@@ -1,4 +1,4 @@
-/** The systems that blind seeds run on. */
+/** The systems for randomized simulation. */
 import { type SeedsResult, type SimulateSeedsOptions, simulateSeeds } from '@dsys/sim';
 import { MINIMUM_ACTIVITY, RUN } from '../sim/cluster.js';
 import { system as seven } from '../sim/pbft-7.system.js';
@@ -8,7 +8,7 @@ import { judge } from '../sim/workload.js';
 
 export const SYSTEMS = { plain, liar, seven };
 
-/** So many seeds, from the first on; one alone where DSYS_SEED names it. */
+/** Runs a range of seeds, or only the one in DSYS_SEED. */
 export function seedsOf(
   system: typeof plain,
   { from, seeds, ...run }: Omit<SimulateSeedsOptions, 'seeds'> & { readonly seeds: number },

@@ -1,4 +1,4 @@
-/** Each statement has a text of its own, and a frame is refused when any of its signatures is wrong. */
+/** Each statement has a distinct signed payload, and a frame is rejected if any of its signatures is invalid. */
 import { expect, test } from 'vitest';
 import { guardOf, isTrue, signRequest } from '../sim/symbolic.js';
 import { decodeMessage, encodeMessage } from '../src/codec/messages.js';
@@ -10,7 +10,7 @@ const digest = 'cd'.repeat(32);
 const vote = { view: 2, sequence: 9, digest, replica: 1, signature: UNSIGNED };
 const framed = (message: PbftMessage): Uint8Array => encodeMessage(cluster, message);
 
-test('B5: a vote is taken with the signature of its replica alone', () => {
+test('B5: a vote is accepted only with its own replica’s signature', () => {
   const honest = guardOf(cluster, ['n2']);
   const liar = guardOf(cluster, ['n4']);
   const frame = honest.seal('n1', framed({ type: 'prepare', vote }));
@@ -35,9 +35,9 @@ test('B6: no vote can be replayed as another kind, in another view or slot, for 
   expect(isTrue(claim!)).toBe(false);
 });
 
-test('B18: a certificate convinces a replica that has heard none of its votes', () => {
+test('B18: a certificate can be verified by a replica that received none of its votes', () => {
   const signatures = [0, 1, 3].map((replica) => {
-    const kind = replica === 2 ? 'prePrepare' : 'prepare'; // n3 leads view 2
+    const kind = replica === 2 ? 'prePrepare' : 'prepare'; // n3 is the primary of view 2.
     const frame = guardOf(cluster, [cluster.ids[replica]!]).seal(
       '',
       framed({ type: kind, vote: { ...vote, replica } } as PbftMessage),
@@ -53,7 +53,7 @@ test('B18: a certificate convinces a replica that has heard none of its votes', 
   expect(guardOf(cluster, []).open('n1', frame)).toBe(frame);
 });
 
-test('a client signs its request, and nobody can alter it', () => {
+test('a signed client request cannot be altered', () => {
   const request = signRequest(cluster, { client: 'c1', timestamp: 1, operation: new Uint8Array([1]) });
   const open = (requests: readonly (typeof request)[]) =>
     guardOf(cluster, []).open('n4', framed({ type: 'requests', requests })) !== null;

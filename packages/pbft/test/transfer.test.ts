@@ -1,99 +1,99 @@
-/** The state of a checkpoint, fetched from replicas of which one may lie. */
+/** State transfer from replicas that may be Byzantine. */
 import { expect, test } from 'vitest';
 import type { PbftMessage } from '../src/index.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const FIRST = ['n1', 'n2', 'n3'];
 const TIMES = { viewChangeTimeoutMs: 1_000, resendMs: 10 };
 
-/** n4 has missed four requests, and hears from n1 that their state can be had. */
-function behind(): Hand {
-  const hand = new Hand({ checkpointSlots: 2 }, TIMES);
-  hand.order(1, 4, FIRST);
-  hand.lose();
-  hand.hear({ from: 'n1', to: 'n4', message: { type: 'stable', stable: hand.state('n1').stable! } });
-  return hand;
+/** n4 has missed four requests, and n1 offers it the snapshot. */
+function behind(): Harness {
+  const harness = new Harness({ checkpointSlots: 2 }, TIMES);
+  harness.order(1, 4, FIRST);
+  harness.lose();
+  harness.hear({ from: 'n1', to: 'n4', message: { type: 'stable', stable: harness.state('n1').stable! } });
+  return harness;
 }
 
-test('B13: a state that comes late is not taken for that of a later checkpoint', () => {
-  const hand = behind();
-  hand.slow.add('n4');
-  hand.deliver({ type: 'fetchState' });
-  hand.deliver({ type: 'state' });
-  hand.order(5, 8, FIRST);
-  hand.lose();
-  hand.now += 50; // n4 waits for its disk, and takes its source for a silent one.
-  hand.hear({ from: 'n2', to: 'n4', message: { type: 'stable', stable: hand.state('n2').stable! } });
-  hand.lose();
-  hand.finishSnapshots('n4');
-  hand.slow.delete('n4');
-  hand.flush('n4');
-  expect(hand.applied('n4')).toEqual([]);
-  hand.pass(20, ['n4', 'n1', 'n2', 'n3']);
-  expect(hand.applied('n4')).toEqual(['1', '2', '3', '4', '5', '6', '7', '8']);
+test('B13: a late snapshot is not mistaken for the snapshot of a later checkpoint', () => {
+  const harness = behind();
+  harness.slow.add('n4');
+  harness.deliver({ type: 'fetchState' });
+  harness.deliver({ type: 'state' });
+  harness.order(5, 8, FIRST);
+  harness.lose();
+  harness.now += 50; // n4 is waiting for its disk, and concludes that its source has stalled.
+  harness.hear({ from: 'n2', to: 'n4', message: { type: 'stable', stable: harness.state('n2').stable! } });
+  harness.lose();
+  harness.finishSnapshots('n4');
+  harness.slow.delete('n4');
+  harness.flush('n4');
+  expect(harness.applied('n4')).toEqual([]);
+  harness.pass(20, ['n4', 'n1', 'n2', 'n3']);
+  expect(harness.applied('n4')).toEqual(['1', '2', '3', '4', '5', '6', '7', '8']);
 });
 
-test('a state that nobody has any more is left for a newer one', () => {
-  const hand = behind();
-  hand.lose();
-  hand.order(5, 12, FIRST);
-  hand.lose();
-  hand.pass(10);
-  expect(hand.applied('n4')).toHaveLength(12);
+test('a replica switches to a newer snapshot if the requested one is gone', () => {
+  const harness = behind();
+  harness.lose();
+  harness.order(5, 12, FIRST);
+  harness.lose();
+  harness.pass(10);
+  expect(harness.applied('n4')).toHaveLength(12);
 });
 
-test('a source that names ever newer states, and sends none, is left', () => {
-  const hand = behind();
+test('a replica abandons a source that keeps offering newer snapshots but sends none', () => {
+  const harness = behind();
   for (let last = 6; last <= 16; last += 2) {
-    hand.order(last - 1, last, FIRST);
-    hand.lose();
-    hand.hear({ from: 'n1', to: 'n4', message: { type: 'stable', stable: hand.state('n1').stable! } });
-    hand.now += 8;
+    harness.order(last - 1, last, FIRST);
+    harness.lose();
+    harness.hear({ from: 'n1', to: 'n4', message: { type: 'stable', stable: harness.state('n1').stable! } });
+    harness.now += 8;
   }
-  hand.lose();
-  hand.step('n4', { type: 'timeout' });
-  expect(hand.waiting({ from: 'n4', type: 'fetchState' }).map(({ to }) => to)).toEqual(['n2']);
+  harness.lose();
+  harness.step('n4', { type: 'timeout' });
+  expect(harness.waiting({ from: 'n4', type: 'fetchState' }).map(({ to }) => to)).toEqual(['n2']);
 });
 
-test('a part that is smaller than it could be is not taken', () => {
-  const hand = behind();
-  hand.deliver({ type: 'fetchState' });
-  const [letter] = hand.waiting({ type: 'state' });
+test('an undersized chunk is rejected', () => {
+  const harness = behind();
+  harness.deliver({ type: 'fetchState' });
+  const [letter] = harness.waiting({ type: 'state' });
   const message = letter!.message as Extract<PbftMessage, { type: 'state' }>;
-  hand.hear({ ...letter!, message: { ...message, bytes: message.bytes.slice(0, 1) } });
-  expect(hand.state('n4').receiving).toBeNull();
-  hand.hear(letter!);
-  hand.flush('n4');
-  expect(hand.applied('n4')).toHaveLength(4);
+  harness.hear({ ...letter!, message: { ...message, bytes: message.bytes.slice(0, 1) } });
+  expect(harness.state('n4').receiving).toBeNull();
+  harness.hear(letter!);
+  harness.flush('n4');
+  expect(harness.applied('n4')).toHaveLength(4);
 });
 
-test('a replica that asks for many parts at once gets one', () => {
-  const hand = behind();
-  hand.slow.add('n1');
+test('a replica that requests many chunks at once receives one', () => {
+  const harness = behind();
+  harness.slow.add('n1');
   for (let offset = 0; offset < 10; offset++)
-    hand.hear({ from: 'n4', to: 'n1', message: { type: 'fetchState', sequence: 4, offset } });
-  expect(hand.state('n1').reads).toHaveLength(1);
+    harness.hear({ from: 'n4', to: 'n1', message: { type: 'fetchState', sequence: 4, offset } });
+  expect(harness.state('n1').reads).toHaveLength(1);
 });
 
-test('a state that takes longer to fetch than a checkpoint lasts arrives all the same, and one snapshot is kept for it', () => {
-  const hand = new Hand({ checkpointSlots: 2, requestBytes: 1 << 20 }, TIMES);
+test('a state transfer that outlasts a checkpoint interval completes, and the source retains one snapshot for it', () => {
+  const harness = new Harness({ checkpointSlots: 2, requestBytes: 1 << 20 }, TIMES);
   let asked = 0;
   const order = (count: number, length: number, ids: readonly string[]) => {
     for (let i = 0; i < count; i++) {
-      hand.ask('n1', `${++asked}`.padEnd(length), { timestamp: asked });
-      hand.settle(ids);
+      harness.ask('n1', `${++asked}`.padEnd(length), { timestamp: asked });
+      harness.settle(ids);
     }
   };
-  order(4, 300_000, FIRST); // five parts
-  hand.lose();
-  hand.held.add('state');
+  order(4, 300_000, FIRST); // five chunks
+  harness.lose();
+  harness.held.add('state');
   for (let round = 0; round < 12; round++) {
-    order(2, 1, hand.cluster.ids); // the next checkpoint
-    hand.pass(1);
-    hand.deliver({ type: 'state' }); // one part
+    order(2, 1, harness.cluster.ids); // the next checkpoint
+    harness.pass(1);
+    harness.deliver({ type: 'state' }); // one chunk
   }
-  expect(hand.applied('n4')).toHaveLength(asked);
-  hand.held.clear();
-  hand.pass(20);
-  for (const id of hand.cluster.ids) expect(hand.snapshots(id)).toHaveLength(1);
+  expect(harness.applied('n4')).toHaveLength(asked);
+  harness.held.clear();
+  harness.pass(20);
+  for (const id of harness.cluster.ids) expect(harness.snapshots(id)).toHaveLength(1);
 });

@@ -1,4 +1,4 @@
-/** A rolling upgrade to a release that doesn't exist yet. */
+/** A rolling upgrade to a mock next release. */
 import { expect, test } from 'vitest';
 import { clusterOf, RUN } from '../sim/cluster.js';
 import { system } from '../sim/pbft-upgrades.system.js';
@@ -10,18 +10,18 @@ import { seedsOf } from './seeds.js';
 const { older, newer } = mockUpgrade(clusterOf(4));
 const recovery = { id: 'n1', boot: 2, appliedIndex: 0, nextPosition: 2, snapshots: [], damage: null };
 
-test('replicas of two releases keep one order, and those of the next one speak version 2 to each other', () => {
+test('replicas of two releases agree on one order, and upgraded replicas use version 2 with each other', () => {
   const half: typeof system = { ...system, software: (id) => (id < 'n3' ? newer : older) };
   const { failure, totals } = seedsOf(half, { ...RUN, from: 1, seeds: 1, operations: 60, recoveryUs: 500_000 });
   expect(failure).toBeNull();
   expect(totals.sometimes['a message of version 2 is delivered']).toBeGreaterThan(0);
 });
 
-test('a disk that the next release has written is refused by this one, which says what to do', () => {
+test('storage written by the next release is rejected with an error that names the remedy', () => {
   const records = newer
     .encodeRecords([{ ...RECORDS['identity']!, version: 2 } as never])
     .map((bytes) => ({ position: 1, bytes }));
   expect(needsNewer(records)).toBe(true);
   expect(() => pbft(clusterOf(4)).recover({}, recovery, records, 0)).toThrow(NewerDisk);
-  expect(() => readDisk(records)).toThrow(/start the newer release again/);
+  expect(() => readDisk(records)).toThrow(/restart with the newer release/);
 });

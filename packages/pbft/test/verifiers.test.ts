@@ -1,10 +1,10 @@
-/** Signatures verified in threads, and what happens without them. */
+/** Signature verification with and without worker threads. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { type Signed, Verifiers } from '../src/driver/verifiers.js';
 import { SigningKey } from '../src/keys/index.js';
 
 const keys = [1, 2, 3].map((fill) => SigningKey.from(new Uint8Array(32).fill(fill)));
-/** So many signatures, those at `bad` of another message. */
+/** Returns `count` signatures. The ones at the indexes in `bad` are invalid. */
 const signatures = (count: number, bad: readonly number[] = []): Signed[] =>
   Array.from({ length: count }, (_, i) => {
     const key = keys[i % keys.length]!;
@@ -22,7 +22,7 @@ afterEach(() => {
 });
 
 describe.each([0, 1, 2])('with %i threads', (threads) => {
-  test('each frame gets its own verdict, however many wait', async () => {
+  test('each of many queued frames gets its own verdict', async () => {
     const some = verifiers({ threads });
     const frames = [
       signatures(70),
@@ -37,7 +37,7 @@ describe.each([0, 1, 2])('with %i threads', (threads) => {
     expect(await some.verify(signatures(3))).toBe(true);
   });
 
-  test('a long frame does not hold up a short one', async () => {
+  test('a large frame does not delay a small one', async () => {
     const some = verifiers({ threads });
     const order: string[] = [];
     const long = some.verify(signatures(300)).then(() => order.push('long'));
@@ -46,7 +46,7 @@ describe.each([0, 1, 2])('with %i threads', (threads) => {
     expect(order).toEqual(['short', 'long']);
   });
 
-  test('closing answers what waits with no', async () => {
+  test('close resolves pending verifications with false', async () => {
     const some = verifiers({ threads });
     const waiting = [some.verify(signatures(100)), some.verify(signatures(1))];
     await Promise.resolve();
@@ -55,7 +55,7 @@ describe.each([0, 1, 2])('with %i threads', (threads) => {
   });
 });
 
-describe('a thread that dies', () => {
+describe('a thread that crashes', () => {
   const threads = process.getBuiltinModule('node:worker_threads');
   const made: InstanceType<typeof threads.Worker>[] = [];
   class Watched extends threads.Worker {
@@ -76,7 +76,7 @@ describe('a thread that dies', () => {
     return { deaths, some: verifiers({ threads: 1, onDeath: (error) => deaths.push(error) }) };
   };
 
-  test('loses no signature, and another takes its place', async () => {
+  test('loses no signatures and is replaced', async () => {
     const { deaths, some } = watched();
     expect(await some.verify(signatures(1))).toBe(true);
     const waiting = [some.verify(signatures(100)), some.verify(signatures(100, [99]))];
@@ -87,7 +87,7 @@ describe('a thread that dies', () => {
     expect(await some.verify(signatures(40))).toBe(true);
   });
 
-  test('before it has verified anything has no successor: the main thread verifies', async () => {
+  test('before verifying anything is not replaced, and the main thread takes over', async () => {
     const { deaths, some } = watched();
     await made[0]!.terminate();
     expect(await Promise.all([some.verify(signatures(20)), some.verify(signatures(20, [3]))])).toEqual([true, false]);
@@ -95,6 +95,6 @@ describe('a thread that dies', () => {
   });
 });
 
-test.each([-1, 1.5, 65, Number.NaN])('%d threads are refused', (threads) => {
+test.each([-1, 1.5, 65, Number.NaN])('threads: %d is rejected', (threads) => {
   expect(() => new Verifiers({ threads })).toThrow(expect.objectContaining({ code: 'bad-option', option: 'threads' }));
 });

@@ -1,6 +1,6 @@
 /**
- * How a client shows at a replica's door that it is the one it says it is. The token is bound to cluster, replica and client, so a
- * replica that is shown one can't use it at another. Requests are signed one by one all the same.
+ * Authenticates a client's connection to a replica. The token is bound to the cluster, the replica and the client, so a
+ * replica cannot replay it to another replica. Each request is signed in addition.
  */
 import { ByteWriter, writeFixedBytes, writeString, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
@@ -8,17 +8,35 @@ import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
 import { type PublicKey, SIGNATURE_BYTES, SigningKey } from '../keys/index.js';
 
-/** A client's name and its proof, as `openWebSocket` takes them. */
+/** A client's name and authentication token, in the form that `openWebSocket` accepts. */
 export interface ClientCredentials {
   /** The client's name. */
   readonly self: string;
-  /** Proves to this replica that the client has its key. */
+  /** Returns a token that proves to the given replica that the client holds its private key. */
   readonly token: (replica: NodeId) => string;
 }
 
 /**
- * Introduces a client to the replicas: `openWebSocket({ ...clientCredentials(cluster, key), peers })`. `name` is what they know it by; default:
- * its public key.
+ * Creates the credentials with which a client connects to the replicas. Spread them into the options of
+ * `openWebSocket`.
+ *
+ * @param of - The cluster configuration.
+ * @param key - The client's private key.
+ * @param name - The name under which the replicas know the client. Defaults to its public key in hexadecimal.
+ * @example
+ * ```ts
+ * import type { PbftCluster } from '@dsys/pbft';
+ * import { clientCredentials, PbftClient } from '@dsys/pbft/clients';
+ * import type { SigningKey } from '@dsys/pbft/keys';
+ * import { openWebSocket } from '@dsys/transport/websocket';
+ *
+ * declare const cluster: PbftCluster;
+ * declare const key: SigningKey;
+ * const peers = new Map(cluster.replicas.map(({ id }) => [id, `wss://${id}.example`]));
+ * const transport = openWebSocket({ ...clientCredentials(cluster, key), peers });
+ * const client = PbftClient.open({ cluster, key, transport });
+ * await client.close();
+ * ```
  */
 export function clientCredentials(
   of: PbftCluster,
@@ -31,13 +49,16 @@ export function clientCredentials(
   return { self: name, token: (replica) => bytesToHex(key.sign(textOf(cluster, replica, name))) };
 }
 
-/** Whether the client at the door of this replica has that key. */
-export function isIntroduced(cluster: Cluster, replica: NodeId, name: string, key: PublicKey, token: string): boolean {
+/** Whether `token` was signed with `key` for this cluster, replica and client name. */
+export function isValidToken(cluster: Cluster, replica: NodeId, name: string, key: PublicKey, token: string): boolean {
   if (token.length !== 2 * SIGNATURE_BYTES || !/^[\da-f]+$/.test(token)) return false;
   return key.verify(textOf(cluster, replica, name), hexToBytes(token));
 }
 
-/** No text of `statement.ts` begins with these words. */
+/**
+ * Returns the signed payload. Its prefix differs from that of all protocol statements (domain separation) and must not
+ * change.
+ */
 function textOf(cluster: Cluster, replica: NodeId, name: string): Uint8Array {
   const writer = new ByteWriter();
   writeString(writer, 'dsys-pbft client at the door');

@@ -1,9 +1,12 @@
-/** The end of one request, for all parts of a client that wait for something. Each listener of an `AbortSignal` would take some microseconds. */
-export class Ending {
+/**
+ * Cancels everything that waits for one request. Used instead of `AbortSignal` listeners, which cost several
+ * microseconds each.
+ */
+export class Cancellation {
   private readonly controller = new AbortController();
   private readonly waiting = new Set<() => void>();
 
-  /** For calls that know nothing of this class. */
+  /** A signal for APIs that require one. */
   get signal(): AbortSignal {
     return this.controller.signal;
   }
@@ -12,23 +15,23 @@ export class Ending {
     return this.controller.signal.aborted;
   }
 
-  /** Calls it once the request is over. */
+  /** Registers a callback that runs on cancellation. */
   add(run: () => void): void {
     this.waiting.add(run);
   }
 
-  /** It need not be told any more. */
+  /** Removes a callback. */
   delete(run: () => void): void {
     this.waiting.delete(run);
   }
 
-  /** The request is over; a second time nothing happens. */
+  /** Cancels the request. Idempotent. */
   end(): void {
     if (this.isOver) return;
-    this.controller.abort(GIVEN_UP);
+    this.controller.abort(CANCELLED);
     for (const run of [...this.waiting]) run();
   }
 }
 
-/** Made once: an error costs more than the rest of a request. */
-const GIVEN_UP = new Error('the request is over');
+/** Shared by all requests, because creating an error costs more than the rest of a request. */
+const CANCELLED = new Error('the request is over');

@@ -1,12 +1,12 @@
 /**
- * A client of a PBFT cluster. It believes no single replica:
+ * The PBFT client. It trusts no single replica:
  *
  *     propose ──► signed request ──► the primary and f others ──► f + 1 equal results ──► answer
- *                                        │ slow, busy, or they differ
- *                                        └──► all others too, which see to it that the request is ordered
+ *                                        │ slow, busy, or results differ
+ *                                        └──► all other replicas, which force the primary to order it
  */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import type { Proposed, RequestOptions } from '@dsys/core/clients';
+import type { ProposeResult, RequestOptions } from '@dsys/core/clients';
 import { type Clock, systemClock } from '@dsys/core/driver';
 import { type NodeId, type RequestReply, requestReply, type WatchedTransport } from '@dsys/transport';
 import { type Cluster, checkCluster, type PbftCluster, primaryOf } from '../cluster.js';
@@ -16,25 +16,44 @@ import type { Request } from '../message.js';
 import { withCallerNames } from '../option-checks.js';
 import { decodeOutcome } from '../reply-cache/results.js';
 import { requestText } from '../statement.js';
-import { Ending } from './cancellation.js';
+import { Cancellation } from './cancellation.js';
 import { lastTimestampIn, medianReply, PROBE_TIMESTAMP } from './probe.js';
 import { Tally } from './tally.js';
 import { Timestamps } from './timestamps.js';
 import { decodeReply, type Reply } from './wire-format.js';
 
-/** How a client is opened. */
+/** Options of {@link PbftClient.open}. */
 export interface PbftClientOptions {
-  /** The same as on the replicas. */
+  /** The cluster configuration. It must be the same as on the replicas. */
   readonly cluster: PbftCluster;
-  /** The client's secret key, as `SigningKey.from` takes it. Give each process its own key; a brief overlap is safe. */
+  /**
+   * The client's private key, in any form that `SigningKey.from` accepts. Give each process its own key; a brief
+   * overlap is safe.
+   */
   readonly key: SigningKey | Uint8Array | string;
-  /** Leads to the replicas' doors, and is closed with the client: `openWebSocket({ ...clientCredentials(cluster, key), peers })`. */
+  /**
+   * Transport to the replicas' client endpoints, typically from `openWebSocket` with {@link clientCredentials}. Closing
+   * the client closes it.
+   */
   readonly transport: WatchedTransport;
-  /** How long the first replicas have until all are asked, in milliseconds. Default 500. */
+  /**
+   * Time after which a request without a result is sent to all replicas, in milliseconds. Until then it goes only to
+   * the primary and `f` others.
+   *
+   * @defaultValue 500
+   */
   readonly broadcastAfterMs?: number;
-  /** How long the client tries a request, in milliseconds. Default 30,000. */
+  /**
+   * Timeout for a request, including all retries, in milliseconds.
+   *
+   * @defaultValue 30,000
+   */
   readonly timeoutMs?: number;
-  /** Default: the runtime's. */
+  /**
+   * Source of time and timers.
+   *
+   * @defaultValue the system clock
+   */
   readonly clock?: Clock;
   /** @deprecated Use `broadcastAfterMs`. */
   readonly patienceMs?: number;
@@ -55,21 +74,39 @@ const OPTION_NAMES: OptionNames<PbftClientOptions> = {
 
 const SUGGESTIONS: Readonly<Record<string, string>> = { attemptTimeoutMs: 'broadcastAfterMs', privateKey: 'key' };
 
-/** A replica that is connected and gives no answer for so long is asked again. */
+/** Time after which a request is resent to a connected replica that has not responded. */
 const SILENT_MS = 8_000;
 const NEVER: Promise<null> = new Promise(() => undefined);
 
-const NO_AGREEMENT: Proposed = { outcome: 'unknown', reason: 'too few replicas gave the same answer in time' };
-const NOT_SENT: Proposed = { outcome: 'failed', reason: 'given up before it was sent' };
+const NO_AGREEMENT: ProposeResult = { outcome: 'unknown', reason: 'too few replicas gave the same answer in time' };
+const NOT_SENT: ProposeResult = { outcome: 'failed', reason: 'given up before it was sent' };
 
 /** A probe in flight. All requests that wait for the last timestamp share it. */
 interface Probe {
   readonly reply: Promise<Reply | null>;
-  readonly over: Ending;
+  readonly over: Cancellation;
   waiting: number;
 }
 
-/** Sends operations to a cluster, and finds out their results. */
+/**
+ * A client of a PBFT cluster. It signs each operation and accepts the result that f + 1 replicas agree on.
+ *
+ * @example
+ * ```ts
+ * import type { PbftCluster } from '@dsys/pbft';
+ * import { PbftClient } from '@dsys/pbft/clients';
+ * import type { SigningKey } from '@dsys/pbft/keys';
+ * import type { WatchedTransport } from '@dsys/transport';
+ *
+ * declare const cluster: PbftCluster;
+ * declare const key: SigningKey;
+ * declare const transport: WatchedTransport;
+ * const client = PbftClient.open({ cluster, key, transport, timeoutMs: 10_000 });
+ * const result = await client.propose(new TextEncoder().encode('pay bolt 5'));
+ * if (result.outcome === 'applied') console.log(new TextDecoder().decode(result.answer));
+ * await client.close();
+ * ```
+ */
 export class PbftClient {
   /** The name by which the replicas know this client. */
   readonly name: string;
@@ -81,17 +118,21 @@ export class PbftClient {
   private readonly broadcastAfterMs: number;
   private readonly timeoutMs: number;
   private readonly timestamps: Timestamps;
-  /** The view in which each replica says that it is. */
+  /** The view that each replica last reported. */
   private readonly views = new Map<NodeId, number>();
-  /** Ends each request that is under way. */
+  /** Cancels each request in flight. */
   private readonly ends = new Set<() => void>();
-  /** Asks again at once, since a replica can be reached now. */
+  /** Callbacks that resend a request when a replica becomes reachable. */
   private readonly onUp = new Map<NodeId, Set<() => void>>();
   private isClosed = false;
   private knowsLastTimestamp = false;
   private probe: Probe | null = null;
 
-  /** Begins to connect. Throws `BadKey`, and `RangeError` or `TypeError` naming a bad option. */
+  /**
+   * Creates a client. It can be used immediately, while the transport is still connecting.
+   *
+   * @throws `BadKey` if the key is invalid, or a `RangeError` or `TypeError` that names an invalid option.
+   */
   static open(options: PbftClientOptions): PbftClient {
     const resolved = resolveOptions('PbftClient.open', options, OPTION_NAMES, { suggestions: SUGGESTIONS });
     return withCallerNames(options, OPTION_NAMES, () => new PbftClient(resolved));
@@ -102,7 +143,8 @@ export class PbftClient {
     for (const [option, value] of Object.entries({ broadcastAfterMs, timeoutMs }))
       if (!(value > 0)) throw outOfRange(option, 'more than 0 ms', value);
     if (typeof clock?.wakeAfter !== 'function') throw wrongType('clock', 'a clock', clock);
-    if (typeof transport?.on !== 'function') throw wrongType('transport', 'a transport with events', transport);
+    if (typeof transport?.on !== 'function')
+      throw wrongType('transport', 'a transport that emits connection events', transport);
     this.cluster = checkCluster(options.cluster);
     this.key = key instanceof SigningKey ? key : SigningKey.from(key);
     this.name = transport.self;
@@ -123,7 +165,7 @@ export class PbftClient {
    * After `failed`, the operation was not executed and never will be. After `unknown`, it may have been executed, or may
    * be executed later. Rejects only on misuse.
    */
-  async propose(operation: Uint8Array, options: RequestOptions = {}): Promise<Proposed> {
+  async propose(operation: Uint8Array, options: RequestOptions = {}): Promise<ProposeResult> {
     const { signal } = resolveOptions('PbftClient.propose', options, { signal: true });
     if (!(operation instanceof Uint8Array)) throw wrongType('operation', 'a Uint8Array', operation);
     const { requestBytes } = this.cluster;
@@ -132,7 +174,7 @@ export class PbftClient {
         outcome: 'failed',
         reason: `an operation has at most ${requestBytes} bytes, and this one ${operation.length}`,
       };
-    const over = new Ending();
+    const over = new Cancellation();
     const end = () => over.end();
     const cancel = this.clock.wakeAfter(this.timeoutMs, end);
     signal?.addEventListener('abort', end);
@@ -141,14 +183,14 @@ export class PbftClient {
     try {
       return await this.order(operation, over);
     } finally {
-      end(); // replicas that have not answered need not
+      end(); // Stop waiting for the remaining replicas.
       cancel();
       signal?.removeEventListener('abort', end);
       this.ends.delete(end);
     }
   }
 
-  /** Closes the connections. Requests that are under way resolve with `unknown`. */
+  /** Closes the client and its transport. Requests that were already sent resolve with `unknown`. */
   async close(): Promise<void> {
     this.isClosed = true;
     for (const end of this.ends) end();
@@ -157,12 +199,12 @@ export class PbftClient {
     this.timestamps.close();
   }
 
-  /** As `close()`, for `await using`. */
+  /** Same as `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  private async order(operation: Uint8Array, over: Ending): Promise<Proposed> {
+  private async order(operation: Uint8Array, over: Cancellation): Promise<ProposeResult> {
     if (over.isOver) return NOT_SENT;
     if (!this.knowsLastTimestamp) {
       const reply = await this.awaitProbe(over);
@@ -199,7 +241,7 @@ export class PbftClient {
   }
 
   /** Resolves with the reply to the shared probe, or with null once `over`. The probe ends with its last waiter. */
-  private awaitProbe(over: Ending): Promise<Reply | null> {
+  private awaitProbe(over: Cancellation): Promise<Reply | null> {
     this.probe ??= this.startProbe();
     const { probe } = this;
     probe.waiting++;
@@ -215,7 +257,7 @@ export class PbftClient {
 
   private startProbe(): Probe {
     const { f, requestBytes } = this.cluster;
-    const over = new Ending();
+    const over = new Cancellation();
     // The nonce keeps a lagging replica from replying with the result of an earlier probe.
     const nonce = Uint8Array.from({ length: Math.min(8, requestBytes) }, () => Math.random() * 256);
     const reply = this.agree(this.signed(nonce, PROBE_TIMESTAMP), over, (all) => medianReply(all, f)).then((agreed) => {
@@ -240,7 +282,7 @@ export class PbftClient {
    */
   private agree(
     request: Uint8Array,
-    over: Ending,
+    over: Cancellation,
     choose?: (replies: readonly Reply[]) => Reply | null,
   ): Promise<Reply | null> {
     const { ids, f } = this.cluster;
@@ -258,29 +300,31 @@ export class PbftClient {
         const agreed = tally.add(id, reply) ?? choose?.(tally.all) ?? null;
         if (agreed !== null) return finish(agreed);
         if (tally.count === ids.length) return finish(null);
-        if (tally.count > f) askOthers();
+        if (tally.count > f) sendToOthers();
       };
       const first = primaryOf(this.cluster, this.view());
       const inTurn = [...ids.slice(first), ...ids.slice(0, first)];
       const others = inTurn.slice(f + 1);
-      const askOthers = () => {
+      const sendToOthers = () => {
         for (const id of others.splice(0)) void ask(id);
       };
-      const cancel = this.clock.wakeAfter(this.broadcastAfterMs, askOthers);
+      const cancel = this.clock.wakeAfter(this.broadcastAfterMs, sendToOthers);
       over.add(giveUp);
       if (over.isOver) return giveUp();
       for (const id of inTurn.slice(0, f + 1)) void ask(id);
     });
   }
 
-  /** Asks one replica until it has an answer. Null once `over`. */
-  private async ask(id: NodeId, request: Uint8Array, over: Ending): Promise<Reply | null> {
+  /**
+   * Sends the request to one replica, with retries, until it gives a final reply. Resolves with null on cancellation.
+   */
+  private async ask(id: NodeId, request: Uint8Array, over: Cancellation): Promise<Reply | null> {
     for (let tries = 0; !over.isOver; tries++) {
       const answer = this.calls
         .request(id, request, { signal: over.signal })
         .then(decodeReply)
         .catch(() => null);
-      // A frame that finds no connection is lost without a word, so the request is sent again when there is one.
+      // The transport silently drops frames while disconnected, so resend when the connection comes up.
       const reply = await this.unless(id, SILENT_MS, over, answer);
       if (reply !== null) this.views.set(id, reply.view);
       if (reply !== null && reply.type !== 'later') return reply;
@@ -289,8 +333,8 @@ export class PbftClient {
     return null;
   }
 
-  /** The answer; or null after this time, when the replica can be reached anew, and once `over`. */
-  private unless(id: NodeId, ms: number, over: Ending, answer: Promise<Reply | null>): Promise<Reply | null> {
+  /** Resolves with `answer`, or with null after `ms`, when the replica reconnects, or on cancellation. */
+  private unless(id: NodeId, ms: number, over: Cancellation, answer: Promise<Reply | null>): Promise<Reply | null> {
     return new Promise((resolve) => {
       const waiting = this.onUp.get(id) ?? new Set();
       this.onUp.set(id, waiting);
@@ -309,7 +353,7 @@ export class PbftClient {
     });
   }
 
-  /** The view that an honest replica has reached: f + 1 say so, or a later one. */
+  /** Returns the highest view that f + 1 replicas have reached, so that Byzantine replicas cannot inflate it. */
   private view(): number {
     return [...this.views.values()].sort((a, b) => b - a)[this.cluster.f] ?? 0;
   }

@@ -1,9 +1,7 @@
-/**
- * Up to `f` replicas may lie, so a client believes what `f + 1` say alike: one of them is honest (PBFT §4.1).
- */
+/** A client accepts a result once `f + 1` replicas agree on it, because at least one of them is honest (PBFT §4.1). */
 import type { Reply } from './wire-format.js';
 
-/** The answers to one request, each replica's last. */
+/** Collects each replica's latest reply to one request. */
 export class Tally {
   private readonly needed: number;
   private readonly replies = new Map<string, Reply>();
@@ -13,7 +11,7 @@ export class Tally {
     this.needed = needed;
   }
 
-  /** How many replicas have answered. */
+  /** Number of replicas that have replied. */
   get count(): number {
     return this.replies.size;
   }
@@ -23,16 +21,16 @@ export class Tally {
     return [...this.replies.values()];
   }
 
-  /** Gives the reply that enough replicas agree on, or null. */
+  /** Records a reply. Returns it if enough replicas agree on it, and null otherwise. */
   add(replica: string, reply: Reply): Reply | null {
     this.replies.set(replica, reply);
     let alike = 0;
-    for (const other of this.replies.values()) if (areAlike(other, reply)) alike++;
+    for (const other of this.replies.values()) if (areEqual(other, reply)) alike++;
     return alike >= this.needed ? reply : null;
   }
 }
 
-function areAlike(a: Reply, b: Reply): boolean {
+function areEqual(a: Reply, b: Reply): boolean {
   if (a.type !== 'result' || b.type !== 'result')
     return a.type === b.type && (a as { reason?: string }).reason === (b as { reason?: string }).reason;
   return a.bytes.length === b.bytes.length && a.bytes.every((byte, i) => byte === b.bytes[i]);

@@ -13,13 +13,15 @@ const PER_MS = 2_048;
 /** Upper bound of the random gap. It equals about 8 s of clock time, which leaves room for 600 million gaps. */
 const MAX_GAP = 2 ** 24;
 
-/** Requests under way, from the oldest to the newest. Replicas remember more. */
+/** Maximum range of timestamps in flight. The reply cache holds twice as many. */
 export const SPAN = 64;
 
-/** Gives each request its timestamp, when its turn comes. */
+/**
+ * Assigns timestamps to requests, and delays a request until its timestamp is within `SPAN` of the oldest in flight.
+ */
 export class Timestamps {
   private last: number;
-  /** Rising. */
+  /** Timestamps in flight, in ascending order. */
   private readonly open = new Set<number>();
   private readonly waiting = new Set<() => void>();
 
@@ -27,7 +29,7 @@ export class Timestamps {
     this.last = Math.floor(nowMs * PER_MS);
   }
 
-  /** Waits for room. Resolves with null once `over`. */
+  /** Resolves with the next timestamp once it is within `SPAN`, or with null if `over` aborts. */
   async next(over: AbortSignal): Promise<number | null> {
     while (!over.aborted) {
       const [oldest = this.last] = this.open;

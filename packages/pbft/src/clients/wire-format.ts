@@ -1,11 +1,11 @@
 /**
- * A replica's answer to a client. The question is the request itself, as `encodeRequest` writes it.
+ * Wire format of a replica's reply to a client. The client's message is the output of `encodeRequest`.
  *
  *     version 1 │ kind │ view │ …
  *
- *     1 result    the state machine's bytes, with what `ClientTable` puts before them
- *     2 later     reason: the request was not taken; the same may be asked again
- *     3 refused   reason: this replica will never take it
+ *     1 result    the state machine's result, prefixed with the reply cache's outcome
+ *     2 later     reason: a temporary failure; the client may resend the request
+ *     3 refused   reason: this replica rejects the request
  */
 import {
   ByteReader,
@@ -14,13 +14,13 @@ import {
   readU8,
   readVarint,
   writeFixedBytes,
-  writers,
+  writerPool,
   writeString,
   writeU8,
   writeVarint,
 } from '@dsys/codec';
 
-/** One replica's answer. `view` tells the client which replica leads; a liar may say anything. */
+/** One replica's reply. `view` is a hint that identifies the primary; a Byzantine replica can send any value. */
 export type Reply =
   | { readonly type: 'result'; readonly view: number; readonly bytes: Uint8Array }
   | { readonly type: 'later' | 'refused'; readonly view: number; readonly reason: string };
@@ -29,7 +29,7 @@ const VERSION = 1;
 const KINDS = ['result', 'later', 'refused'] as const;
 const MAX_REASON_BYTES = 1_000;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
 export function encodeReply(reply: Reply): Uint8Array {
   const writer = writerFor(reply.type === 'result' ? reply.bytes.length + 16 : 0);
@@ -41,7 +41,7 @@ export function encodeReply(reply: Reply): Uint8Array {
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that `encodeReply` doesn't give. */
+/** Decodes a reply. Throws `DecodeError` for malformed bytes. */
 export function decodeReply(bytes: Uint8Array): Reply {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');

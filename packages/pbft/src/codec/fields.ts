@@ -1,4 +1,7 @@
-/** The parts that messages, records and signed texts share, as bytes. Numbers are varints; a list has its count first. */
+/**
+ * Encodings shared by messages, records and signed payloads. Numbers are varints, and a list is prefixed with its
+ * length.
+ */
 import {
   type ByteReader,
   type ByteWriter,
@@ -67,15 +70,15 @@ export function readDigest(reader: ByteReader, field: string): string {
   return known.text;
 }
 
-/** A digest in both its forms. */
+/** A digest as hexadecimal text and as bytes. */
 interface Digest {
   readonly text: string;
   readonly bytes: Uint8Array;
 }
 
 /**
- * Digests that were written and read lately. All votes for a batch have the same one, certificates have them again, and the votes for a few slots come
- * mixed.
+ * Direct-mapped caches of recently written and read digests. All votes and certificates for a batch repeat its digest,
+ * and votes for several slots are interleaved.
  */
 const MASK = 63;
 const WRITTEN: Digest[] = [];
@@ -101,15 +104,14 @@ function readReplica(reader: ByteReader): number {
 }
 
 /**
- * Names of clients that were read lately, with the bytes that spell them. A client has one and the same string in all of its requests, which a `Map` finds
- * at a glance.
+ * Interns recently read client names. All requests of a client then share one string, which makes `Map` lookups fast.
  */
 const CLIENTS: { readonly name: string; readonly bytes: Uint8Array }[] = [];
 const CLIENTS_MASK = 1_023;
 
 function readClient(reader: ByteReader): string {
   const { bytes, offset } = reader;
-  // The length, and what comes behind it: names are random, or end in a number.
+  // Hash the first and the last two bytes of the name: names are random or end in a number.
   const last = offset + bytes[offset]!;
   const place = (31 * bytes[last]! + 7 * bytes[last - 1]! + bytes[offset + 1]!) & CLIENTS_MASK;
   const known = CLIENTS[place];
@@ -170,7 +172,10 @@ const writeSigned: Write<Signature> = (writer, { replica, signature }) => {
   writeSignature(writer, signature);
 };
 
-/** The signatures of a certificate, in the order of the replicas: nobody counts twice (B11). */
+/**
+ * Reads the signatures of a certificate. They must be in strictly ascending replica order, so that no replica counts
+ * twice.
+ */
 function readSignatures(reader: ByteReader): readonly Signature[] {
   const limits = { maxCount: MAX_REPLICAS, minItemBytes: 1 + SIGNATURE_BYTES };
   let last = -1;

@@ -1,23 +1,26 @@
-/** The bounds of version 1: each size is checked before anything is allocated for it. Sizes are bytes. */
+/** Limits of format version 1. Every size is checked before memory is allocated for it. */
 
 /** The version of statements, messages and records that this release writes and reads. */
 export const VERSION = 1;
-/** The longest name of a cluster, in UTF-8. */
+/** Maximum length of a cluster name, in UTF-8 bytes. */
 export const MAX_CLUSTER_BYTES = 64;
-/** The longest name of a client, in UTF-8: a public key in hexadecimal fits. */
+/** Maximum length of a client name, in UTF-8 bytes. A public key in hexadecimal fits. */
 export const MAX_CLIENT_BYTES = 64;
-/** An Ed25519 signature, and a SHA-256 digest. */
+/** Sizes of an Ed25519 signature and of a SHA-256 digest. */
 export const SIGNATURE_BYTES = 64;
 export const DIGEST_BYTES = 32;
-/** A view change holds a certificate of every replica for every slot of the window, and must fit into a frame. */
+/**
+ * Both are bounded because a NEW-VIEW can hold a certificate per replica and slot of the window, and must fit in a
+ * frame.
+ */
 export const MAX_REPLICAS = 64;
 export const MAX_WINDOW_SLOTS = 4_096;
-/** Each slot has so many places in the order, used or not: see `slots.ts`. */
+/** Every slot reserves this many entry indexes, whether or not it uses them. */
 export const MAX_BATCH_REQUESTS = 1_024;
 export const MAX_REQUEST_BYTES: number = 1 << 20;
 export const MAX_BATCH_BYTES: number = 8 << 20;
-/** The largest part of a snapshot in one message. */
+/** Maximum size of a snapshot chunk in one message. */
 export const MAX_CHUNK_BYTES: number = 1 << 20;
-/** Views and slots stay so far below 2^53 that sums of them are exact (B12). */
+/** Views and sequence numbers stay far below 2^53, so that their sums are exact. */
 export const MAX_VIEW: number = 2 ** 48;
 export const MAX_SEQUENCE: number = 2 ** 42;

@@ -1,7 +1,7 @@
 /**
- * Messages as bytes. All begin with the same head:
+ * Wire format of messages. All messages start with the same header:
  *
- *     version 1 │ mark of the cluster, its first 4 bytes │ kind
+ *     version 1 │ first 4 bytes of the configuration hash │ kind
  *
  *     1 requests     batch                       7 status       view │ active │ executed │ stable
  *     2 prePrepare   vote │ batch                8 decided      certificate │ batch
@@ -25,7 +25,7 @@ import {
   unreachable,
   writeBool,
   writeBytes,
-  writers,
+  writerPool,
   writeString,
   writeU8,
   writeU32,
@@ -34,7 +34,7 @@ import {
 } from '@dsys/codec';
 import type { Cluster } from '../cluster.js';
 import type { NewView, PbftMessage, Request, ViewChange } from '../message.js';
-import { isSmall, Lately, placeOf } from '../object-cache.js';
+import { isSmall, ObjectCache, placeOf } from '../object-cache.js';
 import * as f from './fields.js';
 import { MAX_CHUNK_BYTES, MAX_SEQUENCE, VERSION } from './limits.js';
 
@@ -55,34 +55,34 @@ const KINDS = [
   'newView',
 ] as const;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
-/** A frame that was read, so that guard and core don't read it twice. */
+/** Caches decoded frames, so that the authenticator and the core do not both decode them. */
 const READ = /* @__PURE__ */ new WeakMap<Uint8Array, ReadMessage>();
-const SMALL_READ = /* @__PURE__ */ new Lately<Uint8Array, ReadMessage>();
+const SMALL_READ = /* @__PURE__ */ new ObjectCache<Uint8Array, ReadMessage>();
 
 interface ReadMessage {
   readonly mark: number;
   readonly message: PbftMessage;
 }
 
-/** The frame that was written last, for the guard that signs it next. Frames from the network are always read. */
+/** The most recently encoded frame, which the authenticator signs next. Frames from the network are always decoded. */
 let written: { readonly bytes: Uint8Array; readonly message: PbftMessage } | null = null;
 
-/** The message of a frame that is about to leave. */
+/** Returns the message in an outgoing frame. */
 export const messageIn = (cluster: Cluster, bytes: Uint8Array): PbftMessage =>
   written?.bytes === bytes ? written.message : decodeMessage(cluster, bytes);
 
 /**
- * View changes and new views that were written, by the statement in them. They are by far the largest messages, and said again to each replica that
- * asks. Its guard finds the same bytes, and need not sign them again.
+ * Caches encoded VIEW-CHANGE and NEW-VIEW messages. They are by far the largest, and are resent to every replica that
+ * needs them. The authenticator then sees the same bytes and does not sign them again.
  */
 const LARGE = /* @__PURE__ */ new WeakMap<
   ViewChange | NewView,
   { readonly mark: number; readonly bytes: Uint8Array }
 >();
 
-/** The bytes of one frame. Throws `EncodeError` for what they could not hold. */
+/** Encodes a message. Throws `EncodeError` if a value exceeds the format's limits. */
 export function encodeMessage({ shortMark }: Pick<Cluster, 'shortMark'>, message: PbftMessage): Uint8Array {
   const large =
     message.type === 'newView' ? message.newView : message.type === 'viewChange' ? message.viewChange : null;
@@ -102,7 +102,10 @@ export function encodeMessage({ shortMark }: Pick<Cluster, 'shortMark'>, message
   return bytes;
 }
 
-/** Throws `DecodeError` for all that `encodeMessage` doesn't give for this cluster. The bytes must stay as they are. */
+/**
+ * Decodes a message. Throws `DecodeError` if the bytes are malformed or belong to another cluster. The bytes must not
+ * be modified afterwards.
+ */
 export function decodeMessage({ shortMark }: Pick<Cluster, 'shortMark'>, bytes: Uint8Array): PbftMessage {
   const isBrief = isSmall(bytes);
   const read = isBrief ? SMALL_READ.get(placeOf(bytes), bytes) : READ.get(bytes);
@@ -119,7 +122,7 @@ export function decodeMessage({ shortMark }: Pick<Cluster, 'shortMark'>, bytes: 
   return message;
 }
 
-/** A request as a client sends it, and as a node proposes it. */
+/** Encodes a signed request, as a client sends it and as `PbftNode.request` accepts it. */
 export function encodeRequest(request: Request): Uint8Array {
   if (!(request?.operation instanceof Uint8Array)) throw wrongType('request', 'a Request', request);
   const writer = writerFor(request.operation.length + 200);
@@ -128,11 +131,15 @@ export function encodeRequest(request: Request): Uint8Array {
   return writer.finish();
 }
 
-/** A request that was read: a node checks its signature, and its core reads it again. */
+/** Caches decoded requests: the node decodes one to verify its signature, and the core decodes it again. */
 const READ_REQUESTS = /* @__PURE__ */ new WeakMap<Uint8Array, Request>();
-const SMALL_READ_REQUESTS = /* @__PURE__ */ new Lately<Uint8Array, Request>();
+const SMALL_READ_REQUESTS = /* @__PURE__ */ new ObjectCache<Uint8Array, Request>();
 
-/** Throws `DecodeError` for all that `encodeRequest` doesn't give. The bytes must stay as they are. */
+/**
+ * Decodes the output of {@link encodeRequest}. The bytes must not be modified afterwards.
+ *
+ * @throws `DecodeError` if the bytes are malformed.
+ */
 export function decodeRequest(bytes: Uint8Array): Request {
   const isBrief = isSmall(bytes);
   const read = isBrief ? SMALL_READ_REQUESTS.get(placeOf(bytes), bytes) : READ_REQUESTS.get(bytes);
@@ -147,7 +154,7 @@ export function decodeRequest(bytes: Uint8Array): Request {
   return request;
 }
 
-/** Roughly, so that a large message is not copied while it grows. */
+/** Estimates the encoded size, so that the buffer of a large message need not grow. */
 function sizeOf(message: PbftMessage): number {
   if ('batch' in message) return message.batch.reduce((sum, { operation }) => sum + operation.length + 160, 200);
   if (message.type === 'viewChange') return sizeOfViewChange(message.viewChange);

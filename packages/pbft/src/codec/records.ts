@@ -1,7 +1,7 @@
 /**
- * Records as bytes: `version 1 │ kind`, then
+ * Storage format of log records: `version 1 │ kind`, followed by
  *
- *     1 identity   identity, as `writeIdentity` of core has it │ mark, 32 bytes
+ *     1 identity   identity (`writeIdentity` from @dsys/core) │ configuration hash, 32 bytes
  *     2 forgot
  *     3 view       view
  *     4 newView    new view
@@ -22,7 +22,7 @@ import {
   unreachable,
   writeFixedBytes,
   writeNullable,
-  writers,
+  writerPool,
   writeString,
   writeU8,
   writeVarint,
@@ -46,9 +46,9 @@ const KINDS = [
 const MARK_BYTES = 32;
 const MAX_NAME_BYTES = 256;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
-/** The records of one persist, in order. */
+/** Encodes the records of one write, in order. */
 export const encodeRecords = (records: readonly PbftRecord[]): Uint8Array[] =>
   records.map((record) => {
     const writer = writerFor(0);
@@ -58,7 +58,7 @@ export const encodeRecords = (records: readonly PbftRecord[]): Uint8Array[] =>
     return writer.finish();
   });
 
-/** Throws `DecodeError` for all that `encodeRecords` doesn't give. The bytes must stay as they are. */
+/** Decodes a record. Throws `DecodeError` for malformed bytes. The bytes must not be modified afterwards. */
 export const decodeRecord = (bytes: Uint8Array): PbftRecord => decodeOfKind(bytes, VERSION, readFields);
 
 function writeFields(writer: ByteWriter, record: PbftRecord): void {

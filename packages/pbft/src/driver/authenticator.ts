@@ -1,37 +1,40 @@
 /**
- * Stands between the core, which holds no key, and the network:
+ * Signs and verifies frames between the network and the core, which holds no keys:
  *
- *     core ──► frame with 64 zeros where this replica signs ──► seal ──► signed ──► transport
- *     core ◄── the same frame, if every signature in it is valid ◄── open ◄── transport
+ *     core ──► frame with 64 zeros in place of each own signature ──► seal ──► signed ──► transport
+ *     core ◄── the same frame, if all its signatures are valid ◄── open ◄── transport
  */
-import type { Guard } from '@dsys/core/driver';
+import type { FrameAuthenticator } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { Cluster } from '../cluster.js';
 import type { SigningKey } from '../keys/index.js';
 import { sha256Text } from '../sha256.js';
 import { signaturesIn, signFrame } from '../signing.js';
 import { Recent } from './recent.js';
-import type { Claims } from './signature-cache.js';
+import type { SignatureCache } from './signature-cache.js';
 
 /** Signs and verifies the frames of one replica. */
-export class PbftGuard implements Guard {
+export class PbftAuthenticator implements FrameAuthenticator {
   private readonly cluster: Cluster;
   private readonly id: NodeId;
   private readonly key: SigningKey;
-  private readonly claims: Claims;
-  /** A message to several replicas is signed once. */
+  private readonly claims: SignatureCache;
+  /** Caches signed frames, so that a broadcast is signed once. */
   private readonly sealed = new WeakMap<Uint8Array, Uint8Array>();
-  /** A statement may leave many times: again for a replica that lost it, and in certificates. */
+  /** Caches signatures, because a statement is sent again in retransmissions and certificates. */
   private readonly signed = new Recent<Uint8Array>();
 
-  constructor({ cluster, id, key, claims }: { cluster: Cluster; id: NodeId; key: SigningKey; claims: Claims }) {
+  constructor({ cluster, id, key, claims }: { cluster: Cluster; id: NodeId; key: SigningKey; claims: SignatureCache }) {
     this.cluster = cluster;
     this.id = id;
     this.key = key;
     this.claims = claims;
   }
 
-  /** Null for a frame with a signature that is not valid. Throws `DecodeError` for bytes that are no message of this cluster. */
+  /**
+   * Returns the frame, or null if any signature is invalid. Throws `DecodeError` if it is not a message of this
+   * cluster.
+   */
   open(_from: NodeId, frame: Uint8Array): Uint8Array | null | Promise<Uint8Array | null> {
     const verdict = this.claims.areValid(signaturesIn(this.cluster, frame));
     if (typeof verdict === 'boolean') return verdict ? frame : null;

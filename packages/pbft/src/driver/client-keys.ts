@@ -1,22 +1,22 @@
-/** The clients that may ask, and the keys by which they are known. */
+/** Looks up the public keys of authorized clients. */
 import { wrongType } from '@dsys/codec';
 import { PublicKey } from '../keys/index.js';
 
 /**
- * The clients of a cluster: a list of public keys, each 64 hexadecimal digits; or a function that is given the name in a request, and
- * returns the public key of that client, or null for a stranger. It must say the same on all replicas.
+ * The authorized clients: either a list of public keys, each 64 hexadecimal digits, or a function that maps a client
+ * name to its public key and returns null for an unknown client. All replicas must authorize the same clients.
  */
 export type Clients = readonly string[] | ((client: string) => string | null | Promise<string | null>);
 
-/** Checking a key takes a millisecond, so so many are remembered. */
+/** Number of validated keys to cache. Validating a key takes about a millisecond. */
 const REMEMBERED = 10_000;
 
-/** Finds the key of a client. */
+/** Maps client names to validated public keys. */
 export class ClientKeys {
   private readonly find: Exclude<Clients, readonly string[]>;
   private readonly checked = new Map<string, PublicKey | null>();
 
-  /** Throws `BadKey` for a key of the list that can't be used. */
+  /** Throws `BadKey` if a key in the list is invalid. */
   constructor(clients: Clients) {
     if (typeof clients === 'function') {
       this.find = clients;
@@ -27,7 +27,7 @@ export class ClientKeys {
     this.find = (client) => (names.has(client) ? client : null);
   }
 
-  /** Null for a stranger, and for one whose key can't be used. */
+  /** Returns the client's key, or null if the client is unknown or its key is invalid. */
   keyOf(client: string): PublicKey | null | Promise<PublicKey | null> {
     const found = this.find(client);
     if (found === null || typeof found === 'string') return this.check(found);

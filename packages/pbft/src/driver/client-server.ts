@@ -1,4 +1,7 @@
-/** A replica's door: its clients' requests over a transport of their own, each with a bounded number open. */
+/**
+ * A replica's client endpoint. It serves requests over a separate transport and limits the requests in flight per
+ * client.
+ */
 import { isDecodeError, type OptionNames, outOfRange, resolveOptions, unreachable, wrongType } from '@dsys/codec';
 import { requestReply, type WatchedTransport } from '@dsys/transport';
 import { encodeReply, type Reply } from '../clients/wire-format.js';
@@ -6,11 +9,20 @@ import { decodeRequest } from '../codec/messages.js';
 import { withCallerNames } from '../option-checks.js';
 import type { PbftNode, RequestResult } from './pbft-node.js';
 
-/** Options of `serveClients`. */
+/** Options of {@link serveClients}. */
 export interface ServeClientsOptions {
-  /** Most requests of one client that are open here. Default 128, twice as many as `PbftClient` has: this replica may be a little late. */
+  /**
+   * Maximum number of requests in flight per client. The default is twice the limit of `PbftClient`, because this
+   * replica may lag behind the ones that have already replied.
+   *
+   * @defaultValue 128
+   */
   readonly maxRequestsPerClient?: number;
-  /** Most bytes of them. One request always finds room. Default 8 MiB. */
+  /**
+   * Maximum size of one client's requests in flight, in bytes. A single request may exceed it.
+   *
+   * @defaultValue 8 MiB
+   */
   readonly maxBytesPerClient?: number;
   /** @deprecated Use `maxRequestsPerClient`. */
   readonly openRequests?: number;
@@ -25,13 +37,26 @@ const OPTION_NAMES: OptionNames<ServeClientsOptions> = {
   openBytes: 'maxBytesPerClient',
 };
 
-/** Requests of all clients that are open here, and their bytes. Beyond that, a client is told to ask later. */
+/** Maximum number and size of the requests in flight of all clients. Beyond these, clients must retry later. */
 const OPEN = 65_536;
 const OPEN_BYTES = 256 << 20;
 
 /**
- * Answers the clients that come over this transport: `serveClients(node, openWebSocket({ self: node.id, authorize: node.authorize }))`.
- * Returns the way to stop; the transport stays open.
+ * Serves client requests that arrive over `transport`.
+ *
+ * @param transport - A transport for clients only. Do not pass the transport between replicas.
+ * @returns A function that stops serving. It leaves the transport open.
+ * @example
+ * ```ts
+ * import { type PbftNode, serveClients } from '@dsys/pbft/driver';
+ * import { openWebSocket } from '@dsys/transport/websocket';
+ *
+ * declare const node: PbftNode;
+ * // Pass each incoming WebSocket to hub.accept.
+ * const hub = openWebSocket({ self: node.id, authorize: node.authorize });
+ * const stop = serveClients(node, hub);
+ * await stop();
+ * ```
  */
 export function serveClients(
   node: PbftNode,
@@ -44,7 +69,8 @@ export function serveClients(
     OPTION_NAMES,
   );
   if (typeof node?.request !== 'function') throw wrongType('node', 'a PbftNode', node);
-  if (typeof transport?.on !== 'function') throw wrongType('transport', 'a transport with events', transport);
+  if (typeof transport?.on !== 'function')
+    throw wrongType('transport', 'a transport that emits connection events', transport);
   withCallerNames(options, OPTION_NAMES, () => {
     for (const [option, value] of Object.entries({ maxRequestsPerClient, maxBytesPerClient }))
       if (!Number.isSafeInteger(value) || value < 1) throw outOfRange(option, '1 or more', value);
@@ -62,7 +88,8 @@ export function serveClients(
       if (before.requests >= maxRequestsPerClient) return later('openRequests');
       if (before.requests > 0 && before.bytes + bytes.length > maxBytesPerClient) return later('openBytes');
       if (allBytes > 0 && allBytes + bytes.length > OPEN_BYTES) return later('bytes of all clients');
-      // Its own client alone brings a request: others could use up the room that the client has here, with what it asked long ago.
+      // Accept a request only from its signer. Otherwise a client could exhaust another client's quota by replaying old
+      // requests.
       if ((clientOf(bytes) ?? from) !== from) return encodeReply({ type: 'refused', view, reason: 'not-signed' });
       open.set(from, { requests: before.requests + 1, bytes: before.bytes + bytes.length });
       allBytes += bytes.length;
@@ -79,7 +106,7 @@ export function serveClients(
   return () => calls.close();
 }
 
-/** Null for bytes that are no request. */
+/** Returns the client named in a request, or null if the bytes are malformed. */
 function clientOf(bytes: Uint8Array): string | null {
   try {
     return decodeRequest(bytes).client;

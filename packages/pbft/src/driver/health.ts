@@ -1,42 +1,56 @@
-/** How a replica is, for people and for probes. */
+/** Status and health of a replica. */
 import type { DriverStatus, Health, HealthReason } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import { primaryOf } from '../cluster.js';
 import type { PbftCore } from '../core.js';
 import { lowWatermark } from '../state.js';
 
-/** Figures as of now: the driver's, and those of PBFT. */
+/** The current status of a replica, including the driver's status. */
 export interface PbftStatus extends DriverStatus {
+  /** The cluster name. */
   readonly cluster: string;
-  /** The view in which the replica takes part, or for which it waits. */
+  /** The current view. During a view change, the view that the replica is waiting for. */
   readonly view: number;
-  /** The replica that leads this view. */
+  /** The primary of `view`. */
   readonly primary: NodeId;
-  /** False while the replica waits for its view to begin. */
+  /** False during a view change. */
   readonly isActive: boolean;
-  /** How many replicas may lie, and how many a decision needs. */
+  /** Number of Byzantine replicas that the cluster tolerates. */
   readonly f: number;
+  /** Number of replicas in a quorum. */
   readonly quorum: number;
-  /** Slots up to here were handed to the state machine. */
+  /** The last slot that was passed to the state machine. */
   readonly executed: number;
-  /** The last slot that a quorum has signed as a checkpoint. */
+  /** Sequence number of the last stable checkpoint, or 0. */
   readonly stable: number;
-  /** Requests that wait here to be executed. */
+  /** Number of pending requests. */
   readonly waiting: number;
   /** Whether this replica votes. If not, `abstains` has the reason. */
   readonly isVoter: boolean;
-  /** Why this replica never votes again, or null: its disk has lost records, or is not its first. */
+  /**
+   * The reason why this replica never votes again, or null if it votes. `damaged` means that its log has lost records,
+   * and `replaced` that its `incarnation` is above 1.
+   */
   readonly abstains: 'damaged' | 'replaced' | null;
 }
 
-/** A reason of the driver's, or that no primary serves this replica, or that it lacks what a quorum has. */
+/** A reason why a replica is not live or not ready. */
 export interface PbftHealthReason {
+  /**
+   * A driver code, or `view-change` (a view change is in progress), `behind` (the replica has not reached the stable
+   * checkpoint) or `abstains` (voting is disabled).
+   */
   readonly code: HealthReason['code'] | 'view-change' | 'behind' | 'abstains';
+  /** A human-readable explanation. */
   readonly detail: string;
 }
 
-/** For the probes of an orchestrator. A replica that waits for a view, is behind or abstains is live and not ready. */
+/**
+ * Liveness and readiness, for health probes. A replica is live but not ready during a view change, while it is behind
+ * the stable checkpoint, and if it does not vote.
+ */
 export interface PbftHealth extends Omit<Health, 'reasons'> {
+  /** The problems found. Empty if the replica is ready. */
   readonly reasons: readonly PbftHealthReason[];
 }
 
@@ -64,9 +78,10 @@ export function healthOf(driver: Health, { state }: PbftCore): PbftHealth {
   const add = (code: PbftHealthReason['code'], detail: string) => reasons.push({ code, detail });
   const { view, isActive, handed, abstains } = state;
   const stable = lowWatermark(state);
-  if (!isActive) add('view-change', `view ${view} has not begun: a quorum has to ask for it`);
-  if (handed < stable) add('behind', `slots up to ${stable} are decided, and this replica has ${handed}`);
-  if (abstains === 'damaged') add('abstains', 'the disk has lost records, so the replica never votes again');
-  if (abstains === 'replaced') add('abstains', 'the disk is not the first of this replica, so it never votes again');
+  if (!isActive) add('view-change', `the view change to view ${view} is waiting for a quorum or for the new primary`);
+  if (handed < stable)
+    add('behind', `the stable checkpoint is at slot ${stable}, but this replica has executed only ${handed}`);
+  if (abstains === 'damaged') add('abstains', 'voting is permanently disabled because the log has lost records');
+  if (abstains === 'replaced') add('abstains', 'voting is permanently disabled because the disk was replaced');
   return { ...driver, ready: reasons.length === 0, reasons };
 }

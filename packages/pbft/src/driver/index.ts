@@ -1,7 +1,6 @@
 /**
- * PBFT in a service: `PbftNode` is one replica, over any transport and storage, and `serveClients` its door.
- *
- * Start reading at `pbft-node.ts`, then `authenticator.ts` for what is signed and verified, and `verifiers.ts` for where.
+ * Runs PBFT in a service. {@link PbftNode} is one replica over any transport and storage, and {@link serveClients} is
+ * its client endpoint.
  *
  * @module
  */

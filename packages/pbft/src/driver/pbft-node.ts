@@ -1,9 +1,9 @@
 import { isDecodeError, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Applied, CoreOf, StateMachine, Unknown } from '@dsys/core';
 import {
-  type AskOptions,
+  type CallOptions,
   type Busy,
-  beginLog,
+  startLogDriver,
   CALL_OPTION_NAMES,
   type Driver,
   type DriverEvents,
@@ -13,7 +13,7 @@ import {
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
-import { isIntroduced } from '../clients/auth-token.js';
+import { isValidToken } from '../clients/auth-token.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
 import { decodeRequest } from '../codec/messages.js';
 import type { PbftCore } from '../core.js';
@@ -26,21 +26,26 @@ import { pbft } from '../protocol.js';
 import { withClients } from '../reply-cache/with-clients.js';
 import { requestText } from '../statement.js';
 import type { PbftAnswer, PbftEvent, PbftTypes } from '../types.js';
-import { PbftGuard } from './authenticator.js';
+import { PbftAuthenticator } from './authenticator.js';
 import { ClientKeys, type Clients } from './client-keys.js';
 import { healthOf, type PbftHealth, type PbftStatus, statusOf } from './health.js';
-import { Claims } from './signature-cache.js';
+import { SignatureCache } from './signature-cache.js';
 import { checkSizes } from './sizes.js';
 import { Verifiers } from './verifiers.js';
 
-/** The cluster, the same on all replicas; this replica's id, key, transport, storage and state machine; and its settings. */
+/** Options of {@link PbftNode.bootstrap} and {@link PbftNode.restart}. */
 export interface PbftNodeOptions extends PbftOptions, Omit<LogNodeOptions<PbftTypes>, 'commandBytes'> {
+  /** The cluster configuration. It must be the same on all replicas and clients. */
   readonly cluster: PbftCluster;
-  /** The secret key of this replica, as `SigningKey.from` takes it. */
+  /** This replica's private key, in any form that `SigningKey.from` accepts. */
   readonly key: SigningKey | Uint8Array | string;
-  /** The clients that may ask, the same on all replicas. */
+  /** The authorized clients. They must be the same on all replicas. */
   readonly clients: Clients;
-  /** Threads that verify signatures, 0..64. Default: one less than the processors, at least 1 and at most 4. */
+  /**
+   * Number of worker threads that verify signatures, 0 to 64. With 0, the main thread verifies them.
+   *
+   * @defaultValue the number of processors minus one, within 1 to 4; 0 in runtimes without `node:worker_threads`
+   */
   readonly threads?: number;
 }
 
@@ -65,43 +70,49 @@ const SUGGESTIONS: Readonly<Record<string, string>> = {
   workers: 'threads',
 };
 
-/** The events of a node: those of PBFT, and those of the driver. */
+/** The events of {@link PbftNode.on}, by name. They include the driver's events. */
 export interface PbftNodeEvents extends Omit<DriverEvents<PbftTypes>, 'event'> {
-  /** The replica takes part in another view now. */
+  /** The replica has entered a new view. */
   readonly view: Extract<PbftEvent, { type: 'view' }>;
-  /** The replica has given up its view. */
+  /** The replica has started a view change. */
   readonly viewChange: Extract<PbftEvent, { type: 'viewChange' }>;
-  /** This replica never votes again: its disk has lost records, or is not its first. */
+  /**
+   * This replica never votes again, because its log has lost records (`damaged`) or its disk was replaced (`replaced`).
+   */
   readonly votingDisabled: { readonly type: 'votingDisabled'; readonly reason: 'damaged' | 'replaced' };
   /** @deprecated Use `votingDisabled`. */
   readonly abstains: Extract<PbftEvent, { type: 'abstains' }>;
-  /** Another replica has signed two stories. `verifyEquivocation` shows it to anybody. */
+  /**
+   * Another replica has signed two conflicting votes. Any third party can check the proof with `verifyEquivocation`.
+   */
   readonly equivocation: { readonly type: 'equivocation'; readonly proof: EquivocationProof };
   /** @deprecated Use `equivocation`. */
   readonly liar: Extract<PbftEvent, { type: 'liar' }>;
 }
 
 /**
- * The answer of one replica to a request. It may be the one that lies: a client compares the results of several. After `unknown`, ask for
- * the same again.
+ * One replica's result for a request. The replica may be Byzantine, so a client must compare the results of f + 1
+ * replicas. After `unknown`, resend the same request.
  */
 export type RequestResult =
   | Applied
   | Unknown
   | Busy
   | PbftAnswer
-  /** The client is not known here, or has not signed this request. */
+  /** The client is unknown, or the request's signature is invalid. */
   | { readonly outcome: 'not-signed' };
 
-/** The secret key is not that of this replica. */
+/** The private key does not match this replica's public key in the cluster configuration. */
 export class WrongKey extends Error {
   override readonly name: string = 'WrongKey';
   readonly code = 'wrong-key';
 
   constructor(id: NodeId, { replicas }: Cluster, publicKey: string) {
     const owner = replicas.find((replica) => replica.publicKey === publicKey)?.id;
-    const whose = owner === undefined ? 'that of no replica in the cluster' : `that of ${owner}`;
-    super(`The key of ${id} is ${whose}: its public half is ${publicKey}.`);
+    const whose = owner === undefined ? 'no replica in the cluster' : `replica ${owner}`;
+    super(
+      `The key passed to replica ${id} belongs to ${whose} (public key ${publicKey}). Pass the private key of ${id}.`,
+    );
   }
 }
 
@@ -112,37 +123,61 @@ interface Parts {
   readonly driver: Driver<PbftTypes>;
   readonly cluster: Cluster;
   readonly clients: ClientKeys;
-  readonly claims: Claims;
+  readonly claims: SignatureCache;
   readonly stateMachine: StateMachine;
 }
 
 /**
- * One replica that runs, of a cluster in which some may lie. From the start on, transport and storage are the node's, and closed with it.
+ * A running PBFT replica. Once started, it owns its transport and storage and closes them when it stops.
  *
- *     client ──► request, signed ──► node ──► order that a quorum has signed ──► state machine ──► result ──► client compares f + 1
+ * Use `bootstrap` on empty storage and `restart` on existing storage. The choice is explicit because a replica that
+ * silently started over after losing its disk could contradict votes that it has signed.
  *
- * `bootstrap` begins on an empty disk and `restart` goes on from one that has been used, and neither guesses: a replica that lost its disk
- * and quietly began anew would contradict what it has signed.
+ * @example
+ * ```ts
+ * import type { StateMachine } from '@dsys/core';
+ * import type { PbftCluster } from '@dsys/pbft';
+ * import { PbftNode } from '@dsys/pbft/driver';
+ * import type { Transport } from '@dsys/transport';
+ * import { openLog } from '@dsys/wal/file';
+ *
+ * declare const cluster: PbftCluster;
+ * declare const key: string; // The contents of acme.key.
+ * declare const clients: string[]; // The clients' public keys.
+ * declare const transport: Transport;
+ * declare const stateMachine: StateMachine;
+ * const storage = await openLog('data/acme');
+ * const node = await PbftNode.bootstrap({ cluster, id: 'acme', key, clients, transport, storage, stateMachine });
+ * node.on('equivocation', ({ proof }) => console.error(`${proof.replica} is Byzantine`));
+ * ```
  */
 export class PbftNode {
   private readonly driver: Driver<PbftTypes>;
-  private readonly face: LogNode<PbftTypes, PbftAnswer, PbftNodeEvents>;
+  private readonly logNode: LogNode<PbftTypes, PbftAnswer, PbftNodeEvents>;
   private readonly cluster: Cluster;
   private readonly clients: ClientKeys;
-  private readonly claims: Claims;
+  private readonly claims: SignatureCache;
 
   /**
-   * Begins on an empty disk. If it takes the place of one that was lost, `incarnation` must be higher than that one's. Rejects with
-   * `AlreadyBegun` on a disk where this replica has begun; with `BadKey`, `WrongKey`, and `RangeError` or `TypeError` naming a bad option.
-   * Then nothing was written, and transport and storage are the caller's to close.
+   * Starts a replica on empty storage. If the storage replaces a lost disk, pass a higher `incarnation` than before.
+   *
+   * If the call rejects with one of the errors below, nothing was written, and the caller must close the transport and
+   * storage.
+   *
+   * @throws `AlreadyInitialized` if the storage is not empty.
+   * @throws `BadKey` or {@link WrongKey} if a key is invalid or belongs to another replica.
+   * @throws A `RangeError` or `TypeError` that names an invalid option.
    */
   static bootstrap(options: PbftNodeOptions): Promise<PbftNode> {
     return PbftNode.start(options, 'bootstrap');
   }
 
   /**
-   * Goes on from the disk. Rejects with `NotBegun` on an empty one, with `WrongDisk` on one of another replica or cluster, with
-   * `OtherCluster` where members, keys or limits were others, else as `bootstrap`.
+   * Starts a replica from its existing storage. Keys and options are validated as in {@link PbftNode.bootstrap}.
+   *
+   * @throws `NotInitialized` if the storage is empty.
+   * @throws `WrongDisk` if the storage belongs to another replica or cluster.
+   * @throws `OtherCluster` if the storage was initialized with different members, keys or limits.
    */
   static restart(options: PbftNodeOptions): Promise<PbftNode> {
     return PbftNode.start(options, 'restart');
@@ -161,14 +196,14 @@ export class PbftNode {
     const clients = new ClientKeys(given.clients);
     const verifiers = new Verifiers({
       ...(threads !== undefined && { threads }),
-      onDeath: (error) => log?.('warn', 'a thread that verifies signatures has died', { error: String(error) }),
+      onDeath: (error) => log?.('warn', 'a signature verification thread crashed', { error: String(error) }),
     });
     try {
-      const claims = new Claims(cluster, clients, verifiers);
-      const guard = new PbftGuard({ cluster, id, key, claims });
-      const driver = await beginLog<PbftTypes>(
+      const claims = new SignatureCache(cluster, clients, verifiers);
+      const guard = new PbftAuthenticator({ cluster, id, key, claims });
+      const driver = await startLogDriver<PbftTypes>(
         { ...given, stateMachine: withClients(stateMachine) },
-        { how, protocol: pbft(given.cluster), options, hasBegun, face: 'PbftNode', guard },
+        { how, protocol: pbft(given.cluster), options, isInitialized, className: 'PbftNode', guard },
       );
       void driver.ended.then(() => verifiers.close());
       return new PbftNode({ driver, cluster, clients, claims, stateMachine });
@@ -183,24 +218,26 @@ export class PbftNode {
     this.cluster = cluster;
     this.clients = clients;
     this.claims = claims;
-    this.face = new LogNode({ driver, stateMachine, events: EVENTS });
+    this.logNode = new LogNode({ driver, stateMachine, events: EVENTS });
   }
 
-  /** As the transport and the cluster know it. */
+  /** This replica's node ID. */
   get id(): NodeId {
     return this.driver.id;
   }
 
-  /** The view in which the replica takes part, or for which it waits. */
+  /** The current view. During a view change, the view that the replica is waiting for. */
   get view(): number {
     return this.core.state.view;
   }
 
   /**
-   * Takes a request that a client has signed, and resolves with this replica's answer once it has executed it. `PbftClient` makes such
-   * requests, and `serveClients` hands them over.
+   * Submits a signed request, and resolves with this replica's result once it has executed the request. Most programs
+   * use `PbftClient` and {@link serveClients} instead.
+   *
+   * @param bytes - The output of `encodeRequest`.
    */
-  async request(bytes: Uint8Array, options: AskOptions = {}): Promise<RequestResult> {
+  async request(bytes: Uint8Array, options: CallOptions = {}): Promise<RequestResult> {
     checkNames('PbftNode.request', options, CALL_OPTION_NAMES);
     let request: Request;
     try {
@@ -217,7 +254,10 @@ export class PbftNode {
     return isSigned ? this.driver.propose(bytes, options) : { outcome: 'not-signed' };
   }
 
-  /** Whether a client is the one that it says it is: `openWebSocket({ self, authorize: node.authorize })` asks at the door. */
+  /**
+   * Checks a client's connection token. Pass it to the client transport: `openWebSocket({ self: node.id, authorize:
+   * node.authorize })`.
+   */
   readonly authorize = async ({
     id: name,
     token,
@@ -226,12 +266,13 @@ export class PbftNode {
     readonly token: string | null;
   }): Promise<boolean> => {
     const key = await this.clients.keyOf(name);
-    return key !== null && token !== null && isIntroduced(this.cluster, this.id, name, key, token);
+    return key !== null && token !== null && isValidToken(this.cluster, this.id, name, key, token);
   };
 
   /**
-   * Everything signed that this replica holds: since the last checkpoint but one, and of the last views. Where two ledgers differ,
-   * `findEquivocations(cluster, statements, verifyClaim)` finds the guilty in the statements of both.
+   * Returns the signed statements that this replica holds, for the last two checkpoint intervals and for recent views.
+   * If two ledgers diverge, pass the statements of both replicas to `findEquivocations` to identify the Byzantine
+   * replicas.
    */
   statements(): readonly Statement[] {
     return statementsOf(this.core.state);
@@ -239,38 +280,46 @@ export class PbftNode {
 
   /** Resolves when the node accepts requests again after `busy` (backpressure), or when it has stopped. */
   waitForCapacity(): Promise<void> {
-    return this.face.room();
+    return this.logNode.waitForCapacity();
   }
 
-  /** Figures as of now. */
+  /** Returns the replica's current status. */
   status(): PbftStatus {
     return statusOf(this.driver.status(), this.core);
   }
 
-  /** Whether the node is of use, and if not, why. */
+  /** Returns whether the replica is live and ready, with the reasons if it is not. */
   health(): PbftHealth {
     return healthOf(this.driver.health(), this.core);
   }
 
-  /** Calls `listener` at each event of this name, and returns the way to stop. Throws `TypeError` for a name that there is not. */
+  /**
+   * Subscribes to an event.
+   *
+   * @returns A function that unsubscribes.
+   * @throws TypeError if the event name is unknown.
+   */
   on<K extends keyof PbftNodeEvents>(name: K, listener: (event: PbftNodeEvents[K]) => void): () => void {
     if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
     // The core emits these two events under their deprecated names only, because saved simulation runs contain them.
     const emit = listener as (event: PbftNodeEvents['equivocation' | 'votingDisabled']) => void;
     if (name === 'equivocation')
-      return this.face.on('liar', ({ accusation }) => emit({ type: 'equivocation', proof: accusation }));
+      return this.logNode.on('liar', ({ accusation }) => emit({ type: 'equivocation', proof: accusation }));
     if (name === 'votingDisabled')
-      return this.face.on('abstains', ({ reason }) => emit({ type: 'votingDisabled', reason }));
-    return this.face.on(name, listener);
+      return this.logNode.on('abstains', ({ reason }) => emit({ type: 'votingDisabled', reason }));
+    return this.logNode.on(name, listener);
   }
 
-  /** Ends the node, with its transport and storage. Requests that wait are answered `unknown`. `abandon` waits for no disk. */
+  /**
+   * Stops the replica and closes its transport and storage. Pending requests resolve with `unknown`. With `abandon`, it
+   * does not wait for the disk.
+   */
   close(options: CloseOptions = {}): Promise<void> {
     checkNames('PbftNode.close', options, { abandon: true });
     return this.driver.close(options);
   }
 
-  /** As `close()`, for `await using`. */
+  /** Same as `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -286,9 +335,9 @@ function checkNames<T extends object>(caller: string, options: T, names: NoInfer
     resolveOptions(caller, options, names);
 }
 
-/** Whether the disk had the replica's identity before this start. */
-function hasBegun(core: CoreOf<PbftTypes>): boolean {
+/** Whether the storage was initialized before this start. */
+function isInitialized(core: CoreOf<PbftTypes>): boolean {
   const { abstains, inFlight } = (core as PbftCore).state;
-  // The first record of a disk is that of its identity, and it is asked for at once.
+  // On empty storage, recovery immediately writes the identity record.
   return abstains === 'damaged' || !inFlight.some(({ marks }) => marks.some(({ type }) => type === 'head'));
 }

@@ -1,19 +1,19 @@
 /**
- * Remembers the latest of many texts, each under its signature, with something that belongs to it. When the young half is full, the old one is
- * forgotten. To compare a text costs a tenth of hashing it.
+ * A two-generation cache of values for signed payloads. When the young generation is full, the old one is dropped. A
+ * lookup compares the payload itself, which is ten times faster than hashing it.
  */
 export class Recent<V> {
   private young = new Map<string, Kept<V>>();
   private old = new Map<string, Kept<V>>();
   private bytes = 0;
 
-  /** The value that was remembered for this text under this key. */
+  /** Returns the value cached under `key`, if its payload equals `text`. */
   get(key: string, text: Uint8Array): V | undefined {
     const kept = this.young.get(key) ?? this.old.get(key);
     return kept !== undefined && isSame(kept.text, text) ? kept.value : undefined;
   }
 
-  /** The text must not change any more. */
+  /** Caches a value. `text` must not be modified afterwards. */
   set(key: string, text: Uint8Array, value: V): void {
     this.young.set(key, { text, value });
     this.bytes += text.length + OVERHEAD_BYTES;
@@ -29,7 +29,7 @@ interface Kept<V> {
   readonly value: V;
 }
 
-/** A window of 256 slots with 256 small requests each has its place in a half. */
+/** Size of one generation. It holds a window of 256 slots with 256 small requests each. */
 const HALF_BYTES = 32 << 20;
 const OVERHEAD_BYTES = 300;
 
@@ -39,5 +39,5 @@ function isSame(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** Bytes as a key of a `Map`. */
+/** Converts bytes to a string for use as a `Map` key. */
 export const keyOf = (bytes: Uint8Array): string => String.fromCharCode.apply(null, bytes as unknown as number[]);

@@ -1,6 +1,6 @@
 /**
- * Each signature is verified once. A request comes from its client, and again in the primary's batch; a vote comes alone, and again in the
- * certificates of a view change. So the latest that were valid are remembered.
+ * Caches valid signatures, so that each is verified once. A request arrives from its client and again in the primary's
+ * batch. A vote arrives alone and again in the certificates of a view change.
  */
 import type { NodeId } from '@dsys/transport';
 import type { Cluster } from '../cluster.js';
@@ -11,55 +11,55 @@ import type { ClientKeys } from './client-keys.js';
 import { keyOf, Recent } from './recent.js';
 import type { Signed, Verifiers } from './verifiers.js';
 
-/** A claim that is not known to be true. */
+/** A signature that is not in the cache. */
 interface Open {
-  /** Its signature. */
+  /** The signature as a cache key. */
   readonly name: string;
   readonly claim: SignedPayload;
 }
 
-/** Says whether signatures are valid, and remembers those that are. */
-export class Claims {
+/** Verifies signatures and caches the valid ones. */
+export class SignatureCache {
   private readonly replicas: ReadonlyMap<NodeId, PublicKey>;
   private readonly clients: ClientKeys;
   private readonly verifiers: Pick<Verifiers, 'verify'>;
   private readonly known = new Recent<true>();
   /** Signatures that are being verified for another frame. */
-  private readonly underWay = new Map<string, Promise<boolean>>();
+  private readonly inFlight = new Map<string, Promise<boolean>>();
 
-  /** Throws `BadKey` where the key of a replica can't be used. */
+  /** Throws `BadKey` if a replica's public key is invalid. */
   constructor(cluster: Cluster, clients: ClientKeys, verifiers: Pick<Verifiers, 'verify'>) {
     this.replicas = new Map(cluster.replicas.map(({ id, publicKey }) => [id, PublicKey.from(publicKey)]));
     this.clients = clients;
     this.verifiers = verifiers;
   }
 
-  /** True at once where all of them are known. */
+  /** Whether all signatures are valid. The result is synchronous if all are cached. */
   areValid(claims: readonly SignedPayload[]): boolean | Promise<boolean> {
     const open: Open[] = [];
     for (const claim of claims) {
       if (!isSigned(claim.signature)) return false;
       const name = keyOf(claim.signature);
-      // The text names its signer, so nobody's signature passes for another's.
+      // The payload includes its signer, so a cached signature cannot be attributed to another signer.
       if (!this.known.get(name, claim.text)) open.push({ name, claim });
     }
     return open.length === 0 || this.check(open);
   }
 
   private async check(open: readonly Open[]): Promise<boolean> {
-    const fresh = open.filter(({ name }) => !this.underWay.has(name));
-    const others = new Set(open.map(({ name }) => this.underWay.get(name)).filter((each) => each !== undefined));
+    const fresh = open.filter(({ name }) => !this.inFlight.has(name));
+    const others = new Set(open.map(({ name }) => this.inFlight.get(name)).filter((each) => each !== undefined));
     if (fresh.length > 0) {
       const verdict = this.verify(fresh);
       const forOthers = verdict.catch(() => false);
-      for (const { name } of fresh) this.underWay.set(name, forOthers);
+      for (const { name } of fresh) this.inFlight.set(name, forOthers);
       await forOthers;
-      for (const { name } of fresh) this.underWay.delete(name);
+      for (const { name } of fresh) this.inFlight.delete(name);
       if (!(await verdict)) return false;
     }
     if (others.size === 0) return true;
     await Promise.all(others);
-    // The other frame may have been refused for a signature that is not in this one.
+    // The other frame may have been rejected because of a signature that is not in this one.
     const left = open.filter(({ name, claim }) => !this.known.get(name, claim.text));
     return left.length === 0 || this.check(left);
   }

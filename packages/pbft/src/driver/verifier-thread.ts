@@ -1,9 +1,12 @@
-/** One thread that verifies signatures with `node:crypto`. Its program is text, so that no bundler has to find a second file. */
+/**
+ * A worker thread that verifies signatures with `node:crypto`. Its source is an inline string, so that bundlers need no
+ * second file.
+ */
 import type { PublicKey } from '../keys/index.js';
 
-/** A thread that is up, or about to be. */
+/** A thread that is running or starting. */
 export interface Thread {
-  /** Is answered by `onVerdicts`, in order. */
+  /** Submits a batch. `onVerdicts` receives the results in submission order. */
   verify(
     signed: readonly { readonly key: PublicKey; readonly message: Uint8Array; readonly signature: Uint8Array }[],
   ): void;
@@ -12,15 +15,15 @@ export interface Thread {
 
 /** The callbacks of a thread. */
 export interface ThreadHooks {
-  /** 1 for each valid signature of a batch, 0 for each other. */
+  /** Receives one byte per signature of a batch: 1 if it is valid, and 0 otherwise. */
   readonly onVerdicts: (verdicts: Uint8Array) => void;
   /** Called once, and never after `close`. */
   readonly onDeath: (error: unknown) => void;
 }
 
 /**
- * A batch is one block of bytes, which is handed over and not copied: for each signature the key (32), the signature (64), the
- * message's length (4), the message. Keys are kept as the library wants them, since making one costs as much as a verification.
+ * A batch is one transferred buffer. For each signature, it holds the key (32 bytes), the signature (64), the message
+ * length (4) and the message. Key objects are cached, because creating one costs as much as a verification.
  */
 const PROGRAM = `'use strict';
 const { parentPort } = require('node:worker_threads');
@@ -64,13 +67,13 @@ interface Modules {
   'node:os': { availableParallelism(): number };
 }
 
-/** A module of Node's, or undefined in other runtimes. */
+/** Returns a Node.js built-in module, or undefined in other runtimes. */
 function builtin<Name extends keyof Modules>(name: Name): Modules[Name] | undefined {
   const { process } = globalThis as { readonly process?: { getBuiltinModule?(name: string): unknown } };
   return process?.getBuiltinModule?.(name) as Modules[Name] | undefined;
 }
 
-/** One less than the processors, 1..4; 0 where there are no threads. */
+/** Returns the number of processors minus one, within 1 to 4, or 0 if the runtime has no worker threads. */
 export function threadsByDefault(): number {
   if (builtin('node:worker_threads') === undefined) return 0;
   return Math.max(1, Math.min(4, (builtin('node:os')?.availableParallelism() ?? 1) - 1));
@@ -79,7 +82,7 @@ export function threadsByDefault(): number {
 /** Starts a thread. It keeps the process alive only while it has work. */
 export function openThread({ onVerdicts, onDeath }: ThreadHooks): Thread {
   const { Worker } = builtin('node:worker_threads')!;
-  // Flags of the process, such as a loader for TypeScript, are no business of the thread.
+  // Do not inherit the process's flags, such as a TypeScript loader.
   const worker = new Worker(PROGRAM, { eval: true, execArgv: [], env: {}, name: 'pbft-verifier' });
   let [open, isOver] = [0, false];
   const end = (error: unknown) => {
@@ -92,7 +95,7 @@ export function openThread({ onVerdicts, onDeath }: ThreadHooks): Thread {
     if (!isOver) onVerdicts(verdicts);
   });
   worker.on('error', end);
-  worker.on('exit', (code) => end(new Error(`the thread has ended with code ${code}`)));
+  worker.on('exit', (code) => end(new Error(`the verification thread exited with code ${code}`)));
   return {
     verify(signed) {
       if (open++ === 0) worker.ref();

@@ -1,30 +1,32 @@
 /**
- * Signatures are verified in threads of our own. `crypto.verify` with a callback would take the four threads that Node's files
- * share, and a flush of the log would wait behind hundreds of signatures.
+ * A dedicated thread pool for signature verification. The callback form of `crypto.verify` would use the four threads
+ * that Node.js shares with file I/O, so a log flush would queue behind hundreds of signatures.
  *
- *     frames ──► statements ──► queue ──► up to 32 at a time ──► a thread ──► a bit each ──► the frame goes on, or is dropped
+ *     frames ──► signatures ──► queue ──► batches of up to 32 ──► thread ──► verdicts ──► frame is delivered or dropped
  *
- * The queue goes round the frames that wait, so a long one (a new view with all its certificates) doesn't hold up the short ones.
+ * Frames are served round-robin, so a large one (a NEW-VIEW with its certificates) does not delay small ones.
  *
- * A thread that dies costs time and nothing else. Its signatures are verified on the main thread, and another thread takes its
- * place, unless it died before it had verified anything: the next one would fare no better. Without threads, as in browsers,
- * everything is verified on the main thread, a few signatures a turn.
+ * If a thread crashes, its signatures are verified on the main thread. The thread is replaced unless it crashed before
+ * verifying anything, because its replacement would fail too. Without threads, as in browsers, the main thread verifies
+ * a few signatures per event-loop turn.
  */
 import { outOfRange } from '@dsys/codec';
 import { type Clock, systemClock } from '@dsys/core/driver';
 import type { PublicKey } from '../keys/index.js';
 import { openThread, type Thread, threadsByDefault } from './verifier-thread.js';
 
-/** A signature, with the message that it is said to be of. */
+/** A signature to verify, with its key and message. */
 export interface Signed {
   readonly key: PublicKey;
   readonly message: Uint8Array;
   readonly signature: Uint8Array;
 }
 
-/** How many threads verify, and who is told when one dies. */
+/** Options of the thread pool. */
 export interface VerifiersOptions {
-  /** Default: one less than the processors, at least 1 and at most 4. With 0, the main thread verifies. */
+  /**
+   * Number of threads. Defaults to the number of processors minus one, within 1 to 4. With 0, the main thread verifies.
+   */
   readonly threads?: number;
   readonly onDeath?: (error: unknown) => void;
 }
@@ -32,9 +34,9 @@ export interface VerifiersOptions {
 /** The signatures of one frame. */
 interface Job {
   readonly signed: readonly Signed[];
-  /** How many have been handed out. */
+  /** Number of signatures dispatched. */
   next: number;
-  /** How many have no verdict yet. */
+  /** Number of signatures without a verdict. */
   open: number;
   readonly settle: (isValid: boolean) => void;
 }
@@ -50,14 +52,14 @@ interface Worker {
   hasVerified: boolean;
 }
 
-/** Costs about 5 µs a signature on the main thread; one at a time would cost ten times as much. */
+/** Batching costs the main thread about 5 µs per signature. Sending them one at a time would cost ten times as much. */
 const BATCH = 32;
-/** Signatures that one frame may have in a batch while others wait. */
+/** Maximum number of signatures taken from one frame before the next frame's turn. */
 const SHARE = 8;
-/** A thread has the next batch at hand when it finishes one, as long as there are whole ones. */
+/** Batches queued per thread, so that it does not idle. Only full batches are queued ahead. */
 const BATCHES_AHEAD = 2;
 
-/** Verifies signatures. See the top of `verifiers.ts`. */
+/** A pool of threads that verify signatures. */
 export class Verifiers {
   private readonly onDeath: (error: unknown) => void;
   private readonly workers = new Set<Worker>();
@@ -69,12 +71,15 @@ export class Verifiers {
 
   constructor({ threads = threadsByDefault(), onDeath = () => undefined }: VerifiersOptions = {}) {
     if (!Number.isSafeInteger(threads) || threads < 0 || threads > 64)
-      throw outOfRange('threads', 'an integer 0..64', threads);
+      throw outOfRange('threads', 'an integer from 0 to 64', threads);
     this.onDeath = onDeath;
     for (let i = 0; i < threads; i++) this.startThread();
   }
 
-  /** Resolves with whether all of them are valid; early, if one is not. After `close` with false. */
+  /**
+   * Resolves with whether all signatures are valid, at the latest when the first invalid one is found. Resolves with
+   * false after `close`.
+   */
   verify(signed: readonly Signed[]): Promise<boolean> {
     if (signed.length === 0) return Promise.resolve(true);
     if (this.isClosed) return Promise.resolve(false);
@@ -85,7 +90,7 @@ export class Verifiers {
     });
   }
 
-  /** Ends the threads. */
+  /** Stops the threads and fails all pending verifications. */
   close(): void {
     this.isClosed = true;
     for (const job of this.jobs) job.settle(false);
@@ -102,7 +107,7 @@ export class Verifiers {
     const worker: Worker = {
       thread: openThread({
         onVerdicts: (verdicts) => this.onVerdicts(worker, verdicts),
-        onDeath: (error) => this.bury(worker, error),
+        onDeath: (error) => this.onCrash(worker, error),
       }),
       batches: [],
       hasVerified: false,
@@ -110,7 +115,10 @@ export class Verifiers {
     this.workers.add(worker);
   }
 
-  /** Frames that came together are verified together: a message to a thread costs as much as ten signatures in it. */
+  /**
+   * Defers dispatch to the next turn, to batch frames that arrive together. A message to a thread costs as much as ten
+   * signatures in it.
+   */
   private dispatchSoon(): void {
     if (this.isDispatching) return;
     this.isDispatching = true;
@@ -126,7 +134,7 @@ export class Verifiers {
       for (const worker of this.workers) {
         if (this.waiting === 0 || (round > 0 && this.waiting < BATCH)) return;
         if (worker.batches.length > round) continue;
-        // Few signatures are spread over the threads that are idle.
+        // Spread a short queue across the idle threads.
         const batch = this.take(Math.min(BATCH, Math.ceil(this.waiting / this.workers.size)));
         worker.batches.push(batch);
         worker.thread.verify(batch.map(({ signed }) => signed));
@@ -134,7 +142,7 @@ export class Verifiers {
     if (this.workers.size === 0 && this.waiting > 0) this.verifyHere();
   }
 
-  /** The next signatures, of as many frames as wait. */
+  /** Dequeues up to `count` signatures, round-robin across the waiting frames. */
   private take(count: number): Piece[] {
     const pieces: Piece[] = [];
     while (pieces.length < count && this.jobs.length > 0) {
@@ -159,14 +167,14 @@ export class Verifiers {
     if (job.open > 0 && isValid) return;
     job.settle(isValid);
     if (isValid) return;
-    // The rest of a bad frame needs no verdict.
+    // Skip the remaining signatures of an invalid frame.
     const at = this.jobs.indexOf(job);
     if (at < 0) return;
     this.jobs.splice(at, 1);
     this.waiting -= job.signed.length - job.next;
   }
 
-  private bury(worker: Worker, error: unknown): void {
+  private onCrash(worker: Worker, error: unknown): void {
     if (!this.workers.delete(worker)) return;
     this.onDeath(error);
     if (worker.hasVerified) this.startThread();
@@ -174,7 +182,7 @@ export class Verifiers {
     this.dispatch();
   }
 
-  /** A few signatures, then the others' turn. */
+  /** Verifies a few signatures on the main thread, then yields to the event loop. */
   private verifyHere(): void {
     for (const piece of this.take(SHARE)) this.settle(piece, isValid(piece.signed));
     if (this.waiting > 0) this.dispatchSoon();

@@ -1,4 +1,4 @@
-/** Ed25519 as one library computes it. A key is prepared once, and then used many times. */
+/** An Ed25519 implementation. A key is prepared once and then used many times. */
 export interface Ed25519 {
   signer(seed: Uint8Array): (message: Uint8Array) => Uint8Array;
   /** `publicKey` has passed `checkPoint`. */

@@ -2,7 +2,20 @@ import { wrongType } from '@dsys/codec';
 import type { SignedPayload } from '../signing.js';
 import { PublicKey } from './keys.js';
 
-/** Whether a replica has signed what it is said to have signed: `verifyEquivocation(cluster, accusation, verifyClaim)`. */
+/**
+ * Verifies a replica's signature. Pass it as `verify` to `findEquivocations` and `verifyEquivocation`. Always returns
+ * false for a client's signature, because the payload does not include the client's key.
+ *
+ * @example
+ * ```ts
+ * import { type Cluster, type EquivocationProof, verifyEquivocation } from '@dsys/pbft';
+ * import { verifyClaim } from '@dsys/pbft/keys';
+ *
+ * declare const cluster: Cluster;
+ * declare const proof: EquivocationProof;
+ * console.log(verifyEquivocation(cluster, proof, verifyClaim));
+ * ```
+ */
 export function verifyClaim(claim: SignedPayload): boolean {
   if (claim?.signer === undefined) throw wrongType('claim', 'a claim', claim);
   const { signer, text, signature } = claim;

@@ -1,7 +1,5 @@
 /**
- * The keys with which replicas and clients sign, and one rule for all runtimes of which signatures are valid.
- *
- * Start reading at `keys.ts`.
+ * Ed25519 keys for replicas and clients. All runtimes accept exactly the same signatures.
  *
  * @module
  */

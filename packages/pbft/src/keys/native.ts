@@ -1,4 +1,7 @@
-/** Ed25519 by `node:crypto`, which Deno and Bun have too. Its functions are pure, so a core's package may use them. */
+/**
+ * Ed25519 from `node:crypto`, which Deno and Bun also provide. These functions are pure, so they do not break
+ * determinism.
+ */
 import { joinBytes } from '@dsys/codec';
 import type { Ed25519 } from './algorithm.js';
 
@@ -20,7 +23,7 @@ interface MaybeNode {
   readonly process?: { getBuiltinModule?(id: 'node:crypto'): Crypto | undefined };
 }
 
-/** The bytes before the 32 of a public and of a secret key in the formats of RFC 8410. */
+/** DER prefixes of a public and of a private key (RFC 8410). The 32 key bytes follow. */
 export const SPKI_HEAD: Uint8Array = /* @__PURE__ */ Uint8Array.of(
   0x30,
   0x2a,
@@ -39,7 +42,7 @@ export const PKCS8_HEAD: Uint8Array = /* @__PURE__ */ Uint8Array.of(
   ...[0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20],
 );
 
-/** Null where the runtime has no `node:crypto`, or one that is built without Ed25519. */
+/** Returns null if the runtime has no `node:crypto`, or if it was built without Ed25519. */
 export function nativeEd25519(): Ed25519 | null {
   const crypto = (globalThis as MaybeNode).process?.getBuiltinModule?.('node:crypto');
   if (crypto?.createPublicKey === undefined) return null;

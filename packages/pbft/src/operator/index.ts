@@ -1,8 +1,6 @@
 /**
- * A replica's face for its operators: status and health over HTTP, for probes and for `dsys pbft status`. It asks nobody who they are:
- * bind it to localhost, or put it behind TLS that demands a certificate.
- *
- * Start reading at `routes.ts`.
+ * A replica's HTTP admin API: status and health, for probes and `dsys pbft status`. It has no authentication, so bind
+ * it to localhost or put it behind TLS with client certificates.
  *
  * @module
  */

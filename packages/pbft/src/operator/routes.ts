@@ -1,8 +1,8 @@
 /**
- * The routes of a replica; `@dsys/core/operator` has the frame round them.
+ * The routes of the admin API. `@dsys/core/operator` provides the router.
  *
- *     GET  status       the view, how far the replica is, and health   200
- *     GET  live, ready  for probes                                     200, or 503 with the reasons
+ *     GET  status       view, progress and health   200
+ *     GET  live, ready  health probes               200, or 503 with the reasons
  */
 import { wrongType } from '@dsys/codec';
 import {
@@ -17,7 +17,7 @@ import {
 import type { PbftHealth, PbftStatus } from '../driver/health.js';
 import type { PbftNode } from '../driver/pbft-node.js';
 
-/** The answer to `GET status`: plain data, to which later releases may add. */
+/** The JSON response to `GET /status`. Later releases may add fields. */
 export interface OperatorStatus
   extends Pick<
     PbftStatus,
@@ -36,19 +36,49 @@ export interface OperatorStatus
     | 'isVoter'
     | 'abstains'
     | 'peers'
+    | 'warnings'
     | 'troubles'
   > {
+  /** Identifies the type of response. */
   readonly kind: 'dsys-pbft-status';
+  /** Version of the response format. */
   readonly version: 1;
+  /** Liveness and readiness. */
   readonly health: PbftHealth;
 }
 
-/** The face for `createServer` of `node:http` and `node:https`: `(request, response) => …`. Imports nothing of Node's. */
+/**
+ * Returns a request listener that serves the admin API: `GET /status`, `/live` and `/ready`. Pass it to
+ * `http.createServer` or `https.createServer`.
+ *
+ * @example
+ * ```ts
+ * import { createServer } from 'node:http';
+ * import type { PbftNode } from '@dsys/pbft/driver';
+ * import { operatorListener } from '@dsys/pbft/operator';
+ *
+ * declare const node: PbftNode;
+ * createServer(operatorListener(node)).listen(9100, '127.0.0.1');
+ * ```
+ */
 export function operatorListener(node: PbftNode): (request: IncomingRequest, response: OutgoingReply) => void {
   return listenerFor(routesOf(node));
 }
 
-/** The face for servers that speak `Request` and `Response`: Deno, Bun, workers, and frameworks of Node. Never rejects. */
+/**
+ * Returns a Fetch API handler that serves the admin API, for Deno, Bun, workers and Node.js frameworks. The handler
+ * never rejects.
+ *
+ * @example
+ * ```ts
+ * import type { PbftNode } from '@dsys/pbft/driver';
+ * import { operatorHandler } from '@dsys/pbft/operator';
+ *
+ * declare const node: PbftNode;
+ * const response = await operatorHandler(node)(new Request('http://localhost/status'));
+ * console.log(await response.json());
+ * ```
+ */
 export function operatorHandler(node: PbftNode): (request: Request) => Promise<Response> {
   return handlerFor(routesOf(node));
 }
@@ -60,12 +90,12 @@ function routesOf(node: PbftNode): Routes {
 
 function statusOf(node: PbftNode): OperatorStatus {
   const { id, cluster, state, boot, view, primary, isActive, f, quorum, ...rest } = node.status();
-  const { executed, stable, waiting, isVoter, abstains, peers, troubles } = rest;
+  const { executed, stable, waiting, isVoter, abstains, peers, warnings, troubles } = rest;
   return {
     kind: 'dsys-pbft-status',
     version: 1,
     ...{ id, cluster, state, boot, view, primary, isActive, f, quorum },
-    ...{ executed, stable, waiting, isVoter, abstains, peers, troubles },
+    ...{ executed, stable, waiting, isVoter, abstains, peers, warnings, troubles },
     health: node.health(),
   };
 }

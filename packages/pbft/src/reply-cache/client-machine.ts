@@ -1,21 +1,21 @@
-/** The table of clients for state machines that are plain data and synchronous, as `@dsys/sim` runs them. */
+/** The reply cache for synchronous state machines, as `@dsys/sim` uses them. */
 import { writeFixedBytes } from '@dsys/codec';
 import type { Entry } from '@dsys/core';
 import type { SynchronousMachine } from '@dsys/core/sessions';
 import type { PbftEntry } from '../types.js';
-import { ClientTable, judgeAll } from './table.js';
+import { ClientTable, classifyAll } from './table.js';
 
-/** A state machine with the table round it. */
+/** A state machine wrapped in a reply cache. */
 export interface ClientMachine<M extends SynchronousMachine> extends SynchronousMachine {
-  /** The machine itself, to be looked at. */
+  /** The wrapped state machine, for inspection. */
   readonly machine: M;
   clone(): ClientMachine<M>;
 }
 
-/** The length of the table stands first. */
+/** A snapshot starts with the length of the reply cache. */
 const HEAD_BYTES = 4;
 
-/** As `withClients`, with the same results. */
+/** The synchronous equivalent of `withClients`. */
 export const clientMachine = <M extends SynchronousMachine>(machine: M): ClientMachine<M> =>
   wrap(machine, new ClientTable());
 
@@ -24,7 +24,7 @@ function wrap<M extends SynchronousMachine>(machine: M, kept: ClientTable): Clie
   return {
     machine,
     apply(entries: readonly Entry[]) {
-      const { toExecute, resultsOf } = judgeAll(table, entries as readonly PbftEntry[]);
+      const { toExecute, resultsOf } = classifyAll(table, entries as readonly PbftEntry[]);
       return resultsOf(toExecute.length === 0 ? [] : machine.apply(toExecute));
     },
     snapshot() {

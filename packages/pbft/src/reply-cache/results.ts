@@ -1,30 +1,33 @@
-/** The results of requests, as bytes: version 1 │ outcome │ the state machine's result, or a timestamp as varint. */
+/** Encoding of request outcomes: version 1 │ outcome │ the state machine's result, or a timestamp as varint. */
 import {
   ByteReader,
   readFixedBytes,
   readU8,
   readVarint,
   writeFixedBytes,
-  writers,
+  writerPool,
   writeU8,
   writeVarint,
 } from '@dsys/codec';
 
-/** The outcome of a request whose turn has come. */
+/** The outcome of an ordered request. */
 export type RequestOutcome =
-  /** It was executed, now or at an earlier attempt; `result` is the state machine's, the same each time. */
+  /** The request was executed, by this attempt or an earlier one. `result` is the same for every attempt. */
   | { readonly outcome: 'executed'; readonly result: Uint8Array }
-  /** It was executed, and its result is not kept any more. */
+  /** The request was executed, but its result has been evicted. */
   | { readonly outcome: 'forgotten' }
   /** The timestamp is too old for the reply cache: an earlier attempt may have been executed. `last` is the highest timestamp. */
   | { readonly outcome: 'passed-over'; readonly last: number }
-  /** It was not executed: another request of this client had its timestamp. `last` is the highest. */
+  /**
+   * The request was not executed, because the client used its timestamp for another operation. `last` is the highest
+   * timestamp.
+   */
   | { readonly outcome: 'reused'; readonly last: number };
 
 const VERSION = 1;
 const OUTCOMES = ['executed', 'forgotten', 'passed-over', 'reused'] as const;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
 export function encodeOutcome(of: RequestOutcome): Uint8Array {
   const writer = writerFor(of.outcome === 'executed' ? of.result.length + 2 : 0);
@@ -35,7 +38,7 @@ export function encodeOutcome(of: RequestOutcome): Uint8Array {
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that `encodeOutcome` doesn't give. */
+/** Decodes an outcome. Throws `DecodeError` for malformed bytes. */
 export function decodeOutcome(bytes: Uint8Array): RequestOutcome {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');

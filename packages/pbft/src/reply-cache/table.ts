@@ -1,14 +1,14 @@
 /**
- * Each request is executed once, however often it was ordered: a client repeats what got no answer, and a liar what it likes. The table
- * has one line for each client that ever asked:
+ * The reply cache. A request can be ordered several times, because clients retry and Byzantine replicas replay, but it
+ * is executed only once. The cache has one row for every client that has ever had a request executed:
  *
  *     alice    floor 40    42 "ok"   43 "no"   45 "ok"
  *
- *     46, 44, 41    new: executed, also where a later one came first
- *     43            a retry: "no", and nothing is executed
- *     40 and below  passed over: nobody knows any more whether it was executed
+ *     46, 44, 41    new: executed, even if a later request came first
+ *     43            a retry: returns "no" without executing
+ *     40 and below  passed-over: not executed now, and unknown whether it was executed before
  *
- * It follows from the order alone, so it is the same on every replica, and part of each snapshot.
+ * The cache depends only on the order of requests, so it is identical on all replicas. It is part of every snapshot.
  */
 import {
   assert,
@@ -28,37 +28,40 @@ import type { PbftEntry } from '../types.js';
 import { encodeOutcome } from './results.js';
 import { type Executed, Writing, writeExecuted } from './writing.js';
 
-/** Requests of a client that are remembered. It has half as many under way at most: see `Timestamps`. */
+/** Number of requests cached per client. A `PbftClient` has at most half as many in flight. */
 export const REMEMBERED = 128;
-/** Bytes of their results. The oldest results go first; that their requests were executed stays known. */
+/**
+ * Maximum size of the cached results per client. The oldest results are evicted first, but their requests stay marked
+ * as executed.
+ */
 const REMEMBERED_BYTES = 1 << 20;
 
 interface Client {
   floor: number;
-  /** Rising by timestamp. */
+  /** In ascending timestamp order. */
   readonly executed: Executed[];
-  /** The bytes of their results, or more: they are added up again only when this is above what may be kept. */
+  /** An upper bound on the size of the results. It is recomputed only when it exceeds the limit. */
   resultBytes: number;
-  /** The first of them as the last snapshot had them. */
+  /** The encoding of the leading requests, cached from the last snapshot. */
   readonly writing: Writing;
 }
 
-/** The verdict on one entry. */
+/** How to handle one entry. */
 export type Verdict =
-  /** The state machine must execute it; `keep` takes the result. */
+  /** The state machine must execute it. `keep` receives the result. */
   | { readonly type: 'execute'; readonly client: string; readonly keep: Executed }
   | { readonly type: 'repeat'; readonly of: Executed }
   | { readonly type: 'say'; readonly result: Uint8Array };
 
-/** See the top of `table.ts`. */
+/** The reply cache of all clients. */
 export class ClientTable {
   private readonly clients = new Map<string, Client>();
-  /** Requests that the state machine is at: their results are not known yet. */
+  /** Number of requests that the state machine is still executing. */
   private open = 0;
-  /** The size of the last snapshot: the next one is about as large. */
+  /** Encoded size at the last snapshot, as an estimate for the next. */
   private encodedBytes = 0;
 
-  /** Judges one entry, and takes note of it. */
+  /** Classifies an entry, and records it if it is new. */
   judge({ client, timestamp, bytes }: PbftEntry): Verdict {
     const of = this.clients.get(client) ?? { floor: 0, executed: [], resultBytes: 0, writing: new Writing() };
     const { floor, executed } = of;
@@ -87,10 +90,10 @@ export class ClientTable {
     return { type: 'execute', client, keep };
   }
 
-  /** The state machine has executed it. Gives the bytes for its client. */
+  /** Caches the state machine's result and returns the encoded outcome. */
   executed({ client, keep }: Extract<Verdict, { type: 'execute' }>, result: Uint8Array): Uint8Array {
     this.open--;
-    keep.result = result.slice(); // the caller may write to it
+    keep.result = result.slice(); // Copied, because the caller may modify it.
     const of = this.clients.get(client)!;
     of.resultBytes += result.length;
     if (of.resultBytes > REMEMBERED_BYTES) forgetResults(of, keep);
@@ -109,19 +112,19 @@ export class ClientTable {
     return copy;
   }
 
-  /** The whole table, for a snapshot: equal tables give equal bytes. */
+  /** Encodes the table for a snapshot. Equal tables have equal encodings. */
   encode(): Uint8Array {
     const writer = this.writer(0);
     this.write(writer);
     return writer.finish();
   }
 
-  /** A writer with room for the table, which is about as large as it was last, and for so many bytes more. */
+  /** Returns a writer with capacity for the table's estimated size plus `more` bytes. */
   writer(more: number): ByteWriter {
     return new ByteWriter({ maxBytes: 0x7fff_ffff, chunkBytes: this.encodedBytes + 1_024 + more });
   }
 
-  /** Writes what `encode` gives. */
+  /** Writes the same bytes that `encode` returns. */
   write(writer: ByteWriter): void {
     const begin = writer.length;
     writeVarint(writer, this.clients.size);
@@ -135,7 +138,7 @@ export class ClientTable {
     this.encodedBytes = writer.length - begin;
   }
 
-  /** Throws `DecodeError` for all that `encode` doesn't give. */
+  /** Decodes a table. Throws `DecodeError` for malformed bytes. */
   static decode(bytes: Uint8Array): ClientTable {
     const reader = new ByteReader(bytes);
     const table = new ClientTable();
@@ -150,7 +153,7 @@ export class ClientTable {
   }
 }
 
-/** The newest results stay, as many as there is room for, and that of the present request. */
+/** Evicts the oldest results until the rest fit. The current request's result is always kept. */
 function forgetResults(client: Client, keep: Executed): void {
   let bytes = 0;
   let kept = 0;
@@ -183,8 +186,10 @@ function readClient(reader: ByteReader): Client {
   return { floor, executed, resultBytes, writing: new Writing() };
 }
 
-/** A whole batch: what the state machine must execute, and then one result for each entry. */
-export function judgeAll(
+/**
+ * Classifies a batch. Returns the entries to execute, and a function that maps their results to one outcome per entry.
+ */
+export function classifyAll(
   table: ClientTable,
   entries: readonly PbftEntry[],
 ): { readonly toExecute: readonly PbftEntry[]; resultsOf(executed: readonly Uint8Array[]): Uint8Array[] } {
@@ -199,14 +204,15 @@ export function judgeAll(
         const { result } = verdict.of;
         return encodeOutcome(result === null ? { outcome: 'forgotten' } : { outcome: 'executed', result });
       });
-      assert(at === executed.length, 'a state machine gives one result for each entry');
+      assert(at === executed.length, 'the state machine returns one result per entry');
       return results;
     },
   };
 }
 
 /**
- * Tells two operations with one timestamp apart: FNV-1a, in 32 bits. A client that makes two alike on purpose harms itself, and nobody else.
+ * Distinguishes two operations with the same timestamp, using 32-bit FNV-1a. A client that crafts a collision harms
+ * only itself.
  */
 function printOf(bytes: Uint8Array): number {
   let hash = 0x811c9dc5;

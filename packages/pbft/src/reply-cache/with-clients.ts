@@ -1,28 +1,33 @@
 import { wrongType } from '@dsys/codec';
 import type { Entry, StateMachine } from '@dsys/core';
-import { joinTable, splitTable } from '@dsys/core/sessions';
+import { prependSessionTable, readSessionTable } from '@dsys/core/sessions';
 import type { PbftEntry } from '../types.js';
-import { ClientTable, judgeAll } from './table.js';
+import { ClientTable, classifyAll } from './table.js';
 
 /**
- * The state machine with the table of its clients: requests are executed once, and results are as `decodeOutcome` reads them. The table stands in
- * front of each snapshot. Throws `TypeError` for a state machine that is durable by itself: it would come back without the table.
+ * Wraps a state machine in a reply cache, so that each request is executed at most once. Results are in the format of
+ * `decodeOutcome`, and the cache is prepended to each snapshot. Throws a `TypeError` for a durable state machine (one
+ * with `appliedIndex`), because it would restart without the cache.
  */
 export function withClients(stateMachine: StateMachine): StateMachine {
   if (typeof stateMachine?.apply !== 'function')
     throw wrongType('stateMachine', 'an object with apply, snapshot, restore', stateMachine);
   if (stateMachine.appliedIndex !== undefined)
-    throw wrongType('stateMachine', 'one without appliedIndex: its clients’ table is kept in snapshots', stateMachine);
+    throw wrongType(
+      'stateMachine',
+      'a state machine without appliedIndex, because the reply cache is stored only in snapshots',
+      stateMachine,
+    );
   let table = new ClientTable();
   return {
     apply(entries: readonly Entry[]) {
-      const { toExecute, resultsOf } = judgeAll(table, entries as readonly PbftEntry[]);
+      const { toExecute, resultsOf } = classifyAll(table, entries as readonly PbftEntry[]);
       const executed = toExecute.length === 0 ? [] : stateMachine.apply(toExecute);
       return 'then' in executed ? executed.then(resultsOf) : resultsOf(executed);
     },
-    snapshot: () => joinTable(table.encode(), stateMachine.snapshot()),
+    snapshot: () => prependSessionTable(table.encode(), stateMachine.snapshot()),
     async restore(chunks) {
-      const { table: bytes, rest } = await splitTable(chunks);
+      const { table: bytes, rest } = await readSessionTable(chunks);
       const restored = ClientTable.decode(bytes);
       await stateMachine.restore(rest);
       table = restored;

@@ -1,9 +1,9 @@
 /**
- * The bytes of a client's requests in a snapshot. They are kept for the next one, which has most of them again: to visit every request of every
- * client each time took ten times as long.
+ * Caches the encoding of a client's requests between snapshots. Consecutive snapshots share most requests, and encoding
+ * all of them each time is ten times slower.
  *
  *     this snapshot   │ 42 "ok" │ 43 "no" │ 45 "ok" │
- *     the next one              │ 43 "no" │ 45 "ok" │ 46 "ok" │        copied, copied, written
+ *     the next one              │ 43 "no" │ 45 "ok" │ 46 "ok" │        copied, copied, encoded
  */
 import { type ByteWriter, writeBytes, writeNullable, writeU32, writeVarint } from '@dsys/codec';
 
@@ -11,22 +11,22 @@ import { type ByteWriter, writeBytes, writeNullable, writeU32, writeVarint } fro
 export interface Executed {
   readonly timestamp: number;
   readonly print: number;
-  /** Null while the state machine is at it, and once it is forgotten. */
+  /** Null while the request is executing, and after the result is evicted. */
   result: Uint8Array | null;
 }
 
-/** With large results copying is most of the work, and their memory would be taken twice. */
-const MOST_BYTES = 4_096;
+/** Larger encodings are not cached: copying dominates their cost, and the cache would double their memory. */
+const MAX_CACHED_BYTES = 4_096;
 const NOTHING: Uint8Array = new Uint8Array(0);
 
-/** The first `count` requests of one client, as bytes. */
+/** The cached encoding of a client's first `count` requests. */
 export class Writing {
   private bytes = NOTHING;
   private from = 0;
   private end = 0;
   private count = 0;
 
-  /** Writes all of them. Their results are known, and those that were written before have not changed since. */
+  /** Writes all requests. None may be executing, and the cached ones must be unchanged. */
   write(writer: ByteWriter, executed: readonly Executed[]): void {
     const known = this.end - this.from;
     if (known > 0) {
@@ -36,11 +36,11 @@ export class Writing {
     if (this.count === executed.length) return;
     const begin = writer.length;
     writeExecuted(writer, executed, this.count);
-    if (known + writer.length - begin > MOST_BYTES) this.forget();
+    if (known + writer.length - begin > MAX_CACHED_BYTES) this.forget();
     else this.keep(writer.view().subarray(begin), executed.length);
   }
 
-  /** The oldest request is let go of. */
+  /** Drops the oldest request from the cached encoding. */
   withoutFirst({ timestamp, result }: Executed): void {
     if (this.count <= 1) {
       this.forget();
@@ -51,7 +51,7 @@ export class Writing {
     this.count--;
   }
 
-  /** All are written anew the next time. */
+  /** Invalidates the cached encoding. */
   forget(): void {
     this.bytes = NOTHING;
     this.from = 0;
@@ -74,7 +74,7 @@ export class Writing {
   }
 }
 
-/** Writes the requests from this place on. */
+/** Writes the requests from index `from` on. */
 export function writeExecuted(writer: ByteWriter, executed: readonly Executed[], from: number): void {
   for (let i = from; i < executed.length; i++) {
     const { timestamp, print, result } = executed[i]!;
