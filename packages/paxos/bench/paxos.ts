@@ -5,7 +5,7 @@
 import { Bench } from '@dsys/bench-kit';
 import type { Output } from '@dsys/core';
 import { paxos } from '@dsys/paxos';
-import { type RaftWords, raft } from '@dsys/raft';
+import { type RaftTypes, raft } from '@dsys/raft';
 import { Cluster, IDS } from './rounds.js';
 
 const DECISIONS = 5_000;
@@ -18,7 +18,7 @@ const instanceOf = (protocol: typeof classic) =>
   new Cluster(protocol, {}, (output) => output.type === 'event' && output.event.type === 'chosen');
 
 /** Ignores the leader's internal entries. */
-const hasApplied = (output: Output<RaftWords>): boolean =>
+const hasApplied = (output: Output<RaftTypes>): boolean =>
   output.type === 'apply' && output.entries.some(({ bytes }) => bytes === VALUE);
 
 const voters = IDS.map((id) => ({ id, incarnation: 1, address: '' }));

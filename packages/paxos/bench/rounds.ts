@@ -2,7 +2,7 @@
  * Runs three cores in lockstep rounds. A message sent in one round arrives in the next, and writes are instantaneous,
  * so rounds count message delays in the same way for every protocol.
  */
-import type { CoreOf, Input, Output, Protocol, Vocabulary } from '@dsys/core';
+import type { CoreOf, Input, Output, Protocol, ProtocolTypes } from '@dsys/core';
 
 export const IDS = ['n1', 'n2', 'n3'];
 
@@ -15,7 +15,7 @@ export interface Cost {
   readonly known: number | null;
 }
 
-export class Cluster<V extends Vocabulary> {
+export class Cluster<V extends ProtocolTypes> {
   private readonly cores = new Map<string, CoreOf<V>>();
   private readonly knows: (output: Output<V>) => boolean;
   private sent: { readonly to: string; readonly input: Input<V> }[] = [];

@@ -3,14 +3,14 @@ import type { Protocol } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System } from '@dsys/sim';
 import { type CasGroup, type CasOptions, type CasPaxosCore, type CasTypes, casPaxos } from '../src/index.js';
 import {
-  CAS_FOUNDERS,
+  CAS_INITIAL_MEMBERS,
   CAS_POOL,
   type CasMembersOp,
   casMembersAgree,
-  casMembersAtPeace,
+  casMembersConverged,
   casMembersWorkload,
 } from './cas-members.js';
-import { casSightings, changesFollow, disksHold } from './cas-monitors.js';
+import { casCoverage, changesFollow, disksHold } from './cas-monitors.js';
 import { type CasOp, CHANGES, CLIENTS, casWorkload } from './cas-work.js';
 
 /** Overrides for the default cluster. */
@@ -43,13 +43,13 @@ export const casSystem = ({
   nodes,
   options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: nodes.indexOf(id), ...options }),
   workload: casWorkload,
-  monitors: [changesFollow, disksHold, casSightings],
+  monitors: [changesFollow, disksHold, casCoverage],
 });
 
 /** The cluster configuration of `casMembersSystem`. */
 export const CAS_MEMBERS_GROUP: CasGroup = {
   cluster: 'sim',
-  members: CAS_FOUNDERS.map((id) => ({ id })),
+  members: CAS_INITIAL_MEMBERS.map((id) => ({ id })),
   changes: CHANGES,
 };
 
@@ -60,7 +60,7 @@ export const casMembersSystem = ({
   protocol = casPaxos,
   more = [],
 }: Pick<CasClusterOptions, 'name' | 'options' | 'protocol'> & {
-  // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
+  // biome-ignore lint/suspicious/noExplicitAny: monitor state types differ.
   readonly more?: readonly Monitor<CasTypes, any>[];
 } = {}): System<CasTypes, CasMembersOp> => ({
   name,
@@ -68,8 +68,8 @@ export const casMembersSystem = ({
   nodes: CAS_POOL,
   options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: CAS_POOL.indexOf(id), ...options }),
   workload: casMembersWorkload,
-  monitors: [changesFollow, disksHold, casMembersAgree, casSightings, ...more],
-  atPeace: casMembersAtPeace,
+  monitors: [changesFollow, disksHold, casMembersAgree, casCoverage, ...more],
+  atPeace: casMembersConverged,
 });
 
 /** Simulation options. A change takes two flushes and four messages, each up to `scaleUs` long. */

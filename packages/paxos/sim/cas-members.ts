@@ -9,7 +9,7 @@ export type CasMembersOp = CasOp | { readonly f: 'change'; readonly voters: read
 
 /** All nodes that can become members. The first three are the initial members. */
 export const CAS_POOL: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
-export const CAS_FOUNDERS: readonly string[] = CAS_POOL.slice(0, 3);
+export const CAS_INITIAL_MEMBERS: readonly string[] = CAS_POOL.slice(0, 3);
 
 /** Percentage of requests that are membership changes. There are none in the fault-free phase. */
 const CHANGES = 4;
@@ -42,7 +42,7 @@ export const casMembersWorkload: Workload<CasTypes, CasMembersOp> = {
 export const casMembersJudge = (history: readonly HistoryEvent[]): Judgement =>
   casJudge(history.filter(({ f }) => f !== 'change'));
 
-const SIGHTS = {
+const COVERAGE = {
   changed: 'members change',
   replaced: 'a majority of the members is replaced at once',
   taken: 'another node ends a change',
@@ -53,9 +53,9 @@ const SIGHTS = {
 export const casMembersAgree: Monitor<CasTypes, Readonly<Record<number, string>>> = {
   name: 'an era has one list of members, on every node',
   init: {},
-  sometimes: Object.values(SIGHTS),
+  sometimes: Object.values(COVERAGE),
   observe(known, event, report) {
-    if (event.type === 'answered' && event.answer.outcome === 'changed') report.sometimes(SIGHTS.changed);
+    if (event.type === 'answered' && event.answer.outcome === 'changed') report.sometimes(COVERAGE.changed);
     if (event.type !== 'stepped') return known;
     let all = known;
     for (const output of event.outputs) {
@@ -77,18 +77,19 @@ export const casMembersAgree: Monitor<CasTypes, Readonly<Record<number, string>>
 
 function see({ voters, next, era }: CasMembers, isAsked: boolean, sometimes: (what: string) => void): void {
   if (next === null) {
-    if (!isAsked) sometimes(SIGHTS.taken);
+    if (!isAsked) sometimes(COVERAGE.taken);
     return;
   }
   const stay = next.filter(({ id }) => voters.some((each) => each.id === id));
-  if (stay.length * 2 < next.length) sometimes(SIGHTS.replaced);
-  if (era > 2 && next.some(({ id, since }) => since === era && CAS_FOUNDERS.includes(id))) sometimes(SIGHTS.back);
+  if (stay.length * 2 < next.length) sometimes(COVERAGE.replaced);
+  if (era > 2 && next.some(({ id, since }) => since === era && CAS_INITIAL_MEMBERS.includes(id)))
+    sometimes(COVERAGE.back);
 }
 
 /**
  * Convergence check after the fault-free phase: no change is incomplete, and all members know the latest configuration.
  */
-export const casMembersAtPeace: NonNullable<System<CasTypes, CasMembersOp>['atPeace']> = (world) => {
+export const casMembersConverged: NonNullable<System<CasTypes, CasMembersOp>['atPeace']> = (world) => {
   const states = [...world.nodes.values()].flatMap(({ executor }) =>
     executor === null ? [] : [(executor.core as CasPaxosCore).state],
   );

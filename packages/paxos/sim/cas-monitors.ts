@@ -1,6 +1,6 @@
 /** CASPaxos invariants, checked after each event against messages and records rather than the cores' own claims. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
-import { goesOn, hasQuorum } from '../src/cas/members.js';
+import { keepsState, hasQuorum } from '../src/cas/members.js';
 import { comesFrom, isSameValue, nextBallot } from '../src/cas/vote.js';
 import {
   type Ballot,
@@ -160,7 +160,7 @@ export const disksHold: Monitor<CasTypes, ReadonlyMap<string, Disk>> = {
 
 /** After a restart, in-flight writes may or may not have survived. All durable ones must have. */
 function comeBack({ era, promised }: Disk, s: CasPaxosCore['state'], report: Report): Disk {
-  const isKept = s.members.era === era || goesOn(era, s.members, s.id, s.settings.incarnation);
+  const isKept = s.members.era === era || keepsState(era, s.members, s.id, s.settings.incarnation);
   for (const [key, ballot] of isKept ? promised : []) {
     const cell = s.slots.get(key)?.durable.promised ?? s.floor;
     if (cell === null || compareBallots(cell, ballot) < 0)
@@ -189,7 +189,7 @@ function written(disk: Disk, id: number): Disk {
       if (record.type === 'identity' && record.members.era > era) {
         const { identity, members } = record;
         // A newly added node discards its promises from earlier configurations.
-        if (!goesOn(era, members, identity.id, identity.incarnation)) {
+        if (!keepsState(era, members, identity.id, identity.incarnation)) {
           promised = voted = new ByKey();
           after.promised.clear();
           after.voted.clear();
@@ -218,7 +218,7 @@ const AGAIN = 'a deleted key is written again';
 const COMPACTED = 'the disk is compacted';
 
 /** Coverage assertions, which show that a passing run exercised the interesting cases. */
-export const casSightings: Monitor<CasTypes, ReadonlySet<string>> = {
+export const casCoverage: Monitor<CasTypes, ReadonlySet<string>> = {
   name: 'sightings',
   init: new Set(),
   sometimes: [MET, ADOPTED, SHORT, DROPPED, AGAIN, COMPACTED],

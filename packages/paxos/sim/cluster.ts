@@ -2,10 +2,10 @@
 import { below } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import { type PaxosInstance, paxos } from '../src/index.js';
-import { allDecided, IN_PEACE, sightings } from './coverage.js';
+import { allDecided, FIRST_FAULT_FREE_INSTANCE, coverage } from './coverage.js';
 import { textOf } from './decisions.js';
 import { decisionsAgree, memoriesLast, votesAgree } from './monitors.js';
-import { type Row, type RowWords, rowOf, writeOf } from './row.js';
+import { type Row, type RowTypes, rowOf, writeOf } from './row.js';
 
 /** A client's proposal to an instance. */
 export interface Proposal {
@@ -19,8 +19,8 @@ export interface ClusterOptions {
   readonly of?: PaxosInstance;
   /** Default: the correct protocol. */
   readonly protocol?: (of: PaxosInstance) => ReturnType<typeof paxos>;
-  // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
-  readonly more?: readonly Monitor<RowWords, any>[];
+  // biome-ignore lint/suspicious/noExplicitAny: monitor state types differ.
+  readonly more?: readonly Monitor<RowTypes, any>[];
 }
 
 export function rowSystem({
@@ -28,7 +28,7 @@ export function rowSystem({
   of = { name: 'row', acceptors: ['n1', 'n2', 'n3'] },
   protocol = paxos,
   more = [],
-}: ClusterOptions): System<RowWords, Proposal> {
+}: ClusterOptions): System<RowTypes, Proposal> {
   return {
     name,
     protocol: rowOf(protocol(of)),
@@ -40,16 +40,16 @@ export function rowSystem({
       learnIntervalMs: 600,
     }),
     workload,
-    monitors: [decisionsAgree, votesAgree, memoriesLast, sightings, ...more],
+    monitors: [decisionsAgree, votesAgree, memoriesLast, coverage, ...more],
     atPeace: allDecided,
   };
 }
 
 /** Each client proposes in successive instances at its own pace, and occasionally revisits an old one. */
-const workload: Workload<RowWords, Proposal> = {
+const workload: Workload<RowTypes, Proposal> = {
   next(random, client, count, isPeaceful) {
     const place = below(random, 8) === 0 ? below(random, count + 1) : count;
-    const instance = isPeaceful ? IN_PEACE + place : place;
+    const instance = isPeaceful ? FIRST_FAULT_FREE_INSTANCE + place : place;
     return { instance, value: `${client}.${count}` };
   },
   describe: ({ instance, value }) => ({ f: 'propose', key: `${instance}`, value }),
@@ -79,7 +79,7 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
 };
 
 /** Formats messages and nodes for traces. */
-export const SHOW: Show<RowWords> = {
+export const SHOW: Show<RowTypes> = {
   message: ({ instance, it }) => `${instance}: ${paxos({ name: 'shown', acceptors: ['n1'] }).fingerprintMessage(it)}`,
   core: (core) => `${(core as Row).cores.size} instances`,
 };

@@ -4,14 +4,14 @@ import type { Proposal } from './cluster.js';
 import { textOf } from './decisions.js';
 import { stateOf } from './instance.js';
 import { stateIn } from './monitors.js';
-import type { Row, RowWords } from './row.js';
+import type { Row, RowTypes } from './row.js';
 
 const MET = 'two ballots meet';
 const ADOPTED = 'a proposer takes over a value';
 const TOLD = 'a late node is told the decision';
 const BACK = 'an acceptor comes back with a promise';
 
-export const sightings: Monitor<RowWords, null> = {
+export const coverage: Monitor<RowTypes, null> = {
   name: 'sightings',
   init: null,
   sometimes: [MET, ADOPTED, TOLD, BACK],
@@ -38,7 +38,7 @@ const WON = 'a fast round is won';
 const COLLIDED = 'a fast round collides';
 const RECOVERED = 'the coordinator settles a collision';
 
-export const fastSightings: Monitor<RowWords, null> = {
+export const fastCoverage: Monitor<RowTypes, null> = {
   name: 'sightings of fast rounds',
   init: null,
   sometimes: [WON, COLLIDED, RECOVERED],
@@ -47,8 +47,8 @@ export const fastSightings: Monitor<RowWords, null> = {
     const { instance, it } = event.input.message;
     if (it.type !== 'accepted') return null;
     const isFast = it.ballot.round === 0;
-    const isNews = event.outputs.some((output) => output.type === 'event' && output.event.type === 'chosen');
-    if (isNews) {
+    const hasNewVotes = event.outputs.some((output) => output.type === 'event' && output.event.type === 'chosen');
+    if (hasNewVotes) {
       if (isFast) report.sometimes(WON);
       else if (it.ballot.boot === 0) report.sometimes(RECOVERED);
     } else if (isFast) {
@@ -64,13 +64,13 @@ export const fastSightings: Monitor<RowWords, null> = {
  * The first instance used in the fault-free phase. These may still be in progress at the end, but all earlier ones must
  * converge.
  */
-export const IN_PEACE = 500_000;
+export const FIRST_FAULT_FREE_INSTANCE = 500_000;
 
 /**
  * Convergence check after the fault-free phase: a decision known to one node is known to every node that has seen the
  * instance.
  */
-export const allDecided: NonNullable<System<RowWords, Proposal>['atPeace']> = (world) => {
+export const allDecided: NonNullable<System<RowTypes, Proposal>['atPeace']> = (world) => {
   const rows = Array.from(world.nodes.values(), ({ id, executor }) => ({ id, row: executor?.core as Row | undefined }));
   const decided = new Set<number>();
   for (const { id, row } of rows) {
@@ -81,7 +81,7 @@ export const allDecided: NonNullable<System<RowWords, Proposal>['atPeace']> = (w
   for (const { id, row } of rows)
     for (const [instance, core] of row!.cores) {
       const state = stateOf(core);
-      if (instance >= IN_PEACE || state.saved.chosen !== null) continue;
+      if (instance >= FIRST_FAULT_FREE_INSTANCE || state.saved.chosen !== null) continue;
       if (decided.has(instance)) return `${id} has not learned what instance ${instance} has decided.`;
       if (state.attempt !== null) return `${id} gets nothing decided in instance ${instance}.`;
     }

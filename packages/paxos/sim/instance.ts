@@ -1,6 +1,6 @@
 /** One Paxos instance as a simulated system in which clients propose distinct values. */
 import type { CoreOf, Protocol } from '@dsys/core';
-import { coreBehind } from '@dsys/core/testing';
+import { unwrapCore } from '@dsys/core/testing';
 import type { Monitor, System, Workload } from '@dsys/sim';
 import { type PaxosCore, type PaxosInstance, type PaxosOptions, type PaxosTypes, paxos } from '../src/index.js';
 import { oneValue, textOf, wasProposed } from './decisions.js';
@@ -17,7 +17,7 @@ export interface InstanceOptions {
   readonly options?: PaxosOptions;
   /** Default: the correct protocol. */
   readonly protocol?: Protocol<PaxosTypes>;
-  // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
+  // biome-ignore lint/suspicious/noExplicitAny: monitor state types differ.
   readonly monitors?: readonly Monitor<PaxosTypes, any>[];
 }
 
@@ -52,4 +52,4 @@ const proposals = (proposers: readonly string[]): Workload<PaxosTypes, Op> => ({
 });
 
 /** Returns a core's state, unwrapping any injected bug. */
-export const stateOf = (core: CoreOf<PaxosTypes>): PaxosCore['state'] => (coreBehind(core) as PaxosCore).state;
+export const stateOf = (core: CoreOf<PaxosTypes>): PaxosCore['state'] => (unwrapCore(core) as PaxosCore).state;

@@ -3,10 +3,10 @@ import type { Monitor, Report, WorldEvent } from '@dsys/sim';
 import { type Ballot, compareBallots, hasQuorum, type PaxosRecord, type PaxosState, type Vote } from '../src/index.js';
 import { textOf } from './decisions.js';
 import { stateOf } from './instance.js';
-import { type Book, entryOf, withEntry } from './monitor-state.js';
-import type { Row, RowWords } from './row.js';
+import { type PagedMap, entryOf, withEntry } from './monitor-state.js';
+import type { Row, RowTypes } from './row.js';
 
-type Event = WorldEvent<RowWords>;
+type Event = WorldEvent<RowTypes>;
 
 export const stateIn = ({ core }: Extract<Event, { type: 'stepped' }>, instance: number): Readonly<PaxosState> => {
   const { cores, settled } = core as Row;
@@ -20,7 +20,7 @@ interface Decision {
 
 const UNDECIDED: Decision = { proposed: [], chosen: null };
 
-export const decisionsAgree: Monitor<RowWords, Book<Decision>> = {
+export const decisionsAgree: Monitor<RowTypes, PagedMap<Decision>> = {
   name: 'each instance decides one value, and one that was proposed',
   init: new Map(),
   sometimes: ['a value is chosen'],
@@ -55,7 +55,7 @@ interface Poll {
 }
 
 /** A value is chosen once a quorum has voted for it, whether or not any node learns that. */
-export const votesAgree: Monitor<RowWords, Book<readonly Poll[]>> = {
+export const votesAgree: Monitor<RowTypes, PagedMap<readonly Poll[]>> = {
   name: 'quorums vote for one value',
   init: new Map(),
   observe(polls, event, report) {
@@ -107,7 +107,7 @@ type Memories = ReadonlyMap<string, Memory>;
 const NO_MEMORIES: Memories = new Map();
 
 /** Tracks the expected disk contents independently of the cores. */
-export const memoriesLast: Monitor<RowWords, Book<Memories>> = {
+export const memoriesLast: Monitor<RowTypes, PagedMap<Memories>> = {
   name: 'a ballot is on the disk before an acceptor speaks of it, and is not forgotten',
   init: new Map(),
   observe(memories, event, report) {
@@ -157,10 +157,10 @@ export const memoriesLast: Monitor<RowWords, Book<Memories>> = {
 
 /** Checks a restarted node's recovered ballots. They are irrelevant if it knows the decision. */
 function comeBack(
-  memories: Book<Memories>,
+  memories: PagedMap<Memories>,
   { node, core }: Extract<Event, { type: 'stepped' }>,
   report: Report,
-): Book<Memories> {
+): PagedMap<Memories> {
   const { cores, settled } = core as Row;
   const known = [...memories.values()].flatMap((page) => [...page]).filter(([, of]) => of.has(node));
   let after = memories;
@@ -179,7 +179,12 @@ function comeBack(
   return after;
 }
 
-function withMemory(memories: Book<Memories>, instance: number, node: string, memory: Memory | null): Book<Memories> {
+function withMemory(
+  memories: PagedMap<Memories>,
+  instance: number,
+  node: string,
+  memory: Memory | null,
+): PagedMap<Memories> {
   const known = entryOf(memories, instance) ?? NO_MEMORIES;
   if (memory === null && !known.has(node)) return memories;
   const after = new Map(known);

@@ -3,8 +3,15 @@ import type { Protocol } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import { type MultiPaxosGroup, type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../src/index.js';
 import { disksHold, stateOf } from './multi-disks.js';
-import { inOneMind, sightings, slotsAgree } from './multi-logs.js';
-import { FOUNDERS, type MembersOp, membersAgree, membersInOneMind, membersWorkload, POOL } from './multi-members.js';
+import { logsConverged, coverage, slotsAgree } from './multi-logs.js';
+import {
+  INITIAL_MEMBERS,
+  type MembersOp,
+  membersAgree,
+  membersConverged,
+  membersWorkload,
+  POOL,
+} from './multi-members.js';
 import { type Op, store, workload } from './multi-store.js';
 
 /** Overrides for the default cluster. */
@@ -14,7 +21,7 @@ export interface LogOptions {
   readonly quorums?: MultiPaxosGroup['quorums'];
   readonly options?: MultiPaxosOptions;
   readonly isMachineDurable?: boolean;
-  // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
+  // biome-ignore lint/suspicious/noExplicitAny: monitor state types differ.
   readonly more?: readonly Monitor<MultiPaxosTypes, any>[];
   /** Default: the correct protocol. */
   readonly protocol?: (of: MultiPaxosGroup) => Protocol<MultiPaxosTypes>;
@@ -50,13 +57,13 @@ export function logSystem({
     machine: store,
     isMachineDurable,
     workload,
-    monitors: [slotsAgree, disksHold, sightings, ...more],
-    atPeace: inOneMind,
+    monitors: [slotsAgree, disksHold, coverage, ...more],
+    atPeace: logsConverged,
   };
 }
 
 /** The cluster configuration of `membersSystem`. */
-export const GROUP: MultiPaxosGroup = { cluster: 'sim', members: FOUNDERS.map((id) => ({ id, address: id })) };
+export const GROUP: MultiPaxosGroup = { cluster: 'sim', members: INITIAL_MEMBERS.map((id) => ({ id, address: id })) };
 
 /** A pool of nodes, some of them initial members, with clients that change the membership. */
 export function membersSystem({
@@ -82,8 +89,8 @@ export function membersSystem({
     }),
     machine: store,
     workload: work,
-    monitors: [slotsAgree, disksHold, membersAgree, sightings, ...more],
-    atPeace: membersInOneMind,
+    monitors: [slotsAgree, disksHold, membersAgree, coverage, ...more],
+    atPeace: membersConverged,
   };
 }
 

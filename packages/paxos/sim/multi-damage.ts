@@ -5,7 +5,7 @@ import { partsOf } from '../src/multi/members.js';
 import { mayLead } from '../src/multi/state.js';
 import { stateOf } from './multi-disks.js';
 
-const SIGHTS = {
+const COVERAGE = {
   damaged: 'a disk has lost what was durable',
   kept: 'a snapshot is left on a damaged disk',
   named: 'a damaged disk is named anew',
@@ -15,22 +15,22 @@ const SIGHTS = {
 export const damageIsKept: Monitor<MultiPaxosTypes, null> = {
   name: 'a damaged disk is no voter until it is named anew',
   init: null,
-  sometimes: Object.values(SIGHTS),
+  sometimes: Object.values(COVERAGE),
   observe(_none, event, report) {
     if (event.type !== 'stepped') return null;
     const s = stateOf(event.core);
     const { since } = partsOf(s.disk);
     if (since === 0) return null;
     if (event.input === null && since === s.boot) {
-      report.sometimes(SIGHTS.damaged);
-      if (s.snapshot !== null) report.sometimes(SIGHTS.kept);
+      report.sometimes(COVERAGE.damaged);
+      if (s.snapshot !== null) report.sometimes(COVERAGE.kept);
       if (mayLead(s)) report.broken(`${s.id} has lost records, and takes itself for a voter.`);
     }
     const isNamed = s.eras.some(({ members }) =>
       members.voters.some((voter) => voter.id === s.id && voter.since === since),
     );
-    if (isNamed) report.sometimes(SIGHTS.named);
-    if (s.role === 'leader') report.sometimes(SIGHTS.leads);
+    if (isNamed) report.sometimes(COVERAGE.named);
+    if (s.role === 'leader') report.sometimes(COVERAGE.leads);
     if (s.role !== 'follower' && !isNamed) report.broken(`${s.id} is a ${s.role}, and no members name its disk.`);
     return null;
   },

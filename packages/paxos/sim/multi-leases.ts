@@ -5,7 +5,7 @@ import { stateOf } from './multi-disks.js';
 
 const BY_LEASE = 'a leader answers a read at once, by its lease';
 
-export const leaseSightings: Monitor<MultiPaxosTypes, null> = {
+export const leaseCoverage: Monitor<MultiPaxosTypes, null> = {
   name: 'reads by leases',
   init: null,
   sometimes: [BY_LEASE],

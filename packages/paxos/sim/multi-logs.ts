@@ -48,7 +48,7 @@ export const slotsAgree: Monitor<MultiPaxosTypes, Logs> = {
   fingerprint: ({ values }) => values.join(';'),
 };
 
-const SIGHTS = {
+const COVERAGE = {
   elected: 'a leader is elected',
   filled: 'a hole is filled',
   recovered: 'the value of an older leader is recovered',
@@ -60,25 +60,25 @@ const SIGHTS = {
   full: 'a disk is full',
 } as const;
 
-export const sightings: Monitor<MultiPaxosTypes, null> = {
+export const coverage: Monitor<MultiPaxosTypes, null> = {
   name: 'sightings',
   init: null,
   only: ['answered', 'refused', 'install', 'send', 'answer', 'event'],
-  sometimes: Object.values(SIGHTS),
+  sometimes: Object.values(COVERAGE),
   observe(_none, event, report) {
-    if (event.type === 'answered' && event.answer.outcome === 'superseded') report.sometimes(SIGHTS.superseded);
+    if (event.type === 'answered' && event.answer.outcome === 'superseded') report.sometimes(COVERAGE.superseded);
     if (event.type !== 'stepped') return null;
     const s = stateOf(event.core);
-    if (event.input?.type === 'refused') report.sometimes(SIGHTS.full);
+    if (event.input?.type === 'refused') report.sometimes(COVERAGE.full);
     for (const output of event.outputs) {
       // A node also installs its own snapshot at each start, which does not count.
-      if (output.type === 'install' && output.name.startsWith('received')) report.sometimes(SIGHTS.installed);
+      if (output.type === 'install' && output.name.startsWith('received')) report.sometimes(COVERAGE.installed);
       else if (output.type === 'send' && output.message.type === 'promise' && output.message.next !== null)
-        report.sometimes(SIGHTS.pages);
+        report.sometimes(COVERAGE.pages);
       else if (output.type === 'answer' && output.answer.outcome === 'readable' && s.role !== 'leader')
-        report.sometimes(SIGHTS.followerRead);
+        report.sometimes(COVERAGE.followerRead);
       else if (output.type === 'event' && output.event.type === 'role' && output.event.role === 'leader') {
-        report.sometimes(SIGHTS.elected);
+        report.sometimes(COVERAGE.elected);
         for (const what of recoveredBy(s)) report.sometimes(what);
       }
     }
@@ -91,20 +91,20 @@ export const sightings: Monitor<MultiPaxosTypes, null> = {
 function* recoveredBy({ log, chosenIndex, agreedIndex, promised }: Readonly<LogState>): Generator<string> {
   for (let index = chosenIndex + 1; index <= agreedIndex; index++) {
     const vote = log.at(index)!;
-    if (compareBallots(vote.origin, promised!) !== 0) yield SIGHTS.recovered;
-    else if (vote.kind === NOOP) yield SIGHTS.filled;
-    if (vote.timeMs < (log.at(index - 1)?.timeMs ?? 0)) yield SIGHTS.fell;
+    if (compareBallots(vote.origin, promised!) !== 0) yield COVERAGE.recovered;
+    else if (vote.kind === NOOP) yield COVERAGE.filled;
+    if (vote.timeMs < (log.at(index - 1)?.timeMs ?? 0)) yield COVERAGE.fell;
   }
 }
 
 /** Allowed follower lag in slots, because clients keep sending requests. */
-const UNDER_WAY = 32;
+const MAX_LAG = 32;
 
 /**
  * Convergence check after the fault-free phase: all nodes run and follow one leader, and state machines with equal
  * applied indexes are equal.
  */
-export const inOneMind: NonNullable<System<MultiPaxosTypes, Op>['atPeace']> = (world) => {
+export const logsConverged: NonNullable<System<MultiPaxosTypes, Op>['atPeace']> = (world) => {
   const nodes = [...world.nodes.values()];
   const down = nodes.find(({ executor }) => executor === null);
   if (down !== undefined) return `${down.id} is down.`;
@@ -115,7 +115,7 @@ export const inOneMind: NonNullable<System<MultiPaxosTypes, Op>['atPeace']> = (w
     return `${leaders.length} nodes lead: ${states.map(shown).join('; ')}.`;
   for (const state of states) {
     if (state.leader !== leader.id) return `${state.id} does not follow ${leader.id}: ${states.map(shown).join('; ')}.`;
-    if (state.appliedIndex < leader.chosenIndex - UNDER_WAY)
+    if (state.appliedIndex < leader.chosenIndex - MAX_LAG)
       return `${state.id} is behind: ${states.map(shown).join('; ')}.`;
   }
   for (const one of nodes)

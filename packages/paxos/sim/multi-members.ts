@@ -13,7 +13,7 @@ export type MembersOp =
 
 /** All nodes that can become members. The first three are the initial members. */
 export const POOL: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
-export const FOUNDERS: readonly string[] = POOL.slice(0, 3);
+export const INITIAL_MEMBERS: readonly string[] = POOL.slice(0, 3);
 
 /**
  * Percentages of requests that change the membership (to between `leastVoters` and four voters) or transfer leadership.
@@ -71,7 +71,7 @@ function drawTarget(random: Random, leastVoters: number): MembersOp {
 export const judgeMembers = (history: readonly HistoryEvent[]): Judgement =>
   judge(history.filter(({ f }) => f !== 'change' && f !== 'transfer'));
 
-const SIGHTS = {
+const COVERAGE = {
   changed: 'members change',
   transferred: 'leadership is handed over',
   recovery: 'members change in the middle of a recovery',
@@ -84,10 +84,10 @@ const SIGHTS = {
 export const membersAgree: Monitor<MultiPaxosTypes, Readonly<Record<number, string>>> = {
   name: 'a slot has one list of members, on every node',
   init: {},
-  sometimes: Object.values(SIGHTS),
+  sometimes: Object.values(COVERAGE),
   observe(known, event, report) {
-    if (event.type === 'answered' && event.answer.outcome === 'changed') report.sometimes(SIGHTS.changed);
-    if (event.type === 'answered' && event.answer.outcome === 'transferred') report.sometimes(SIGHTS.transferred);
+    if (event.type === 'answered' && event.answer.outcome === 'changed') report.sometimes(COVERAGE.changed);
+    if (event.type === 'answered' && event.answer.outcome === 'transferred') report.sometimes(COVERAGE.transferred);
     if (event.type !== 'stepped') return known;
     const s = stateOf(event.core);
     let all = known;
@@ -102,7 +102,7 @@ export const membersAgree: Monitor<MultiPaxosTypes, Readonly<Record<number, stri
       all = { ...all, [index]: text };
     }
     if (s.leading !== null && s.log.lastIndex > s.chosenIndex && s.log.at(s.log.lastIndex)?.kind === 'noop')
-      if (s.eras.at(-1)!.from === s.log.lastIndex + 1) report.sometimes(SIGHTS.filled);
+      if (s.eras.at(-1)!.from === s.log.lastIndex + 1) report.sometimes(COVERAGE.filled);
     return all;
   },
   fingerprint: (known) => JSON.stringify(known),
@@ -113,10 +113,10 @@ function see(
   { role, reason }: { readonly role: string; readonly reason: string },
   sometimes: (what: string) => void,
 ): void {
-  if (reason === 'left out') sometimes(SIGHTS.left);
+  if (reason === 'left out') sometimes(COVERAGE.left);
   if (role !== 'leader') return;
-  if (s.leading !== null && s.leading.stopIndex !== null) sometimes(SIGHTS.recovery);
-  if (s.eras.at(-1)!.from > s.chosenIndex + 1) sometimes(SIGHTS.both);
+  if (s.leading !== null && s.leading.stopIndex !== null) sometimes(COVERAGE.recovery);
+  if (s.eras.at(-1)!.from > s.chosenIndex + 1) sometimes(COVERAGE.both);
 }
 
 const NEW_DISK = 'a new disk votes';
@@ -137,13 +137,13 @@ export const newDisks: Monitor<MultiPaxosTypes, null> = {
 };
 
 /** Allowed follower lag in slots, because clients keep sending requests. */
-const UNDER_WAY = 32;
+const MAX_LAG = 32;
 
 /**
  * Convergence check after the fault-free phase: all current voters follow one leader and have its slots. Other nodes
  * may lag but must not diverge.
  */
-export const membersInOneMind: NonNullable<System<MultiPaxosTypes, MembersOp>['atPeace']> = (world) => {
+export const membersConverged: NonNullable<System<MultiPaxosTypes, MembersOp>['atPeace']> = (world) => {
   const nodes = [...world.nodes.values()];
   const down = nodes.find(({ executor }) => executor === null);
   if (down !== undefined) return `${down.id} is down.`;
@@ -160,8 +160,7 @@ export const membersInOneMind: NonNullable<System<MultiPaxosTypes, MembersOp>['a
     const { id: self, settings } = state;
     if (!members.voters.some(({ id, incarnation }) => id === self && incarnation === settings.incarnation)) continue;
     if (state.leader !== leader.id) return `${self} does not follow ${leader.id}: ${states.map(shown).join('; ')}.`;
-    if (state.appliedIndex < leader.chosenIndex - UNDER_WAY)
-      return `${self} is behind: ${states.map(shown).join('; ')}.`;
+    if (state.appliedIndex < leader.chosenIndex - MAX_LAG) return `${self} is behind: ${states.map(shown).join('; ')}.`;
   }
   return null;
 };

@@ -5,7 +5,7 @@
 import type { SystemModule } from '@dsys/sim';
 import { GROUP, logSystem, membersSystem, RUN, SHOW } from './multi-cluster.js';
 import { damageIsKept } from './multi-damage.js';
-import { leaseSightings } from './multi-leases.js';
+import { leaseCoverage } from './multi-leases.js';
 import { judgeMembers, membersWorkload, newDisks } from './multi-members.js';
 import { judge } from './multi-store.js';
 import { ofTwoReleases, versions } from './multi-versions.js';
@@ -129,7 +129,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     system: membersSystem({
       name: 'multi-paxos-leases',
       options: { leaseReads: { maxDriftPpm: 200_000 } },
-      more: [leaseSightings],
+      more: [leaseCoverage],
     }) as SystemModule['system'],
   },
   /** Lease reads with system suspends: a leader's clock stops while the other nodes elect a successor. */
@@ -139,7 +139,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     system: logSystem({
       name: 'multi-paxos-suspended',
       options: { leaseReads: { maxDriftPpm: 0 } },
-      more: [leaseSightings],
+      more: [leaseCoverage],
     }) as SystemModule['system'],
   },
   /** Upgrades and rollbacks during membership changes. */

@@ -1,13 +1,13 @@
 /** Four nodes whose instances begin with a fast round. `npm run sim -- paxos-fast` */
 import type { System } from '@dsys/sim';
 import { type Proposal, rowSystem } from './cluster.js';
-import { fastSightings } from './coverage.js';
-import type { RowWords } from './row.js';
+import { fastCoverage } from './coverage.js';
+import type { RowTypes } from './row.js';
 
 export { RUN as options, SHOW as show } from './cluster.js';
 
-export const system: System<RowWords, Proposal> = rowSystem({
+export const system: System<RowTypes, Proposal> = rowSystem({
   name: 'paxos-fast',
   of: { name: 'row', acceptors: ['n1', 'n2', 'n3', 'n4'], fast: true },
-  more: [fastSightings],
+  more: [fastCoverage],
 });

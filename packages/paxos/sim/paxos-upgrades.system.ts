@@ -4,7 +4,7 @@ import type { Monitor, System } from '@dsys/sim';
 import type { PaxosInstance } from '../src/index.js';
 import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
 import { type Proposal, rowSystem } from './cluster.js';
-import { type Row, type RowWords, recordsIn, rowOf } from './row.js';
+import { type Row, type RowTypes, recordsIn, rowOf } from './row.js';
 
 export { RUN as options, SHOW as show } from './cluster.js';
 
@@ -17,7 +17,7 @@ const SPOKEN = 'a message of version 2 is delivered';
 const BACK = 'a node goes back to the older release';
 
 /** The state is the list of nodes that last ran the newer release. */
-const versions: Monitor<RowWords, readonly string[]> = {
+const versions: Monitor<RowTypes, readonly string[]> = {
   name: 'versions',
   init: [],
   sometimes: [SPOKEN, BACK],
@@ -33,7 +33,7 @@ const versions: Monitor<RowWords, readonly string[]> = {
   },
 };
 
-export const system: System<RowWords, Proposal> = {
+export const system: System<RowTypes, Proposal> = {
   ...rowSystem({ name: 'paxos-upgrades', of: OF, protocol: () => newer, more: [versions] }),
   software(id, { boot, records }) {
     const drawn = below(split(seededRandom(1), `${id} ${boot} ${records.at(-1)?.position}`), 3);

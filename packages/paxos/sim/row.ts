@@ -15,7 +15,7 @@ interface Of<T> {
   readonly it: T;
 }
 
-export type RowWords = {
+export type RowTypes = {
   options: PaxosOptions;
   message: Of<PaxosMessage>;
   writes: Of<readonly PaxosRecord[]>;
@@ -30,7 +30,7 @@ type Begin = (instance: number, now: number) => Recovered<PaxosTypes>;
  * A node whose instances are created on first use. Most are settled: their decision is durable, so they are immutable
  * and shared between forks. Stepping only the active instances makes simulation three times as fast.
  */
-export class Row implements CoreOf<RowWords> {
+export class Row implements CoreOf<RowTypes> {
   /** The active instances. */
   readonly cores: Map<number, CoreOf<PaxosTypes>>;
   /** The settled instances. `null` if an instance has not been accessed since the node started. */
@@ -51,8 +51,8 @@ export class Row implements CoreOf<RowWords> {
     this.begin = begin;
   }
 
-  step(input: Input<RowWords>, now: number): Output<RowWords>[] {
-    const out: Output<RowWords>[] = [];
+  step(input: Input<RowTypes>, now: number): Output<RowTypes>[] {
+    const out: Output<RowTypes>[] = [];
     this.touched = [];
     switch (input.type) {
       case 'receive':
@@ -88,7 +88,7 @@ export class Row implements CoreOf<RowWords> {
     return out;
   }
 
-  private pass(instance: number, input: Input<PaxosTypes>, now: number, out: Output<RowWords>[]): void {
+  private pass(instance: number, input: Input<PaxosTypes>, now: number, out: Output<RowTypes>[]): void {
     this.touched = [...this.touched, instance];
     const core = this.find(instance, now, out);
     this.say(instance, core.step(input, now), out);
@@ -98,7 +98,7 @@ export class Row implements CoreOf<RowWords> {
   }
 
   /** Returns an instance's core, creating it if necessary. */
-  find(instance: number, now: number, out: Output<RowWords>[]): CoreOf<PaxosTypes> {
+  find(instance: number, now: number, out: Output<RowTypes>[]): CoreOf<PaxosTypes> {
     const known = this.cores.get(instance) ?? this.settled.get(instance);
     if (known) return known;
     const { core, outputs } = this.begin(instance, now);
@@ -108,7 +108,7 @@ export class Row implements CoreOf<RowWords> {
   }
 
   /** Forwards an instance's outputs. Compaction is disabled, because it would free the records of other instances. */
-  private say(instance: number, outputs: readonly Output<PaxosTypes>[], out: Output<RowWords>[]): void {
+  private say(instance: number, outputs: readonly Output<PaxosTypes>[], out: Output<RowTypes>[]): void {
     for (const output of outputs) {
       if (output.type === 'send') out.push({ ...output, message: { instance, it: output.message } });
       else if (output.type === 'event') out.push({ type: 'event', event: { ...output.event, instance } });
@@ -159,7 +159,7 @@ export const recordsIn = (records: readonly StoredRecord[]): StoredRecord[] =>
   records.map(({ position, bytes }) => ({ position, bytes: readOnce(bytes).it }));
 
 /** `inner` is the protocol of every instance. */
-export function rowOf(inner: Protocol<PaxosTypes>): Protocol<RowWords> {
+export function rowOf(inner: Protocol<PaxosTypes>): Protocol<RowTypes> {
   return {
     name: 'paxos-row',
     recover(options, recovery, records, now) {
@@ -181,7 +181,7 @@ export function rowOf(inner: Protocol<PaxosTypes>): Protocol<RowWords> {
           at,
         );
       const row = new Row(new Map(), settled, begin);
-      const outputs: Output<RowWords>[] = [];
+      const outputs: Output<RowTypes>[] = [];
       for (const instance of byInstance.keys()) if (!settled.has(instance)) row.find(instance, now, outputs);
       return { core: row, outputs };
     },

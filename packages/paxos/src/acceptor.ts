@@ -12,7 +12,7 @@ import { mayVote, type Outputs, type PaxosState } from './state.js';
 export function onPrepare(s: PaxosState, from: NodeId, ballot: Ballot, out: Outputs): void {
   if (!mayVote(s) || isDecided(s, from, out) || isRefused(s, from, ballot, out)) return;
   const { promised } = s.saved;
-  if (promised !== null && compareBallots(ballot, promised) === 0) answerAgain(s, out);
+  if (promised !== null && compareBallots(ballot, promised) === 0) resendResponse(s, out);
   else s.saved = { ...s.saved, promised: ballot };
 }
 
@@ -21,7 +21,7 @@ export function onAccept(s: PaxosState, from: NodeId, vote: Vote, out: Outputs):
   const latest = s.saved.vote;
   // In the fast round, different values can arrive for the same ballot. The first one keeps the vote, even across a
   // restart.
-  if (latest !== null && compareBallots(vote.ballot, latest.ballot) === 0) answerAgain(s, out);
+  if (latest !== null && compareBallots(vote.ballot, latest.ballot) === 0) resendResponse(s, out);
   else s.saved = { ...s.saved, promised: vote.ballot, vote };
 }
 
@@ -45,7 +45,7 @@ export function answer({ id, instance, durable }: PaxosState, out: Outputs): voi
 }
 
 /** Handles a duplicate request. Resends the response unless a pending write will trigger it. */
-function answerAgain(s: PaxosState, out: Outputs): void {
+function resendResponse(s: PaxosState, out: Outputs): void {
   if (s.inFlight.length === 0 && s.saved === s.durable) answer(s, out);
 }
 

@@ -22,7 +22,7 @@ import type { PaxosMessage } from './message.js';
 import { beginBallot, onPromise, onRefused, propose, takeOver } from './proposer.js';
 import type { Outputs, PaxosState } from './state.js';
 import type { PaxosTypes } from './types.js';
-import { hearVersion, speakInVersion } from './version.js';
+import { recordPeerVersion, applyWriteVersion } from './version.js';
 
 /**
  * The deterministic state machine of a single-decree Paxos node. It does no I/O. Created by `recover` on the protocol
@@ -40,9 +40,9 @@ export class PaxosCore implements CoreOf<PaxosTypes> {
     const { s } = this;
     const out: Outputs = [];
     take(s, input, now, out);
-    const outside = hearOneself(s, out);
+    const outside = deliverToSelf(s, out);
     persistChanges(s, outside);
-    speakInVersion(s, outside);
+    applyWriteVersion(s, outside);
     return outside;
   }
 
@@ -73,7 +73,7 @@ export class PaxosCore implements CoreOf<PaxosTypes> {
 function take(s: PaxosState, input: Input<PaxosTypes>, now: number, out: Outputs): void {
   switch (input.type) {
     case 'receive':
-      hearVersion(s, input.from, input.message);
+      recordPeerVersion(s, input.from, input.message);
       return receive(s, input.from, input.message, out);
     case 'propose':
       return propose(s, input.commands, now, out);
@@ -123,7 +123,7 @@ function onTimeout(s: PaxosState, now: number, out: Outputs): void {
 }
 
 /** Delivers messages addressed to this node within the same step, and returns the remaining outputs. */
-function hearOneself(s: PaxosState, said: Outputs): Outputs {
+function deliverToSelf(s: PaxosState, said: Outputs): Outputs {
   const outside: Outputs = [];
   // Handling a message can append to `said` during the iteration.
   for (const output of said) {

@@ -8,7 +8,7 @@
 import type { NodeId } from '@dsys/transport';
 import { checkQuorumSystem } from './quorum-checks.js';
 import { type Grid, hasQuorum, type Listed, membersOf, type QuorumSystem } from './quorums.js';
-import { dealtByWeight, isWeighed } from './weighted-intersection.js';
+import { partitionByWeight, isWeighed } from './weighted-intersection.js';
 
 /** A phase 1 quorum and a phase 2 quorum that share no member. */
 export interface DisjointQuorums {
@@ -86,7 +86,7 @@ export function disjointQuorums(phase1: QuorumSystem, phase2: QuorumSystem): Dis
 function sideWithout(phase1: QuorumSystem, phase2: QuorumSystem): readonly NodeId[] | null {
   // A grid or a list has few minimal quorums, so test each one against the other system.
   if (!isWeighed(phase1)) return quorumsOf(phase1).find((quorum) => hasQuorumWithout(phase2, quorum)) ?? null;
-  if (isWeighed(phase2)) return dealtByWeight(phase1, phase2);
+  if (isWeighed(phase2)) return partitionByWeight(phase1, phase2);
   const other = quorumsOf(phase2).find((quorum) => hasQuorumWithout(phase1, quorum));
   return other === undefined ? null : membersOf(phase1).filter((member) => !other.includes(member));
 }

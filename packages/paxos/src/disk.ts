@@ -4,7 +4,7 @@ import type { Identity } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import type { Ballot } from './ballot.js';
 import type { Vote } from './choose.js';
-import { SPELLING } from './codec/versioned-codec.js';
+import { CODEC } from './codec/versioned-codec.js';
 import { replay } from './replay.js';
 
 /** The state that a single-decree node would recover from its storage. */
@@ -42,7 +42,7 @@ export interface DiskState {
 export function readDisk(records: readonly StoredRecord[]): DiskState {
   if (typeof records !== 'object' || typeof records?.[Symbol.iterator] !== 'function')
     throw wrongType('records', 'an array of { position, bytes }', records);
-  const { identity, saved } = replay(records, SPELLING);
+  const { identity, saved } = replay(records, CODEC);
   const { chosen: decision, promised, vote, hasForgotten } = saved;
   return { identity, decision, promised, vote, hasLostState: hasForgotten, hasForgotten };
 }

@@ -41,8 +41,8 @@ function recordsBetween({ instance, id, settings, saved }: PaxosState, last: Sav
   if (saved.hasForgotten && !last.hasForgotten) records.push({ type: 'forgot' });
   if (chosen !== null && last.chosen === null) records.push({ type: 'chosen', value: chosen });
   if (vote !== null && vote !== last.vote) records.push({ type: 'vote', ...vote });
-  const isSaidByVote = vote !== null && promised !== null && compareBallots(vote.ballot, promised) === 0;
-  if (promised !== null && promised !== last.promised && !isSaidByVote)
+  const isImpliedByVote = vote !== null && promised !== null && compareBallots(vote.ballot, promised) === 0;
+  if (promised !== null && promised !== last.promised && !isImpliedByVote)
     records.push({ type: 'promise', ballot: promised });
   return records;
 }

@@ -1,7 +1,7 @@
 import { resolveOptions } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
 import { fingerprintMessage, fingerprintRecords } from './codec/fingerprints.js';
-import { SPELLING, type Spelling } from './codec/versioned-codec.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import { checkInstance, INSTANCE_NAMES, type PaxosInstance } from './instance.js';
 import { recover } from './recover.js';
 import type { PaxosTypes } from './types.js';
@@ -20,19 +20,19 @@ import type { PaxosTypes } from './types.js';
  * ```
  */
 export function paxos(of: PaxosInstance): Protocol<PaxosTypes> {
-  return paxosOf(resolveOptions('paxos', of, INSTANCE_NAMES), SPELLING);
+  return paxosOf(resolveOptions('paxos', of, INSTANCE_NAMES), CODEC);
 }
 
 /** Like `paxos`, with the codec of another release. */
-export function paxosOf(of: PaxosInstance, spelling: Spelling): Protocol<PaxosTypes> {
+export function paxosOf(of: PaxosInstance, codec: VersionedCodec): Protocol<PaxosTypes> {
   const instance = checkInstance(of);
   return {
     name: 'paxos',
-    recover: (options, recovery, records, now) => recover(instance, options, recovery, records, now, spelling),
-    encodeMessage: (message) => spelling.encodeMessage(instance, message),
-    decodeMessage: (bytes) => spelling.decodeMessage(instance, bytes),
-    encodeRecords: spelling.encodeRecords,
+    recover: (options, recovery, records, now) => recover(instance, options, recovery, records, now, codec),
+    encodeMessage: (message) => codec.encodeMessage(instance, message),
+    decodeMessage: (bytes) => codec.decodeMessage(instance, bytes),
+    encodeRecords: codec.encodeRecords,
     fingerprintMessage,
-    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, spelling),
+    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, codec),
   };
 }

@@ -10,7 +10,7 @@ import {
   WrongDisk,
 } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import type { Spelling } from './codec/versioned-codec.js';
+import type { VersionedCodec } from './codec/versioned-codec.js';
 import { PaxosCore } from './core.js';
 import { NOTHING, persistChanges } from './durability.js';
 import { type Instance, identityOf } from './instance.js';
@@ -37,13 +37,13 @@ export function recover(
   { id, boot, nextPosition, damage }: Recovery,
   records: readonly StoredRecord[],
   now: number,
-  spelling: Spelling,
+  codec: VersionedCodec,
 ): Recovered<PaxosTypes> {
   const settings = withDefaults(options);
   const { acceptors, audience } = instance;
   if (!acceptors.includes(id) && !audience.includes(id))
     throw outOfRange('id', `an acceptor, proposer or learner of ${JSON.stringify(instance.name)}`, id);
-  const past = replay(records, spelling);
+  const past = replay(records, codec);
   const identity = identityOf(instance, id, settings.incarnation);
   if (past.identity !== null) {
     if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
@@ -78,7 +78,7 @@ export function recover(
     retryAt: now,
     votes: new Map(),
     learnAt: now,
-    highestVersion: spelling.highest,
+    highestVersion: codec.highest,
     versions: new Map(),
   };
   const out: Outputs = [];

@@ -1,14 +1,14 @@
 import { isDecodeError } from '@dsys/codec';
-import { type Identity, OtherLog } from '@dsys/core';
+import { type Identity, WrongProtocolLog } from '@dsys/core';
 import type { Position, StoredRecord } from '@dsys/wal';
 import { type Ballot, compareBallots } from './ballot.js';
-import type { Spelling } from './codec/versioned-codec.js';
+import type { VersionedCodec } from './codec/versioned-codec.js';
 import { NOTHING } from './durability.js';
 import type { PaxosRecord } from './record.js';
 import type { Saved } from './state.js';
 
 /** The state reconstructed from a node's records. */
-export interface Past {
+export interface ReplayedState {
   /** `null` if the storage is uninitialized. */
   readonly identity: Identity | null;
   /** Hash of the acceptors and quorums with which the storage was initialized. */
@@ -35,7 +35,7 @@ export class NewerDisk extends Error {
 }
 
 /** Replays the records in order. Throws `NewerDisk`, or `WrongProtocolLog` for a record that cannot be decoded. */
-export function replay(records: readonly StoredRecord[], { highest, decodeRecord }: Spelling): Past {
+export function replay(records: readonly StoredRecord[], { highest, decodeRecord }: VersionedCodec): ReplayedState {
   let identity: Identity | null = null;
   let mark = 0;
   let saved = NOTHING;
@@ -70,11 +70,11 @@ export function replay(records: readonly StoredRecord[], { highest, decodeRecord
   return { identity, mark, saved };
 }
 
-function read(decodeRecord: Spelling['decodeRecord'], position: Position, bytes: Uint8Array): PaxosRecord {
+function read(decodeRecord: VersionedCodec['decodeRecord'], position: Position, bytes: Uint8Array): PaxosRecord {
   try {
     return decodeRecord(bytes);
   } catch (error) {
-    throw isDecodeError(error) ? new OtherLog(error, position, 'a Paxos node') : error;
+    throw isDecodeError(error) ? new WrongProtocolLog(error, position, 'a Paxos node') : error;
   }
 }
 

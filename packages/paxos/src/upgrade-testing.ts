@@ -7,7 +7,7 @@
 import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
 import type { Protocol } from '@dsys/core';
 import { FAST_BALLOT } from './ballot.js';
-import { SPELLING, type Spelling } from './codec/versioned-codec.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import type { PaxosInstance } from './instance.js';
 import type { PaxosMessage } from './message.js';
 import { paxos, paxosOf } from './protocol.js';
@@ -17,17 +17,17 @@ export { needsNewer } from '@dsys/codec/upgrade-testing';
 export { type MockCasUpgrade, mockCasUpgrade } from './cas/mock-upgrade.js';
 export { type MockLogUpgrade, mockLogUpgrade } from './multi/mock-upgrade.js';
 
-const NEXT: Spelling = {
+const NEXT: VersionedCodec = {
   highest: NEXT_VERSION,
-  encodeMessage: (of, message) => toVersion(message.version, SPELLING.encodeMessage(of, message)),
+  encodeMessage: (of, message) => toVersion(message.version, CODEC.encodeMessage(of, message)),
   decodeMessage(of, bytes) {
-    if (bytes[0] !== NEXT_VERSION) return SPELLING.decodeMessage(of, bytes);
-    return { ...SPELLING.decodeMessage(of, toVersion1(bytes)), version: NEXT_VERSION };
+    if (bytes[0] !== NEXT_VERSION) return CODEC.decodeMessage(of, bytes);
+    return { ...CODEC.decodeMessage(of, toVersion1(bytes)), version: NEXT_VERSION };
   },
-  encodeRecords: (records) => SPELLING.encodeRecords(records).map((bytes, i) => toVersion(records[i]!.version, bytes)),
+  encodeRecords: (records) => CODEC.encodeRecords(records).map((bytes, i) => toVersion(records[i]!.version, bytes)),
   decodeRecord(bytes) {
-    if (bytes[0] !== NEXT_VERSION) return SPELLING.decodeRecord(bytes);
-    return { ...SPELLING.decodeRecord(toVersion1(bytes)), version: NEXT_VERSION };
+    if (bytes[0] !== NEXT_VERSION) return CODEC.decodeRecord(bytes);
+    return { ...CODEC.decodeRecord(toVersion1(bytes)), version: NEXT_VERSION };
   },
 };
 

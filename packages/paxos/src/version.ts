@@ -13,26 +13,26 @@ import { type Outputs, type PaxosState, withEntry } from './state.js';
 export const FIRST_VERSION = 1;
 
 /** Records the version that a peer advertises. */
-export function hearVersion(s: PaxosState, from: NodeId, { reads = FIRST_VERSION }: PaxosMessage): void {
+export function recordPeerVersion(s: PaxosState, from: NodeId, { reads = FIRST_VERSION }: PaxosMessage): void {
   if (s.highestVersion > FIRST_VERSION && s.versions.get(from) !== reads)
     s.versions = withEntry(s.versions, from, reads);
 }
 
 /** The highest version that all nodes of the instance read, as far as this one knows. */
-export function spokenVersion({ id, instance, highestVersion, versions }: PaxosState): number {
-  let spoken = highestVersion;
+export function negotiatedVersion({ id, instance, highestVersion, versions }: PaxosState): number {
+  let negotiated = highestVersion;
   for (const nodes of [instance.acceptors, instance.audience])
-    for (const node of nodes) if (node !== id) spoken = Math.min(spoken, versions.get(node) ?? FIRST_VERSION);
-  return spoken;
+    for (const node of nodes) if (node !== id) negotiated = Math.min(negotiated, versions.get(node) ?? FIRST_VERSION);
+  return negotiated;
 }
 
 /**
  * Stamps a step's messages and records with the negotiated version. A no-op if this release supports only version 1.
  */
-export function speakInVersion(s: PaxosState, out: Outputs): void {
+export function applyWriteVersion(s: PaxosState, out: Outputs): void {
   const { highestVersion: reads } = s;
   if (reads === FIRST_VERSION) return;
-  const version = spokenVersion(s);
+  const version = negotiatedVersion(s);
   for (const [i, output] of out.entries()) {
     if (output.type === 'persist')
       out[i] = { ...output, writes: output.writes.map((record) => ({ ...record, version })) };

@@ -16,7 +16,7 @@ export const isWeighed = (system: QuorumSystem): system is Weighed =>
  * Returns a set that contains a quorum of `first` and whose complement contains a quorum of `second`, or `null` if
  * there is none.
  */
-export function dealtByWeight(first: Weighed, second: Weighed): NodeId[] | null {
+export function partitionByWeight(first: Weighed, second: Weighed): NodeId[] | null {
   const [ours, theirs] = [weightsOf(first), weightsOf(second)];
   const members = [...new Set([...ours.keys(), ...theirs.keys()])];
   const needed = neededOf(first);

@@ -5,7 +5,7 @@ import { FAST_BALLOT, recoveryBallot } from '../src/ballot.js';
 import { readBallot, writeBallot } from '../src/codec/ballot.js';
 import { MAX_ROUND } from '../src/codec/limits.js';
 import { type Ballot, compareBallots } from '../src/index.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const ballot = (round: number, incarnation: number, boot: number, id: string): Ballot => ({
   round,
@@ -55,18 +55,18 @@ function bytesOf(each: Ballot): Uint8Array {
 }
 
 test('a proposer that sees the maximum round starts no more ballots but still learns the decision', () => {
-  const hand = new Hand();
-  hand.propose('n1', 'a');
-  const { ballot } = hand.state('n1').attempt!;
+  const harness = new Harness();
+  harness.propose('n1', 'a');
+  const { ballot } = harness.state('n1').attempt!;
   const last = { ...ballot, round: MAX_ROUND, id: 'n2' };
-  hand.lose({});
-  hand.deliverOne({ from: 'n2', to: 'n1', message: { type: 'refused', ballot, promised: last } });
-  hand.now = hand.deadline('n1');
-  hand.wake('n1');
-  hand.now = hand.deadline('n1');
-  hand.wake('n1');
-  expect(hand.state('n1').attempt).toBeNull();
-  expect(new Set(hand.mail.map(({ message }) => message.type))).toEqual(new Set(['learn']));
-  hand.deliverOne({ from: 'n2', to: 'n1', message: { type: 'chosen', value: new Uint8Array([98]) } });
-  expect(hand.decisions).toEqual(['b']);
+  harness.lose({});
+  harness.deliverOne({ from: 'n2', to: 'n1', message: { type: 'refused', ballot, promised: last } });
+  harness.now = harness.deadline('n1');
+  harness.wake('n1');
+  harness.now = harness.deadline('n1');
+  harness.wake('n1');
+  expect(harness.state('n1').attempt).toBeNull();
+  expect(new Set(harness.mail.map(({ message }) => message.type))).toEqual(new Set(['learn']));
+  harness.deliverOne({ from: 'n2', to: 'n1', message: { type: 'chosen', value: new Uint8Array([98]) } });
+  expect(harness.decisions).toEqual(['b']);
 });

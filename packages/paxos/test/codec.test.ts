@@ -30,7 +30,7 @@ describe('version 1 is frozen', () => {
   });
 });
 
-const LAWS = [
+const PROPERTIES = [
   ...codecLaws<PaxosMessage>(
     { encode: encodeMessage, decode: decodeMessage, samples: Object.values(MESSAGES) },
     { runs: 200 },
@@ -40,7 +40,7 @@ const LAWS = [
     { runs: 200 },
   ).map((law) => ({ ...law, name: `records: ${law.name}` })),
 ];
-for (const law of LAWS) test(law.name, law.check);
+for (const law of PROPERTIES) test(law.name, law.check);
 
 describe('decoding rejects incompatible frames and names the field', () => {
   const refusalOf = (bytes: Uint8Array) => {

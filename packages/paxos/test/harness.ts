@@ -28,7 +28,7 @@ interface Node {
   }[];
 }
 
-interface Letter {
+interface Envelope {
   readonly from: string;
   readonly to: string;
   readonly message: PaxosMessage;
@@ -41,9 +41,9 @@ type Which = { readonly [Key in 'from' | 'to']?: string } & { readonly type?: Pa
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 export const textOf = (value: Uint8Array) => new TextDecoder().decode(value);
 
-export class Hand {
+export class Harness {
   now = 0;
-  mail: Letter[] = [];
+  mail: Envelope[] = [];
   /** Nodes whose disks accept only essential writes. */
   readonly full = new Set<string>();
   private readonly protocol: Software;
@@ -143,12 +143,12 @@ export class Hand {
   deliver(which: Which = {}): void {
     const found = this.waiting(which);
     if (found.length === 0) throw new Error(`no queued message matches ${JSON.stringify(which)}`);
-    for (const letter of found) this.deliverOne(letter);
+    for (const envelope of found) this.deliverOne(envelope);
   }
 
-  deliverOne(letter: Letter): void {
-    const { from, to, message, bytes } = letter;
-    this.mail = this.mail.filter((each) => each !== letter);
+  deliverOne(envelope: Envelope): void {
+    const { from, to, message, bytes } = envelope;
+    this.mail = this.mail.filter((each) => each !== envelope);
     const read = bytes && this.nodes.get(to)!.software.decodeMessage(bytes);
     this.step(to, { type: 'receive', from, message: read ?? message });
   }
@@ -156,15 +156,15 @@ export class Hand {
   /** Drops the matching messages. */
   lose(which: Which): void {
     const lost = this.waiting(which);
-    this.mail = this.mail.filter((letter) => !lost.includes(letter));
+    this.mail = this.mail.filter((envelope) => !lost.includes(envelope));
   }
 
-  waiting({ from, to, type }: Which = {}): Letter[] {
+  waiting({ from, to, type }: Which = {}): Envelope[] {
     return this.mail.filter(
-      (letter) =>
-        (from ?? letter.from) === letter.from &&
-        (to ?? letter.to) === letter.to &&
-        (type ?? letter.message.type) === letter.message.type,
+      (envelope) =>
+        (from ?? envelope.from) === envelope.from &&
+        (to ?? envelope.to) === envelope.to &&
+        (type ?? envelope.message.type) === envelope.message.type,
     );
   }
 

@@ -83,7 +83,7 @@ describe('two systems', () => {
     let missed = 0;
     const isRight = (phase1, phase2) => {
       const found = disjointQuorums(phase1, phase2);
-      expect(found !== null).toBe(missEachOther(phase1, phase2));
+      expect(found !== null).toBe(areDisjoint(phase1, phase2));
       if (found === null) return;
       missed++;
       expect(has(phase1, found.phase1) && has(phase2, found.phase2)).toBe(true);
@@ -141,7 +141,7 @@ test.each([
 });
 
 /** Brute force: tries every partition of the members into two sides. */
-function missEachOther(phase1, phase2) {
+function areDisjoint(phase1, phase2) {
   const members = [...new Set([...membersOf(phase1), ...membersOf(phase2)])];
   for (let side = 0; side < 2 ** members.length; side++) {
     const isOnSide = (member) => ((side >> members.indexOf(member)) & 1) === 1;

@@ -7,7 +7,7 @@
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { MEMBERS_KEY } from './message.js';
-import { type CasState, type Cell, cellIn, mayVote, type Slot, type Turn, tell } from './state.js';
+import { type CasState, type Cell, cellIn, mayVote, type Slot, type Turn, sendTo } from './state.js';
 import { type CasVote, isNextBallot, nextBallot } from './vote.js';
 
 /** The durable cell of a key that has no records. */
@@ -19,7 +19,7 @@ export function onPrepare(s: CasState, t: Turn, from: NodeId, key: string, ballo
   const cell = cellIn(s, slot);
   const order = cell.promised === null ? 1 : compareBallots(ballot, cell.promised);
   if (order < 0) refuse(s, t, from, key, ballot, cell.promised!);
-  else if (order === 0 && slot !== undefined) answerAgain(s, t, slot);
+  else if (order === 0 && slot !== undefined) resendResponse(s, t, slot);
   else change(s, t, key, slot, { promised: ballot, vote: cell.vote });
 }
 
@@ -30,7 +30,7 @@ export function onAccept(s: CasState, t: Turn, from: NodeId, key: string, vote: 
   const { ballot, value } = vote;
   if (slot !== undefined && cell.vote !== null && compareBallots(ballot, cell.vote.ballot) === 0) {
     if (value === null) s.deleted.set(key, t.now); // Its proposer is still handling the tombstone.
-    return answerAgain(s, t, slot);
+    return resendResponse(s, t, slot);
   }
   if (cell.promised !== null && compareBallots(ballot, cell.promised) < 0)
     return refuse(s, t, from, key, ballot, cell.promised);
@@ -58,18 +58,19 @@ export function noteDeleted({ deleted }: CasState, now: number, key: string, { v
 /** Sends the vote and the promise that have just become durable. */
 export function answerDurable(s: CasState, t: Turn, key: string, cell: Cell, before: Cell): void {
   const { promised, vote } = cell;
-  if (vote !== null && vote !== before.vote) tell(s, t, vote.ballot.id, { type: 'accepted', key, ballot: vote.ballot });
-  if (promised === null || promised === before.promised || isSaidByVote(cell)) return;
-  tell(s, t, promised.id, { type: 'promise', key, ballot: promised, vote, floor: vote === null ? s.floor : null });
+  if (vote !== null && vote !== before.vote)
+    sendTo(s, t, vote.ballot.id, { type: 'accepted', key, ballot: vote.ballot });
+  if (promised === null || promised === before.promised || isImpliedByVote(cell)) return;
+  sendTo(s, t, promised.id, { type: 'promise', key, ballot: promised, vote, floor: vote === null ? s.floor : null });
 }
 
 /** Handles a duplicate request. Resends the response unless a pending write will trigger it. */
-function answerAgain(s: CasState, t: Turn, { key, saved, durable }: Slot): void {
+function resendResponse(s: CasState, t: Turn, { key, saved, durable }: Slot): void {
   if (saved === durable) answerDurable(s, t, key, durable, UNWRITTEN);
 }
 
 /** Whether the cell's promise is the one implied by its vote. */
-export const isSaidByVote = ({ promised, vote }: Cell): boolean =>
+export const isImpliedByVote = ({ promised, vote }: Cell): boolean =>
   vote !== null && promised !== null && isNextBallot(vote.ballot, promised);
 
 /**
@@ -77,5 +78,5 @@ export const isSaidByVote = ({ promised, vote }: Cell): boolean =>
  * the disk.
  */
 function refuse(s: CasState, t: Turn, from: NodeId, key: string, ballot: Ballot, promised: Ballot): void {
-  tell(s, t, from, { type: 'refused', key, ballot, promised });
+  sendTo(s, t, from, { type: 'refused', key, ballot, promised });
 }

@@ -3,7 +3,7 @@
  * proposer would build on, so the backup includes every chosen value. The file uses the `creg` format from
  * `@dsys/core/snapshots`. Each node's part has its identity record followed by its vote records.
  */
-import { type PartsFormat, readParts, sealPart } from '@dsys/core/snapshots';
+import { type PartsFormat, readParts, encodeBackupPart } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { compareBallots } from '../ballot.js';
 import { decodeRecords, encodeRecords } from './codec/records.js';
@@ -50,7 +50,7 @@ export function backUp({ id, group, settings, mark, members, slots }: CasState):
     yield one({ type: 'identity', identity: identityOf(group, id, settings.incarnation), mark, members });
     for (const { key, vote } of votes) if (vote !== null && key !== MEMBERS_KEY) yield one({ type: 'vote', key, vote });
   }
-  return sealPart(FORMAT, all());
+  return encodeBackupPart(FORMAT, all());
 }
 
 /**

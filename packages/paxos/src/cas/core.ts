@@ -22,7 +22,7 @@ import { maybeCompact } from './compaction.js';
 import { onForget } from './delete.js';
 import { onPersisted, onWriteRefused, persistChanges } from './durability.js';
 import { fingerprintState } from './fingerprint.js';
-import { carryOn, onCarried, tellAdopted } from './key-migration.js';
+import { migrateKeys, onCarried, broadcastAdopted } from './key-migration.js';
 import {
   adopt,
   changeMembers,
@@ -36,10 +36,10 @@ import { type CasMessage, type CasPart, MEMBERS_KEY } from './message.js';
 import { begin, onAccepted, onPromise, onRefused, onWorkDue } from './proposer.js';
 import { decodeRequest } from './request.js';
 import { enqueue } from './requests.js';
-import { type CasState, type Turn, tell, type Work } from './state.js';
+import { type CasState, type Turn, sendTo, type Work } from './state.js';
 import { sweep } from './tombstone-gc.js';
 import type { CasAnswer, CasTypes } from './types.js';
-import { hearVersion, speakInVersion } from './versions.js';
+import { recordPeerVersion, applyWriteVersion } from './versions.js';
 
 /**
  * The deterministic state machine of a CASPaxos node. It does no I/O. Created by `recover` on the protocol that
@@ -56,10 +56,10 @@ export class CasPaxosCore implements CoreOf<CasTypes> {
   step(input: Input<CasTypes>, now: number): Output<CasTypes>[] {
     const t = newTurn(now);
     take(this.s, t, input);
-    carryOn(this.s, t);
+    migrateKeys(this.s, t);
     settle(this.s, t);
     maybeCompact(this.s, t);
-    speakInVersion(this.s, t.out);
+    applyWriteVersion(this.s, t.out);
     return t.out;
   }
 
@@ -112,7 +112,7 @@ export class CasPaxosCore implements CoreOf<CasTypes> {
 function take(s: CasState, t: Turn, input: Input<CasTypes>): void {
   switch (input.type) {
     case 'receive':
-      hearVersion(s, input.from, input.message);
+      recordPeerVersion(s, input.from, input.message);
       return receive(s, t, input.from, input.message);
     case 'propose':
       return propose(s, t, input.commands);
@@ -121,7 +121,7 @@ function take(s: CasState, t: Turn, input: Input<CasTypes>): void {
     case 'persisted': {
       const { durableEra } = s;
       onPersisted(s, t, input.id, input.position);
-      return s.durableEra === durableEra ? undefined : tellAdopted(s, t);
+      return s.durableEra === durableEra ? undefined : broadcastAdopted(s, t);
     }
     case 'changeMembers':
       return changeMembers(s, t, input);
@@ -137,7 +137,7 @@ export function settle(s: CasState, t: Turn): void {
   // Handling a part can produce more. After a configuration change, drop the parts from the previous epoch.
   while (t.toSelf.length > 0) {
     const { era } = s.members;
-    for (const part of t.toSelf.splice(0)) if (s.members.era === era) hear(s, t, s.id, part);
+    for (const part of t.toSelf.splice(0)) if (s.members.era === era) handlePart(s, t, s.id, part);
   }
   persistChanges(s, t);
   if (s.sweepAtMs === null && (s.deleted.size > 0 || s.clearing.size > 0))
@@ -152,13 +152,13 @@ function receive(s: CasState, t: Turn, from: NodeId, { mark = s.group.mark, era 
     // The transport may admit non-members, whose votes must not count. Joining nodes take part only in greetings.
     if (part.type === 'members') adopt(s, t, part.members);
     else if (era === s.members.era && (s.nodes.includes(from) || part.type === 'greeting' || part.type === 'adopted'))
-      hear(s, t, from, part);
+      handlePart(s, t, from, part);
   }
-  if (era < s.members.era) tell(s, t, from, { type: 'members', key: MEMBERS_KEY, members: s.members });
-  else if (era > s.members.era) tell(s, t, from, { type: 'greeting', key: MEMBERS_KEY });
+  if (era < s.members.era) sendTo(s, t, from, { type: 'members', key: MEMBERS_KEY, members: s.members });
+  else if (era > s.members.era) sendTo(s, t, from, { type: 'greeting', key: MEMBERS_KEY });
 }
 
-function hear(s: CasState, t: Turn, from: NodeId, part: CasPart): void {
+function handlePart(s: CasState, t: Turn, from: NodeId, part: CasPart): void {
   switch (part.type) {
     case 'prepare':
       return onPrepare(s, t, from, part.key, part.ballot);

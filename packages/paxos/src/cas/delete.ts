@@ -14,8 +14,8 @@
  */
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
-import { isSaidByVote } from './acceptor.js';
-import { type CasState, type Clearing, type Turn, tellAll } from './state.js';
+import { isImpliedByVote } from './acceptor.js';
+import { type CasState, type Clearing, type Turn, broadcast } from './state.js';
 
 /** Tracks a chosen tombstone until all acceptors have voted for it. */
 export function clear(s: CasState, t: Turn, key: string, clearing: Clearing): void {
@@ -44,7 +44,7 @@ export function onLateRefusal({ clearing, owned }: CasState, key: string, ballot
 function forgetIfAll(s: CasState, t: Turn, key: string, { vote, voters }: Clearing): void {
   if (voters.length < s.nodes.length) return;
   s.clearing.delete(key);
-  tellAll(t, { type: 'forget', key, ballot: vote.ballot });
+  broadcast(t, { type: 'forget', key, ballot: vote.ballot });
 }
 
 /** Acceptor: removes the key, because all acceptors have accepted its tombstone in this ballot. */
@@ -52,7 +52,7 @@ export function onForget(s: CasState, t: Turn, key: string, ballot: Ballot): voi
   const slot = s.slots.get(key);
   if (slot === undefined || slot.saved !== slot.durable) return;
   const { vote } = slot.saved;
-  if (vote === null || compareBallots(vote.ballot, ballot) !== 0 || !isSaidByVote(slot.saved)) return;
+  if (vote === null || compareBallots(vote.ballot, ballot) !== 0 || !isImpliedByVote(slot.saved)) return;
   const promised = slot.saved.promised!;
   if (s.floor === null || compareBallots(promised, s.floor) > 0) s.floor = promised;
   t.dropped.push({ type: 'dropped', key, ballot: promised });

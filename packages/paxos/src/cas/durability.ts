@@ -1,7 +1,7 @@
 /** Tracks durable and in-flight writes. */
 import type { Position } from '@dsys/wal';
 import type { Ballot } from '../ballot.js';
-import { answerDurable, isSaidByVote, noteDeleted, UNWRITTEN } from './acceptor.js';
+import { answerDurable, isImpliedByVote, noteDeleted, UNWRITTEN } from './acceptor.js';
 import { identityOf } from './group.js';
 import type { CasRecord } from './record.js';
 import type { CasState, CasWrite, CasWritten, Cell, Turn } from './state.js';
@@ -17,7 +17,7 @@ export function persistChanges(s: CasState, t: Turn): void {
   if (t.changed.length === 0 && t.dropped.length === 0) return;
   let batch = new Batch([]);
   for (const record of t.dropped) {
-    if (!batch.hasRoom(wordBytes(record.key, record.ballot), batchBytes)) {
+    if (!batch.hasRoom(ballotRecordBytes(record.key, record.ballot), batchBytes)) {
       write(s, t, batch);
       batch = new Batch([]);
     }
@@ -61,16 +61,16 @@ export class Batch {
   /** Adds the removal of a key. */
   drop(record: Extract<CasRecord, { type: 'dropped' }>): void {
     this.records.push(record);
-    this.bytes += wordBytes(record.key, record.ballot);
+    this.bytes += ballotRecordBytes(record.key, record.ballot);
   }
 
   /** Adds the changes to a cell since `before`. Returns false if they do not fit. */
   maybeAdd(key: string, cell: Cell, before: Cell, batchBytes: number): boolean {
     const { promised, vote } = cell;
     const isNewVote = vote !== null && vote !== before.vote;
-    const isNewPromise = promised !== null && promised !== before.promised && !isSaidByVote(cell);
+    const isNewPromise = promised !== null && promised !== before.promised && !isImpliedByVote(cell);
     const bytes =
-      (isNewVote ? 4 + 3 * key.length + voteBytes(vote) : 0) + (isNewPromise ? wordBytes(key, promised) : 0);
+      (isNewVote ? 4 + 3 * key.length + voteBytes(vote) : 0) + (isNewPromise ? ballotRecordBytes(key, promised) : 0);
     if (!this.hasRoom(bytes, batchBytes)) return false;
     this.bytes += bytes;
     if (isNewVote) this.records.push({ type: 'vote', key, vote });
@@ -82,7 +82,7 @@ export class Batch {
 }
 
 /** Upper bound on the size of a record with a key and a ballot. */
-const wordBytes = (key: string, ballot: Ballot): number => 4 + 3 * key.length + ballotBytes(ballot);
+const ballotRecordBytes = (key: string, ballot: Ballot): number => 4 + 3 * key.length + ballotBytes(ballot);
 
 /** Issues a write. */
 export function write(
@@ -162,12 +162,12 @@ export function onWriteRefused(s: CasState, t: Turn, id: number): void {
   for (const { cells, hasIdentity, compactTo } of refused) {
     if (hasIdentity) s.hasIdentity = false;
     if (hasIdentity || compactTo !== null) s.writeAgainAtMs = t.now + WRITE_AGAIN_MS;
-    for (const { key } of cells) goBack(s, t, key);
+    for (const { key } of cells) rollBack(s, t, key);
   }
 }
 
 /** Rolls a key back to its latest durable or in-flight cell. */
-function goBack(s: CasState, t: Turn, key: string): void {
+function rollBack(s: CasState, t: Turn, key: string): void {
   const slot = s.slots.get(key);
   if (slot === undefined) return;
   let saved = slot.durable;

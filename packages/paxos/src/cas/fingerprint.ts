@@ -7,17 +7,20 @@ import type { Rename } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import type { Ballot } from '../ballot.js';
 import { hex, shownBallot } from '../codec/fingerprints.js';
-import { CAS_SPELLING, type CasSpelling } from './codec/versioned-codec.js';
+import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.js';
 import type { CasMember, CasMembers } from './members.js';
 import type { CasMessage, CasPart } from './message.js';
 import { replay } from './replay.js';
 import { type CasAttempt, type CasState, type Cell, hasChanged, type Pending, type Work } from './state.js';
 import type { CasVote } from './vote.js';
 
-const asItIs: Rename = (id) => id;
+const noRename: Rename = (id) => id;
 
 /** Returns the fingerprint of an in-flight message. */
-export const fingerprintMessage = ({ reads, version, mark, era, parts }: CasMessage, rename: Rename = asItIs): string =>
+export const fingerprintMessage = (
+  { reads, version, mark, era, parts }: CasMessage,
+  rename: Rename = noRename,
+): string =>
   [
     parts.map((part) => shownPart(part, rename)).join(', '),
     ...(reads === undefined ? [] : [`/${reads}`]),
@@ -52,10 +55,10 @@ const shownMembers = ({ era, voters, next, floor }: CasMembers, rename: Rename):
 /** Returns the fingerprint of the state that recovery reconstructs from these records. */
 export function fingerprintRecords(
   records: readonly StoredRecord[],
-  rename: Rename = asItIs,
-  spelling: CasSpelling = CAS_SPELLING,
+  rename: Rename = noRename,
+  codec: CasCodec = CAS_CODEC,
 ): string {
-  const { identity, mark, members, hasForgotten, floor, cells } = replay(records, spelling);
+  const { identity, mark, members, hasForgotten, floor, cells } = replay(records, codec);
   const whose =
     identity === null
       ? ''
@@ -64,7 +67,7 @@ export function fingerprintRecords(
   return `${whose} ${shown(floor, rename)} ${inOrder(cells, (cell) => shownCell(cell, rename))}`;
 }
 
-export function fingerprintState(s: CasState, now: number, rename: Rename = asItIs): string {
+export function fingerprintState(s: CasState, now: number, rename: Rename = noRename): string {
   const { a, b, c, counter } = s.random;
   const at = (time: number | null) => (time === null ? '' : time - now);
   return [
@@ -98,12 +101,14 @@ function shownChanging(s: CasState, now: number, rename: Rename): string {
     change === null
       ? ''
       : `${change.refs.join()} ${shownVoters(change.target, rename)} ${change.era} ${change.isDecided} @${change.untilMs - now}`;
-  const isUnderWay = members.next !== null || change !== null || membersAtMs !== null;
+  const isInProgress = members.next !== null || change !== null || membersAtMs !== null;
   return [
     `${mark} ${shownMembers(members, rename)} ${durableEra - members.era} ${shownVoters(leaving, rename)}`,
     toCarry === null ? '' : JSON.stringify([...toCarry]),
     shownChange,
-    isUnderWay ? `@${s.eraSinceMs - now} @${membersAtMs === null ? '' : membersAtMs - now} ${known.sort().join()}` : '',
+    isInProgress
+      ? `@${s.eraSinceMs - now} @${membersAtMs === null ? '' : membersAtMs - now} ${known.sort().join()}`
+      : '',
   ].join(' ');
 }
 

@@ -11,12 +11,12 @@ import type { NodeId } from '@dsys/transport';
 import { type CasPart, MEMBERS_KEY } from './message.js';
 import { begin } from './proposer.js';
 import { dropOwn, enqueue } from './requests.js';
-import { type CasState, type Cell, type Turn, tellAll } from './state.js';
+import { type CasState, type Cell, type Turn, broadcast } from './state.js';
 
 /** Number of ballot timeouts after which other nodes take over unfinished work. */
-export const SILENT_BALLOTS = 4;
+export const TAKEOVER_TIMEOUTS = 4;
 /** Maximum number of keys migrated concurrently. */
-const KEYS_AT_ONCE = 256;
+const MAX_MIGRATING_KEYS = 256;
 
 const NOTHING = new Uint8Array(0);
 
@@ -24,14 +24,14 @@ const NOTHING = new Uint8Array(0);
  * Returns the keys that this node must migrate, starting with the ones it proposed last. Returns `null` if it is not an
  * old voter or no change is in progress.
  */
-export function carriedBy(s: CasState): Set<string> | null {
+export function keysToMigrate(s: CasState): Set<string> | null {
   const { id, settings, members, isVoter, hasForgotten, slots, random } = s;
   const isOld = isVoter && members.voters.some((each) => each.id === id && each.incarnation === settings.incarnation);
   if (members.next === null || !isOld || hasForgotten) return null;
   const [own, others]: [string[], string[]] = [[], []];
   for (const [key, { saved }] of slots) (proposerOf(saved) === id ? own : others).push(key);
   // Shuffle, or all voters would propose the same keys at the same time and preempt each other.
-  if (others.length > KEYS_AT_ONCE)
+  if (others.length > MAX_MIGRATING_KEYS)
     for (let i = others.length - 1; i > 0; i--) {
       const other = below(random, i + 1);
       [others[i], others[other]] = [others[other]!, others[i]!];
@@ -52,27 +52,27 @@ export const adoptedPart = ({ settings, toCarry, floor }: CasState): Extract<Cas
 });
 
 /** Whether this node responds to greetings: the current configuration is on its disk, and it has not lost state. */
-export const isThere = ({ durableEra, members, hasForgotten }: CasState): boolean =>
+export const isAvailable = ({ durableEra, members, hasForgotten }: CasState): boolean =>
   durableEra === members.era && !hasForgotten;
 
 /** During a change, broadcasts this node's progress after it persists the configuration or finishes migrating. */
-export function tellAdopted(s: CasState, t: Turn): void {
-  if (isThere(s) && s.membersAtMs !== null) tellAll(t, adoptedPart(s));
+export function broadcastAdopted(s: CasState, t: Turn): void {
+  if (isAvailable(s) && s.membersAtMs !== null) broadcast(t, adoptedPart(s));
 }
 
 /** Marks a key as migrated: it was decided by a joint quorum of the old and new members. */
 export function onCarried(s: CasState, t: Turn, key: string): void {
   if (!s.toCarry?.delete(key)) return;
   if (key !== MEMBERS_KEY) dropOwn(s, t, key); // Otherwise two late voters would keep preempting each other.
-  if (s.toCarry.size === 0) tellAdopted(s, t);
+  if (s.toCarry.size === 0) broadcastAdopted(s, t);
 }
 
 /** Starts migrating more keys. */
-export function carryOn(s: CasState, t: Turn): void {
+export function migrateKeys(s: CasState, t: Turn): void {
   const { toCarry, slots, works, nodes } = s;
   if (toCarry === null || toCarry.size === 0) return;
-  const isLate = t.now >= s.eraSinceMs + SILENT_BALLOTS * s.settings.ballotTimeoutMs;
-  let room = KEYS_AT_ONCE;
+  const isLate = t.now >= s.eraSinceMs + TAKEOVER_TIMEOUTS * s.settings.ballotTimeoutMs;
+  let room = MAX_MIGRATING_KEYS;
   for (const key of toCarry) {
     if (room-- === 0) return;
     const slot = slots.get(key);

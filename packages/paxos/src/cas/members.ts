@@ -59,14 +59,14 @@ export interface CasTarget {
 
 export const NO_MEMBERS: CasMembers = { era: 0, voters: [], next: null, floor: null };
 
-const MOST_MEMBERS = 100;
+const MAX_MEMBERS = 100;
 const MAX_ADDRESS_UNITS = 85;
 
 /** Validates and sorts a list of voters. Throws `RangeError` or `TypeError`. */
 export function checkVoters(voters: CasTarget['voters'], option: string, since: number): readonly CasMember[] {
   if (!Array.isArray(voters)) throw wrongType(option, 'an array of { id }', voters);
-  if (voters.length === 0 || voters.length > MOST_MEMBERS)
-    throw outOfRange(option, `1..${MOST_MEMBERS} members`, voters.length);
+  if (voters.length === 0 || voters.length > MAX_MEMBERS)
+    throw outOfRange(option, `1..${MAX_MEMBERS} members`, voters.length);
   const checked = voters.map((voter: CasTarget['voters'][number], i) => {
     const at = `${option}[${i}]`;
     if (typeof voter !== 'object' || voter === null) throw wrongType(at, '{ id }', voter);
@@ -125,7 +125,7 @@ export function voterIn({ voters, next }: CasMembers, id: NodeId, incarnation: n
  * Whether a node that last knew epoch `before` keeps its state. If it was removed and added again since then, it may
  * have missed a delete and could resurrect the value.
  */
-export function goesOn(before: number, members: CasMembers, id: NodeId, incarnation: number): boolean {
+export function keepsState(before: number, members: CasMembers, id: NodeId, incarnation: number): boolean {
   const self = voterIn(members, id, incarnation);
   return self !== null && self.since <= before;
 }

@@ -17,13 +17,13 @@ import { compareBallots } from '../ballot.js';
 import { messageOf } from './batch.js';
 import { decodeMembers, encodeMembers } from './codec/members.js';
 import { writeIdentity } from './durability.js';
-import { adoptedPart, carriedBy, isThere, SILENT_BALLOTS } from './key-migration.js';
+import { adoptedPart, keysToMigrate, isAvailable, TAKEOVER_TIMEOUTS } from './key-migration.js';
 import {
   areSame,
   type CasMember,
   type CasMembers,
   checkVoters,
-  goesOn,
+  keepsState,
   isMajority,
   nodesOf,
   voterIn,
@@ -31,7 +31,7 @@ import {
 import { type CasPart, MEMBERS_KEY, membersBytes } from './message.js';
 import { begin } from './proposer.js';
 import { answerRequest, enqueue } from './requests.js';
-import { type CasState, hasChanged, type Turn, tell } from './state.js';
+import { type CasState, hasChanged, type Turn, sendTo } from './state.js';
 import type { CasChangeAnswer, CasInput } from './types.js';
 
 export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): void {
@@ -51,14 +51,14 @@ export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): 
     return refuse('former-incarnation', `${former.id} already has a higher incarnation. Use its current incarnation.`);
   const merged = voters.map((voter) => voterIn(members, voter.id, voter.incarnation) ?? voter);
   const wanted = merged.map((voter, i) => ({ ...voter, address: voters[i]!.address || voter.address }));
-  const underWay = s.change?.target ?? members.next;
-  if (underWay !== null) {
-    if (!areSame(wanted, underWay)) return refuse('change-under-way', 'Another membership change is in progress.');
+  const inProgress = s.change?.target ?? members.next;
+  if (inProgress !== null) {
+    if (!areSame(wanted, inProgress)) return refuse('change-under-way', 'Another membership change is in progress.');
     // The same change was requested again, possibly on another node.
     const untilMs = t.now + settings.requestTimeoutMs;
     const { refs, ...change } = s.change ?? {
       refs: [],
-      target: underWay,
+      target: inProgress,
       era: members.era - 1,
       isDecided: true,
       untilMs,
@@ -76,7 +76,7 @@ export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): 
     untilMs: t.now + settings.requestTimeoutMs,
   };
   s.adopted.clear(); // Nodes that responded earlier may have failed since.
-  tellPeers(s, t); // The transport admits only configured peers.
+  updateTransportPeers(s, t); // The transport admits only configured peers.
   onMembersDue(s, t);
 }
 
@@ -86,7 +86,7 @@ const memberIn = (voters: readonly CasMember[], id: NodeId): CasMember | undefin
 function answerChange(s: CasState, t: Turn, answer: CasChangeAnswer | { readonly outcome: 'unknown' }): void {
   const { refs, isDecided } = s.change!;
   s.change = null;
-  if (!isDecided) tellPeers(s, t);
+  if (!isDecided) updateTransportPeers(s, t);
   for (const ref of refs) t.out.push({ type: 'answer', ref, answer });
 }
 
@@ -95,7 +95,7 @@ export function adopt(s: CasState, t: Turn, members: CasMembers): void {
   const before = s.members;
   if (members.era <= before.era) return;
   const { id, settings } = s;
-  const hasMemory = goesOn(before.era, members, id, settings.incarnation);
+  const hasMemory = keepsState(before.era, members, id, settings.incarnation);
   s.leaving = before.voters.filter((each) => each.id !== id && !nodesOf(members).includes(each.id));
   s.members = members;
   s.nodes = nodesOf(members);
@@ -117,9 +117,9 @@ export function adopt(s: CasState, t: Turn, members: CasMembers): void {
   writeIdentity(s, t);
   s.owned.clear();
   s.clearing.clear();
-  s.toCarry = carriedBy(s);
+  s.toCarry = keysToMigrate(s);
   t.out.push({ type: 'event', event: { type: 'configuration', configuration: members } });
-  tellPeers(s, t);
+  updateTransportPeers(s, t);
   followChange(s, t);
   s.membersAtMs = t.now + settings.ballotTimeoutMs;
   for (const [key, work] of [...s.works]) {
@@ -153,7 +153,7 @@ function forgetAll(s: CasState, t: Turn): void {
  * If all addresses are known, sets the transport's peers to the current and future voters and, temporarily, the removed
  * ones.
  */
-export function tellPeers({ id, members, leaving, change }: CasState, t: Turn): void {
+export function updateTransportPeers({ id, members, leaving, change }: CasState, t: Turn): void {
   const peers = new Map<NodeId, string>();
   for (const each of [...leaving, ...(change?.target ?? []), ...members.voters, ...(members.next ?? [])])
     if (each.id !== id) peers.set(each.id, each.address);
@@ -179,22 +179,22 @@ export function onMembersDue(s: CasState, t: Turn): void {
   const { change, members, settings, leaving } = s;
   s.membersAtMs = null;
   const isOver = change === null && members.next === null;
-  if (isOver && t.now >= s.eraSinceMs + SILENT_BALLOTS * settings.ballotTimeoutMs) {
+  if (isOver && t.now >= s.eraSinceMs + TAKEOVER_TIMEOUTS * settings.ballotTimeoutMs) {
     s.leaving = [];
-    if (leaving.length > 0) tellPeers(s, t);
+    if (leaving.length > 0) updateTransportPeers(s, t);
     if (hasUnheardMembers(s)) {
-      s.membersAtMs = t.now + SILENT_BALLOTS * settings.ballotTimeoutMs;
+      s.membersAtMs = t.now + TAKEOVER_TIMEOUTS * settings.ballotTimeoutMs;
       return propose(s, t, members); // The ballot reveals whether that configuration was chosen.
     }
     // A member that was down may know only old members, which may have been stopped.
     const unheard = s.nodes.filter((id) => id !== s.id && !s.adopted.has(id));
     if (unheard.length > 0 && s.isVoter) s.membersAtMs = t.now + settings.tombstoneGcIntervalMs;
-    for (const id of unheard) tell(s, t, id, { type: 'greeting', key: MEMBERS_KEY });
+    for (const id of unheard) sendTo(s, t, id, { type: 'greeting', key: MEMBERS_KEY });
     return;
   }
   s.membersAtMs = t.now + settings.ballotTimeoutMs;
   const asked = new Set([...s.nodes, ...leaving.map(({ id }) => id), ...(change?.target ?? []).map(({ id }) => id)]);
-  for (const id of asked) tell(s, t, id, { type: 'greeting', key: MEMBERS_KEY });
+  for (const id of asked) sendTo(s, t, id, { type: 'greeting', key: MEMBERS_KEY });
   advance(s, t);
 }
 
@@ -208,11 +208,11 @@ function hasUnheardMembers({ slots, members }: CasState): boolean {
 
 /** Schedules a check for the result of a ballot on the membership register. */
 export function expectMembers(s: CasState, t: Turn): void {
-  s.membersAtMs ??= t.now + SILENT_BALLOTS * s.settings.ballotTimeoutMs;
+  s.membersAtMs ??= t.now + TAKEOVER_TIMEOUTS * s.settings.ballotTimeoutMs;
 }
 
 export function onGreeting(s: CasState, t: Turn, from: NodeId): void {
-  if (isThere(s)) tell(s, t, from, adoptedPart(s));
+  if (isAvailable(s)) sendTo(s, t, from, adoptedPart(s));
 }
 
 export function onAdopted(s: CasState, t: Turn, from: NodeId, part: Extract<CasPart, { type: 'adopted' }>): void {
@@ -225,7 +225,7 @@ function advance(s: CasState, t: Turn): void {
   const { change, members, settings } = s;
   const has = ({ id, incarnation }: CasMember): boolean => s.adopted.get(id)?.incarnation === incarnation;
   if (members.next !== null) {
-    const isSilent = t.now >= s.eraSinceMs + SILENT_BALLOTS * settings.ballotTimeoutMs;
+    const isSilent = t.now >= s.eraSinceMs + TAKEOVER_TIMEOUTS * settings.ballotTimeoutMs;
     const carriers = members.voters.filter((voter) => has(voter) && s.adopted.get(voter.id)!.hasCarried);
     const ids = carriers.map(({ id }) => id);
     if ((change === null && !isSilent) || !isMajority(members.voters, ids)) return;

@@ -1,22 +1,22 @@
 /** A mock next release of CASPaxos for upgrade tests. */
 import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
 import type { Protocol } from '@dsys/core';
-import { CAS_SPELLING, type CasSpelling } from './codec/versioned-codec.js';
+import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.js';
 import type { CasGroup } from './group.js';
 import { casPaxos, casPaxosOf } from './protocol.js';
 import type { CasTypes } from './types.js';
 
-const NEXT: CasSpelling = {
+const NEXT: CasCodec = {
   highest: NEXT_VERSION,
-  encodeMessage: (of, message) => toVersion(message.version, CAS_SPELLING.encodeMessage(of, message)),
+  encodeMessage: (of, message) => toVersion(message.version, CAS_CODEC.encodeMessage(of, message)),
   decodeMessage(of, bytes) {
-    if (bytes[0] !== NEXT_VERSION) return CAS_SPELLING.decodeMessage(of, bytes);
-    return { ...CAS_SPELLING.decodeMessage(of, toVersion1(bytes)), version: NEXT_VERSION };
+    if (bytes[0] !== NEXT_VERSION) return CAS_CODEC.decodeMessage(of, bytes);
+    return { ...CAS_CODEC.decodeMessage(of, toVersion1(bytes)), version: NEXT_VERSION };
   },
-  encodeRecords: (records) => CAS_SPELLING.encodeRecords(records).map((bytes) => toVersion(records[0]!.version, bytes)),
+  encodeRecords: (records) => CAS_CODEC.encodeRecords(records).map((bytes) => toVersion(records[0]!.version, bytes)),
   decodeRecords(bytes) {
-    if (bytes[0] !== NEXT_VERSION) return CAS_SPELLING.decodeRecords(bytes);
-    return CAS_SPELLING.decodeRecords(toVersion1(bytes)).map((record) => ({ ...record, version: NEXT_VERSION }));
+    if (bytes[0] !== NEXT_VERSION) return CAS_CODEC.decodeRecords(bytes);
+    return CAS_CODEC.decodeRecords(toVersion1(bytes)).map((record) => ({ ...record, version: NEXT_VERSION }));
   },
 };
 

@@ -17,7 +17,16 @@ import { clear, onLateRefusal, onLateVote } from './delete.js';
 import { hasQuorum } from './members.js';
 import { type CasPart, MEMBERS_KEY } from './message.js';
 import { answerRequest } from './requests.js';
-import { type CasAttempt, type CasState, cellOf, hasChanged, type Turn, tellAll, type Work, withOne } from './state.js';
+import {
+  type CasAttempt,
+  type CasState,
+  cellOf,
+  hasChanged,
+  type Turn,
+  broadcast,
+  type Work,
+  withOne,
+} from './state.js';
 import { type CasVote, nextBallot, voteOn } from './vote.js';
 
 const NONE: readonly never[] = [];
@@ -40,7 +49,7 @@ export function begin(s: CasState, t: Turn, key: string, work: Work): void {
   const ballot: Ballot = { round, incarnation: s.settings.incarnation, boot: s.boot, id: s.id };
   work.attempt = { ballot, promises: NONE, refusals: NONE, vote: null, voters: NONE, answers: NONE };
   wakeAt(s, work, t.now + s.settings.ballotTimeoutMs);
-  tellAll(t, { type: 'prepare', key, ballot });
+  broadcast(t, { type: 'prepare', key, ballot });
 }
 
 /** Applies the pending changes to the latest value and starts phase 2. */
@@ -57,7 +66,7 @@ function ask(
   s.round = Math.max(s.round, ballot.round + 1); // The votes promise that round.
   work.attempt = { ballot, promises: NONE, refusals: NONE, vote, voters: NONE, answers };
   wakeAt(s, work, t.now + s.settings.ballotTimeoutMs);
-  tellAll(t, { type: 'accept', key, vote });
+  broadcast(t, { type: 'accept', key, vote });
 }
 
 /** Returns the current attempt if it has this ballot. Responses for other ballots must be ignored. */
@@ -102,7 +111,7 @@ export function onAccepted(s: CasState, t: Turn, from: NodeId, key: string, ball
   work.requests = requests.length === answers.length ? [] : requests.slice(answers.length);
   s.owned.set(key, vote);
   if (vote.value === null) clear(s, t, key, { vote, voters });
-  if (s.members.next !== null) tellAll(t, { type: 'carried', key });
+  if (s.members.next !== null) broadcast(t, { type: 'carried', key });
   if (key === MEMBERS_KEY) t.members = vote.value && decodeMembers(vote.value);
   work.refusedCount = 0;
   finish(s, t, key, work);

@@ -1,6 +1,6 @@
 import { resolveOptions } from '@dsys/codec';
-import { inPieces, type Protocol } from '@dsys/core';
-import { CAS_SPELLING, type CasSpelling } from './codec/versioned-codec.js';
+import { incrementalRecovery, type Protocol } from '@dsys/core';
+import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
 import { CAS_GROUP_NAMES, type CasGroup, checkGroup } from './group.js';
 import { recovering } from './recover.js';
@@ -20,18 +20,20 @@ import type { CasTypes } from './types.js';
  * ```
  */
 export const casPaxos = (of: CasGroup): Protocol<CasTypes> =>
-  casPaxosOf(resolveOptions('casPaxos', of, CAS_GROUP_NAMES), CAS_SPELLING);
+  casPaxosOf(resolveOptions('casPaxos', of, CAS_GROUP_NAMES), CAS_CODEC);
 
 /** Like `casPaxos`, with the codec of another release. */
-export function casPaxosOf(of: CasGroup, spelling: CasSpelling): Protocol<CasTypes> {
+export function casPaxosOf(of: CasGroup, codec: CasCodec): Protocol<CasTypes> {
   const group = checkGroup(of);
   return {
     name: 'cas-paxos',
-    recover: inPieces((options, recovery, records) => recovering({ group, spelling }, options, recovery, records)),
-    encodeMessage: (message) => spelling.encodeMessage(group, message),
-    decodeMessage: (bytes) => spelling.decodeMessage(group, bytes),
-    encodeRecords: (records) => spelling.encodeRecords(records),
+    recover: incrementalRecovery((options, recovery, records) =>
+      recovering({ group, codec }, options, recovery, records),
+    ),
+    encodeMessage: (message) => codec.encodeMessage(group, message),
+    decodeMessage: (bytes) => codec.decodeMessage(group, bytes),
+    encodeRecords: (records) => codec.encodeRecords(records),
     fingerprintMessage,
-    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, spelling),
+    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, codec),
   };
 }

@@ -4,28 +4,28 @@ import type { StoredRecord } from '@dsys/wal';
 import { QuorumConfigMismatch } from '../recover.js';
 import { noteDeleted } from './acceptor.js';
 import { newTurn } from './batch.js';
-import type { CasSpelling } from './codec/versioned-codec.js';
+import type { CasCodec } from './codec/versioned-codec.js';
 import { CasPaxosCore, settle } from './core.js';
 import { type CheckedGroup, identityOf } from './group.js';
-import { carriedBy } from './key-migration.js';
+import { keysToMigrate } from './key-migration.js';
 import { NO_MEMBERS, nodesOf, voterIn } from './members.js';
-import { tellPeers } from './membership-change.js';
+import { updateTransportPeers } from './membership-change.js';
 import { MEMBERS_KEY } from './message.js';
 import { type CasOptions, withDefaults } from './options.js';
 import { replaying } from './replay.js';
 import type { CasState } from './state.js';
 import type { CasTypes } from './types.js';
-import { speakInVersion } from './versions.js';
+import { applyWriteVersion } from './versions.js';
 
 /** Recovers a node from its records incrementally. */
 export function* recovering(
-  { group, spelling }: { readonly group: CheckedGroup; readonly spelling: CasSpelling },
+  { group, codec }: { readonly group: CheckedGroup; readonly codec: CasCodec },
   options: CasOptions,
   { id, boot, nextPosition, damage }: Recovery,
   records: readonly StoredRecord[],
 ): Recovering<CasTypes> {
   const settings = withDefaults(options);
-  const past = yield* replaying(records, spelling);
+  const past = yield* replaying(records, codec);
   const identity = identityOf(group, id, settings.incarnation);
   if (past.identity !== null) {
     if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
@@ -33,8 +33,8 @@ export function* recovering(
   }
   const hasForgotten = past.hasForgotten || damage !== null;
   // A node that is not an initial member waits to be added.
-  const isFounder = group.founders.voters.some((each) => each.id === id);
-  const members = past.identity === null ? (isFounder ? group.founders : NO_MEMBERS) : past.members;
+  const isInitialMember = group.founders.voters.some((each) => each.id === id);
+  const members = past.identity === null ? (isInitialMember ? group.founders : NO_MEMBERS) : past.members;
   const slots: CasState['slots'] = new Map();
   // An acceptor that never votes again does not need its promises.
   if (!hasForgotten)
@@ -50,7 +50,7 @@ export function* recovering(
       group,
       settings,
       random: split(seededRandom(settings.seed), `${id} ${boot}`),
-      highestVersion: spelling.highest,
+      highestVersion: codec.highest,
       versions: new Map(),
       mark: past.mark || group.mark,
       members,
@@ -86,14 +86,14 @@ export function* recovering(
       writeAgainAtMs: null,
     };
     for (const { key, asked } of slots.values()) noteDeleted(s, now, key, asked);
-    s.toCarry = carriedBy(s);
+    s.toCarry = keysToMigrate(s);
     const t = newTurn(now);
     // If `members` was passed, the transport already knows them and may have newer addresses than the disk.
-    if (members.era > 1 || group.founders.voters.length === 0) tellPeers(s, t);
+    if (members.era > 1 || group.founders.voters.length === 0) updateTransportPeers(s, t);
     if (hasForgotten || (settings.incarnation > 1 && !s.isVoter && members.era > 0))
       t.out.push({ type: 'event', event: { type: 'abstains', reason: hasForgotten ? 'damaged' : 'replaced' } });
     settle(s, t);
-    speakInVersion(s, t.out);
+    applyWriteVersion(s, t.out);
     return { core: new CasPaxosCore(s), outputs: t.out };
   };
 }

@@ -1,17 +1,17 @@
 import { isDecodeError, unreachable } from '@dsys/codec';
-import { type Identity, inOneGo, OtherLog } from '@dsys/core';
+import { type Identity, runToCompletion, WrongProtocolLog } from '@dsys/core';
 import type { Position, StoredRecord } from '@dsys/wal';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { NewerDisk } from '../replay.js';
 import { UNWRITTEN } from './acceptor.js';
-import { CAS_SPELLING, type CasSpelling } from './codec/versioned-codec.js';
-import { type CasMembers, goesOn, NO_MEMBERS } from './members.js';
+import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.js';
+import { type CasMembers, keepsState, NO_MEMBERS } from './members.js';
 import type { CasRecord } from './record.js';
 import type { CasWritten, Cell } from './state.js';
 import { nextBallot } from './vote.js';
 
 /** The state reconstructed from a node's records. */
-export interface CasPast {
+export interface CasReplayedState {
   /** `null` if the storage is uninitialized. */
   identity: Identity | null;
   mark: number;
@@ -27,8 +27,8 @@ export interface CasPast {
 }
 
 /** Runs `replaying` to completion. */
-export const replay = (records: readonly StoredRecord[], spelling?: CasSpelling): CasPast =>
-  inOneGo(replaying(records, spelling));
+export const replay = (records: readonly StoredRecord[], codec?: CasCodec): CasReplayedState =>
+  runToCompletion(replaying(records, codec));
 
 /**
  * Replays the records in order, yielding after each. Throws `NewerDisk`, or `WrongProtocolLog` for a record that cannot
@@ -36,9 +36,9 @@ export const replay = (records: readonly StoredRecord[], spelling?: CasSpelling)
  */
 export function* replaying(
   records: readonly StoredRecord[],
-  spelling: CasSpelling = CAS_SPELLING,
-): Generator<undefined, CasPast> {
-  const past: CasPast = {
+  codec: CasCodec = CAS_CODEC,
+): Generator<undefined, CasReplayedState> {
+  const past: CasReplayedState = {
     identity: null,
     mark: 0,
     members: NO_MEMBERS,
@@ -51,8 +51,8 @@ export function* replaying(
   };
   for (const { position, bytes } of records) {
     const version = bytes[0] ?? 0;
-    if (version > spelling.highest) throw new NewerDisk(version, spelling.highest);
-    const records = read(position, bytes, spelling);
+    if (version > codec.highest) throw new NewerDisk(version, codec.highest);
+    const records = read(position, bytes, codec);
     const keys: string[] = [];
     const written: CasWritten = { position, wordsBefore: past.wordCount, keys };
     for (const record of records) {
@@ -67,15 +67,15 @@ export function* replaying(
 }
 
 /** Whether this configuration removed or newly added the node, which invalidates its earlier state. */
-const isLetIn = (before: CasMembers, { identity, members }: Extract<CasRecord, { type: 'identity' }>): boolean =>
-  members.era > before.era && !goesOn(before.era, members, identity.id, identity.incarnation);
+const resetsState = (before: CasMembers, { identity, members }: Extract<CasRecord, { type: 'identity' }>): boolean =>
+  members.era > before.era && !keepsState(before.era, members, identity.id, identity.incarnation);
 
 /** Applies a record. Returns its key if this write alone restores the key's state, otherwise `null`. */
-function play(past: CasPast, record: CasRecord, written: CasWritten): string | null {
+function play(past: CasReplayedState, record: CasRecord, written: CasWritten): string | null {
   const { cells, places } = past;
   switch (record.type) {
     case 'identity':
-      if (past.identity !== null && isLetIn(past.members, record)) {
+      if (past.identity !== null && resetsState(past.members, record)) {
         cells.clear();
         places.clear();
       }
@@ -114,11 +114,11 @@ function play(past: CasPast, record: CasRecord, written: CasWritten): string | n
   }
 }
 
-function read(position: Position, bytes: Uint8Array, spelling: CasSpelling): readonly CasRecord[] {
+function read(position: Position, bytes: Uint8Array, codec: CasCodec): readonly CasRecord[] {
   try {
-    return spelling.decodeRecords(bytes);
+    return codec.decodeRecords(bytes);
   } catch (error) {
-    throw isDecodeError(error) ? new OtherLog(error, position, 'a CasRegister') : error;
+    throw isDecodeError(error) ? new WrongProtocolLog(error, position, 'a CasRegister') : error;
   }
 }
 

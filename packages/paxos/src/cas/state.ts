@@ -264,7 +264,7 @@ export function withOne<T>(list: readonly T[], one: T): readonly T[] {
 }
 
 /** Queues a part for one node, which may be this node. */
-export function tell(s: CasState, t: Turn, to: NodeId, part: CasPart): void {
+export function sendTo(s: CasState, t: Turn, to: NodeId, part: CasPart): void {
   if (to === s.id) t.toSelf.push(part);
   else {
     const parts = t.toOne.get(to);
@@ -274,7 +274,7 @@ export function tell(s: CasState, t: Turn, to: NodeId, part: CasPart): void {
 }
 
 /** Queues a part for all members, including this node. */
-export function tellAll(t: Turn, part: CasPart): void {
+export function broadcast(t: Turn, part: CasPart): void {
   t.toOthers.push(part);
   t.toSelf.push(part);
 }

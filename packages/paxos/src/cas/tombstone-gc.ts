@@ -4,7 +4,7 @@
  */
 import { begin } from './proposer.js';
 import { enqueue } from './requests.js';
-import { type CasState, cellOf, type Turn, tellAll } from './state.js';
+import { type CasState, cellOf, type Turn, broadcast } from './state.js';
 
 /** Per-sweep limits on this node's retried tombstones and on tombstones taken over from other proposers. */
 const SWEPT_KEYS = 1_000;
@@ -17,7 +17,7 @@ export function sweep(s: CasState, t: Turn): void {
   let count = 0;
   for (const [key, { vote }] of s.clearing) {
     if (++count > SWEPT_KEYS) break;
-    if (cellOf(s, key).vote?.ballot === vote.ballot) tellAll(t, { type: 'accept', key, vote });
+    if (cellOf(s, key).vote?.ballot === vote.ballot) broadcast(t, { type: 'accept', key, vote });
     else s.clearing.delete(key); // The key has changed since.
   }
   const before = t.now - SWEEPS_UNTIL_TAKEN * s.settings.tombstoneGcIntervalMs;

@@ -13,14 +13,14 @@ import type { CasState, Outputs } from './state.js';
 const OPENING: readonly CasPart['type'][] = ['prepare', 'greeting', 'members', 'adopted'];
 
 /** Records the version that a peer advertises. */
-export function hearVersion({ highestVersion, versions }: CasState, from: NodeId, { reads }: CasMessage): void {
+export function recordPeerVersion({ highestVersion, versions }: CasState, from: NodeId, { reads }: CasMessage): void {
   if (highestVersion > FIRST_VERSION) versions.set(from, reads ?? FIRST_VERSION);
 }
 
 /**
  * Stamps a step's messages and records with the negotiated version. A no-op if this release supports only version 1.
  */
-export function speakInVersion({ id, nodes, highestVersion: reads, versions }: CasState, out: Outputs): void {
+export function applyWriteVersion({ id, nodes, highestVersion: reads, versions }: CasState, out: Outputs): void {
   if (reads === FIRST_VERSION) return;
   let version = reads;
   for (const node of nodes) if (node !== id) version = Math.min(version, versions.get(node) ?? FIRST_VERSION);

@@ -19,8 +19,8 @@ export const readBallot: Read<Ballot> = (reader: ByteReader) => {
   const incarnation = readVarint(reader, 'incarnation');
   const boot = readVarint(reader, 'boot');
   const ballot = { round, incarnation, boot, id: readString(reader, 'id', MAX_ID_BYTES) };
-  const isOfNobody = isFast(ballot) || isRecovery(ballot);
-  if ((boot === 0) !== isOfNobody || (incarnation === 0) !== isOfNobody)
+  const isSpecial = isFast(ballot) || isRecovery(ballot);
+  if ((boot === 0) !== isSpecial || (incarnation === 0) !== isSpecial)
     throw reader.invalid(
       'boot',
       'a positive boot and incarnation, or 0 for both in the fast and recovery ballots',

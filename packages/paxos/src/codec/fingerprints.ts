@@ -10,12 +10,12 @@ import type { Vote } from '../choose.js';
 import type { PaxosMessage } from '../message.js';
 import { replay } from '../replay.js';
 import type { Saved } from '../state.js';
-import { SPELLING, type Spelling } from './versioned-codec.js';
+import { CODEC, type VersionedCodec } from './versioned-codec.js';
 
-const asItIs: Rename = (id) => id;
+const noRename: Rename = (id) => id;
 
 /** Returns the fingerprint of an in-flight message. */
-export function fingerprintMessage(message: PaxosMessage, rename: Rename = asItIs): string {
+export function fingerprintMessage(message: PaxosMessage, rename: Rename = noRename): string {
   const { version, reads } = message;
   const said = shownMessage(message, rename);
   return reads === undefined ? said : `${said} ${version ?? 1}/${reads}`;
@@ -45,10 +45,10 @@ function shownMessage(message: PaxosMessage, rename: Rename): string {
 /** Returns the fingerprint of the state that recovery reconstructs from these records. */
 export function fingerprintRecords(
   records: readonly StoredRecord[],
-  rename: Rename = asItIs,
-  spelling: Spelling = SPELLING,
+  rename: Rename = noRename,
+  codec: VersionedCodec = CODEC,
 ): string {
-  const { identity, mark, saved } = replay(records, spelling);
+  const { identity, mark, saved } = replay(records, codec);
   const whose =
     identity === null
       ? ''
@@ -56,7 +56,7 @@ export function fingerprintRecords(
   return `${whose} ${fingerprintSaved(saved, rename)}`;
 }
 
-export function fingerprintSaved(saved: Saved, rename: Rename = asItIs): string {
+export function fingerprintSaved(saved: Saved, rename: Rename = noRename): string {
   const { hasIdentity, hasForgotten, promised, vote, chosen } = saved;
   const flags = `${hasIdentity ? 'i' : ''}${hasForgotten ? 'f' : ''}`;
   if (chosen !== null) return `${flags}=${hex(chosen)}`;

@@ -36,14 +36,14 @@ import { readBallot, writeBallot } from './ballot.js';
 import { MAX_NAME_BYTES, MAX_VALUE_BYTES, VERSION } from './limits.js';
 import { readVote, writeVote } from './votes.js';
 
-type Whose = Pick<Instance, 'name' | 'mark'>;
+type ClusterIdentity = Pick<Instance, 'name' | 'mark'>;
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'refused', 'chosen', 'learn'] as const;
 
 const writerFor = /* @__PURE__ */ writers();
 
 /** Encodes a message for this instance. Throws `EncodeError` if a field exceeds the format's limits. */
-export function encodeMessage({ name, mark }: Whose, message: PaxosMessage): Uint8Array {
+export function encodeMessage({ name, mark }: ClusterIdentity, message: PaxosMessage): Uint8Array {
   const writer = writerFor(0);
   writeU8(writer, VERSION);
   writeU8(writer, message.reads ?? VERSION);
@@ -58,7 +58,7 @@ export function encodeMessage({ name, mark }: Whose, message: PaxosMessage): Uin
  * Decodes a message. Throws `DecodeError` if it is malformed or belongs to another instance. The caller must not modify
  * `bytes` afterwards.
  */
-export function decodeMessage(of: Whose, bytes: Uint8Array): PaxosMessage {
+export function decodeMessage(of: ClusterIdentity, bytes: Uint8Array): PaxosMessage {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');
   if (version !== VERSION) throw reader.invalid('version', `${VERSION}`, version, 'decode-unknown-version');

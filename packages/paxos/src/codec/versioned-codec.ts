@@ -9,7 +9,7 @@ import { decodeRecord, encodeRecords } from './records.js';
  * The codec of one release. It supports all format versions up to `highest`, and encodes each message and record in the
  * version that it specifies. Upgrade tests substitute a mock codec.
  */
-export interface Spelling {
+export interface VersionedCodec {
   readonly highest: number;
   encodeMessage(of: Instance, message: PaxosMessage): Uint8Array;
   decodeMessage(of: Instance, bytes: Uint8Array): PaxosMessage;
@@ -18,4 +18,4 @@ export interface Spelling {
 }
 
 /** The codec of this release. */
-export const SPELLING: Spelling = { highest: VERSION, encodeMessage, decodeMessage, encodeRecords, decodeRecord };
+export const CODEC: VersionedCodec = { highest: VERSION, encodeMessage, decodeMessage, encodeRecords, decodeRecord };

@@ -1,10 +1,10 @@
 /** Name checks for the options of node methods. The driver validates the values. */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import { type AskOptions, CALL_OPTION_NAMES } from '@dsys/core/driver';
+import { type CallOptions, CALL_OPTION_NAMES } from '@dsys/core/driver';
 import type { CloseOptions } from '@dsys/wal';
 
 /** Warns about unknown options of a request, and returns the options. */
-export const callOptions = (caller: string, options: AskOptions): AskOptions =>
+export const callOptions = (caller: string, options: CallOptions): CallOptions =>
   checkNames(caller, options, CALL_OPTION_NAMES);
 
 /** Warns about unknown options of `close`, and returns the options. */

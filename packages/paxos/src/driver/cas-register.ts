@@ -10,9 +10,9 @@ import {
 } from '@dsys/codec';
 import type { Applied, CoreOf, Protocol, Ref, Unknown } from '@dsys/core';
 import {
-  type AskOptions,
+  type CallOptions,
   type Busy,
-  beginLog,
+  startLogDriver,
   type Driver,
   type DriverEvents,
   type DriverStatus,
@@ -26,7 +26,7 @@ import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
 import { backUp } from '../cas/backup.js';
 import { pairOf } from '../cas/change.js';
-import { BESIDE_BYTES, MAX_KEY_BYTES } from '../cas/codec/limits.js';
+import { OVERHEAD_BYTES, MAX_KEY_BYTES } from '../cas/codec/limits.js';
 import type { CasPaxosCore } from '../cas/core.js';
 import { CAS_GROUP_NAMES, type CasGroup, checkGroup } from '../cas/group.js';
 import type { CasMembers, CasTarget } from '../cas/members.js';
@@ -183,7 +183,7 @@ export class ChangeFailed extends Error {
  */
 export class CasRegister {
   private readonly driver: Driver<CasTypes>;
-  private readonly face: LogNode<CasTypes, never, CasRegisterEvents>;
+  private readonly logNode: LogNode<CasTypes, never, CasRegisterEvents>;
 
   /**
    * Starts one of the initial members on empty storage. If the storage replaces a lost disk, `incarnation` must be
@@ -230,26 +230,26 @@ export class CasRegister {
     how: 'bootstrap' | 'join' | 'restart',
   ): Promise<CasRegister> {
     const most = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes);
-    const protocol = fitting(casPaxos(pickOptions(given, CAS_GROUP_NAMES)), given.storage?.maxRecordBytes);
+    const protocol = withRecordLimit(casPaxos(pickOptions(given, CAS_GROUP_NAMES)), given.storage?.maxRecordBytes);
     const checked = withDefaults(pickOptions(given, CAS_OPTION_NAMES));
     // The driver reports a missing transport or storage.
-    const room = Number.isNaN(most) ? Number.POSITIVE_INFINITY : Math.max(1, most - BESIDE_BYTES);
+    const room = Number.isNaN(most) ? Number.POSITIVE_INFINITY : Math.max(1, most - OVERHEAD_BYTES);
     const options = {
       ...checked,
       valueBytes: Math.min(checked.valueBytes, room),
       batchBytes: Math.min(checked.batchBytes, room),
     };
-    const commandBytes = Math.min(2 * options.valueBytes + BESIDE_BYTES, Number.isNaN(most) ? 1 : most);
-    const driver = await beginLog<CasTypes>(
+    const commandBytes = Math.min(2 * options.valueBytes + OVERHEAD_BYTES, Number.isNaN(most) ? 1 : most);
+    const driver = await startLogDriver<CasTypes>(
       { ...given, limits: { commandBytes, ...given.limits }, stateMachine: NO_MACHINE },
-      { how, protocol, options, hasBegun, face: 'CasRegister' },
+      { how, protocol, options, isInitialized, className: 'CasRegister' },
     );
     return new CasRegister(driver);
   }
 
   private constructor(driver: Driver<CasTypes>) {
     this.driver = driver;
-    this.face = new LogNode({ driver, stateMachine: NO_MACHINE, events: ['abstains', 'configuration'] });
+    this.logNode = new LogNode({ driver, stateMachine: NO_MACHINE, events: ['abstains', 'configuration'] });
   }
 
   /** This node's ID. */
@@ -261,12 +261,12 @@ export class CasRegister {
    * Reads a register. Like every request, it rejects with `RangeError` or `TypeError` for invalid arguments, and with
    * `NodeClosed` or `NodeFailed` if the node has already stopped.
    */
-  get(key: string, options: AskOptions = {}): Promise<CasResult> {
+  get(key: string, options: CallOptions = {}): Promise<CasResult> {
     return this.change(key, 'get', NOTHING, options);
   }
 
   /** Writes a value unconditionally. The result contains the same array, not a copy. */
-  set(key: string, value: Uint8Array, options: AskOptions = {}): Promise<CasResult> {
+  set(key: string, value: Uint8Array, options: CallOptions = {}): Promise<CasResult> {
     const { valueBytes } = this.core.state.settings;
     // This is the hot path, so the method is not `async` and allocates no extra promise.
     if (value instanceof Uint8Array && value.length <= valueBytes) return this.change(key, 'set', value, options);
@@ -274,7 +274,7 @@ export class CasRegister {
   }
 
   /** Deletes a register. Its tombstone is garbage-collected once all members have accepted the delete. */
-  delete(key: string, options: AskOptions = {}): Promise<CasResult> {
+  delete(key: string, options: CallOptions = {}): Promise<CasResult> {
     return this.change(key, 'delete', NOTHING, options);
   }
 
@@ -286,7 +286,7 @@ export class CasRegister {
     key: string,
     expected: Uint8Array | null,
     next: Uint8Array | null,
-    options: AskOptions = {},
+    options: CallOptions = {},
   ): Promise<CasResult> {
     if (expected !== null) this.checkValue('expected', expected);
     if (next !== null) this.checkValue('next', next);
@@ -297,7 +297,7 @@ export class CasRegister {
    * Adds `amount` to an integer that the register stores as decimal text. An empty register counts as 0. The outcome is
    * `refused` if the register holds anything else or the sum is outside ±(2^53 − 1).
    */
-  async add(key: string, amount: number, options: AskOptions = {}): Promise<CasResult> {
+  async add(key: string, amount: number, options: CallOptions = {}): Promise<CasResult> {
     if (typeof amount !== 'number') throw wrongType('amount', 'a number', amount);
     if (!Number.isSafeInteger(amount)) throw outOfRange('amount', 'an integer within ±(2^53 − 1)', amount);
     return this.change(key, 'add', new TextEncoder().encode(`${amount}`), options);
@@ -312,7 +312,7 @@ export class CasRegister {
     key: string,
     name: string,
     argument: Uint8Array = new Uint8Array(0), // Not shared: `set` returns it, and the caller may transfer it.
-    options: AskOptions = {},
+    options: CallOptions = {},
   ): Promise<CasResult> {
     checkKey(key);
     const { changes } = this.core.state.group;
@@ -357,7 +357,7 @@ export class CasRegister {
    * can then be stopped. Requests are served throughout, as long as majorities of both the old and the new members are
    * running. Aborting the call does not cancel the change.
    */
-  async changeMembers(target: CasTarget, options: AskOptions = {}): Promise<CasChangeResult> {
+  async changeMembers(target: CasTarget, options: CallOptions = {}): Promise<CasChangeResult> {
     const checked = checkTarget(target);
     const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: checked }) as const;
     return (await this.driver.ask(make, callOptions('CasRegister.changeMembers', options))) as CasChangeResult;
@@ -411,7 +411,7 @@ export class CasRegister {
   /** Resolves when at most half of every limit that causes `busy` is in use, or when the node has stopped. */
   waitForCapacity(): Promise<void> {
     const { state } = this.core;
-    return this.driver.room(() => state.waitingCount * 2 <= state.settings.maxPendingRequests);
+    return this.driver.waitForCapacity(() => state.waitingCount * 2 <= state.settings.maxPendingRequests);
   }
 
   /** @deprecated Use {@link CasRegister.waitForCapacity}. */
@@ -421,8 +421,9 @@ export class CasRegister {
 
   /** Subscribes to an event and returns a function that unsubscribes. Throws `TypeError` for an unknown event name. */
   on<K extends keyof CasRegisterEvents>(name: K, listener: (event: CasRegisterEvents[K]) => void): () => void {
-    if (name === 'votingDisabled') return onVotingDisabled(this.face, listener as (event: VotingDisabledEvent) => void);
-    return this.face.on(name, listener);
+    if (name === 'votingDisabled')
+      return onVotingDisabled(this.logNode, listener as (event: VotingDisabledEvent) => void);
+    return this.logNode.on(name, listener);
   }
 
   /**
@@ -472,17 +473,17 @@ function checkKey(key: string): void {
  * Rejects incoming values that exceed the record limit. A peer may have a higher limit, and writing such a value would
  * stop this node.
  */
-function fitting(protocol: Protocol<CasTypes>, maxRecordBytes = Number.POSITIVE_INFINITY): Protocol<CasTypes> {
+function withRecordLimit(protocol: Protocol<CasTypes>, maxRecordBytes = Number.POSITIVE_INFINITY): Protocol<CasTypes> {
   return {
     ...protocol,
     decodeMessage(bytes) {
       const message = protocol.decodeMessage(bytes);
       for (const part of message.parts) {
         const length = part.type === 'accept' ? (part.vote.value?.length ?? 0) : 0;
-        if (length + BESIDE_BYTES > maxRecordBytes)
+        if (length + OVERHEAD_BYTES > maxRecordBytes)
           throw new ByteReader(bytes).invalid(
             'value',
-            `at most ${maxRecordBytes - BESIDE_BYTES} bytes to fit storage.maxRecordBytes`,
+            `at most ${maxRecordBytes - OVERHEAD_BYTES} bytes to fit storage.maxRecordBytes`,
             length,
           );
       }
@@ -492,7 +493,7 @@ function fitting(protocol: Protocol<CasTypes>, maxRecordBytes = Number.POSITIVE_
 }
 
 /** Whether the storage was already initialized before this start. */
-function hasBegun(core: CoreOf<CasTypes>): boolean {
+function isInitialized(core: CoreOf<CasTypes>): boolean {
   const { inFlight, hasForgotten } = (core as CasPaxosCore).state;
   return hasForgotten || !inFlight.some(({ hasIdentity }) => hasIdentity);
 }

@@ -1,9 +1,9 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { CoreOf, Ref } from '@dsys/core';
 import {
-  type AskOptions,
+  type CallOptions,
   backUpLog,
-  beginLog,
+  startLogDriver,
   type Driver,
   type DriverEvents,
   type DriverStatus,
@@ -33,7 +33,7 @@ import { type LogState, mayLead } from '../multi/state.js';
 import type { LogRole, LogTarget, MultiPaxosAnswer, MultiPaxosEvent, MultiPaxosTypes } from '../multi/types.js';
 import { pickOptions } from '../option-checks.js';
 import { callOptions } from './call-options.js';
-import { fitting, withinParts } from './size-limits.js';
+import { withRecordLimit, clampSizes } from './size-limits.js';
 import { copyTarget } from './targets.js';
 
 /**
@@ -247,16 +247,16 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
     how: 'bootstrap' | 'join' | 'restart',
   ): Promise<MultiPaxosNode> {
     const protocol = multiPaxos(group);
-    const options = withinParts(given, withDefaults(pickOptions(given, LOG_OPTION_NAMES)));
+    const options = clampSizes(given, withDefaults(pickOptions(given, LOG_OPTION_NAMES)));
     // Pass the same limit to the driver, which names it when it rejects a command.
-    const driver = await beginLog<MultiPaxosTypes>(
+    const driver = await startLogDriver<MultiPaxosTypes>(
       { ...given, commandBytes: options.commandBytes },
       {
         how,
-        protocol: fitting(protocol, given.storage?.maxRecordBytes),
+        protocol: withRecordLimit(protocol, given.storage?.maxRecordBytes),
         options,
-        hasBegun: (core: CoreOf<MultiPaxosTypes>) => hasBegun((core as MultiPaxosCore).state),
-        face: 'MultiPaxosNode',
+        isInitialized: (core: CoreOf<MultiPaxosTypes>) => isInitialized((core as MultiPaxosCore).state),
+        className: 'MultiPaxosNode',
       },
     );
     return new MultiPaxosNode(driver, given);
@@ -279,7 +279,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
    * The outcome is `changed` once the new members decide without the old ones, which can then be stopped. Aborting the
    * call does not cancel the change.
    */
-  async changeMembers(target: LogTarget, options: AskOptions = {}): Promise<MultiPaxosChangeResult> {
+  async changeMembers(target: LogTarget, options: CallOptions = {}): Promise<MultiPaxosChangeResult> {
     const copy = copyTarget(target);
     const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: copy }) as const;
     const answer = (await this.driver.ask(
@@ -287,12 +287,12 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
       callOptions('MultiPaxosNode.changeMembers', options),
     )) as MultiPaxosChangeResult;
     if (answer.outcome !== 'not-caught-up') return answer;
-    const known = this.driver.status().troubles.filter(({ peer }) => answer.members.includes(peer));
+    const known = this.driver.status().warnings.filter(({ peer }) => answer.members.includes(peer));
     return { ...answer, reasons: Object.fromEntries(known.map(({ peer, detail }) => [peer, detail])) };
   }
 
   /** Cancels a membership change that has not been proposed yet. */
-  async cancelChange(options: AskOptions = {}): Promise<MultiPaxosChangeResult> {
+  async cancelChange(options: CallOptions = {}): Promise<MultiPaxosChangeResult> {
     return (await this.driver.ask(
       (ref) => ({ type: 'cancelChange', ref }),
       callOptions('MultiPaxosNode.cancelChange', options),
@@ -303,7 +303,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
    * Transfers leadership to the voter `to` once it has every chosen slot. During the transfer, proposals return
    * `transferring`. The transfer times out after `electionTimeoutMs.max`.
    */
-  async transferLeadership(to: NodeId, options: AskOptions = {}): Promise<MultiPaxosTransferResult> {
+  async transferLeadership(to: NodeId, options: CallOptions = {}): Promise<MultiPaxosTransferResult> {
     // The core quotes `to` in its error message. An object that cannot be converted to a string would throw there and
     // stop the node.
     const id = Object(to) === to ? Object.prototype.toString.call(to) : to;
@@ -317,7 +317,7 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
    * Streams a backup of everything that was chosen at the time of the call. Works on any node, and takes a snapshot
    * first if the latest one is older. Read the backup with `openLogBackup` and restore it with {@link restoreLog}.
    */
-  async backup(options: AskOptions = {}): Promise<MultiPaxosBackupResult> {
+  async backup(options: CallOptions = {}): Promise<MultiPaxosBackupResult> {
     const { driver, snapshots } = this;
     const parts = { node: this, newest: () => this.core.state.snapshot, snapshots, ended: driver.ended };
     const headOf = (snapshot: LogSnapshot): Uint8Array => encodeLogBackupHead(this.core.state, snapshot);
@@ -380,4 +380,5 @@ export class MultiPaxosNode extends LogNode<MultiPaxosTypes, MultiPaxosRefusal, 
 }
 
 /** Whether the storage was already initialized. Corrupted storage counts as initialized. */
-const hasBegun = ({ durable, disk }: Readonly<LogState>): boolean => durable.mark !== null || partsOf(disk).since > 0;
+const isInitialized = ({ durable, disk }: Readonly<LogState>): boolean =>
+  durable.mark !== null || partsOf(disk).since > 0;

@@ -1,9 +1,9 @@
 import { ByteReader, type OptionNames, outOfRange, resolveOptions, unreachable } from '@dsys/codec';
 import type { Answer, CoreOf, Protocol } from '@dsys/core';
 import {
-  type AskOptions,
+  type CallOptions,
   type Busy,
-  beginLog,
+  startLogDriver,
   type Driver,
   type DriverEvents,
   type DriverStatus,
@@ -103,7 +103,7 @@ export class NotAProposer extends Error {
  */
 export class PaxosNode {
   private readonly driver: Driver<PaxosTypes>;
-  private readonly face: LogNode<PaxosTypes, never, PaxosNodeEvents>;
+  private readonly logNode: LogNode<PaxosTypes, never, PaxosNodeEvents>;
 
   /**
    * Starts a node on empty storage. If the storage replaces a lost disk, `incarnation` must be higher than before.
@@ -134,24 +134,24 @@ export class PaxosNode {
     resolveOptions('PaxosNode', given, OPTION_NAMES, {
       suggestions: { ...PAXOS_SUGGESTIONS, cluster: 'name', members: 'acceptors' },
     });
-    const protocol = fitting(paxos(pickOptions(given, INSTANCE_NAMES)), given.storage?.maxRecordBytes);
+    const protocol = withRecordLimit(paxos(pickOptions(given, INSTANCE_NAMES)), given.storage?.maxRecordBytes);
     const options = withDefaults(pickOptions(given, PAXOS_OPTION_NAMES));
-    const most = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes) - BESIDE_BYTES;
+    const most = Math.min(given.transport?.maxFrameBytes, given.storage?.maxRecordBytes) - OVERHEAD_BYTES;
     const commandBytes = Math.max(1, Number.isNaN(most) ? options.valueBytes : Math.min(options.valueBytes, most));
     const limits = {
       ...given.limits,
       commandBytes: Math.min(given.limits?.commandBytes ?? commandBytes, commandBytes),
     };
-    const driver = await beginLog<PaxosTypes>(
+    const driver = await startLogDriver<PaxosTypes>(
       { ...given, limits, stateMachine: NO_MACHINE },
-      { how, protocol, options, hasBegun, face: 'PaxosNode' },
+      { how, protocol, options, isInitialized, className: 'PaxosNode' },
     );
     return new PaxosNode(driver);
   }
 
   private constructor(driver: Driver<PaxosTypes>) {
     this.driver = driver;
-    this.face = new LogNode({ driver, stateMachine: NO_MACHINE, events: ['chosen', 'abstains'] });
+    this.logNode = new LogNode({ driver, stateMachine: NO_MACHINE, events: ['chosen', 'abstains'] });
   }
 
   /** This node's ID. */
@@ -169,7 +169,7 @@ export class PaxosNode {
    * @throws `RangeError` if the value exceeds `valueBytes`.
    * @throws `NodeClosed` or `NodeFailed` if the node stops.
    */
-  propose(value: Uint8Array, options: AskOptions = {}): Promise<Uint8Array> {
+  propose(value: Uint8Array, options: CallOptions = {}): Promise<Uint8Array> {
     return this.decision(() => this.driver.propose(value, options), callOptions('PaxosNode.propose', options));
   }
 
@@ -177,7 +177,7 @@ export class PaxosNode {
    * Resolves with the decision once this node learns it, without proposing a value. Rejects if `signal` aborts or the
    * node stops.
    */
-  decided(options: AskOptions = {}): Promise<Uint8Array> {
+  decided(options: CallOptions = {}): Promise<Uint8Array> {
     return this.decision(
       () => this.driver.ask((ref) => ({ type: 'learn', ref }), options),
       callOptions('PaxosNode.decided', options),
@@ -206,8 +206,9 @@ export class PaxosNode {
 
   /** Subscribes to an event and returns a function that unsubscribes. Throws `TypeError` for an unknown event name. */
   on<K extends keyof PaxosNodeEvents>(name: K, listener: (event: PaxosNodeEvents[K]) => void): () => void {
-    if (name === 'votingDisabled') return onVotingDisabled(this.face, listener as (event: VotingDisabledEvent) => void);
-    return this.face.on(name, listener);
+    if (name === 'votingDisabled')
+      return onVotingDisabled(this.logNode, listener as (event: VotingDisabledEvent) => void);
+    return this.logNode.on(name, listener);
   }
 
   /** Stops the node and closes its transport and storage. With `abandon`, it does not wait for disk writes. */
@@ -224,7 +225,7 @@ export class PaxosNode {
     return this.driver.core as PaxosCore;
   }
 
-  private async decision(ask: () => Promise<Answer<PaxosTypes> | Busy>, options: AskOptions): Promise<Uint8Array> {
+  private async decision(ask: () => Promise<Answer<PaxosTypes> | Busy>, options: CallOptions): Promise<Uint8Array> {
     for (;;) {
       const answer = await ask();
       switch (answer.outcome) {
@@ -258,7 +259,7 @@ export class PaxosNode {
       };
       if (signal?.aborted) return done();
       signal?.addEventListener('abort', done);
-      void this.driver.room().then(done);
+      void this.driver.waitForCapacity().then(done);
     });
   }
 }
@@ -267,13 +268,16 @@ export class PaxosNode {
  * Overhead reserved for the two ballots and the instance name in a promise that reports a vote. If that promise
  * exceeded the frame limit, no later ballot could learn of the vote and nothing would be decided.
  */
-const BESIDE_BYTES = 1_000;
+const OVERHEAD_BYTES = 1_000;
 
 /**
  * Rejects incoming frames that exceed the record limit. A peer may allow larger values, and writing one would stop this
  * node. A frame with a value is slightly larger than the corresponding record.
  */
-function fitting(protocol: Protocol<PaxosTypes>, maxRecordBytes = Number.POSITIVE_INFINITY): Protocol<PaxosTypes> {
+function withRecordLimit(
+  protocol: Protocol<PaxosTypes>,
+  maxRecordBytes = Number.POSITIVE_INFINITY,
+): Protocol<PaxosTypes> {
   return {
     ...protocol,
     decodeMessage(bytes) {
@@ -289,7 +293,7 @@ function fitting(protocol: Protocol<PaxosTypes>, maxRecordBytes = Number.POSITIV
 }
 
 /** Whether the storage was already initialized before this start. */
-function hasBegun(core: CoreOf<PaxosTypes>): boolean {
+function isInitialized(core: CoreOf<PaxosTypes>): boolean {
   const { durable, saved } = (core as PaxosCore).state;
   return durable.hasIdentity || saved.hasForgotten;
 }

@@ -7,32 +7,32 @@ import type { MultiPaxosTypes } from '../multi/types.js';
 import type { MultiPaxosRestartOptions } from './multi-paxos-node.js';
 
 /** Overhead reserved in a message for up to three ballots and the cluster name. */
-const BESIDE_BYTES = 1_000;
+const OVERHEAD_BYTES = 1_000;
 /**
  * Worst-case ratio of encoded size to accounted size, reached by short commands that each come from a different leader.
  */
-const MOST_SPELLED = 20;
+const MAX_ENCODING_RATIO = 20;
 
 /**
  * Lowers the size options to fit this node's frame and record limits. If a promise exceeded the frame limit, no leader
  * could ever be elected again.
  */
-export function withinParts(
+export function clampSizes(
   { transport, storage }: MultiPaxosRestartOptions,
   options: Required<MultiPaxosOptions>,
 ): Required<MultiPaxosOptions> {
   const frameBytes = transport?.maxFrameBytes ?? Number.POSITIVE_INFINITY;
   const recordBytes = storage?.maxRecordBytes ?? Number.POSITIVE_INFINITY;
-  if (recordBytes < RECORD_BYTES + BESIDE_BYTES)
-    throw outOfRange('storage.maxRecordBytes', `at least ${RECORD_BYTES + BESIDE_BYTES}`, recordBytes);
-  if (frameBytes < 2 * BESIDE_BYTES)
-    throw outOfRange('transport.maxFrameBytes', `at least ${2 * BESIDE_BYTES}`, frameBytes);
-  const most = Math.min(frameBytes, recordBytes) - BESIDE_BYTES;
+  if (recordBytes < RECORD_BYTES + OVERHEAD_BYTES)
+    throw outOfRange('storage.maxRecordBytes', `at least ${RECORD_BYTES + OVERHEAD_BYTES}`, recordBytes);
+  if (frameBytes < 2 * OVERHEAD_BYTES)
+    throw outOfRange('transport.maxFrameBytes', `at least ${2 * OVERHEAD_BYTES}`, frameBytes);
+  const most = Math.min(frameBytes, recordBytes) - OVERHEAD_BYTES;
   return {
     ...options,
     commandBytes: Math.min(options.commandBytes, most),
-    appendBytes: Math.min(options.appendBytes, Math.ceil(frameBytes / MOST_SPELLED)),
-    chunkBytes: Math.min(options.chunkBytes, frameBytes - BESIDE_BYTES),
+    appendBytes: Math.min(options.appendBytes, Math.ceil(frameBytes / MAX_ENCODING_RATIO)),
+    chunkBytes: Math.min(options.chunkBytes, frameBytes - OVERHEAD_BYTES),
   };
 }
 
@@ -40,11 +40,11 @@ export function withinParts(
  * Rejects incoming values that exceed the record limit. A peer may have a higher limit, and writing such a value would
  * stop this node.
  */
-export function fitting(
+export function withRecordLimit(
   protocol: Protocol<MultiPaxosTypes>,
   maxRecordBytes: number = Number.POSITIVE_INFINITY,
 ): Protocol<MultiPaxosTypes> {
-  const most = maxRecordBytes - BESIDE_BYTES;
+  const most = maxRecordBytes - OVERHEAD_BYTES;
   return {
     ...protocol,
     decodeMessage(bytes) {

@@ -2,16 +2,16 @@
  * The Multi-Paxos acceptor. One promise covers all slots, including unused ones (Paxos Made Simple §3). Votes are per
  * slot, and a vote is replaced only by a higher-ballot vote in the same slot.
  *
- * Promises and votes are sent only once they are durable, by `speak` after each flush.
+ * Promises and votes are sent only once they are durable, by `sendDurable` after each flush.
  */
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { MAX_SLOTS } from './codec/limits.js';
 import { advanceStored } from './durability.js';
 import { type SlotEntry, sizeOf } from './entry.js';
-import { hasLeader, hearLeader, joinBallot, waitAnew } from './follower.js';
-import { erasBehind, isVoterIn } from './members.js';
-import { learnFounders, newestEra } from './membership.js';
+import { hasLeader, onLeaderContact, joinBallot, resetElectionTimer } from './follower.js';
+import { erasAfter, isVoterIn } from './members.js';
+import { learnInitialMembers, newestEra } from './membership.js';
 import type { Accept, LeadersMessage, LogMessage } from './message.js';
 import { send } from './send.js';
 import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs, type Written } from './state.js';
@@ -19,13 +19,13 @@ import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs, t
 type Prepare = Extract<LogMessage, { type: 'prepare' }>;
 
 /** A candidate that is missing more slots than this must catch up before it can run phase 1. */
-const MOST_BEHIND = MAX_SLOTS;
+const MAX_SLOTS_BEHIND = MAX_SLOTS;
 /** Votes further ahead than this are dropped, to bound the memory used by gaps. The leader resends them. */
-const MOST_AHEAD = MAX_SLOTS;
+const MAX_SLOTS_AHEAD = MAX_SLOTS;
 
 export function onPrepare(s: LogState, from: NodeId, message: Prepare, now: number, out: Outputs): void {
   const { ballot, first } = message;
-  if (isLeftOut(s, message)) return;
+  if (isRemoved(s, message)) return;
   // This node's next ballot must exceed this one too.
   if (ballot.round > s.ballotRound) s.ballotRound = ballot.round;
   if (ballot.id !== from || now < s.silentUntil || hasLeader(s, from, now)) return;
@@ -40,26 +40,26 @@ export function onPrepare(s: LogState, from: NodeId, message: Prepare, now: numb
   s.pageFrom = first;
   s.candidateReads = message.reads;
   if (!isSameBallot(ballot, s.promised)) return joinBallot(s, ballot, null, now, out);
-  if (isFurther) waitAnew(s, now);
-  if (isPromiseDurable(s)) sayPromise(s, out);
+  if (isFurther) resetElectionTimer(s, now);
+  if (isPromiseDurable(s)) sendPromise(s, out);
 }
 
 /**
  * Whether the candidate has been removed and would only disrupt elections. A candidate that knows a newer configuration
  * may be a member of it. A candidate that knows the same configuration may still be needed, unless this node can lead.
  */
-function isLeftOut(s: LogState, { ballot, newest, disk }: Prepare): boolean {
+function isRemoved(s: LogState, { ballot, newest, disk }: Prepare): boolean {
   const known = newestEra(s)?.index ?? 0;
   if (newest > known || (newest === known && !mayLead(s))) return false;
-  return !erasBehind(s.eras, s.chosenIndex).some(({ members }) => isVoterIn(members, ballot.id, disk));
+  return !erasAfter(s.eras, s.chosenIndex).some(({ members }) => isVoterIn(members, ballot.id, disk));
 }
 
 /** Whether the slots from `first` on are compacted or too many to send. The candidate must catch up from a leader. */
 const isOutOfReach = ({ log, chosenIndex }: LogState, first: number): boolean =>
-  first <= log.baseIndex || first + MOST_BEHIND <= chosenIndex;
+  first <= log.baseIndex || first + MAX_SLOTS_BEHIND <= chosenIndex;
 
 /** Sends one page of votes that fits a message. The candidate requests the next page. */
-function sayPromise(s: LogState, out: Outputs): void {
+function sendPromise(s: LogState, out: Outputs): void {
   const { log, promised, pageFrom: first, chosenIndex } = s;
   const to = promised!.id;
   if (isOutOfReach(s, first)) {
@@ -93,21 +93,21 @@ export function isFromLeader(
   if (ballot.id !== from || isRefused(s, from, ballot, s.promised, out)) return false;
   if (s.mark === 0) s.mark = mark;
   if (!isSameBallot(ballot, s.promised)) joinBallot(s, ballot, from, now, out);
-  hearLeader(s, from, round, now, out);
+  onLeaderContact(s, from, round, now, out);
   return true;
 }
 
 export function onAccept(s: LogState, from: NodeId, message: Accept, now: number, out: Outputs): void {
   if (!isFromLeader(s, from, message, now, out)) return;
-  learnFounders(s, message);
+  learnInitialMembers(s, message);
   s.readable = message.readable;
-  const isNews = vote(s, message.entries);
+  const hasNewVotes = vote(s, message.entries);
   // A snapshot may have filled the gap before votes that were already durable.
   if (s.storedIndex < s.agreedIndex) advanceStored(s);
   learnChosen(s, message.chosenIndex);
   const missing = message.first > s.agreedIndex + 1 ? s.agreedIndex + 1 : 0;
   // New votes are acknowledged once they are durable.
-  if ((!isNews || missing > 0) && isPromiseDurable(s)) sayAccepted(s, missing, out);
+  if ((!hasNewVotes || missing > 0) && isPromiseDurable(s)) sendAccepted(s, missing, out);
 }
 
 /**
@@ -116,18 +116,18 @@ export function onAccept(s: LogState, from: NodeId, message: Accept, now: number
  */
 function vote(s: LogState, entries: readonly SlotEntry[]): boolean {
   const { log, promised } = s;
-  let isNews = false;
+  let hasNewVotes = false;
   for (let i = 0; i < entries.length; i++) {
     const entry = entries[i]!;
     const { index } = entry;
-    if (index <= s.chosenIndex || index > s.agreedIndex + MOST_AHEAD) continue;
+    if (index <= s.chosenIndex || index > s.agreedIndex + MAX_SLOTS_AHEAD) continue;
     if (index <= log.lastIndex && isSameBallot(log.at(index)?.ballot ?? null, promised)) continue;
     log.put(entry);
-    isNews = true;
+    hasNewVotes = true;
     if (index === s.agreedIndex + 1) s.agreedIndex = index;
   }
   advanceAgreed(s);
-  return isNews;
+  return hasNewVotes;
 }
 
 /** Advances `agreedIndex` over consecutive slots with a vote in the current ballot. */
@@ -149,7 +149,7 @@ export function learnChosen(s: LogState, index: number): void {
 }
 
 /** Reports this node's durable progress to the leader. */
-export function sayAccepted(s: LogState, missing: number, out: Outputs): void {
+export function sendAccepted(s: LogState, missing: number, out: Outputs): void {
   const { promised, leader, heardRound: round, storedIndex: index, receiving } = s;
   const progress = {
     snapshotIndex: receiving?.point.index ?? 0,
@@ -161,10 +161,10 @@ export function sayAccepted(s: LogState, missing: number, out: Outputs): void {
 }
 
 /** Sends the promise or the votes that a flush made durable. `before` is the previous durable state. */
-export function speak(s: LogState, before: Written, out: Outputs): void {
+export function sendDurable(s: LogState, before: Written, out: Outputs): void {
   if (s.role !== 'follower' || s.promised === null || !isPromiseDurable(s)) return;
-  if (s.leader !== null) sayAccepted(s, 0, out);
-  else if (before.promised !== s.promised && s.promised.id !== s.id) sayPromise(s, out);
+  if (s.leader !== null) sendAccepted(s, 0, out);
+  else if (before.promised !== s.promised && s.promised.id !== s.id) sendPromise(s, out);
 }
 
 /**

@@ -19,7 +19,7 @@
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { onAccept, onPrepare, speak } from './acceptor.js';
+import { onAccept, onPrepare, sendDurable } from './acceptor.js';
 import { applyChosen } from './applying.js';
 import { onPersisted, onRefused as onWriteRefused, persistChanges } from './durability.js';
 import { fingerprintState } from './fingerprint.js';
@@ -27,11 +27,11 @@ import { answerUnknown, onLeaderTimeout, propose } from './leader.js';
 import { followTransfer, onHandOver, transfer } from './leadership-transfer.js';
 import { endLease } from './leases.js';
 import { partsOf } from './members.js';
-import { learnEras, sayPeers } from './membership.js';
+import { learnEras, updateTransportPeers } from './membership.js';
 import { cancelChange, changeMembers, settleMembers } from './membership-change.js';
 import type { LogMessage } from './message.js';
 import { ask, maybeLead, onBehind, onElectionTimeout, onPromise, onRefused } from './phase1.js';
-import { hearQuestion, onRead, onReadable, onReadTimeout, readDeadline, serveReads } from './reads.js';
+import { onReadIndex, onRead, onReadable, onReadTimeout, readDeadline, serveReads } from './reads.js';
 import { choose, onAccepted, onSnapshotRead } from './replication.js';
 import {
   maybeInstall,
@@ -43,7 +43,7 @@ import {
 } from './snapshotting.js';
 import { cloneState, type LogState, type Outputs } from './state.js';
 import type { MultiPaxosTypes } from './types.js';
-import { speakInVersion } from './versions.js';
+import { applyWriteVersion } from './versions.js';
 
 /**
  * The deterministic state machine of a Multi-Paxos node. It does no I/O. Created by `recover` on the protocol that
@@ -62,7 +62,7 @@ export class MultiPaxosCore implements CoreOf<MultiPaxosTypes> {
     const out: Outputs = [];
     take(s, input, now, out);
     settle(s, now, out);
-    speakInVersion(s, out);
+    applyWriteVersion(s, out);
     return out;
   }
 
@@ -108,7 +108,7 @@ function take(s: LogState, input: Input<MultiPaxosTypes>, now: number, out: Outp
     case 'persisted': {
       const before = onPersisted(s, input.id, input.position);
       if (before === null) return;
-      speak(s, before, out);
+      sendDurable(s, before, out);
       maybeLead(s, now, out);
       if (s.leading !== null) choose(s);
       return;
@@ -151,7 +151,7 @@ export function settle(s: LogState, now: number, out: Outputs): void {
   applyChosen(s, out);
   maybeTakeSnapshot(s, now, out);
   serveReads(s, now, out);
-  sayPeers(s, out);
+  updateTransportPeers(s, out);
   persistChanges(s, now, out);
 }
 
@@ -177,7 +177,7 @@ function receive(s: LogState, from: NodeId, message: LogMessage, now: number, ou
     case 'handOver':
       return onHandOver(s, from, message, now, out);
     case 'readIndex':
-      return hearQuestion(s, from, { ...message, incarnation: partsOf(message.disk).incarnation }, now);
+      return onReadIndex(s, from, { ...message, incarnation: partsOf(message.disk).incarnation }, now);
     case 'readable':
       return onReadable(s, message);
     default:

@@ -1,6 +1,6 @@
 /**
  * Persists promises, votes and snapshot metadata. There is no write queue: at the end of each step, `persistChanges`
- * writes the difference between memory and the issued writes. Once a write is durable, `speak` derives the responses
+ * writes the difference between memory and the issued writes. Once a write is durable, `sendDurable` derives the responses
  * from the state.
  */
 import type { Position } from '@dsys/wal';
@@ -18,7 +18,7 @@ import {
 
 /** Maximum vote bytes per write. The backlog after a full disk can exceed what the log accepts at once. */
 const PERSIST_BYTES = 4 << 20;
-const MOST_MARKS = 64;
+const MAX_COMPACTION_POINTS = 64;
 
 /** A joining node persists the configuration hash only once it also knows the members. */
 const markOf = ({ eras, mark }: LogState): number => (eras.length === 0 ? 0 : mark);
@@ -136,7 +136,7 @@ export function onPersisted(s: LogState, id: number, position: Position): Writte
 /** Adds a compaction point. If there are too many, keeps every second one, including the last. */
 export function addMark(marks: Mark[], mark: Mark): Mark[] {
   marks.push(mark);
-  return marks.length > MOST_MARKS ? marks.filter((_, i) => (marks.length - 1 - i) % 2 === 0) : marks;
+  return marks.length > MAX_COMPACTION_POINTS ? marks.filter((_, i) => (marks.length - 1 - i) % 2 === 0) : marks;
 }
 
 /** Advances `storedIndex` over consecutive durable slots, up to `agreedIndex`. */

@@ -9,16 +9,16 @@ import type { StoredRecord } from '@dsys/wal';
 import type { Ballot } from '../ballot.js';
 import { hex, shownBallot } from '../codec/fingerprints.js';
 import { decodeChange } from './codec/members.js';
-import { LOG_SPELLING, type LogSpelling } from './codec/versioned-codec.js';
+import { LOG_CODEC, type LogCodec } from './codec/versioned-codec.js';
 import type { LogSnapshot, SlotEntry } from './entry.js';
 import { diskOf, type Era, type LogMember, type LogMembers } from './members.js';
 import type { LogMessage } from './message.js';
 import { replay } from './replay.js';
 import type { LogState, Written } from './state.js';
 
-const asItIs: Rename = (id) => id;
+const noRename: Rename = (id) => id;
 
-export function fingerprintState(s: LogState, now: number, rename: Rename = asItIs): string {
+export function fingerprintState(s: LogState, now: number, rename: Rename = noRename): string {
   const { a, b, c, counter } = s.random;
   const { min, max } = s.settings.electionTimeoutMs;
   const ago = (at: number | null): number | null => at && at - now;
@@ -81,7 +81,7 @@ export function fingerprintState(s: LogState, now: number, rename: Rename = asIt
 }
 
 /** Returns the fingerprint of an in-flight message. */
-export function fingerprintMessage(message: LogMessage, rename: Rename = asItIs): string {
+export function fingerprintMessage(message: LogMessage, rename: Rename = noRename): string {
   const { type, mark, disk } = message;
   if (type === 'readIndex') return `${type} ${mark} ${disk} ${message.boot} ${message.number}`;
   const head = `${type} ${mark} ${disk} ${shownBallot(message.ballot, rename)}`;
@@ -114,10 +114,10 @@ export function fingerprintMessage(message: LogMessage, rename: Rename = asItIs)
 /** Returns the fingerprint of the state that recovery reconstructs from these records. */
 export function fingerprintRecords(
   records: readonly StoredRecord[],
-  rename: Rename = asItIs,
-  spelling: LogSpelling = LOG_SPELLING,
+  rename: Rename = noRename,
+  codec: LogCodec = LOG_CODEC,
 ): string {
-  const { identity, since, mark, founders, promised, chosenIndex, snapshot, votes } = replay(records, spelling);
+  const { identity, since, mark, founders, promised, chosenIndex, snapshot, votes } = replay(records, codec);
   const whose =
     identity === null
       ? ''

@@ -24,7 +24,7 @@ export function raisePromise(s: LogState, ballot: Ballot): void {
 export function joinBallot(s: LogState, ballot: Ballot, leader: NodeId | null, now: number, out: Outputs): void {
   raisePromise(s, ballot);
   becomeFollower(s, leader, leader === null ? 'higher ballot' : 'heard a leader', now, out);
-  waitAnew(s, now);
+  resetElectionTimer(s, now);
 }
 
 export function becomeFollower(s: LogState, leader: NodeId | null, reason: string, now: number, out: Outputs): void {
@@ -34,23 +34,23 @@ export function becomeFollower(s: LogState, leader: NodeId | null, reason: strin
   s.attempt = null;
   if (s.leader !== leader) s.askedNumber = 0; // Resend pending reads to the next leader.
   s.leader = leader;
-  if (isChange) sayRole(s, reason, out);
+  if (isChange) emitRole(s, reason, out);
 }
 
 /** Records contact with the current leader and resets the election timer. */
-export function hearLeader(s: LogState, from: NodeId, round: number, now: number, out: Outputs): void {
+export function onLeaderContact(s: LogState, from: NodeId, round: number, now: number, out: Outputs): void {
   assert(s.role !== 'leader', 'a ballot has one leader');
   if (s.role !== 'follower' || s.leader !== from) becomeFollower(s, from, 'heard a leader', now, out);
   if (round > s.heardRound) s.heardRound = round;
   s.heardAt = now;
-  waitAnew(s, now);
+  resetElectionTimer(s, now);
 }
 
 /**
  * Resets the election timer. The timeout is randomized every time, to avoid dueling candidates. A node with a full disk
  * waits longer, so that others campaign first.
  */
-export function waitAnew(s: LogState, now: number): void {
+export function resetElectionTimer(s: LogState, now: number): void {
   const { min, max } = s.settings.electionTimeoutMs;
   s.electionAt = now + (s.isFull ? max : 0) + (min === max ? min : min + below(s.random, max - min + 1));
 }
@@ -78,10 +78,10 @@ function stopLeading(s: LogState, now: number, out: Outputs): void {
   s.arePeersNew = true;
   s.leading = null;
   s.giveUpAt = now + GIVE_UP_TIMEOUTS * s.settings.electionTimeoutMs.max;
-  waitAnew(s, now);
+  resetElectionTimer(s, now);
 }
 
-export function sayRole({ role, promised, attempt, leader }: LogState, reason: string, out: Outputs): void {
+export function emitRole({ role, promised, attempt, leader }: LogState, reason: string, out: Outputs): void {
   const ballot = attempt?.ballot ?? promised;
   out.push({ type: 'event', event: { type: 'role', role, ballot, leader, reason } });
 }

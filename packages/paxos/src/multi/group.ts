@@ -4,7 +4,7 @@ import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { QuorumSystem } from '../quorums.js';
 import { MAX_CLUSTER_BYTES } from './codec/limits.js';
-import { checkMembers, type LogMember, type LogMembers, MOST_MEMBERS } from './members.js';
+import { checkMembers, type LogMember, type LogMembers, MAX_MEMBERS } from './members.js';
 
 /** An initial member of a Multi-Paxos cluster. */
 export interface FirstMember {
@@ -67,7 +67,7 @@ export function checkGroup(of: MultiPaxosGroup): Group {
   const { cluster, members = [], quorums } = requireOptions(of);
   checkName(cluster);
   if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', members);
-  if (members.length > MOST_MEMBERS) throw outOfRange('members', `1..${MOST_MEMBERS} members`, members.length);
+  if (members.length > MAX_MEMBERS) throw outOfRange('members', `1..${MAX_MEMBERS} members`, members.length);
   if (members.length === 0) return { cluster, founders: null, mark: 0 };
   const voters = members as readonly LogMember[];
   const checked = checkMembers({ voters, ...(quorums !== undefined && { quorums }) }, 'members');

@@ -3,15 +3,15 @@ import type { Command, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { isDiskHung } from './durability.js';
 import { SLOT_OVERHEAD_BYTES, type SlotEntry } from './entry.js';
-import { becomeFollower, sayRole } from './follower.js';
-import { diskOf, erasBehind, type LogMember, votersHave } from './members.js';
+import { becomeFollower, emitRole } from './follower.js';
+import { diskOf, erasAfter, type LogMember, votersHave } from './members.js';
 import { possibleMembers } from './membership.js';
-import { feed, sendHeartbeats } from './replication.js';
+import { replicate, sendHeartbeats } from './replication.js';
 import type { Attempt, LogState, Outputs, Peer } from './state.js';
 import type { MultiPaxosAnswer } from './types.js';
 
-/** Maximum number of unchosen slots. Must stay below what a candidate accepts from a promise (`MOST_UNCHOSEN`). */
-const MOST_UNDER_WAY = 1 << 21;
+/** Maximum number of unchosen slots. Must stay below what a candidate accepts from a promise (`MAX_RECOVERED_SLOTS`). */
+const MAX_UNCHOSEN_SLOTS = 1 << 21;
 
 /**
  * Becomes leader after phase 1. The log must already hold the recovered slots as votes in this ballot: all of them, or
@@ -53,8 +53,8 @@ export function startLeading(
     change: null,
     isSettling: true,
   };
-  sayRole(s, 'promised by a quorum', out);
-  feed(s, out);
+  emitRole(s, 'promised by a quorum', out);
+  replicate(s, out);
   sendHeartbeats(s, now, out);
 }
 
@@ -96,7 +96,7 @@ export function propose(s: LogState, commands: readonly Command[], now: number, 
   }
   if (log.lastIndex === before) return;
   s.agreedIndex = log.lastIndex;
-  feed(s, out);
+  replicate(s, out);
 }
 
 /** Appends a new entry and returns its slot. */
@@ -118,7 +118,7 @@ function refusalOf(s: LogState, bytes: Uint8Array): MultiPaxosAnswer | null {
   const waiting = log.bytesBetween(chosenIndex, log.lastIndex);
   // Always admit one command, even if it exceeds the limit.
   const isTooMuch = waiting > 0 && waiting + bytes.length + SLOT_OVERHEAD_BYTES > maxUnchosenBytes;
-  const areTooMany = log.lastIndex - chosenIndex >= MOST_UNDER_WAY;
+  const areTooMany = log.lastIndex - chosenIndex >= MAX_UNCHOSEN_SLOTS;
   return s.isFull || isTooMuch || areTooMany || isStopped(s) ? { outcome: 'busy' } : null;
 }
 
@@ -132,7 +132,7 @@ export function hasRoom(s: Readonly<LogState>): boolean {
   if (role !== 'leader') return true;
   const isHalfFree =
     log.bytesBetween(chosenIndex, log.lastIndex) * 2 <= settings.maxUnchosenBytes &&
-    (log.lastIndex - chosenIndex) * 2 <= MOST_UNDER_WAY;
+    (log.lastIndex - chosenIndex) * 2 <= MAX_UNCHOSEN_SLOTS;
   return !isFull && isHalfFree && !isStopped(s);
 }
 
@@ -143,16 +143,16 @@ export function hasRoom(s: Readonly<LogState>): boolean {
 export function onLeaderTimeout(s: LogState, now: number, out: Outputs): void {
   const reason = isDiskHung(s, now)
     ? 'disk hangs'
-    : !hearsQuorum(s, now)
+    : !hasRecentQuorum(s, now)
       ? 'no quorum'
-      : s.isFull && haveOthersRoom(s)
+      : s.isFull && haveOthersSpace(s)
         ? 'disk full'
         : null;
   if (reason !== null) becomeFollower(s, null, reason, now, out);
   else if (now >= s.speakAt) sendHeartbeats(s, now, out);
 }
 
-function hearsQuorum(s: LogState, now: number): boolean {
+function hasRecentQuorum(s: LogState, now: number): boolean {
   const since = now - s.settings.electionTimeoutMs.max;
   return canChooseNext(s, (peer) => peer.heardAt > since, true);
 }
@@ -161,7 +161,7 @@ function hearsQuorum(s: LogState, now: number): boolean {
  * Whether the voters that satisfy `is` contain a phase 2 quorum for the next slot. `own` is the value for this node.
  */
 function canChooseNext(s: LogState, is: (peer: Peer) => boolean, own: boolean): boolean {
-  const { members } = erasBehind(s.eras, s.chosenIndex)[0]!;
+  const { members } = erasAfter(s.eras, s.chosenIndex)[0]!;
   return votersHave(members, members.phase2, (voter) => {
     const disk = diskOf(voter);
     if (voter.id === s.id) return own && disk === s.disk;
@@ -172,7 +172,7 @@ function canChooseNext(s: LogState, is: (peer: Peer) => boolean, own: boolean): 
 }
 
 /** Whether a quorum without this node has persisted all slots. */
-const haveOthersRoom = (s: LogState): boolean =>
+const haveOthersSpace = (s: LogState): boolean =>
   canChooseNext(s, ({ matchIndex }) => matchIndex === s.agreedIndex, false);
 
 /** Resolves pending commands with `unknown`. Another leader may still choose them. */

@@ -10,11 +10,11 @@ import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { learnChosen } from './acceptor.js';
 import { isDiskHung } from './durability.js';
-import { becomeFollower, waitAnew } from './follower.js';
+import { becomeFollower, resetElectionTimer } from './follower.js';
 import { diskOf, memberIn } from './members.js';
 import { newestEra, possibleMembers } from './membership.js';
 import type { LogMessage } from './message.js';
-import { stand } from './phase1.js';
+import { campaign } from './phase1.js';
 import { send } from './send.js';
 import { isSameBallot, type LogState, mayLead, type Outputs } from './state.js';
 import type { MultiPaxosAnswer, Refused } from './types.js';
@@ -80,6 +80,6 @@ export function onHandOver(
   if (s.leader !== from || s.role !== 'follower' || !isSameBallot(ballot, s.promised)) return;
   learnChosen(s, chosenIndex);
   becomeFollower(s, null, 'handed over', now, out);
-  waitAnew(s, now);
-  if (to === s.id && mayLead(s) && !isDiskHung(s, now)) stand(s, now, out, 'handed over');
+  resetElectionTimer(s, now);
+  if (to === s.id && mayLead(s) && !isDiskHung(s, now)) campaign(s, now, out, 'handed over');
 }

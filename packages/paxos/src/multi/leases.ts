@@ -11,7 +11,7 @@
 import type { Leading, LogState } from './state.js';
 
 /** Maximum number of unacknowledged rounds whose start times are kept. */
-const MOST_ROUNDS = 32;
+const MAX_PENDING_ROUNDS = 32;
 
 /**
  * Starts a heartbeat round. An acknowledgement shows that the acceptor had promised no higher ballot when the round
@@ -19,7 +19,7 @@ const MOST_ROUNDS = 32;
  */
 export function beginRound(leading: Leading, now: number): void {
   leading.round++;
-  leading.rounds = [...leading.rounds.slice(1 - MOST_ROUNDS), { round: leading.round, since: now }];
+  leading.rounds = [...leading.rounds.slice(1 - MAX_PENDING_ROUNDS), { round: leading.round, since: now }];
 }
 
 /** Renews the lease after quorums of all current and future configurations have acknowledged this round. */

@@ -70,7 +70,7 @@ export interface GivenMembers {
   readonly quorums?: { readonly phase1: QuorumSystem; readonly phase2: QuorumSystem };
 }
 
-export const MOST_MEMBERS = 100;
+export const MAX_MEMBERS = 100;
 export const MAX_ADDRESS_BYTES = 256;
 
 /**
@@ -92,7 +92,7 @@ export function checkMembers(
 
 function listed(option: string, members: readonly GivenMember[]): LogMember[] {
   if (!Array.isArray(members)) throw wrongType(option, 'an array of { id }', members);
-  if (members.length > MOST_MEMBERS) throw outOfRange(option, `at most ${MOST_MEMBERS} members`, members.length);
+  if (members.length > MAX_MEMBERS) throw outOfRange(option, `at most ${MAX_MEMBERS} members`, members.length);
   const checked = members.map((member: Partial<LogMember> | null, i) => {
     const at = `${option}[${i}]`;
     if (typeof member !== 'object' || member === null) throw wrongType(at, '{ id }', member);
@@ -103,7 +103,7 @@ function listed(option: string, members: readonly GivenMember[]): LogMember[] {
       ['since', since, 0],
     ] as const) {
       if (typeof value !== 'number') throw wrongType(`${at}.${name}`, 'a number', value);
-      if (!Number.isSafeInteger(value) || value < least || value >= MOST_STARTS)
+      if (!Number.isSafeInteger(value) || value < least || value >= MAX_BOOTS)
         throw outOfRange(`${at}.${name}`, `an integer from ${least}, below 2^26`, value);
     }
     if (typeof address !== 'string') throw wrongType(`${at}.address`, 'a string', address);
@@ -124,18 +124,18 @@ export function memberIn(members: readonly LogMember[], id: NodeId): LogMember |
 }
 
 /** Exclusive upper bound on boot numbers and incarnations. */
-export const MOST_STARTS: number = 2 ** 26;
+export const MAX_BOOTS: number = 2 ** 26;
 
 /**
  * Combines `incarnation` and `since` into one *disk generation*, which is 1 for a first, intact disk. A higher
  * generation has lost the promises and votes of all lower ones.
  */
 export const diskOf = ({ incarnation, since }: Pick<LogMember, 'incarnation' | 'since'>): number =>
-  (incarnation - 1) * MOST_STARTS + since + 1;
+  (incarnation - 1) * MAX_BOOTS + since + 1;
 
 export const partsOf = (disk: number): Pick<LogMember, 'incarnation' | 'since'> => ({
-  incarnation: Math.floor((disk - 1) / MOST_STARTS) + 1,
-  since: (disk - 1) % MOST_STARTS,
+  incarnation: Math.floor((disk - 1) / MAX_BOOTS) + 1,
+  since: (disk - 1) % MAX_BOOTS,
 });
 
 /** Whether this node is a voter with this disk generation. */
@@ -152,7 +152,7 @@ export const votersHave = ({ voters }: LogMembers, quorum: QuorumSystem, has: (v
   hasQuorum(quorum, (id) => has(memberIn(voters, id)!));
 
 /** Returns the known configurations that decide slots after `index`, in slot order. */
-export function erasBehind(eras: readonly Era[], index: number): readonly Era[] {
+export function erasAfter(eras: readonly Era[], index: number): readonly Era[] {
   for (let i = eras.length - 1; i > 0; i--) if (eras[i]!.from <= index + 1) return i === 0 ? eras : eras.slice(i);
   return eras;
 }

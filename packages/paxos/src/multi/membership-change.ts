@@ -15,7 +15,7 @@ import {
   checkMembers,
   diskOf,
   type Era,
-  erasBehind,
+  erasAfter,
   isVoterIn,
   type LogMember,
   type LogMembers,
@@ -23,8 +23,8 @@ import {
   votersHave,
 } from './members.js';
 import { newestEra, possibleMembers } from './membership.js';
-import { stand } from './phase1.js';
-import { feed } from './replication.js';
+import { campaign } from './phase1.js';
+import { replicate } from './replication.js';
 import type { Change, LogState, Outputs } from './state.js';
 import type { LogTarget, MultiPaxosAnswer, Refused } from './types.js';
 
@@ -148,14 +148,14 @@ export function settleMembers(s: LogState, now: number, out: Outputs): void {
     if (s.chosenIndex < leading.stopIndex) return;
     // The new configuration is chosen. Rerun phase 1, so that its members promise too.
     becomeFollower(s, null, 'members changed', now, out);
-    return stand(s, now, out);
+    return campaign(s, now, out);
   }
   if (!leading.isSettling) return;
   if (leading.proposed !== null && s.chosenIndex >= leading.proposed.index) leading.proposed = null;
-  const isAlone = fitPeers(s, now);
+  const isAlone = updateReplicationPeers(s, now);
   if (leading.proposed !== null) return;
   const era = newestEra(s)!;
-  if (s.agreedIndex < era.from - 1) fillUp(s, era.from - 1, now, out);
+  if (s.agreedIndex < era.from - 1) fillWithNoops(s, era.from - 1, now, out);
   if (s.chosenIndex < Math.max(era.from - 1, leading.recoveredIndex) || !isKnown(s, era)) return;
   const target = withDisks(s, leading.change?.target ?? era.members);
   // A voter has lost records. Start a change that readmits it once it has caught up.
@@ -178,14 +178,14 @@ function proposeChange(s: LogState, change: Change, now: number, out: Outputs): 
   s.leading!.proposed = { index, lastIndex: from - 1 };
   s.leading!.change = { ...change, isProposed: true };
   s.agreedIndex = index;
-  feed(s, out);
+  replicate(s, out);
 }
 
 /** Fills the slots with no-ops, so that the change takes effect even if no commands arrive. */
-function fillUp(s: LogState, upTo: number, now: number, out: Outputs): void {
+function fillWithNoops(s: LogState, upTo: number, now: number, out: Outputs): void {
   while (s.log.lastIndex < upTo) put(s, 'noop', NO_BYTES, now);
   s.agreedIndex = s.log.lastIndex;
-  feed(s, out);
+  replicate(s, out);
 }
 
 /**
@@ -232,26 +232,28 @@ function haveCaughtUp(s: LogState, change: Change, { members }: Era, now: number
  */
 function missingVoters(s: LogState, target: LogMembers, now: number): readonly LogMember[] {
   const since = now - s.settings.electionTimeoutMs.max;
-  const isThere = (voter: LogMember): boolean => {
+  const isAvailable = (voter: LogMember): boolean => {
     if (voter.id === s.id) return diskOf(voter) === s.disk;
     const { disk, heardAt } = s.leading!.peers.get(voter.id)!;
     return disk === diskOf(voter) && heardAt > since;
   };
-  const canLead = isVoterIn(target, s.id, s.disk) || votersHave(target, target.phase1, isThere);
-  return canLead && votersHave(target, target.phase2, isThere) ? [] : target.voters.filter((voter) => !isThere(voter));
+  const canLead = isVoterIn(target, s.id, s.disk) || votersHave(target, target.phase1, isAvailable);
+  return canLead && votersHave(target, target.phase2, isAvailable)
+    ? []
+    : target.voters.filter((voter) => !isAvailable(voter));
 }
 
 /**
  * Updates the replication peers: current and future members, and removed members until they learn of their removal.
  * Returns whether no removed members remain.
  */
-function fitPeers(s: LogState, now: number): boolean {
+function updateReplicationPeers(s: LogState, now: number): boolean {
   const { peers, change } = s.leading!;
   const members = possibleMembers(s);
   for (const member of [...(change?.target.voters ?? []), ...(change?.target.learners ?? [])])
     members.set(member.id, member);
   members.delete(s.id);
-  const { from } = erasBehind(s.eras, s.chosenIndex)[0]!;
+  const { from } = erasAfter(s.eras, s.chosenIndex)[0]!;
   const silentSince = now - LEAVING_TIMEOUTS * s.settings.electionTimeoutMs.max;
   let isAlone = true;
   for (const [id, member] of members) {

@@ -3,7 +3,7 @@ import type { NodeId } from '@dsys/transport';
 import { decodeChange } from './codec/members.js';
 import type { LogSnapshot } from './entry.js';
 import { endLease } from './leases.js';
-import { type Era, erasBehind, inForceAt, type LogMember, memberIn, withEra } from './members.js';
+import { type Era, erasAfter, inForceAt, type LogMember, memberIn, withEra } from './members.js';
 import type { Accept } from './message.js';
 import type { LogState, Outputs } from './state.js';
 
@@ -18,7 +18,7 @@ export function learnEras(s: LogState, out: Outputs): void {
     const era = decodeChange(value.bytes, index);
     s.eras = withEra(s.eras, era);
     s.arePeersNew = true;
-    sayEra('chosen', era, out);
+    emitConfiguration('chosen', era, out);
   }
   s.erasIndex = chosenIndex;
   if (s.eras.length === 1) return;
@@ -27,15 +27,15 @@ export function learnEras(s: LogState, out: Outputs): void {
   s.arePeersNew = true;
   // The new members did not take part in the heartbeat round that granted the lease.
   endLease(s);
-  sayEra('inForce', s.eras.find(({ from }) => from === inForce)!, out);
+  emitConfiguration('inForce', s.eras.find(({ from }) => from === inForce)!, out);
 }
 
-function sayEra(what: 'chosen' | 'inForce', { index, from, members }: Era, out: Outputs): void {
+function emitConfiguration(what: 'chosen' | 'inForce', { index, from, members }: Era, out: Outputs): void {
   out.push({ type: 'event', event: { type: 'configuration', what, index, from, configuration: members } });
 }
 
 /** Learns the initial configuration, which the leader sends with slot 1. */
-export function learnFounders(s: LogState, { founders }: Accept): void {
+export function learnInitialMembers(s: LogState, { founders }: Accept): void {
   if (founders !== null && s.eras.length === 0) s.eras = [{ from: 1, index: 0, members: founders }];
 }
 
@@ -45,7 +45,7 @@ export function learnSnapshotEras(s: LogState, { index, eras }: LogSnapshot, out
   s.eras = eras;
   s.erasIndex = index;
   s.arePeersNew = true;
-  if (eras[0]!.from !== before) sayEra('inForce', eras[0]!, out);
+  if (eras[0]!.from !== before) emitConfiguration('inForce', eras[0]!, out);
 }
 
 /** Returns the latest chosen configuration, or `null` if none is known. */
@@ -54,7 +54,7 @@ export const newestEra = ({ eras }: Readonly<LogState>): Era | null => eras[eras
 /** Returns the voters and learners of all current and future configurations. */
 export function possibleMembers(s: Readonly<LogState>): Map<NodeId, LogMember> {
   const members = new Map<NodeId, LogMember>();
-  for (const era of erasBehind(s.eras, s.chosenIndex))
+  for (const era of erasAfter(s.eras, s.chosenIndex))
     for (const list of [era.members.learners, era.members.voters])
       for (const member of list) members.set(member.id, member);
   return members;
@@ -64,7 +64,7 @@ export function possibleMembers(s: Readonly<LogState>): Map<NodeId, LogMember> {
  * Updates the transport's peers if all addresses are known. A non-member keeps its peers, because its configuration may
  * be outdated.
  */
-export function sayPeers(s: LogState, out: Outputs): void {
+export function updateTransportPeers(s: LogState, out: Outputs): void {
   if (!s.arePeersNew) return;
   s.arePeersNew = false;
   const members = possibleMembers(s);

@@ -1,25 +1,25 @@
 /** A mock next release of Multi-Paxos for upgrade tests. */
 import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
 import type { Protocol } from '@dsys/core';
-import { LOG_SPELLING, type LogSpelling } from './codec/versioned-codec.js';
+import { LOG_CODEC, type LogCodec } from './codec/versioned-codec.js';
 import type { MultiPaxosGroup } from './group.js';
 import type { LogMessage } from './message.js';
 import { multiPaxos, multiPaxosOf } from './protocol.js';
 import type { MultiPaxosTypes } from './types.js';
 
-const NEXT: LogSpelling = {
+const NEXT: LogCodec = {
   highest: NEXT_VERSION,
-  encodeMessage: (of, message) => toVersion(message.version, LOG_SPELLING.encodeMessage(of, message)),
+  encodeMessage: (of, message) => toVersion(message.version, LOG_CODEC.encodeMessage(of, message)),
   decodeMessage(of, bytes) {
-    if (bytes[0] !== NEXT_VERSION) return LOG_SPELLING.decodeMessage(of, bytes);
-    return { ...LOG_SPELLING.decodeMessage(of, toVersion1(bytes)), version: NEXT_VERSION };
+    if (bytes[0] !== NEXT_VERSION) return LOG_CODEC.decodeMessage(of, bytes);
+    return { ...LOG_CODEC.decodeMessage(of, toVersion1(bytes)), version: NEXT_VERSION };
   },
   // A record with many votes can be split into several.
   encodeRecords: (records) =>
-    records.flatMap((record) => LOG_SPELLING.encodeRecords([record]).map((bytes) => toVersion(record.version, bytes))),
+    records.flatMap((record) => LOG_CODEC.encodeRecords([record]).map((bytes) => toVersion(record.version, bytes))),
   decodeRecord(bytes) {
-    if (bytes[0] !== NEXT_VERSION) return LOG_SPELLING.decodeRecord(bytes);
-    return { ...LOG_SPELLING.decodeRecord(toVersion1(bytes)), version: NEXT_VERSION };
+    if (bytes[0] !== NEXT_VERSION) return LOG_CODEC.decodeRecord(bytes);
+    return { ...LOG_CODEC.decodeRecord(toVersion1(bytes)), version: NEXT_VERSION };
   },
 };
 

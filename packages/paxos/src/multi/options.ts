@@ -1,7 +1,7 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { integer, renamedInteger } from '../option-checks.js';
 import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
-import { MOST_STARTS } from './members.js';
+import { MAX_BOOTS } from './members.js';
 
 /** Per-node settings of Multi-Paxos. */
 export interface MultiPaxosOptions {
@@ -146,7 +146,7 @@ export function withDefaults(given: MultiPaxosOptions): LogSettings {
   const max = integer('electionTimeoutMs.max', electionTimeoutMs.max, min, MAX_MS);
   const { heartbeatMs = 60 } = options;
   const settings = {
-    incarnation: integer('incarnation', options.incarnation ?? 1, 1, MOST_STARTS - 1),
+    incarnation: integer('incarnation', options.incarnation ?? 1, 1, MAX_BOOTS - 1),
     seed: integer('seed', options.seed ?? 0, 0),
     electionTimeoutMs: { min, max },
     heartbeatMs: integer('heartbeatMs', heartbeatMs, 1),

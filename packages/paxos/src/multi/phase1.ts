@@ -10,14 +10,14 @@
  * discovers another reconfiguration among the reported votes, it has no promises from those members. It then leads only
  * up to that slot and runs phase 1 again.
  */
-import { giveUpReceiving } from '@dsys/core/snapshots';
+import { abortReceiving } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { isDiskHung } from './durability.js';
 import type { SlotEntry } from './entry.js';
-import { becomeFollower, raisePromise, sayRole, waitAnew } from './follower.js';
+import { becomeFollower, raisePromise, emitRole, resetElectionTimer } from './follower.js';
 import { startLeading } from './leader.js';
-import { diskOf, erasBehind, type LogMember, memberIn, votersHave } from './members.js';
+import { diskOf, erasAfter, type LogMember, memberIn, votersHave } from './members.js';
 import { newestEra } from './membership.js';
 import type { LogMessage } from './message.js';
 import { send } from './send.js';
@@ -27,22 +27,22 @@ type Promise = Extract<LogMessage, { type: 'promise' }>;
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** Votes further beyond the chosen index are ignored, because no leader has this many unchosen slots. */
-const MOST_UNCHOSEN = 1 << 22;
+const MAX_RECOVERED_SLOTS = 1 << 22;
 
 /** Marks a member in `asked` that cannot report all the required votes. */
 const OUT_OF_REACH = 0;
 
 /** Number of election timeouts that a non-voter waits before it campaigns again. */
-const VAIN_TIMEOUTS = 10;
+const NON_VOTER_TIMEOUTS = 10;
 
 /** Handles the expiry of the election timer. */
 export function onElectionTimeout(s: LogState, now: number, out: Outputs): void {
-  waitAnew(s, now);
+  resetElectionTimer(s, now);
   const isVoter = mayLead(s);
   if (isDiskHung(s, now) || !(isVoter || (s.attempt === null && isNeeded(s)))) {
     becomeFollower(s, null, 'election timeout', now, out);
-    if (!isVoter) s.electionAt += VAIN_TIMEOUTS * s.settings.electionTimeoutMs.max;
-  } else if (s.attempt === null) stand(s, now, out);
+    if (!isVoter) s.electionAt += NON_VOTER_TIMEOUTS * s.settings.electionTimeoutMs.max;
+  } else if (s.attempt === null) campaign(s, now, out);
 }
 
 /**
@@ -50,26 +50,26 @@ export function onElectionTimeout(s: LogState, now: number, out: Outputs): void 
  * or has the log up to it, in which case no other node can lead. Members that know the configuration ignore it.
  */
 function isNeeded({ eras, chosenIndex, id }: LogState): boolean {
-  const [inForce] = erasBehind(eras, chosenIndex);
+  const [inForce] = erasAfter(eras, chosenIndex);
   return inForce !== undefined && inForce.index > 0 && memberIn(inForce.members.voters, id) === null;
 }
 
 /** Starts phase 1 with a ballot above all known ones. */
-export function stand(s: LogState, now: number, out: Outputs, reason = 'election timeout'): void {
+export function campaign(s: LogState, now: number, out: Outputs, reason = 'election timeout'): void {
   const { id, boot, settings } = s;
   const ballot: Ballot = { round: ++s.ballotRound, incarnation: settings.incarnation, boot, id };
   const first = s.chosenIndex + 1;
   const others = new Set<NodeId>();
-  for (const { members } of erasBehind(s.eras, s.chosenIndex)) for (const voter of members.voters) others.add(voter.id);
+  for (const { members } of erasAfter(s.eras, s.chosenIndex)) for (const voter of members.voters) others.add(voter.id);
   others.delete(id);
   s.role = 'candidate';
   s.leader = null;
   s.askedNumber = 0;
   const asked = new Map(Array.from(others, (other) => [other, first]));
   s.attempt = { ballot, asked, disks: new Map(), chosen: new Map(), votes: new Map() };
-  sayRole(s, reason, out);
+  emitRole(s, reason, out);
   ask(s, now, out);
-  maybePromiseOneself(s);
+  maybePromiseSelf(s);
 }
 
 /**
@@ -98,13 +98,13 @@ export function onPromise(s: LogState, from: NodeId, message: Promise, now: numb
     asked: new Map(attempt.asked).set(from, next),
     disks: new Map(attempt.disks).set(from, disk),
     chosen: new Map(attempt.chosen).set(from, chosenIndex),
-    votes: highestOf(attempt.votes, votes, s.chosenIndex + MOST_UNCHOSEN),
+    votes: highestOf(attempt.votes, votes, s.chosenIndex + MAX_RECOVERED_SLOTS),
   };
   if (next !== null) {
     const newest = newestEra(s)?.index ?? 0;
     send(s, from, { type: 'prepare', ballot: attempt.ballot, first: next, newest, reads: s.highestVersion }, out);
   }
-  maybePromiseOneself(s);
+  maybePromiseSelf(s);
   maybeLead(s, now, out);
 }
 
@@ -130,10 +130,10 @@ const higherOf = (a: SlotEntry | null | undefined, b: SlotEntry): SlotEntry =>
 function isPrepared({ eras, chosenIndex, id, disk }: LogState, { asked, disks }: Attempt): boolean {
   const hasPromised = (voter: LogMember): boolean =>
     voter.id === id ? diskOf(voter) === disk : asked.get(voter.id) === null && disks.get(voter.id) === diskOf(voter);
-  return erasBehind(eras, chosenIndex).every(({ members }) => votersHave(members, members.phase1, hasPromised));
+  return erasAfter(eras, chosenIndex).every(({ members }) => votersHave(members, members.phase1, hasPromised));
 }
 
-function maybePromiseOneself(s: LogState): void {
+function maybePromiseSelf(s: LogState): void {
   const { attempt, promised } = s;
   if (attempt === null || !isPrepared(s, attempt)) return;
   if (promised === null || compareBallots(attempt.ballot, promised) > 0) raisePromise(s, attempt.ballot);
@@ -143,7 +143,7 @@ function maybePromiseOneself(s: LogState): void {
 export function maybeLead(s: LogState, now: number, out: Outputs): void {
   const { attempt } = s;
   if (attempt === null || s.promised !== attempt.ballot || !isPromiseDurable(s) || !isPrepared(s, attempt)) return;
-  giveUpReceiving(s, out);
+  abortReceiving(s, out);
   startLeading(s, attempt, recoverSlots(s, attempt), now, out);
 }
 
@@ -184,7 +184,7 @@ export function onRefused(
   const hasJustBegun = s.leading !== null && now - s.leading.clock.at < s.settings.electionTimeoutMs.min;
   if (hasJustBegun && promised.id === from) return;
   becomeFollower(s, null, 'higher ballot', now, out);
-  waitAnew(s, now);
+  resetElectionTimer(s, now);
 }
 
 /**
@@ -197,8 +197,8 @@ export function onBehind(s: LogState, from: NodeId, ballot: Ballot, now: number,
   const asked = new Map(attempt.asked).set(from, OUT_OF_REACH);
   s.attempt = { ...attempt, asked };
   const mayPromise = (voter: LogMember): boolean => voter.id === id || asked.get(voter.id) !== OUT_OF_REACH;
-  const eras = erasBehind(s.eras, s.chosenIndex);
+  const eras = erasAfter(s.eras, s.chosenIndex);
   if (eras.every(({ members }) => votersHave(members, members.phase1, mayPromise))) return;
   becomeFollower(s, null, 'behind', now, out);
-  waitAnew(s, now);
+  resetElectionTimer(s, now);
 }

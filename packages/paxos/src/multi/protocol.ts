@@ -1,6 +1,6 @@
 import { resolveOptions } from '@dsys/codec';
-import { inPieces, type Protocol } from '@dsys/core';
-import { LOG_SPELLING, type LogSpelling } from './codec/versioned-codec.js';
+import { incrementalRecovery, type Protocol } from '@dsys/core';
+import { LOG_CODEC, type LogCodec } from './codec/versioned-codec.js';
 import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
 import { checkGroup, LOG_GROUP_NAMES, type MultiPaxosGroup } from './group.js';
 import { recovering } from './recover.js';
@@ -20,19 +20,19 @@ import type { MultiPaxosTypes } from './types.js';
  * ```
  */
 export const multiPaxos = (of: MultiPaxosGroup): Protocol<MultiPaxosTypes> =>
-  multiPaxosOf(resolveOptions('multiPaxos', of, LOG_GROUP_NAMES), LOG_SPELLING);
+  multiPaxosOf(resolveOptions('multiPaxos', of, LOG_GROUP_NAMES), LOG_CODEC);
 
 /** Like `multiPaxos`, with the codec of another release. */
-export function multiPaxosOf(of: MultiPaxosGroup, spelling: LogSpelling): Protocol<MultiPaxosTypes> {
+export function multiPaxosOf(of: MultiPaxosGroup, codec: LogCodec): Protocol<MultiPaxosTypes> {
   const group = checkGroup(of);
   return {
     name: 'multi-paxos',
-    recover: inPieces((options, recovery, records) => recovering(group, options, recovery, records, spelling)),
-    encodeMessage: (message) => spelling.encodeMessage(group, message),
-    decodeMessage: (bytes) => spelling.decodeMessage(group, bytes),
-    encodeRecords: spelling.encodeRecords,
+    recover: incrementalRecovery((options, recovery, records) => recovering(group, options, recovery, records, codec)),
+    encodeMessage: (message) => codec.encodeMessage(group, message),
+    decodeMessage: (bytes) => codec.decodeMessage(group, bytes),
+    encodeRecords: codec.encodeRecords,
     afterStandstill: ({ leaseReads = null }) => (leaseReads === null ? null : { type: 'endLease' }),
     fingerprintMessage,
-    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, spelling),
+    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, codec),
   };
 }

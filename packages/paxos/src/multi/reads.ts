@@ -25,13 +25,13 @@ export function onRead(s: LogState, ref: Ref, now: number, out: Outputs): void {
 
 /** Requests a read index for pending reads and completes the ones that are ready. Called at the end of each step. */
 export function serveReads(s: LogState, now: number, out: Outputs): void {
-  if (s.leading !== null) answerQuestions(s, now, out);
+  if (s.leading !== null) answerReadIndexes(s, now, out);
   if (s.reads.length === 0) return;
-  askLeader(s, now, out);
+  requestReadIndex(s, now, out);
   answerReads(s, out);
 }
 
-function askLeader(s: LogState, now: number, out: Outputs): void {
+function requestReadIndex(s: LogState, now: number, out: Outputs): void {
   const { reads, leader, boot, settings } = s;
   const last = reads[reads.length - 1]!;
   if (leader === null || s.askedNumber !== 0 || last.index !== null) return;
@@ -40,13 +40,13 @@ function askLeader(s: LogState, now: number, out: Outputs): void {
   const question = { incarnation: settings.incarnation, boot, number: last.number };
   if (leader !== s.id) send(s, leader, { type: 'readIndex', boot, number: last.number }, out);
   else {
-    hearQuestion(s, s.id, question, now);
-    answerQuestions(s, now, out);
+    onReadIndex(s, s.id, question, now);
+    answerReadIndexes(s, now, out);
   }
 }
 
 /** Leader: queues a read-index request. Without a lease, it waits for a round that starts later. */
-export function hearQuestion(
+export function onReadIndex(
   s: LogState,
   from: NodeId,
   { incarnation, boot, number }: Pick<Question, 'incarnation' | 'boot' | 'number'>,
@@ -74,7 +74,7 @@ export function hearQuestion(
   });
 }
 
-function answerQuestions(s: LogState, now: number, out: Outputs): void {
+function answerReadIndexes(s: LogState, now: number, out: Outputs): void {
   const leading = s.leading!;
   if (leading.questions.size === 0) return;
   const isWaiting = ({ round }: Question) => round > leading.round;

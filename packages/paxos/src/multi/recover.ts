@@ -11,15 +11,15 @@ import {
 import type { StoredRecord } from '@dsys/wal';
 import { FIRST_VERSION } from '../version.js';
 import { advanceAgreed } from './acceptor.js';
-import type { LogSpelling } from './codec/versioned-codec.js';
+import type { LogCodec } from './codec/versioned-codec.js';
 import { MultiPaxosCore, settle } from './core.js';
-import { waitAnew } from './follower.js';
+import { resetElectionTimer } from './follower.js';
 import { type Group, identityOf } from './group.js';
 import { silentUntil } from './leases.js';
 import { diskOf, inForceAt, isVoterIn } from './members.js';
 import { learnEras } from './membership.js';
 import { type MultiPaxosOptions, withDefaults } from './options.js';
-import { type Past, replaying } from './replay.js';
+import { type ReplayedState, replaying } from './replay.js';
 import { SlotLog } from './slot-log.js';
 import type { LogState, Outputs } from './state.js';
 import type { MultiPaxosTypes } from './types.js';
@@ -40,7 +40,7 @@ export class AcceptorStateLost extends Error {
 }
 
 /** Number of slots to recover between yields. */
-const PIECE = 16_384;
+const SLOTS_PER_YIELD = 16_384;
 
 /** Recovers a node from its records incrementally. */
 export function* recovering(
@@ -48,12 +48,12 @@ export function* recovering(
   options: MultiPaxosOptions,
   recovery: Recovery,
   records: readonly StoredRecord[],
-  spelling: LogSpelling,
+  codec: LogCodec,
 ): Recovering<MultiPaxosTypes> {
   const { id, appliedIndex, snapshots, damage } = recovery;
   const settings = withDefaults(options);
-  const whole = yield* replaying(records, spelling);
-  const past = damage === null ? whole : leftOf(whole, snapshots, recovery.boot);
+  const whole = yield* replaying(records, codec);
+  const past = damage === null ? whole : salvage(whole, snapshots, recovery.boot);
   const identity = identityOf(group, id, settings.incarnation);
   if (past.identity !== null && !isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
   const { promised, snapshot, since } = past;
@@ -66,7 +66,7 @@ export function* recovering(
   const log = new SlotLog(snapshot ?? undefined);
   for (const vote of [...past.votes.values()].sort((a, b) => a.index - b.index)) {
     log.put(vote, 0);
-    if (vote.index % PIECE === 0) yield;
+    if (vote.index % SLOTS_PER_YIELD === 0) yield;
   }
   const isNew = past.identity === null && damage === null;
   const { mark, eras } = isNew ? begun(group, identity) : membersOf(past);
@@ -81,7 +81,7 @@ export function* recovering(
       boot: recovery.boot,
       identity,
       settings,
-      highestVersion: spelling.highest,
+      highestVersion: codec.highest,
       readable: FIRST_VERSION,
       candidateReads: FIRST_VERSION,
       disk: diskOf({ incarnation: identity.incarnation, since }),
@@ -141,7 +141,7 @@ export function* recovering(
     };
     advanceAgreed(s);
     s.storedIndex = s.agreedIndex;
-    waitAnew(s, now);
+    resetElectionTimer(s, now);
     const out: Outputs = [];
     learnEras(s, out);
     if (damage === null) s.durable = { ...s.durable, inForce: inForceAt(s.eras, past.chosenIndex) };
@@ -155,7 +155,7 @@ export function* recovering(
  * Returns the usable part of a corrupted log. Promises and votes are discarded, because later ones may have been lost.
  * The latest snapshot is kept, because it contains only chosen slots and saves a transfer from the leader.
  */
-function leftOf(past: Past, snapshots: readonly string[], boot: number): Past {
+function salvage(past: ReplayedState, snapshots: readonly string[], boot: number): ReplayedState {
   const { identity, mark } = past;
   const snapshot = past.snapshot !== null && snapshots.includes(past.snapshot.name) ? past.snapshot : null;
   const left = { identity, since: boot, founders: null, promised: null, snapshot, votes: new Map(), marks: [] };
@@ -168,7 +168,7 @@ function begun({ founders, mark }: Group, { id, incarnation }: Identity): Pick<L
   return { mark, eras: [{ from: 1, index: 0, members: founders }] };
 }
 
-function membersOf({ mark, founders, snapshot }: Past): Pick<LogState, 'mark' | 'eras'> {
+function membersOf({ mark, founders, snapshot }: ReplayedState): Pick<LogState, 'mark' | 'eras'> {
   const first = founders === null ? [] : [{ from: 1, index: 0, members: founders }];
   return { mark, eras: snapshot?.eras ?? first };
 }

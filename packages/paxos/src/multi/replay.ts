@@ -1,9 +1,9 @@
 import { isDecodeError, unreachable } from '@dsys/codec';
-import { type Identity, inOneGo, OtherLog } from '@dsys/core';
+import { type Identity, runToCompletion, WrongProtocolLog } from '@dsys/core';
 import type { Position, StoredRecord } from '@dsys/wal';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { NewerDisk } from '../replay.js';
-import { LOG_SPELLING, type LogSpelling } from './codec/versioned-codec.js';
+import { LOG_CODEC, type LogCodec } from './codec/versioned-codec.js';
 import { addMark } from './durability.js';
 import type { LogSnapshot, SlotEntry } from './entry.js';
 import type { LogMembers } from './members.js';
@@ -11,7 +11,7 @@ import type { LogRecord } from './record.js';
 import type { Mark } from './state.js';
 
 /** The state reconstructed from a node's records. */
-export interface Past {
+export interface ReplayedState {
   identity: Identity | null;
   since: number;
   mark: number;
@@ -25,11 +25,11 @@ export interface Past {
   marks: Mark[];
 }
 
-type ReadsRecords = Pick<LogSpelling, 'highest' | 'decodeRecord'>;
+type ReadsRecords = Pick<LogCodec, 'highest' | 'decodeRecord'>;
 
 /** Runs `replaying` to completion. */
-export const replay = (records: readonly StoredRecord[], spelling?: ReadsRecords): Past =>
-  inOneGo(replaying(records, spelling));
+export const replay = (records: readonly StoredRecord[], codec?: ReadsRecords): ReplayedState =>
+  runToCompletion(replaying(records, codec));
 
 /**
  * Replays the records in order, yielding after each. Throws `NewerDisk`, or `WrongProtocolLog` for a record that cannot
@@ -37,9 +37,9 @@ export const replay = (records: readonly StoredRecord[], spelling?: ReadsRecords
  */
 export function* replaying(
   records: readonly StoredRecord[],
-  { highest, decodeRecord }: ReadsRecords = LOG_SPELLING,
-): Generator<undefined, Past> {
-  const past: Past = {
+  { highest, decodeRecord }: ReadsRecords = LOG_CODEC,
+): Generator<undefined, ReplayedState> {
+  const past: ReplayedState = {
     identity: null,
     since: 0,
     mark: 0,
@@ -93,7 +93,7 @@ function read(decodeRecord: ReadsRecords['decodeRecord'], position: Position, by
   try {
     return decodeRecord(bytes);
   } catch (error) {
-    throw isDecodeError(error) ? new OtherLog(error, position, 'a MultiPaxosNode') : error;
+    throw isDecodeError(error) ? new WrongProtocolLog(error, position, 'a MultiPaxosNode') : error;
   }
 }
 

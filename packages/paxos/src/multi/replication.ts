@@ -7,7 +7,7 @@ import type { NodeId } from '@dsys/transport';
 import { MAX_SLOTS } from './codec/limits.js';
 import { TERM } from './codec/snapshot.js';
 import { beginRound, settleLease } from './leases.js';
-import { diskOf, erasBehind, type LogMember, type LogMembers, votersHave } from './members.js';
+import { diskOf, erasAfter, type LogMember, type LogMembers, votersHave } from './members.js';
 import type { LogMessage } from './message.js';
 import { send } from './send.js';
 import { isSameBallot, type LogState, type Outputs, type Peer, snapshotIndexOf } from './state.js';
@@ -18,7 +18,7 @@ const NOTHING: readonly never[] = [];
 /**
  * Sends each follower its missing slots, up to its flow-control window. Followers at the same position share a message.
  */
-export function feed(s: LogState, out: Outputs): void {
+export function replicate(s: LogState, out: Outputs): void {
   const { log, settings } = s;
   const { peers } = s.leading!;
   for (let isMore = true; isMore; ) {
@@ -113,7 +113,7 @@ export function onAccepted(
   followSnapshot(s, peer, { index: snapshotIndex, term: TERM, offset }, now, out);
   settleRound(s);
   choose(s);
-  feed(s, out);
+  replicate(s, out);
 }
 
 /** Sends a snapshot if the follower needs compacted slots. */
@@ -131,7 +131,7 @@ function followSnapshot(
   }
   if (peer.nextIndex > s.log.baseIndex) return;
   if (peer.sending === null) snapshots.startSending(s, peer, s.snapshot, sendingOptions(s), now, out);
-  else snapshots.goOnSending(s, peer, progress, sendingOptions(s), now, out);
+  else snapshots.continueSending(s, peer, progress, sendingOptions(s), now, out);
 }
 
 const sendingOptions = ({ settings }: LogState): snapshots.SendingOptions => ({
@@ -160,7 +160,7 @@ export function onSnapshotRead(
 export function choose(s: LogState): void {
   if (s.chosenIndex === s.agreedIndex) return;
   const { id, storedIndex } = s;
-  const eras = erasBehind(s.eras, s.chosenIndex);
+  const eras = erasAfter(s.eras, s.chosenIndex);
   for (let i = 0; i < eras.length; i++) {
     const lastIndex = (eras[i + 1]?.from ?? Number.POSITIVE_INFINITY) - 1;
     const index = (voter: LogMember): number =>
@@ -191,7 +191,7 @@ function settleRound(s: LogState): void {
   const answered = (voter: LogMember): number =>
     voter.id === s.id ? ownOf(s, voter, leading.round) : (peerOf(s, voter)?.ackedRound ?? 0);
   let settled = Number.POSITIVE_INFINITY;
-  for (const { members } of erasBehind(s.eras, s.chosenIndex))
+  for (const { members } of erasAfter(s.eras, s.chosenIndex))
     settled = Math.min(settled, highestWithQuorum(members, answered, leading.quorumRound));
   settleLease(leading, settled);
 }
@@ -208,14 +208,14 @@ function highestWithQuorum(members: LogMembers, reached: (voter: LogMember) => n
 }
 
 /** Number of election timeouts after which the leader stops retaining entries for an unresponsive member. */
-const AWAY_TIMEOUTS = 20;
+const RETENTION_TIMEOUTS = 20;
 
 /** Returns the index up to which the in-memory log can be compacted, retaining the slots that followers still need. */
 export function keptIndex(s: LogState, now: number): number {
   if (snapshotIndexOf(s) === 0) return 0;
   // Exclude unresponsive members. Otherwise the log would retain up to a snapshot's size for a member that never
   // returns.
-  const since = now - AWAY_TIMEOUTS * s.settings.electionTimeoutMs.max;
+  const since = now - RETENTION_TIMEOUTS * s.settings.electionTimeoutMs.max;
   const peers = [...(s.leading?.peers.values() ?? [])].filter(({ heardAt }) => heardAt > since);
-  return snapshots.keptBehind(s.log, s.snapshot!, peers, s.settings);
+  return snapshots.retentionIndex(s.log, s.snapshot!, peers, s.settings);
 }

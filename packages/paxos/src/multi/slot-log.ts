@@ -20,7 +20,7 @@ export interface LogBase {
 }
 
 /** Write ID of a vote that has not been written yet, or whose write failed. */
-const UNASKED = Number.POSITIVE_INFINITY;
+const UNWRITTEN = Number.POSITIVE_INFINITY;
 
 /**
  * The in-memory log of votes by slot, with per-slot durability.
@@ -65,7 +65,7 @@ export class SlotLog {
   }
 
   /** Stores a vote, replacing any older one in its slot. Unlike in Raft, later slots are not truncated. */
-  put(vote: SlotEntry, write: number = UNASKED): void {
+  put(vote: SlotEntry, write: number = UNWRITTEN): void {
     const { votes, writes, sums } = this;
     const i = vote.index - this.base.index - 1;
     assert(i >= 0, 'a slot that a snapshot covers takes no vote');
@@ -76,7 +76,7 @@ export class SlotLog {
     votes[i] = vote;
     writes[i] = write;
     if (sums.length > i) sums.length = i;
-    if (write === UNASKED && vote.index < this.unaskedFrom) this.unaskedFrom = vote.index;
+    if (write === UNWRITTEN && vote.index < this.unaskedFrom) this.unaskedFrom = vote.index;
   }
 
   /** Whether this slot's vote is durable, given that all writes up to `persistedId` are. */
@@ -92,9 +92,9 @@ export class SlotLog {
   takeUnasked(id: number, maxBytes: number): SlotEntry[] {
     const { votes, writes, base } = this;
     let first = Math.max(0, this.unaskedFrom - base.index - 1);
-    while (first < votes.length && writes[first] !== UNASKED) first++;
+    while (first < votes.length && writes[first] !== UNWRITTEN) first++;
     let i = first;
-    for (let bytes = 0; i < votes.length && writes[i] === UNASKED; i++) {
+    for (let bytes = 0; i < votes.length && writes[i] === UNWRITTEN; i++) {
       const vote = votes[i]!;
       bytes += sizeOf(vote);
       if (i > first && (bytes > maxBytes || vote.ballot !== votes[first]!.ballot)) break;
@@ -109,7 +109,7 @@ export class SlotLog {
     const { writes, base } = this;
     for (let i = writes.length - 1; i >= 0; i--) {
       if (writes[i]! < id) continue;
-      writes[i] = UNASKED;
+      writes[i] = UNWRITTEN;
       this.unaskedFrom = Math.min(this.unaskedFrom, base.index + 1 + i);
     }
   }

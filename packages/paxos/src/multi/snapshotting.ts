@@ -4,20 +4,20 @@
  */
 import {
   chunkWritten,
-  coverLog,
+  compactLog,
   removeOutdated as removeUnused,
   snapshotName,
   snapshotTaken,
   takeSnapshot as take,
-  takeChunk,
+  receiveChunk,
 } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { SnapshotInfo } from '@dsys/wal';
-import { isFromLeader, sayAccepted } from './acceptor.js';
+import { isFromLeader, sendAccepted } from './acceptor.js';
 import { TERM } from './codec/snapshot.js';
 import type { LogSnapshot } from './entry.js';
 import { answerUnknown } from './leader.js';
-import { erasBehind } from './members.js';
+import { erasAfter } from './members.js';
 import { learnSnapshotEras } from './membership.js';
 import type { LogMessage } from './message.js';
 import { keptIndex } from './replication.js';
@@ -36,7 +36,7 @@ export function takeSnapshot(s: LogState, out: Outputs): void {
   // After corruption, the state machine may be ahead of the chosen index.
   if (s.taking !== null || index <= snapshotIndexOf(s) || index > s.chosenIndex || index < s.log.baseIndex) return;
   // Exclude reconfigurations from later slots.
-  const eras = erasBehind(
+  const eras = erasAfter(
     s.eras.filter((era) => era.index <= index),
     index,
   );
@@ -51,7 +51,7 @@ export function onSnapshotted(s: LogState, name: string, info: SnapshotInfo | nu
   if (what === 'failed') s.takeAgainAt = now + s.settings.electionTimeoutMs.max;
   else {
     s.log.trimTo(keptIndex(s, now));
-    s.eras = erasBehind(s.eras, s.log.baseIndex);
+    s.eras = erasAfter(s.eras, s.log.baseIndex);
   }
   out.push({ type: 'event', event: { type: 'snapshot', what, index } });
 }
@@ -69,9 +69,9 @@ export function onChunk(
   if (snapshot.index > s.chosenIndex) {
     // The shared logic needs a term that increases with each leader. The count of joined ballots provides one.
     const chunk = { term: s.joinedCount, snapshot, offset, bytes, isLast: offset + bytes.length === snapshot.bytes };
-    if (takeChunk(s, chunk, { name: () => nameOf(s, 'received', snapshot.index) }, out) === null) return;
+    if (receiveChunk(s, chunk, { name: () => nameOf(s, 'received', snapshot.index) }, out) === null) return;
   }
-  if (isPromiseDurable(s)) sayAccepted(s, 0, out);
+  if (isPromiseDurable(s)) sendAccepted(s, 0, out);
 }
 
 /** Handles the completion or failure of a chunk write. */
@@ -85,7 +85,7 @@ export function onSnapshotWritten(
   const { snapshot, offset } = taken;
   if (offset === null && snapshot.index > s.chosenIndex) cover(s, snapshot, out);
   else if (offset === null) out.push({ type: 'removeSnapshot', name: snapshot.name });
-  if (s.leader !== null && s.role === 'follower' && isPromiseDurable(s)) sayAccepted(s, 0, out);
+  if (s.leader !== null && s.role === 'follower' && isPromiseDurable(s)) sendAccepted(s, 0, out);
 }
 
 function cover(s: LogState, snapshot: LogSnapshot, out: Outputs): void {
@@ -96,7 +96,7 @@ function cover(s: LogState, snapshot: LogSnapshot, out: Outputs): void {
     trimTo: () => log.trimTo(index),
     restart: () => log.restart(snapshot),
   };
-  coverLog(s, slots, snapshot);
+  compactLog(s, slots, snapshot);
   log.base = { index, timeMs: snapshot.timeMs };
   s.chosenIndex = index;
   learnSnapshotEras(s, snapshot, out);

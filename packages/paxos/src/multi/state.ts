@@ -1,10 +1,10 @@
 import type { Identity, Output, Random, Ref } from '@dsys/core';
-import type { Fed, Keeper, Receiver, Sender } from '@dsys/core/snapshots';
+import type { PeerProgress, SnapshotState, Receiver, Sender } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import { type Ballot, compareBallots } from '../ballot.js';
 import type { LogSnapshot, SlotEntry } from './entry.js';
-import { type Era, erasBehind, isVoterIn, type LogMembers } from './members.js';
+import { type Era, erasAfter, isVoterIn, type LogMembers } from './members.js';
 import type { LogSettings } from './options.js';
 import type { SlotLog } from './slot-log.js';
 import type { LogRole, MultiPaxosTypes } from './types.js';
@@ -54,7 +54,7 @@ export interface Mark {
  *
  * @internal
  */
-export interface Peer extends Fed<LogSnapshot> {
+export interface Peer extends PeerProgress<LogSnapshot> {
   /** The next slot to be sent to it. */
   nextIndex: number;
   /** The first slot sent since the member last reported a gap. */
@@ -192,7 +192,7 @@ export interface PendingRead {
  *
  * @internal
  */
-export interface LogState extends Keeper<LogSnapshot>, Receiver<LogSnapshot>, Sender {
+export interface LogState extends SnapshotState<LogSnapshot>, Receiver<LogSnapshot>, Sender {
   readonly id: NodeId;
   readonly boot: number;
   readonly identity: Identity;
@@ -297,7 +297,7 @@ export const isSameBallot = (a: Ballot | null, b: Ballot | null): boolean =>
  * so it is not a voter until a reconfiguration lists its new disk generation.
  */
 export const mayLead = ({ eras, chosenIndex, id, disk }: Readonly<LogState>): boolean =>
-  erasBehind(eras, chosenIndex).some(({ members }) => isVoterIn(members, id, disk));
+  erasAfter(eras, chosenIndex).some(({ members }) => isVoterIn(members, id, disk));
 
 /** Whether the current promise is durable. The node must not respond in that ballot before then. */
 export const isPromiseDurable = ({ durable, promised }: LogState): boolean => durable.promised === promised;

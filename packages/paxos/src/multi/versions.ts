@@ -21,7 +21,7 @@ export function readableVersion({ leading, highestVersion, readable }: LogState)
 /**
  * Stamps a step's messages and records with the negotiated version. A no-op if this release supports only version 1.
  */
-export function speakInVersion(s: LogState, out: Outputs): void {
+export function applyWriteVersion(s: LogState, out: Outputs): void {
   if (s.highestVersion === FIRST_VERSION) return;
   const version = Math.min(s.highestVersion, readableVersion(s));
   if (version === FIRST_VERSION) return;

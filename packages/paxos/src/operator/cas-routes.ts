@@ -4,7 +4,7 @@ import {
   jsonReply,
   outcomeReply,
   probes,
-  type Question,
+  type AdminRequest,
   type Reply,
   type Routes,
 } from '@dsys/core/operator';
@@ -29,11 +29,11 @@ export const casRoutes = (node: CasRegister): Routes => ({
   status: { GET: () => jsonReply(200, statusOf(node)) },
   ...probes({ health: () => node.health() }),
   backup: { GET: async () => backupReply(await node.backup()) },
-  members: { POST: (question) => changeMembers(node, question) },
+  members: { POST: (request) => changeMembers(node, request) },
 });
 
-async function changeMembers(node: CasRegister, question: Question): Promise<Reply> {
-  const { voters, learners, from } = await jsonOf(question);
+async function changeMembers(node: CasRegister, request: AdminRequest): Promise<Reply> {
+  const { voters, learners, from } = await jsonOf(request);
   const { members } = node.status();
   // The target was computed from the members in `from`, and must not undo a later change.
   if (from !== undefined && !isSameMembers(from, members))
@@ -45,7 +45,7 @@ async function changeMembers(node: CasRegister, question: Question): Promise<Rep
     // Multi-Paxos and Raft nodes respond to an invalid target in the same way.
     return jsonReply(409, { outcome: 'refused', reason: 'bad-member', message: (error as Error).message });
   }
-  return outcomeReply(await node.changeMembers(target, { signal: question.signal }), ['changed']);
+  return outcomeReply(await node.changeMembers(target, { signal: request.signal }), ['changed']);
 }
 
 function statusOf(node: CasRegister): CasOperatorStatus {

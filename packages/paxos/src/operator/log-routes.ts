@@ -5,7 +5,7 @@ import {
   jsonReply,
   outcomeReply,
   probes,
-  type Question,
+  type AdminRequest,
   type Reply,
   type Routes,
 } from '@dsys/core/operator';
@@ -31,27 +31,27 @@ export const logRoutes = (node: MultiPaxosNode): Routes => ({
   status: { GET: () => jsonReply(200, statusOf(node)) },
   ...probes({ health: () => node.health() }),
   backup: { GET: async ({ signal }) => backupReply(await node.backup({ signal })) },
-  members: { POST: (question) => changeMembers(node, question) },
+  members: { POST: (request) => changeMembers(node, request) },
   cancel: {
-    POST: async (question) => (await jsonOf(question)) && answer(await node.cancelChange({ signal: question.signal })),
+    POST: async (request) => (await jsonOf(request)) && answer(await node.cancelChange({ signal: request.signal })),
   },
-  transfer: { POST: (question) => transfer(node, question) },
+  transfer: { POST: (request) => transfer(node, request) },
 });
 
-async function changeMembers(node: MultiPaxosNode, question: Question): Promise<Reply> {
-  const { voters, learners, quorums, from } = await jsonOf(question);
+async function changeMembers(node: MultiPaxosNode, request: AdminRequest): Promise<Reply> {
+  const { voters, learners, quorums, from } = await jsonOf(request);
   const { members } = node.status();
   // The target was computed from the members in `from`, and must not undo a later change.
   if (from !== undefined && !isSameMembers(from, members))
     return jsonReply(409, { outcome: 'members-changed', members });
   const target = { voters, learners, ...(quorums !== undefined && { quorums }) };
-  return answer(await node.changeMembers(target as LogTarget, { signal: question.signal }));
+  return answer(await node.changeMembers(target as LogTarget, { signal: request.signal }));
 }
 
-async function transfer(node: MultiPaxosNode, question: Question): Promise<Reply> {
-  const { to } = await jsonOf(question);
+async function transfer(node: MultiPaxosNode, request: AdminRequest): Promise<Reply> {
+  const { to } = await jsonOf(request);
   if (typeof to !== 'string') throw new BadRequest(400, 'to must be the id of a voter');
-  return answer(await node.transferLeadership(to, { signal: question.signal }));
+  return answer(await node.transferLeadership(to, { signal: request.signal }));
 }
 
 const answer = (result: { readonly outcome: string }): Reply => outcomeReply(result, ['changed', 'transferred']);

@@ -1,7 +1,7 @@
 import { isDecodeError } from '@dsys/codec';
 import { codecLaws } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
-import { BESIDE_BYTES } from '../../src/cas/codec/limits.js';
+import { OVERHEAD_BYTES } from '../../src/cas/codec/limits.js';
 import { decodeRecords, encodeRecords } from '../../src/cas/codec/records.js';
 import { bytesOf as mostBytesOf } from '../../src/cas/message.js';
 import { decodeRequest } from '../../src/cas/request.js';
@@ -33,7 +33,7 @@ describe('version 1 is frozen', () => {
   });
 });
 
-const LAWS = [
+const PROPERTIES = [
   ...codecLaws<CasMessage>(
     { encode: encodeMessage, decode: decodeMessage, samples: Object.values(MESSAGES) },
     { runs: 200 },
@@ -43,7 +43,7 @@ const LAWS = [
     { runs: 200 },
   ).map((law) => ({ ...law, name: `records: ${law.name}` })),
 ];
-for (const law of LAWS) test(law.name, law.check);
+for (const law of PROPERTIES) test(law.name, law.check);
 
 test('P22: the size estimate of a part is an upper bound, so messages fit their frames', () => {
   const id = 'ä'.repeat(127);
@@ -67,7 +67,7 @@ test('P22: the size estimate of a part is an upper bound, so messages fit their 
     for (const part of parts) {
       const length = encodeMessage({ parts: [part] }).length - head;
       expect(mostBytesOf(part), part.type).toBeGreaterThanOrEqual(length);
-      expect(length).toBeLessThan(BESIDE_BYTES + 300);
+      expect(length).toBeLessThan(OVERHEAD_BYTES + 300);
     }
 });
 

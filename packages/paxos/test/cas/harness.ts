@@ -26,7 +26,7 @@ interface Node {
   }[];
 }
 
-interface Letter {
+interface Envelope {
   readonly from: string;
   readonly to: string;
   readonly message: CasMessage;
@@ -36,9 +36,9 @@ type Which = { readonly [Key in 'from' | 'to']?: string } & { readonly type?: Ca
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 
-export class Hand {
+export class Harness {
   now = 0;
-  mail: Letter[] = [];
+  mail: Envelope[] = [];
   /** Nodes whose disks accept only essential writes. */
   readonly full = new Set<string>();
   /** The peer addresses that each node has passed to its transport. */
@@ -176,12 +176,12 @@ export class Hand {
   deliver(which: Which = {}): void {
     const found = this.waiting(which);
     if (found.length === 0) throw new Error(`no queued message matches ${JSON.stringify(which)}`);
-    for (const letter of found) this.deliverOne(letter);
+    for (const envelope of found) this.deliverOne(envelope);
   }
 
-  deliverOne(letter: Letter): void {
-    const { from, to, message } = letter;
-    this.mail = this.mail.filter((each) => each !== letter);
+  deliverOne(envelope: Envelope): void {
+    const { from, to, message } = envelope;
+    this.mail = this.mail.filter((each) => each !== envelope);
     this.step(to, {
       type: 'receive',
       from,
@@ -190,18 +190,18 @@ export class Hand {
   }
 
   /** Removes matching messages from the queue, to drop or delay them. */
-  take(which: Which = {}): Letter[] {
+  take(which: Which = {}): Envelope[] {
     const taken = this.waiting(which);
-    this.mail = this.mail.filter((letter) => !taken.includes(letter));
+    this.mail = this.mail.filter((envelope) => !taken.includes(envelope));
     return taken;
   }
 
-  waiting({ from, to, type }: Which = {}): Letter[] {
+  waiting({ from, to, type }: Which = {}): Envelope[] {
     return this.mail.filter(
-      (letter) =>
-        (from ?? letter.from) === letter.from &&
-        (to ?? letter.to) === letter.to &&
-        (type === undefined || letter.message.parts.some((part) => part.type === type)),
+      (envelope) =>
+        (from ?? envelope.from) === envelope.from &&
+        (to ?? envelope.to) === envelope.to &&
+        (type === undefined || envelope.message.parts.some((part) => part.type === type)),
     );
   }
 

@@ -12,7 +12,7 @@ export const casRows: readonly Row[] = [
     file: 'src/cas/acceptor.ts',
     find: '  change(s, t, key, slot, { promised: nextBallot(ballot), vote });',
     replace:
-      "  change(s, t, key, slot, { promised: nextBallot(ballot), vote });\n  tell(s, t, from, { type: 'accepted', key, ballot });",
+      "  change(s, t, key, slot, { promised: nextBallot(ballot), vote });\n  sendTo(s, t, from, { type: 'accepted', key, ballot });",
     killedBy: SCENARIOS,
     regression: 'P2: an acceptor sends no promise or vote before it is durable',
     systems: BOTH,

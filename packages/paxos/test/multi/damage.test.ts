@@ -1,47 +1,47 @@
 /** Recovery from corruption of acknowledged records. */
 import { expect, test } from 'vitest';
 import { type MultiPaxosCore, multiPaxos } from '../../src/index.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 /** Leader n1 gets a chosen, and then b with only n2's vote. Then n2 loses all records but the first. */
-function damaged(): Hand {
-  const hand = new Hand(undefined, { reconfigurationDelaySlots: 2 });
-  hand.elect('n1', ['n2', 'n3']);
-  hand.propose('n1', 'a');
-  hand.settle();
-  hand.propose('n1', 'b');
-  hand.settle(['n1', 'n2']);
-  expect(hand.applied('n1')).toEqual(['a', 'b']);
-  hand.damage('n2', 1);
-  return hand;
+function damaged(): Harness {
+  const harness = new Harness(undefined, { reconfigurationDelaySlots: 2 });
+  harness.elect('n1', ['n2', 'n3']);
+  harness.propose('n1', 'a');
+  harness.settle();
+  harness.propose('n1', 'b');
+  harness.settle(['n1', 'n2']);
+  expect(harness.applied('n1')).toEqual(['a', 'b']);
+  harness.damage('n2', 1);
+  return harness;
 }
 
 test('P15: an acceptor with a corrupted log does not vote until it is readmitted', () => {
-  const hand = damaged();
-  hand.now += 1_000;
-  hand.stand('n3');
-  hand.pass(1_000, 1, ['n2', 'n3']);
-  expect(hand.state('n3').role).not.toBe('leader'); // b would be lost
-  expect(hand.state('n2').role).toBe('follower');
+  const harness = damaged();
+  harness.now += 1_000;
+  harness.campaign('n3');
+  harness.pass(1_000, 1, ['n2', 'n3']);
+  expect(harness.state('n3').role).not.toBe('leader'); // b would be lost
+  expect(harness.state('n2').role).toBe('follower');
   // The leader returns and readmits n2 without needing n3.
-  hand.pass(2_000, 1);
-  const leader = ['n1', 'n3'].find((id) => hand.state(id).role === 'leader')!;
-  const last = hand.propose(leader, 'c');
-  hand.pass(30, 1, [leader, 'n2']);
-  expect(hand.outcome(last)).toBe('applied');
-  expect(hand.applied('n2')).toEqual(['a', 'b', 'c']);
+  harness.pass(2_000, 1);
+  const leader = ['n1', 'n3'].find((id) => harness.state(id).role === 'leader')!;
+  const last = harness.propose(leader, 'c');
+  harness.pass(30, 1, [leader, 'n2']);
+  expect(harness.outcome(last)).toBe('applied');
+  expect(harness.applied('n2')).toEqual(['a', 'b', 'c']);
 });
 
 test('each corruption produces a new disk generation', () => {
-  const hand = damaged();
+  const harness = damaged();
   for (const boot of [2, 3, 4]) {
-    hand.pass(2_000, 1);
-    const voter = hand
+    harness.pass(2_000, 1);
+    const voter = harness
       .state('n1')
       .eras.at(-1)!
       .members.voters.find(({ id }) => id === 'n2');
     expect(voter!.since).toBe(boot);
-    hand.damage('n2', 2);
+    harness.damage('n2', 2);
   }
 });
 
@@ -49,8 +49,8 @@ test('P21: timestamps do not decrease for a state machine that is ahead of its c
   const { recover, encodeRecords, decodeMessage, encodeMessage } = multiPaxos({ cluster: 'by hand' });
   const recovery = { id: 'n2', boot: 2, appliedIndex: 2, nextPosition: 9, snapshots: [], damage: { resumeAt: 9 } };
   const { core, outputs } = recover({}, recovery, [], 0);
-  const hand = damaged();
-  const { log, mark, promised, eras } = hand.state('n1');
+  const harness = damaged();
+  const { log, mark, promised, eras } = harness.state('n1');
   const ballot = promised!;
   const value = (index: number, timeMs: number) => ({ ...log.at(1)!, index, ballot, origin: ballot, timeMs });
   const entries = [value(1, 50), value(2, 9_000), value(3, 70)];

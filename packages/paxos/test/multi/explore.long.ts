@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { exploreSpace } from './exploring.js';
 
-const SIGHTS = [
+const COVERAGE = [
   'two nodes lead, in different ballots',
   'a command is chosen',
   'the value of an older leader is recovered',
@@ -22,5 +22,5 @@ test.each([
   const { violation, isComplete, sometimes, ...found } = exploreSpace({ ...space, maxStates: 1_000_000 });
   console.log(`${what}: ${found.states} states in ${Math.round((performance.now() - began) / 1_000)} s`);
   expect({ violation, isComplete, states: found.states }).toEqual({ violation: null, isComplete: true, states });
-  for (const name of SIGHTS.filter((each) => !never.includes(each))) expect(sometimes[name], name).toBeGreaterThan(0);
+  for (const name of COVERAGE.filter((each) => !never.includes(each))) expect(sometimes[name], name).toBeGreaterThan(0);
 });

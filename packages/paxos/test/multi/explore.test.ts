@@ -38,7 +38,7 @@ test('the model checker finds a counterexample if leaders ignore reported votes'
     commands: 2,
     spoil: selfish,
     maxStates: 20_000,
-    isUnderWay: true,
+    isInProgress: true,
   });
   expect(violation?.invariant).toBe('a slot has one value, on every node');
   expect(violation?.path).toHaveLength(6);

@@ -11,7 +11,7 @@ import { type Frame, type Monitor, named, type SimAction, World } from '@dsys/si
 import { membersSystem } from '../../sim/multi-cluster.js';
 import { stateOf } from '../../sim/multi-disks.js';
 import { slotsAgree } from '../../sim/multi-logs.js';
-import { FOUNDERS, type MembersOp, membersAgree } from '../../sim/multi-members.js';
+import { INITIAL_MEMBERS, type MembersOp, membersAgree } from '../../sim/multi-members.js';
 import {
   compareBallots,
   type LogMessage,
@@ -33,7 +33,7 @@ export interface Space {
   readonly spoil?: (core: MultiPaxosCore) => MultiPaxosCore;
   readonly maxStates: number;
   /** Starts with n1 as leader and its first command chosen by n1 and n2. n3 has received nothing. */
-  readonly isUnderWay?: boolean;
+  readonly isInProgress?: boolean;
 }
 
 const BOUNDED = {
@@ -52,17 +52,17 @@ export function exploreSpace({
   commands,
   spoil = (core) => core,
   maxStates,
-  isUnderWay = false,
+  isInProgress = false,
   voters,
 }: Space): Exploration<LogWorld> {
-  const { machine: _none, ...system } = membersSystem({ options: BOUNDED, nodes: FOUNDERS });
+  const { machine: _none, ...system } = membersSystem({ options: BOUNDED, nodes: INITIAL_MEMBERS });
   const protocol = timeless(system.protocol, spoil);
   const world: LogWorld = new World(
     { ...system, protocol, monitors: [slotsAgree, membersAgree, counted] },
     { network: 'set', recordHistory: false, fused: true, budget: {} },
   ).boot();
   for (const action of world.enabled()) if (action.type === 'flushed') world.perform(action);
-  if (isUnderWay) {
+  if (isInProgress) {
     world.perform(named({ type: 'timeout', node: 'n1' }));
     letTwoTalk(world);
     for (const action of asks(world, 1)) world.perform(action);

@@ -23,7 +23,7 @@ interface Node {
   applied: { readonly index: number; readonly timeMs: number; readonly text: string }[];
 }
 
-interface Letter {
+interface Envelope {
   readonly from: string;
   readonly to: string;
   readonly message: LogMessage;
@@ -42,9 +42,9 @@ const OPTIONS: MultiPaxosOptions = {
   snapshotAfterBytes: null,
 };
 
-export class Hand {
+export class Harness {
   now = 0;
-  mail: Letter[] = [];
+  mail: Envelope[] = [];
   /** Nodes whose disks accept only essential writes. */
   readonly full = new Set<string>();
   readonly answers = new Map<number, Answer<MultiPaxosTypes>>();
@@ -53,7 +53,7 @@ export class Hand {
   private readonly options: MultiPaxosOptions;
   /** The names of all snapshots written on any disk. */
   private readonly snapshots = new Set<string>();
-  private readonly arrivals = new WeakMap<Letter, number>();
+  private readonly arrivals = new WeakMap<Envelope, number>();
   private lastRef = 0;
 
   /** Bootstraps all nodes and flushes their identity records. */
@@ -138,7 +138,7 @@ export class Hand {
   }
 
   /** Expires this node's election timer. */
-  stand(id: string): void {
+  campaign(id: string): void {
     while (this.state(id).role !== 'candidate') this.wake(id);
   }
 
@@ -148,7 +148,7 @@ export class Hand {
     for (const other of by) while (this.state(other).role === 'leader') this.wake(other);
     for (let pages = 0; this.state(id).role !== 'leader' || pages === 0; pages++) {
       if (pages > 100) throw new Error(`${id} was not elected`);
-      if (this.state(id).attempt === null) this.stand(id); // Retry after a rejection with a higher ballot.
+      if (this.state(id).attempt === null) this.campaign(id); // Retry after a rejection with a higher ballot.
       for (const other of by) {
         if (this.waiting({ from: id, to: other, type: 'prepare' }).length > 0)
           this.deliver({ from: id, to: other, type: 'prepare' });
@@ -189,26 +189,26 @@ export class Hand {
   deliver(which: Which = {}): void {
     const found = this.waiting(which);
     if (found.length === 0) throw new Error(`no queued message matches ${JSON.stringify(which)}`);
-    for (const letter of found) this.deliverOne(letter);
+    for (const envelope of found) this.deliverOne(envelope);
   }
 
-  deliverOne(letter: Letter): void {
-    this.mail = this.mail.filter((each) => each !== letter);
-    this.step(letter.to, { type: 'receive', from: letter.from, message: letter.message });
+  deliverOne(envelope: Envelope): void {
+    this.mail = this.mail.filter((each) => each !== envelope);
+    this.step(envelope.to, { type: 'receive', from: envelope.from, message: envelope.message });
   }
 
   /** Drops the matching messages. */
   lose(which: Which = {}): void {
     const lost = this.waiting(which);
-    this.mail = this.mail.filter((letter) => !lost.includes(letter));
+    this.mail = this.mail.filter((envelope) => !lost.includes(envelope));
   }
 
-  waiting({ from, to, type }: Which = {}): Letter[] {
+  waiting({ from, to, type }: Which = {}): Envelope[] {
     return this.mail.filter(
-      (letter) =>
-        (from ?? letter.from) === letter.from &&
-        (to ?? letter.to) === letter.to &&
-        (type ?? letter.message.type) === letter.message.type,
+      (envelope) =>
+        (from ?? envelope.from) === envelope.from &&
+        (to ?? envelope.to) === envelope.to &&
+        (type ?? envelope.message.type) === envelope.message.type,
     );
   }
 
@@ -217,8 +217,8 @@ export class Hand {
     const isWriting = () => among.some((id) => this.nodes.get(id)!.writes.length > 0);
     do {
       for (const id of among) this.flush(id);
-      for (const letter of this.mail)
-        if (among.includes(letter.from) && among.includes(letter.to)) this.deliverOne(letter);
+      for (const envelope of this.mail)
+        if (among.includes(envelope.from) && among.includes(envelope.to)) this.deliverOne(envelope);
       this.mail = this.mail.filter(({ from, to }) => among.includes(from) && among.includes(to));
     } while (this.mail.length > 0 || isWriting());
   }
@@ -235,9 +235,9 @@ export class Hand {
         this.flush(id);
       }
       this.mail = this.mail.filter(({ from, to }) => among.includes(from) && among.includes(to));
-      for (const letter of this.mail) {
-        if (!arrivals.has(letter)) arrivals.set(letter, this.now + delayMs);
-        if (arrivals.get(letter)! <= this.now) this.deliverOne(letter);
+      for (const envelope of this.mail) {
+        if (!arrivals.has(envelope)) arrivals.set(envelope, this.now + delayMs);
+        if (arrivals.get(envelope)! <= this.now) this.deliverOne(envelope);
       }
     }
   }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { SlotEntry } from '../../src/index.js';
 import { encodeRecords, RECORD_BYTES } from '../../src/multi/codec/records.js';
 import { hasRoom } from '../../src/multi/leader.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 test('a record of recovered votes stays within the size limit, even with long node IDs', () => {
   const ballot = { round: 2, incarnation: 1, boot: 1, id: 'n'.repeat(255) };
@@ -16,11 +16,11 @@ test('a record of recovered votes stays within the size limit, even with long no
 });
 
 test('a leader has no more unchosen slots than a candidate accepts', () => {
-  const hand = new Hand(undefined, { maxUnchosenBytes: 1 << 30 });
-  hand.elect('n1', ['n2']);
-  const ballot = hand.state('n1').promised!;
+  const harness = new Harness(undefined, { maxUnchosenBytes: 1 << 30 });
+  harness.elect('n1', ['n2']);
+  const ballot = harness.state('n1').promised!;
   const vote = { ballot, origin: ballot, kind: 'command', timeMs: 0, bytes: new Uint8Array(0) } as const;
-  hand.state('n1').log.put({ ...vote, index: 1 << 21 });
-  expect(hand.outcome(hand.propose('n1', 'a'))).toBe('busy');
-  expect(hasRoom(hand.state('n1'))).toBe(false);
+  harness.state('n1').log.put({ ...vote, index: 1 << 21 });
+  expect(harness.outcome(harness.propose('n1', 'a'))).toBe('busy');
+  expect(hasRoom(harness.state('n1'))).toBe(false);
 });

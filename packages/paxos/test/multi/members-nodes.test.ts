@@ -92,7 +92,7 @@ test('invalid members are rejected with a reason', async () => {
     [null, 'bad-member', /voters must be an array/],
     [{ voters: [], learners: [] }, 'bad-member', /voters must be at least one node/],
     [{ voters: [member('n1'), member('n1')], learners: [] }, 'bad-member', /voters must be each node once/],
-    [{ voters: [member('n1')], learners: [member('n1')] }, 'bad-member', /learners must be none of the voters/],
+    [{ voters: [member('n1')], learners: [member('n1')] }, 'bad-member', /learners must be disjoint from voters/],
     [{ voters: [{ id: 'n1', incarnation: 0, address: '' }], learners: [] }, 'bad-member', /incarnation must be/],
     [{ voters: [member('n1', 'x'.repeat(1_000))], learners: [] }, 'bad-member', /address must be/],
     [{ voters: [member('n1'), member('n2')], learners: [] }, 'no-address', /n3 has no address/],

@@ -153,8 +153,8 @@ test('invalid options and foreign storage are rejected with specific errors', as
   for (const node of [...cluster.nodes.values()]) await cluster.stop(node);
   cluster.disks.delete('n2');
   for (const [members, text] of [
-    [[], /members must be a list with this node, n1, in it/],
-    [[{ id: 'n2' }], /members must be a list with this node, n1, in it/],
+    [[], /members must be a list that includes this node \(n1\)/],
+    [[{ id: 'n2' }], /members must be a list that includes this node \(n1\)/],
     [[{ id: 'n1', incarnation: 2 }], /incarnation must be 2, as in members/],
     [[{ id: 'n1' }, { id: 'n1' }], /members must be each node once/],
   ] as const)

@@ -1,15 +1,15 @@
 /** A member that is down permanently but is not removed. */
 import { expect, test } from 'vitest';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 test('a leader retains no slots in memory for a member that has been down for a long time', () => {
-  const hand = new Hand(undefined, { snapshotAfterBytes: 2_000, keepBytes: 500 });
-  hand.elect('n1', ['n2']);
+  const harness = new Harness(undefined, { snapshotAfterBytes: 2_000, keepBytes: 500 });
+  harness.elect('n1', ['n2']);
   for (let i = 0; i < 1_000; i++) {
-    hand.propose('n1', `${i}`);
-    hand.pass(10, 1, ['n1', 'n2']);
+    harness.propose('n1', `${i}`);
+    harness.pass(10, 1, ['n1', 'n2']);
   }
-  const { role, log } = hand.state('n1');
+  const { role, log } = harness.state('n1');
   expect([role, log.lastIndex]).toEqual(['leader', 1_000]);
   expect(log.bytesBetween(log.baseIndex, log.lastIndex)).toBeLessThan(3_000);
 });

@@ -1,6 +1,6 @@
 /** Dueling proposers on links with equal latency. */
 import { expect, test } from 'vitest';
-import { Hand } from '../harness.js';
+import { Harness } from '../harness.js';
 
 const LATENCY_MS = 30;
 /**
@@ -11,27 +11,27 @@ const RETRY_MS = 100;
 
 /** Returns the number of ballots until a decision, or `null` if 200 are not enough. */
 function duel(retryMs: { min: number; max: number }): number | null {
-  const hand = new Hand({ proposers: ['p', 'q'], learners: ['p'] }, { retryMs, learnIntervalMs: 86_400_000 });
+  const harness = new Harness({ proposers: ['p', 'q'], learners: ['p'] }, { retryMs, learnIntervalMs: 86_400_000 });
   const due: { at: number; run: () => void }[] = [];
   const onTheWay = new Set<unknown>();
-  hand.propose('p', 'a');
-  due.push({ at: RETRY_MS / 2, run: () => hand.propose('q', 'b') });
+  harness.propose('p', 'a');
+  due.push({ at: RETRY_MS / 2, run: () => harness.propose('q', 'b') });
   let ballots = 0;
   while (ballots < 200) {
-    for (const id of ['n1', 'n2', 'n3', 'p', 'q']) hand.flush(id);
-    for (const letter of hand.mail.filter((each) => !onTheWay.has(each))) {
-      onTheWay.add(letter);
-      due.push({ at: hand.now + LATENCY_MS, run: () => hand.deliverOne(letter) });
+    for (const id of ['n1', 'n2', 'n3', 'p', 'q']) harness.flush(id);
+    for (const envelope of harness.mail.filter((each) => !onTheWay.has(each))) {
+      onTheWay.add(envelope);
+      due.push({ at: harness.now + LATENCY_MS, run: () => harness.deliverOne(envelope) });
     }
-    if (hand.decisions.length > 0) return ballots;
+    if (harness.decisions.length > 0) return ballots;
     const wake = (id: string) => () => {
       ballots++;
-      hand.wake(id);
+      harness.wake(id);
     };
-    const wakes = ['p', 'q'].map((id) => ({ at: hand.deadline(id), run: wake(id) }));
+    const wakes = ['p', 'q'].map((id) => ({ at: harness.deadline(id), run: wake(id) }));
     const next = [...due, ...wakes].reduce((least, each) => (each.at < least.at ? each : least));
     if (due.includes(next)) due.splice(due.indexOf(next), 1);
-    hand.now = Math.max(hand.now, next.at);
+    harness.now = Math.max(harness.now, next.at);
     next.run();
   }
   return null;

@@ -19,4 +19,4 @@ export const MAX_RECORDS: number = 1 << 24;
  * Maximum overhead per value in a frame or record: a key, and ballots with IDs of up to 255 bytes. If a promise
  * exceeded the frame limit, its key could never be changed again.
  */
-export const BESIDE_BYTES = 8_000;
+export const OVERHEAD_BYTES = 8_000;

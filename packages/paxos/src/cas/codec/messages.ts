@@ -44,7 +44,7 @@ import { MAX_CLUSTER_BYTES, MAX_KEY_BYTES, MAX_PARTS, VERSION } from './limits.j
 import { readMembers, writeMembers } from './members.js';
 import { readProposersBallot, readVote, writeVote } from './votes.js';
 
-type Whose = Pick<CheckedGroup, 'cluster' | 'mark'>;
+type ClusterIdentity = Pick<CheckedGroup, 'cluster' | 'mark'>;
 
 const KINDS = [
   'prepare',
@@ -62,7 +62,7 @@ const KINDS = [
 const writerFor = /* @__PURE__ */ writers();
 
 /** Encodes a message for this cluster. Throws `EncodeError` if a field exceeds the format's limits. */
-export function encodeMessage(of: Whose, message: CasMessage): Uint8Array {
+export function encodeMessage(of: ClusterIdentity, message: CasMessage): Uint8Array {
   const { reads = VERSION, mark = of.mark, era = 1, parts } = message;
   let bytes = 100;
   for (const part of parts) bytes += bytesOf(part);
@@ -80,7 +80,7 @@ export function encodeMessage(of: Whose, message: CasMessage): Uint8Array {
  * Decodes a message. Throws `DecodeError` if it is malformed or belongs to another cluster. The caller must not modify
  * `bytes` afterwards.
  */
-export function decodeMessage(of: Whose, bytes: Uint8Array): CasMessage {
+export function decodeMessage(of: ClusterIdentity, bytes: Uint8Array): CasMessage {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');
   if (version !== VERSION) throw reader.invalid('version', `${VERSION}`, version, 'decode-unknown-version');

@@ -9,7 +9,7 @@ import { decodeRecords, encodeRecords } from './records.js';
  * The codec of one release. It supports all format versions up to `highest`, and encodes each message and write in the
  * version that it specifies.
  */
-export interface CasSpelling {
+export interface CasCodec {
   readonly highest: number;
   encodeMessage(of: CheckedGroup, message: CasMessage): Uint8Array;
   decodeMessage(of: CheckedGroup, bytes: Uint8Array): CasMessage;
@@ -18,7 +18,7 @@ export interface CasSpelling {
 }
 
 /** The codec of this release. */
-export const CAS_SPELLING: CasSpelling = {
+export const CAS_CODEC: CasCodec = {
   highest: VERSION,
   encodeMessage,
   decodeMessage,

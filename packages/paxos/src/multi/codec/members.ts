@@ -21,16 +21,9 @@ import {
 } from '@dsys/codec';
 import { MAX_ID_BYTES } from '@dsys/transport';
 import type { QuorumSystem } from '../../quorums.js';
-import {
-  checkMembers,
-  type Era,
-  type LogMember,
-  type LogMembers,
-  MAX_ADDRESS_BYTES,
-  MOST_MEMBERS,
-} from '../members.js';
+import { checkMembers, type Era, type LogMember, type LogMembers, MAX_ADDRESS_BYTES, MAX_MEMBERS } from '../members.js';
 
-const LIMITS: ListLimits = { maxCount: MOST_MEMBERS, minItemBytes: 5 };
+const LIMITS: ListLimits = { maxCount: MAX_MEMBERS, minItemBytes: 5 };
 /** Enough for listed quorums with 4,000 node IDs. */
 const MAX_QUORUM_BYTES = 2 << 20;
 /** Only one membership change is pending at a time, but others may have been abandoned. */
@@ -45,7 +38,7 @@ export const writeMembers: Write<LogMembers> = (writer, members) => {
 function quorumsOf({ voters, phase1, phase2 }: LogMembers): string {
   const isPlain = (system: QuorumSystem): boolean =>
     system.kind === 'majority' && system.members.length === voters.length;
-  return isPlain(phase1) && isPlain(phase2) ? '' : JSON.stringify([spelled(phase1), spelled(phase2)]);
+  return isPlain(phase1) && isPlain(phase2) ? '' : JSON.stringify([canonicalQuorums(phase1), canonicalQuorums(phase2)]);
 }
 
 export const readMembers: Read<LogMembers> = (reader: ByteReader) => {
@@ -67,7 +60,7 @@ export const readMembers: Read<LogMembers> = (reader: ByteReader) => {
 };
 
 /** Returns the system with only the fields of its kind, in canonical order. */
-function spelled(system: QuorumSystem): QuorumSystem {
+function canonicalQuorums(system: QuorumSystem): QuorumSystem {
   switch (system.kind) {
     case 'majority':
       return { kind: 'majority', members: system.members };

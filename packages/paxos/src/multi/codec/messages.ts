@@ -42,7 +42,7 @@ import { MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_SLOTS, VERSION } from './limits
 import { readMembers, writeMembers } from './members.js';
 import { readSnapshot, writeSnapshot } from './snapshot.js';
 
-type Whose = Pick<Group, 'cluster'>;
+type ClusterIdentity = Pick<Group, 'cluster'>;
 
 const KINDS = [
   'prepare',
@@ -60,7 +60,7 @@ const KINDS = [
 const writerFor = /* @__PURE__ */ writers();
 
 /** Encodes a message for this cluster. Throws `EncodeError` if a field exceeds the format's limits. */
-export function encodeMessage({ cluster }: Whose, message: LogMessage): Uint8Array {
+export function encodeMessage({ cluster }: ClusterIdentity, message: LogMessage): Uint8Array {
   const writer = writerFor(bytesIn(message) + 200);
   writeU8(writer, VERSION);
   writeString(writer, cluster, MAX_CLUSTER_BYTES);
@@ -75,7 +75,7 @@ export function encodeMessage({ cluster }: Whose, message: LogMessage): Uint8Arr
  * Decodes a message. Throws `DecodeError` if it is malformed or belongs to another cluster. The caller must not modify
  * `bytes` afterwards.
  */
-export function decodeMessage(of: Whose, bytes: Uint8Array): LogMessage {
+export function decodeMessage(of: ClusterIdentity, bytes: Uint8Array): LogMessage {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');
   if (version !== VERSION) throw reader.invalid('version', `${VERSION}`, version, 'decode-unknown-version');

@@ -27,7 +27,7 @@ import {
 import { readIdentity, writeIdentity } from '@dsys/core';
 import { writeBallot } from '../../codec/ballot.js';
 import type { SlotEntry } from '../entry.js';
-import { MOST_STARTS } from '../members.js';
+import { MAX_BOOTS } from '../members.js';
 import type { LogRecord } from '../record.js';
 import { readEntries, readLeadersBallot, writeEntries } from './entries.js';
 import { MAX_SLOTS, VERSION } from './limits.js';
@@ -39,11 +39,11 @@ const KIND = { identity: 1, promise: 2, votes: 3, snapshot: 4, chosen: 5 } as co
 export const RECORD_BYTES: number = 256 * 1024;
 
 /** Maximum overhead per entry, excluding its origin. */
-const BESIDE_BYTES = 24;
+const OVERHEAD_BYTES = 24;
 
 /** Upper bound on the encoded size of a vote. */
-const spelledBytes = ({ bytes, ballot, origin }: SlotEntry): number =>
-  bytes.length + BESIDE_BYTES + (origin === ballot ? 0 : BESIDE_BYTES + 3 * origin.id.length);
+const maxEncodedBytes = ({ bytes, ballot, origin }: SlotEntry): number =>
+  bytes.length + OVERHEAD_BYTES + (origin === ballot ? 0 : OVERHEAD_BYTES + 3 * origin.id.length);
 
 const writerFor = /* @__PURE__ */ writers();
 
@@ -82,7 +82,7 @@ function encodeVotes({ chosenIndex, entries }: Extract<LogRecord, { type: 'votes
     let to = from;
     let bytes = 0;
     for (; to < entries.length && to - from < MAX_SLOTS; to++) {
-      bytes += spelledBytes(entries[to]!);
+      bytes += maxEncodedBytes(entries[to]!);
       if (bytes > RECORD_BYTES && to > from) break;
     }
     const { ballot, index } = entries[from]!;
@@ -105,7 +105,7 @@ function readFields(reader: ByteReader, kind: number): LogRecord {
       return {
         type: 'identity',
         identity: readNested(reader, 'identity', readIdentity),
-        since: readVarint(reader, 'since', MOST_STARTS - 1),
+        since: readVarint(reader, 'since', MAX_BOOTS - 1),
         mark: readU32(reader, 'mark'),
         founders: readNullable(reader, 'founders', readMembers),
       };

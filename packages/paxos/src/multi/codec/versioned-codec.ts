@@ -9,7 +9,7 @@ import { decodeRecord, encodeRecords } from './records.js';
  * The codec of one release. It supports all format versions up to `highest`, and encodes each message and record in the
  * version that it specifies. Upgrade tests substitute a mock codec.
  */
-export interface LogSpelling {
+export interface LogCodec {
   readonly highest: number;
   encodeMessage(of: Pick<Group, 'cluster'>, message: LogMessage): Uint8Array;
   decodeMessage(of: Pick<Group, 'cluster'>, bytes: Uint8Array): LogMessage;
@@ -18,7 +18,7 @@ export interface LogSpelling {
 }
 
 /** The codec of this release. */
-export const LOG_SPELLING: LogSpelling = {
+export const LOG_CODEC: LogCodec = {
   highest: VERSION,
   encodeMessage,
   decodeMessage,
