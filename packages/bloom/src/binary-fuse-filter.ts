@@ -1,10 +1,8 @@
 /**
- * A filter for keys that are all known at the start and never change: 9 bits an item for a rate of 0.4 %, or 18 for
- * 0.0015 %, where a Bloom filter takes 12 and 23 (Graf, Lemire, "Binary Fuse Filters", 2022). For each key of the
- * filter, the numbers at three places have the key's fingerprint as their xor. For another key this happens by chance,
- * one in 2^8 or 2^16.
+ * Binary fuse filters (Graf and Lemire, "Binary Fuse Filters", 2022). For every key in the set, the XOR of three table
+ * slots equals the key's fingerprint. For any other key, this happens with probability 2^-8 or 2^-16.
  *
- * `fuse-hash.ts` finds the three places, and `fuse-build.ts` the numbers.
+ * `fuse-hash.ts` computes the three slots, and `fuse-build.ts` fills the table.
  */
 import {
   outOfRange,
@@ -35,28 +33,41 @@ const MAX_SEGMENT_BITS = 18;
 const MAX_FINGERPRINT_BYTES = 2 ** 29;
 const MAX_KEYS = 2 ** 28;
 
-/** Options of `build`. */
+/** Options for {@link BinaryFuseFilter.build}. */
 export interface FuseOptions {
   /**
-   * Bits of a fingerprint. With 8, the filter takes 9 bits an item, and wrongly finds one key in 256. With 16, it takes
-   * 18 bits, and wrongly finds one in 65,536. Default 8.
+   * Fingerprint width in bits. 8 gives 9 bits per item and a false positive rate of 1/256. 16 gives 18 bits per item
+   * and a rate of 1/65,536.
+   *
+   * @defaultValue 8
    */
   readonly fingerprintBits?: 8 | 16;
 }
 
-/** A static filter as plain data: `fingerprints` can be posted without a copy. */
+/** A static filter as plain data: `fingerprints` can be transferred without copying. */
 export interface FuseParts extends FuseShape {
-  /** How many distinct keys are in. */
+  /** The number of distinct keys. */
   readonly keyCount: number;
-  /** The fingerprints, one for each place of `segmentCount + 2` segments. */
+  /** The table: one fingerprint per slot, in `segmentCount + 2` segments. */
   readonly fingerprints: Uint8Array | Uint16Array;
 }
 
 const pair = /* @__PURE__ */ new Uint32Array(2);
 
-/** A small, fast, static set that is never wrong about a key that is in. */
+/**
+ * An immutable filter for a set of keys that is known in advance. It needs 9 bits per item for a false positive rate of
+ * 0.4 %, or 18 for 0.0015 %, where a Bloom filter needs 12 or 23. It has no false negatives.
+ *
+ * @example
+ * ```ts
+ * import { BinaryFuseFilter } from '@dsys/bloom';
+ *
+ * const blocked = BinaryFuseFilter.build(['203.0.113.9', '198.51.100.7'], { fingerprintBits: 16 });
+ * console.log(blocked.has('203.0.113.9')); // true
+ * ```
+ */
 export class BinaryFuseFilter {
-  /** How many distinct keys are in. */
+  /** The number of distinct keys. */
   readonly keyCount: number;
   readonly #shape: FuseShape;
   readonly #fingerprints: Uint8Array | Uint16Array;
@@ -64,8 +75,10 @@ export class BinaryFuseFilter {
   readonly #mask: number;
 
   /**
-   * Builds the filter of these keys. Their order and repetitions make no difference, not even to its bytes. Throws
-   * `RangeError` for more than 2^28. Takes 0.5 to 0.9 µs and some 40 bytes of passing memory a key.
+   * Builds a filter from a set of keys. Order and duplicates do not affect the result. Construction takes 0.5 to 0.9 µs
+   * and about 40 bytes of temporary memory per key.
+   *
+   * @throws RangeError if there are more than 2^28 keys.
    */
   static build(keys: KeyBatch, options: FuseOptions = {}): BinaryFuseFilter {
     const { fingerprintBits = 8 } = resolveOptions('BinaryFuseFilter.build', options, { fingerprintBits: true });
@@ -77,9 +90,10 @@ export class BinaryFuseFilter {
   }
 
   /**
-   * Builds a filter of hashes that are sorted and distinct already, for keys that are 64 random bits themselves. The
-   * filters of the paper's authors take such keys. Ask it with `hasHash`. Throws `RangeError` for hashes in another
-   * order.
+   * Builds a filter from sorted, distinct 64-bit hashes without hashing them again, like the paper's reference
+   * implementation. Query it with `hasHash`.
+   *
+   * @throws RangeError if the hashes are not sorted and distinct.
    */
   static ofHashes(hashes: BigUint64Array, options: FuseOptions = {}): BinaryFuseFilter {
     const { fingerprintBits = 8 } = resolveOptions('BinaryFuseFilter.ofHashes', options, { fingerprintBits: true });
@@ -94,7 +108,8 @@ export class BinaryFuseFilter {
   }
 
   /**
-   * Makes a filter of its parts, and works on them from then on. Throws `TypeError` or `RangeError` for invalid parts.
+   * Creates a filter that uses the given parts without copying them. Throws `TypeError` or `RangeError` for invalid
+   * parts.
    */
   constructor({ keyCount, fingerprints, seedLow, seedHigh, segmentLength, segmentCount }: FuseParts) {
     const kind = Object.prototype.toString.call(fingerprints);
@@ -104,9 +119,9 @@ export class BinaryFuseFilter {
     if (!(Number.isInteger(segmentBits) && segmentBits >= 0 && segmentBits <= MAX_SEGMENT_BITS))
       throw outOfRange('segmentLength', `a power of two, at most 2^${MAX_SEGMENT_BITS}`, segmentLength);
     if (!(Number.isInteger(segmentCount) && segmentCount >= 1))
-      throw outOfRange('segmentCount', 'an integer from 1', segmentCount);
+      throw outOfRange('segmentCount', 'a positive integer', segmentCount);
     if (fingerprints.length !== (segmentCount + 2) * segmentLength)
-      throw outOfRange('fingerprints', `${(segmentCount + 2) * segmentLength} in number`, fingerprints.length);
+      throw outOfRange('fingerprints', `of length ${(segmentCount + 2) * segmentLength}`, fingerprints.length);
     if (!(Number.isInteger(keyCount) && keyCount >= 0 && keyCount <= fingerprints.length))
       throw outOfRange('keyCount', `0..${fingerprints.length}`, keyCount);
     for (const [name, lane] of Object.entries({ seedLow, seedHigh }))
@@ -117,7 +132,7 @@ export class BinaryFuseFilter {
     this.#mask = fingerprints.BYTES_PER_ELEMENT === 1 ? 0xff : 0xffff;
   }
 
-  /** Bits of a fingerprint, 8 or 16. An absent key is wrongly found with a chance of one in 2^8 or 2^16. */
+  /** Fingerprint width in bits. The false positive rate is 2^-8 or 2^-16. */
   get fingerprintBits(): 8 | 16 {
     return this.#fingerprints.BYTES_PER_ELEMENT === 1 ? 8 : 16;
   }
@@ -127,29 +142,29 @@ export class BinaryFuseFilter {
     return 8 * this.#fingerprints.byteLength;
   }
 
-  /** Returns false for a key that is certainly not among those that the filter was built of. */
+  /** Returns false if the key is definitely absent, and true if it is probably present. */
   has(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
     return this.#isIn(pair[0]! | 0, pair[1]! | 0);
   }
 
-  /** Answers for a key that is a hash itself, in a filter of `ofHashes`. */
+  /** Tests a hash against a filter built by `ofHashes`. */
   hasHash(hash: bigint): boolean {
     if (typeof hash !== 'bigint') throw wrongType('hash', 'a bigint', hash);
     return this.#isIn(Number(hash & 0xffff_ffffn), Number((hash >> 32n) & 0xffff_ffffn));
   }
 
-  /** Returns one byte a key, in order: 1 when `has` is true, else 0. */
+  /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
     return answersOf(keys, (low, high) => this.#isIn(low, high));
   }
 
-  /** The filter as plain data that shares its fingerprints, to be posted to a worker. */
+  /** The filter as plain data that shares its fingerprints, for transfer to a worker. */
   toParts(): FuseParts {
     return { keyCount: this.keyCount, ...this.#shape, fingerprints: this.#own() };
   }
 
-  /** Returns the stored form, for `fromBytes`. */
+  /** Serializes the filter for `fromBytes`. */
   toBytes(): Uint8Array<ArrayBuffer> {
     const { keyCount, seedLow, seedHigh, segmentLength, segmentCount, fingerprints } = this.toParts();
     const { buffer, byteOffset, byteLength } = fingerprints;
@@ -163,7 +178,7 @@ export class BinaryFuseFilter {
     });
   }
 
-  /** Reads a filter from its stored form. Throws `DecodeError` for other bytes. */
+  /** Restores a filter from the output of `toBytes`. Throws `DecodeError` for invalid bytes. */
   static fromBytes(bytes: Uint8Array): BinaryFuseFilter {
     const reader = openSketch(bytes, KIND, PARAMETER_BYTES + MAX_FINGERPRINT_BYTES);
     const fingerprintBits = readU8(reader, 'fingerprintBits');
@@ -190,13 +205,13 @@ export class BinaryFuseFilter {
         fingerprints,
       });
     } catch (error) {
-      throw reader.invalid('parameters', 'those of a static filter', (error as Error).message);
+      throw reader.invalid('parameters', 'valid for a binary fuse filter', (error as Error).message);
     }
   }
 
   #isIn(low: number, high: number): boolean {
     const fingerprints = this.#own();
-    // Without keys, all places hold 0, which is the fingerprint of some keys.
+    // Without keys, all positions hold 0, which is the fingerprint of some keys.
     if (this.keyCount === 0) return false;
     locate(low, high, this.#shape);
     const found = fingerprints[places[0]!]! ^ fingerprints[places[1]!]! ^ fingerprints[places[2]!]!;

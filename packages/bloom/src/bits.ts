@@ -2,15 +2,14 @@
  * Sets and tests the bits of one hash, or of a batch of hashes, in either layout. All filters that have words use these
  * functions. Lanes are those of XXH64, low first.
  *
- * Each function refuses words that were posted to a worker. A detached array would silently lose added keys, and deny
- * them.
+ * Each function rejects words that were transferred to a worker, because a detached array would silently cause false negatives.
  */
 import { insertAnywhere, isAnywhere } from './classic.js';
 import { moved } from './errors.js';
 import type { BloomLayout } from './sizing.js';
 import { insertIntoBlock, isInBlock } from './split-block.js';
 
-/** The parameters that, with the number of words, give the places of a hash's bits. */
+/** The parameters that, with the number of words, give the positions of a hash's bits. */
 export interface Shape {
   readonly layout: BloomLayout;
   readonly hashCount: number;

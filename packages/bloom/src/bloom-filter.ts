@@ -27,28 +27,40 @@ import {
 
 const KIND = 'bloom';
 const LAYOUTS: readonly BloomLayout[] = ['split-block', 'classic'];
-/** Layout, hashes and the number of words. With the head, the words begin at a multiple of 32 in the envelope. */
+/**
+ * Layout, hash count and word count. Together with the header, this aligns the words to 32 bytes within the envelope.
+ */
 const PARAMETER_BYTES = 6;
 
-/**
- * Largest filter whose keys may wait: 16 MiB. The filter that was added to last stays in memory as long as its keys
- * wait.
- */
+/** Largest filter that defers hashing: 16 MiB. The shared key buffer keeps its filter alive until it is flushed. */
 const MOST_BITS = 2 ** 27;
 
-/** Options of `fromBytes`. */
+/** Options for {@link BloomFilter.fromBytes}. */
 export interface FromBytesOptions {
   /**
-   * Whether the filter works on the given bytes instead of a copy. They must begin at a multiple of 4 in their buffer.
-   * `add` then changes them, and their checksum no longer holds. Default false.
+   * Whether to use the given bytes directly instead of copying them. They must be 4-byte aligned. `add` then modifies
+   * them, which invalidates their checksum.
+   *
+   * @defaultValue false
    */
   readonly view?: boolean;
 }
 
 /**
- * A Bloom filter: a set that answers "certainly not" or "probably", in a few bits an item. `BloomFilter.forItems` makes
- * a filter for a number of items and a rate of wrong answers, and `BloomFilter.create` one of given parameters.
- * `BloomFilter.fromBytes` and `new BloomFilter(parts)` restore a filter.
+ * A Bloom filter: a compact set with no false negatives and a configurable false positive rate.
+ *
+ * Create one with `forItems`, or with `create` for an explicit size. Restore one with `fromBytes` or `new
+ * BloomFilter(parts)`.
+ *
+ * @example
+ * ```ts
+ * import { BloomFilter } from '@dsys/bloom';
+ *
+ * const seen = BloomFilter.forItems({ expected: 1_000_000, falsePositiveRate: 0.01 });
+ * seen.add('user:42');
+ * console.log(seen.has('user:42')); // always true
+ * console.log(seen.has('user:43')); // false, except for false positives
+ * ```
  */
 export class BloomFilter extends CoreBloomFilter {
   /** Creates the smallest filter that keeps `falsePositiveRate` with `expected` items. Warns about unknown options. */
@@ -58,9 +70,9 @@ export class BloomFilter extends CoreBloomFilter {
   }
 
   /**
-   * Adds a key. A short string may wait, to be hashed together with later ones, until the filter is read in any way. It
-   * never waits once other code has the words (`words`, `toParts`, `new BloomFilter(parts)`, a view), since that code
-   * must see every key.
+   * Adds a key. Short strings may be buffered and hashed in a batch before the next read. Buffering stops once the bits
+   * are shared through `words`, `toParts`, the constructor or a view, because other code must then see every key
+   * immediately.
    */
   override add(key: Key | HashedKey): void {
     if (typeof key === 'string' && this.isAlone && this.bitCount <= MOST_BITS && deferKey(this, key)) return;
@@ -68,24 +80,22 @@ export class BloomFilter extends CoreBloomFilter {
   }
 
   /**
-   * Adds many keys, and returns how many there were. It is up to three times as fast as `add`. If it throws for an
-   * invalid key, some of the keys before it may have been added.
+   * Adds a batch of keys, up to three times as fast as `add`, and returns the batch size. If an invalid key causes an
+   * error, earlier keys may already have been added.
    */
   addMany(keys: KeyBatch): number {
     const bySimd = this.layout === 'split-block' ? insertBySimd(this.own(), keys) : null;
     return bySimd ?? hashBatches(keys, (lanes, count) => insertAll(this.own(), this, lanes, count));
   }
 
-  /** Returns one byte a key, in order: 1 when `has` is true, else 0. */
+  /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
     return answersInBatches(keys, (lanes, count, answers, at) =>
       searchAll(this.own(), this, lanes, count, answers, at),
     );
   }
 
-  /**
-   * Returns the stored form, for `fromBytes` on any machine. The README has its format. Equal filters have equal bytes.
-   */
+  /** Serializes the filter for `fromBytes`. The format is portable and canonical: equal filters have equal bytes. */
   toBytes(): Uint8Array<ArrayBuffer> {
     const parts = { layout: this.layout, hashCount: this.hashCount, words: this.own() };
     return sealSketch(KIND, filterBytes(parts), (writer) => writeFilter(writer, parts));
@@ -102,8 +112,10 @@ export class BloomFilter extends CoreBloomFilter {
   }
 
   /**
-   * Reads a filter from its stored form. Throws `DecodeError` for other bytes, and `RangeError` when they can't be used
-   * as a view.
+   * Restores a filter from the output of `toBytes`.
+   *
+   * @throws DecodeError if the bytes are invalid.
+   * @throws RangeError if `view` is set and the bytes are not 4-byte aligned.
    */
   static fromBytes(bytes: Uint8Array, options: FromBytesOptions = {}): BloomFilter {
     const { view = false } = resolveOptions('BloomFilter.fromBytes', options, { view: true });
@@ -134,7 +146,7 @@ export function readFilter(reader: ByteReader, view = false): BloomFilterParts {
   try {
     checkParameters({ layout, hashCount, bitCount: 32 * wordCount } as BloomFilter);
   } catch (error) {
-    throw reader.invalid('parameters', 'those of a filter', (error as Error).message);
+    throw reader.invalid('parameters', 'valid for a Bloom filter', (error as Error).message);
   }
   if (!view) return { layout, hashCount, words: readWords(reader, 'words', wordCount) };
   const { buffer, byteOffset } = readFixedBytes(reader, 'words', 4 * wordCount);

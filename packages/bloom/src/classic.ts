@@ -2,14 +2,14 @@
  * The classic layout: a key sets `hashCount` bits anywhere in the filter (Bloom, "Space/time trade-offs in hash coding
  * with allowable errors", 1970). It needs the fewest bits, but one access to memory for each bit of a key.
  *
- * The places come from one 64-bit hash by enhanced double hashing (Dillinger, Manolios, "Bloom filters in probabilistic
- * verification", 2004, §5.2): a is the upper half, b the lower one, and after each place `a += b`, then `b += 1, 2, 3
- * …`, modulo 2^32.
+ * The positions come from one 64-bit hash by enhanced double hashing (Dillinger, Manolios, "Bloom filters in
+ * probabilistic verification", 2004, §5.2): a is the upper half, b the lower one, and after each position `a += b`,
+ * then `b += 1, 2, 3 …`, modulo 2^32.
  *
- *     a = 10110…00111      its place among the words: a × wordCount >>> 32      its bit in that word: a & 31
+ *     a = 10110…00111      its position among the words: a × wordCount >>> 32      its bit in that word: a & 31
  *
- * Differs from §5.2, which takes a modulo the number of bits: a word by multiplication and a bit by the lowest five
- * need no division, and none of up to 2^32 bits is likelier than another by more than a 32nd.
+ * §5.2 reduces a modulo the number of bits. Selecting the word by multiplication and the bit by the lowest five bits
+ * avoids the division. For filters of up to 2^32 bits, the bias is at most 1/32.
  */
 import { multiplyHigh } from './multiply-high.js';
 

@@ -13,17 +13,20 @@ import {
 } from './sizing.js';
 import { insertIntoBlock, isInBlock, rateOfBlocks } from './split-block.js';
 
-/** A filter as plain data that can be posted to a worker: see `toParts()`. `new BloomFilter(parts)` is a filter again. */
+/**
+ * A filter as plain data for `postMessage`, returned by `toParts()`. Pass it to `new BloomFilter(parts)` to restore the
+ * filter.
+ */
 export interface BloomFilterParts {
+  /** How a key's bits are distributed. */
   readonly layout: BloomLayout;
+  /** Number of bits set per key. */
   readonly hashCount: number;
-  /** The bits, 32 a word, the lowest first. A block of the split-block layout has 8 words. */
+  /** The bit array, lowest bit first. A split-block filter has 8 words per block. */
   readonly words: Uint32Array;
 }
 
-/**
- * A class whose instances are made of parts. With it, a factory returns an instance of the class that it was called on.
- */
+/** The constructor type that lets a static factory return an instance of the subclass it was called on. */
 export type MadeOfParts<F> = new (parts: BloomFilterParts) => F;
 
 /**
@@ -33,32 +36,45 @@ export type MadeOfParts<F> = new (parts: BloomFilterParts) => F;
 const pair = /* @__PURE__ */ new Uint32Array(2);
 
 /**
- * A set that answers "certainly not" or "probably": for a key that was added, `has` is always true; for another, it is
- * wrongly true with a chance that you choose. Keys are strings, bytes, integers and other numbers, or the result of
- * `hash(key)` of `@dsys/hash`. The keys '42' and 42 differ.
+ * A Bloom filter without batches or serialization. `@dsys/bloom/lean` exports it as `BloomFilter`.
+ *
+ * `has` returns true for every added key, and for other keys with a configurable false positive rate. A key is a
+ * string, bytes, a number, a bigint, or the result of `hash(key)` from `@dsys/hash`. `'42'` and `42` are different
+ * keys.
+ *
+ * @example
+ * ```ts
+ * import { BloomFilter } from '@dsys/bloom/lean';
+ *
+ * const seen = BloomFilter.forItems({ expected: 1000, falsePositiveRate: 0.01 });
+ * if (seen.addIfNew('event:1')) console.log('first occurrence');
+ * ```
  */
 export class CoreBloomFilter implements BloomParameters {
+  /** How a key's bits are distributed. */
   readonly layout: BloomLayout;
+  /** Number of bits set per key. */
   readonly hashCount: number;
   readonly #words: Uint32Array;
-  /** @internal Whether only the filter has the words. Otherwise its keys may not wait. */
+  /** @internal Whether no other code has access to the words. Hashing may be deferred only in that case. */
   protected isAlone = false;
 
   /**
-   * Makes an empty filter for a number of items and a rate of wrong answers. Throws `RangeError` for a bad option, and
-   * beyond 2^32 bits.
+   * Creates an empty filter for a number of items and a false positive rate. Throws `RangeError` for an invalid option,
+   * or a size above 2^32 bits.
    */
   static forItems<F extends CoreBloomFilter>(this: MadeOfParts<F>, options: ItemOptions): F {
     return CoreBloomFilter.#alone(new this(emptyParts(computePlan(options))));
   }
 
-  /** Makes an empty filter of given parameters. Throws `RangeError` for a bad one. */
+  /** Creates an empty filter with explicit parameters. Throws `RangeError` if one is invalid. */
   static create<F extends CoreBloomFilter>(this: MadeOfParts<F>, parameters: LooseParameters | BloomParameters): F {
     return CoreBloomFilter.#alone(new this(emptyParts(checkParameters(parameters))));
   }
 
   /**
-   * Makes a filter of its parts, and works on them from then on. Throws `TypeError` or `RangeError` for invalid parts.
+   * Creates a filter that uses the given parts without copying them. Throws `TypeError` or `RangeError` for invalid
+   * parts.
    */
   constructor({ layout, hashCount, words }: BloomFilterParts) {
     if (Object.prototype.toString.call(words) !== '[object Uint32Array]')
@@ -69,7 +85,7 @@ export class CoreBloomFilter implements BloomParameters {
     this.#words = words;
   }
 
-  /** The bits themselves, not a copy. Changing them changes the filter. */
+  /** The underlying bit array. Modifying it modifies the filter. */
   get words(): Uint32Array {
     this.settle();
     this.isAlone = false;
@@ -88,8 +104,7 @@ export class CoreBloomFilter implements BloomParameters {
   }
 
   /**
-   * Adds a key unless it is in already. Returns true if the key was certainly new. One call answers "have I seen
-   * this?".
+   * Adds a key unless it is already present. Returns true if the key was definitely new. Use it for deduplication.
    */
   addIfNew(key: Key | HashedKey): boolean {
     const isNew = !this.has(key);
@@ -97,10 +112,7 @@ export class CoreBloomFilter implements BloomParameters {
     return isNew;
   }
 
-  /**
-   * Returns false for a key that was certainly never added. True means that it was added, or that other keys have set
-   * its bits.
-   */
+  /** Returns false if the key was definitely never added. True means that it was added, or is a false positive. */
   has(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
     const words = this.own();
@@ -117,9 +129,10 @@ export class CoreBloomFilter implements BloomParameters {
   }
 
   /**
-   * Keeps only the bits that another filter with the same parameters has too. Every key that was added to both stays
-   * in. The rate of wrong answers is at most that of either filter, but higher than in a filter of the common keys
-   * alone. Throws `BloomError` (`unlike-filters`).
+   * Intersects this filter in place with another that has the same parameters. Keys added to both remain present. The
+   * false positive rate is at most the lower of the two, but higher than for a filter built from only the common keys.
+   *
+   * @throws BloomError `unlike-filters` if the parameters differ.
    */
   intersect(other: CoreBloomFilter): this {
     const [ours, theirs] = this.#both(other);
@@ -128,9 +141,10 @@ export class CoreBloomFilter implements BloomParameters {
   }
 
   /**
-   * Returns a filter that is `factor` times smaller, with the same keys and more wrong answers. Use it for a filter
-   * that was made too large. The result is the same as if the filter had been that small from the start. Throws
-   * `RangeError` unless the factor divides the number of blocks (split-block, 256 bits) or words (classic, 32).
+   * Returns a filter that is `factor` times smaller, with the same keys and a higher false positive rate. Use it to
+   * shrink an oversized filter. The result equals a filter created at the smaller size.
+   *
+   * @throws RangeError unless `factor` divides the number of 256-bit blocks (split-block) or 32-bit words (classic).
    */
   fold(factor: number): this {
     const words = this.own();
@@ -146,8 +160,8 @@ export class CoreBloomFilter implements BloomParameters {
   }
 
   /**
-   * Estimates the number of distinct keys from the number of unset bits (Swamidass, Baldi, 2007): The error is a few
-   * percent when the filter is as full as planned. `Infinity` when every bit is set. O(bits).
+   * Estimates the number of distinct keys from the number of unset bits (Swamidass and Baldi, 2007). The error is a few
+   * percent at the planned load. Returns `Infinity` if every bit is set. O(bits).
    */
   estimateCount(): number {
     const set = countBits(this.own());
@@ -158,7 +172,7 @@ export class CoreBloomFilter implements BloomParameters {
     return Math.log1p(-set / bitCount) / unset;
   }
 
-  /** Estimates the current chance of a wrong yes. O(bits). */
+  /** Estimates the current false positive rate. O(bits). */
   estimateFalsePositiveRate(): number {
     const words = this.own();
     if (this.layout === 'split-block') return rateOfBlocks(words);
@@ -170,15 +184,15 @@ export class CoreBloomFilter implements BloomParameters {
     this.own().fill(0);
   }
 
-  /** Makes a separate filter with the same keys. */
+  /** Returns an independent copy. */
   clone(): this {
     return this.#like(this.own().slice());
   }
 
   /**
-   * The filter as plain data that shares its words, to hand over without a copy: `const parts = filter.toParts()`, then
-   * `postMessage(parts, [parts.words.buffer])`. After that this filter can't be used any more: every call throws
-   * `BloomError` (`filter-moved`), so that it never denies a key that it had.
+   * Returns the filter as plain data that shares its bit array. Transfer it without copying by calling
+   * `postMessage(parts, [parts.words.buffer])`. After a transfer, this filter throws `BloomError` (`filter-moved`)
+   * instead of returning false negatives.
    */
   toParts(): BloomFilterParts {
     this.isAlone = false;
@@ -211,16 +225,16 @@ export class CoreBloomFilter implements BloomParameters {
     return { layout: this.layout, hashCount: this.hashCount, words };
   }
 
-  /** @internal Returns the words with all keys in them. Throws when they were posted away. */
+  /** @internal Flushes deferred keys and returns the words. Throws if they were transferred. */
   protected own(): Uint32Array {
     this.settle();
     if (this.#words.length === 0) throw moved();
     return this.#words;
   }
 
-  /** @internal Adds the waiting keys. */
+  /** @internal Flushes deferred keys. */
   protected settle(): void {
-    // In this class no keys wait.
+    // This class does not defer keys.
   }
 }
 

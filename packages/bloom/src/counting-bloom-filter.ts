@@ -1,11 +1,11 @@
 /**
- * A Bloom filter from which keys can be taken out again: a counter in place of every bit (Fan, Cao, Almeida, Broder,
- * "Summary Cache", 2000, §5.2). `add` counts up where `classic.ts` sets bits, `remove` counts down.
+ * Counting Bloom filters (Fan, Cao, Almeida and Broder, "Summary Cache", 2000, §5.2). Each bit of the classic layout is
+ * replaced by a counter, which `add` increments and `remove` decrements.
  *
- *     counters of 4 bits      0 0 3 0 1 0 0 15 …         15 is full, and stays so, since its true count is unknown
+ *     counters of 4 bits      0 0 3 0 1 0 0 15 …         15 is saturated: its true count is unknown
  *
- * A full counter is never counted down. So the filter never denies a key that is in, but may keep some that were
- * removed. With 4 bits that is rare: at the planned fill one counter in 10^15 is (ibid.).
+ * A saturated counter is never decremented. This prevents false negatives, but can retain removed keys. With 4 bits at
+ * the planned load, one counter in 10^15 saturates (ibid.).
  */
 import {
   outOfRange,
@@ -31,55 +31,79 @@ const KIND = 'bloom-c';
 /** Width, hashes, words of counters. */
 const PARAMETER_BYTES = 6;
 
-/** Bits of a counter, which counts up to 15 or 255. */
+/** Counter width in bits. Counters saturate at 15 or 255. */
 export type CounterBits = 4 | 8;
 
-/** Options of `forItems`. */
+/** Options for {@link CountingBloomFilter.forItems}. */
 export interface CountingOptions {
-  /** How many distinct items it will hold at a time, from 1. */
+  /** Maximum number of distinct items present at one time, at least 1. */
   readonly expected: number;
-  /** Chance of a wrong yes when the filter has `expected` items: above 0, below 1. */
+  /** Target false positive rate when the filter has `expected` items: above 0, below 1. */
   readonly falsePositiveRate: number;
-  /** Bits of a counter. Default 4. Use 8 if the same key is added many times. */
+  /**
+   * Counter width in bits. Use 8 if the same key is added many times.
+   *
+   * @defaultValue 4
+   */
   readonly counterBits?: CounterBits;
 }
 
 /** The parameters of a counting filter. */
 export interface CountingParameters {
-  /** The number of counters, a multiple of 32. Times `counterBits`, it is at most 2^32. */
+  /** Number of counters, a multiple of 32. `counterCount` · `counterBits` must not exceed 2^32. */
   readonly counterCount: number;
-  /** Counters a key, 1..64. */
+  /** Number of counters per key, 1 to 64. */
   readonly hashCount: number;
-  /** Default 4. */
+  /**
+   * Counter width in bits.
+   *
+   * @defaultValue 4
+   */
   readonly counterBits?: CounterBits;
 }
 
-/** A counting filter as plain data: `counters` can be posted without a copy. */
+/** A counting filter as plain data: `counters` can be transferred without copying. */
 export interface CountingParts {
+  /** Counter width in bits. */
   readonly counterBits: CounterBits;
+  /** Number of counters per key. */
   readonly hashCount: number;
-  /** Two counters a byte where they have 4 bits, the lower half first. */
+  /** The counters. 4-bit counters are packed two per byte, low nibble first. */
   readonly counters: Uint8Array;
 }
 
 const pair = /* @__PURE__ */ new Uint32Array(2);
-/** Places of the current key. */
+/** Positions of the current key. */
 const places = /* @__PURE__ */ new Uint32Array(MAX_HASHES);
 
-/** A Bloom filter with `remove`, for four or eight times the memory. */
+/**
+ * A Bloom filter that supports removal, at four or eight times the memory.
+ *
+ * @example
+ * ```ts
+ * import { CountingBloomFilter } from '@dsys/bloom';
+ *
+ * const carts = CountingBloomFilter.forItems({ expected: 1000, falsePositiveRate: 0.01 });
+ * carts.add('cart:7');
+ * carts.remove('cart:7');
+ * console.log(carts.has('cart:7')); // false
+ * ```
+ */
 export class CountingBloomFilter {
+  /** Counter width in bits. */
   readonly counterBits: CounterBits;
+  /** Number of counters per key. */
   readonly hashCount: number;
-  /** The counters themselves, not a copy. */
+  /** The underlying counter array, not a copy. */
   readonly counters: Uint8Array;
-  /** The value of a full counter. */
+  /** The value of a saturated counter. */
   readonly #most: number;
-  /** The number of groups of 32 counters. A place is found in them like a bit in the words of `classic.ts`. */
+  /** The number of groups of 32 counters. A position is found in them like a bit in the words of `classic.ts`. */
   readonly #wordCount: number;
 
   /**
-   * Makes an empty filter for a number of items and a rate of wrong answers. Throws `RangeError` for a bad option, and
-   * beyond 2^32 bits.
+   * Creates an empty filter for a number of items and a false positive rate. Throws `RangeError` for an invalid option,
+   * or a size above 2^32 bits.
    */
   static forItems(options: CountingOptions): CountingBloomFilter {
     const {
@@ -96,7 +120,7 @@ export class CountingBloomFilter {
     return CountingBloomFilter.create({ counterCount: bitCount, hashCount, counterBits });
   }
 
-  /** Makes an empty filter of given parameters. Throws `RangeError` for a bad one. */
+  /** Creates an empty filter with explicit parameters. Throws `RangeError` if one is invalid. */
   static create(options: CountingParameters): CountingBloomFilter {
     const {
       counterCount,
@@ -116,7 +140,8 @@ export class CountingBloomFilter {
   }
 
   /**
-   * Makes a filter of its parts, and works on them from then on. Throws `TypeError` or `RangeError` for invalid parts.
+   * Creates a filter that uses the given parts without copying them. Throws `TypeError` or `RangeError` for invalid
+   * parts.
    */
   constructor({ counterBits, hashCount, counters }: CountingParts) {
     if (Object.prototype.toString.call(counters) !== '[object Uint8Array]')
@@ -140,27 +165,27 @@ export class CountingBloomFilter {
     this.#add(pair[0]! | 0, pair[1]! | 0);
   }
 
-  /** Adds many keys, and returns how many there were. */
+  /** Adds a batch of keys, and returns the batch size. */
   addMany(keys: KeyBatch): number {
     return hashBatches(keys, (lanes, count) => {
       for (let i = 0; i < 2 * count; i += 2) this.#add(lanes[i]! | 0, lanes[i + 1]! | 0);
     });
   }
 
-  /** Returns false for a key that is certainly not in. */
+  /** Returns false if the key is definitely absent, and true if it is probably present. */
   has(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
     return this.#least(pair[0]! | 0, pair[1]! | 0) > 0;
   }
 
-  /** Returns one byte a key, in order: 1 when `has` is true, else 0. */
+  /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
     return answersOf(keys, (low, high) => this.#least(low, high) > 0);
   }
 
   /**
-   * Removes a key that was added. Returns false, and changes nothing, for a key that is certainly not in. Remove only
-   * keys that you added: if `has` is wrong about a key, removing it also removes others.
+   * Removes one occurrence of a key. Returns false and changes nothing if the key is definitely absent. Remove only
+   * keys that you added: removing a false positive can cause false negatives for other keys.
    */
   remove(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
@@ -201,7 +226,7 @@ export class CountingBloomFilter {
     return new BloomFilter({ layout: 'classic', hashCount: this.hashCount, words });
   }
 
-  /** Returns how many counters are full, and stay so. O(counters). */
+  /** Returns the number of saturated counters, which are never decremented. O(counters). */
   saturatedCount(): number {
     const counters = this.#own();
     const full = this.#most;
@@ -215,7 +240,7 @@ export class CountingBloomFilter {
     return this.toBloomFilter().estimateCount();
   }
 
-  /** Estimates the current chance of a wrong yes. O(counters). */
+  /** Estimates the current false positive rate. O(counters). */
   estimateFalsePositiveRate(): number {
     return this.toBloomFilter().estimateFalsePositiveRate();
   }
@@ -225,19 +250,19 @@ export class CountingBloomFilter {
     this.#own().fill(0);
   }
 
-  /** Makes a separate filter with the same keys. */
+  /** Returns an independent copy. */
   clone(): CountingBloomFilter {
     const { counterBits, hashCount } = this;
     return new CountingBloomFilter({ counterBits, hashCount, counters: new Uint8Array(this.#own()) });
   }
 
-  /** The filter as plain data that shares its counters, to be posted to a worker. */
+  /** The filter as plain data that shares its counters, for transfer to a worker. */
   toParts(): CountingParts {
     const { counterBits, hashCount } = this;
     return { counterBits, hashCount, counters: this.#own() };
   }
 
-  /** Returns the stored form, for `fromBytes`. */
+  /** Serializes the filter for `fromBytes`. */
   toBytes(): Uint8Array<ArrayBuffer> {
     const counters = this.#own();
     return sealSketch(KIND, PARAMETER_BYTES + counters.length, (writer) => {
@@ -248,7 +273,7 @@ export class CountingBloomFilter {
     });
   }
 
-  /** Reads a filter from its stored form. Throws `DecodeError` for other bytes. */
+  /** Restores a filter from the output of `toBytes`. Throws `DecodeError` for invalid bytes. */
   static fromBytes(bytes: Uint8Array): CountingBloomFilter {
     const reader = openSketch(bytes, KIND, PARAMETER_BYTES + MAX_BITS / 8);
     const counterBits = readU8(reader, 'counterBits') as CounterBits;
@@ -257,7 +282,7 @@ export class CountingBloomFilter {
     try {
       check({ counterBits, hashCount, counterCount });
     } catch (error) {
-      throw reader.invalid('parameters', 'those of a counting filter', (error as Error).message);
+      throw reader.invalid('parameters', 'valid for a counting filter', (error as Error).message);
     }
     const counters = new Uint8Array(readFixedBytes(reader, 'counters', (counterCount * counterBits) / 8));
     reader.end();
@@ -285,7 +310,7 @@ export class CountingBloomFilter {
     for (let i = 0; i < this.hashCount; i++) {
       const place = places[i]!;
       const count = this.#at(counters, place);
-      // If two places of a key coincide and the key was never added, its counter may be 0 the second time.
+      // If two positions of a key coincide and the key was never added, its counter may be 0 the second time.
       if (count === this.#most || count === 0) continue;
       if (this.counterBits === 8) counters[place]!--;
       else counters[place >>> 1]! -= 1 << ((place & 1) << 2);
@@ -301,7 +326,7 @@ export class CountingBloomFilter {
     return least;
   }
 
-  /** The places of a hash, which are those of the classic layout: word by multiplication, bit by the lowest five. */
+  /** Computes a hash's counter indices, as in the classic layout. */
   #find(low: number, high: number): void {
     const wordCount = this.#wordCount;
     let a = high | 0;

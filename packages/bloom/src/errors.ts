@@ -1,15 +1,16 @@
-/** The reasons why a sound filter can't do something. New codes may join, and no code changes its meaning. */
+/** The code of a {@link BloomError}. New codes may be added, but existing ones keep their meaning. */
 export type BloomErrorCode =
-  /** Two filters whose bits mean different things can't be put together. */
+  /** The filters have different parameters and cannot be combined. */
   | 'unlike-filters'
-  /** The memory of this filter was posted away. */
+  /** The filter's buffer was transferred to another thread. */
   | 'filter-moved'
-  /** This filter may not grow, and is full. */
+  /** The filter is full and is not allowed to grow. */
   | 'filter-full';
 
-/** The filter can't do this. `code` has the reason. */
+/** Thrown when an operation on a filter is not possible. */
 export class BloomError extends Error {
   override readonly name: string = 'BloomError';
+  /** Identifies the kind of error. */
   readonly code: BloomErrorCode;
 
   constructor(code: BloomErrorCode, message: string) {
@@ -30,5 +31,9 @@ export function checkAlike<F extends object>(ours: F, theirs: F, parameters: rea
   }
 }
 
-/** The error for a filter whose memory is gone. A detached array would silently lose added keys, and deny them. */
-export const moved = (): BloomError => new BloomError('filter-moved', 'this filter was handed over');
+/** The error for a filter whose buffer is detached, which would otherwise cause false negatives. */
+export const moved = (): BloomError =>
+  new BloomError(
+    'filter-moved',
+    'the buffer of this filter was transferred; restore the filter from the transferred parts',
+  );

@@ -1,13 +1,12 @@
 /**
- * The head of every sketch's payload, and the order of its words. The head names the rules by which keys are hashed, so
- * that a sketch with other rules is refused and gives no wrong answers:
+ * The common payload header. It identifies the hashing rules, so that a filter built with different rules is rejected instead of giving wrong results:
  *
  *     0   hash id      u8     1: XXH64
  *     1   seed         u64    0
  *     9   key domain   u8     1: keys have the bytes of `@dsys/hash`
  *     10  parameters of the structure, then its data
  *
- * All integers are little-endian, as the memory of every machine that we run on is: words are copied as they lie.
+ * All integers are little-endian, like all supported platforms, so words are copied without conversion.
  */
 import {
   ByteReader,
@@ -27,13 +26,13 @@ const XXH64 = 1;
 const SEED = 0;
 const KEYS_OF_HASH = 1;
 
-/** Bytes of the head. */
+/** Size of the header in bytes. */
 export const HEAD_BYTES = 10;
 
-/** The most bytes that an envelope can hold behind the head. */
+/** Maximum number of payload bytes after the header. */
 export const MAX_PAYLOAD_BYTES: number = 2 ** 32 - 1 - HEAD_BYTES;
 
-/** Seals a payload with exactly `byteCount` bytes behind the head. */
+/** Creates an envelope with exactly `byteCount` bytes after the header. */
 export function sealSketch(
   kind: string,
   byteCount: number,
@@ -48,7 +47,7 @@ export function sealSketch(
   return sealEnvelope({ kind, version: 1 } satisfies EnvelopeKind, writer.view());
 }
 
-/** A reader behind the head of an intact envelope of this kind. Throws `DecodeError`. */
+/** Validates the envelope and header, and returns a reader positioned after them. Throws `DecodeError`. */
 export function openSketch(bytes: Uint8Array, kind: string, maxBytes: number): ByteReader {
   const { payload } = openEnvelope(bytes, { kind, versions: [1], maxBytes: HEAD_BYTES + maxBytes });
   const reader = new ByteReader(payload);
@@ -61,7 +60,7 @@ export function openSketch(bytes: Uint8Array, kind: string, maxBytes: number): B
   return reader;
 }
 
-/** Writes words as they lie in memory. */
+/** Writes words in their in-memory byte order. */
 export function writeWords(writer: ByteWriter, words: Uint32Array): void {
   const bytes = new Uint8Array(words.buffer, words.byteOffset, words.byteLength);
   writeFixedBytes(writer, bytes, bytes.length);

@@ -1,7 +1,7 @@
 /**
- * Builds a binary fuse filter, in which the xor of a key's three places must be its fingerprint. Keys are peeled off
- * one by one: a place that only one key touches becomes that key's own, and the key's two other places are freed. Then
- * the keys are filled in in reverse order. Each sets its own place when the other two are final.
+ * Builds a binary fuse filter, in which the xor of a key's three positions must be its fingerprint. Keys are peeled off
+ * one by one: a position that only one key touches becomes that key's own, and the key's two other positions are freed.
+ * Then the keys are filled in in reverse order. Each sets its own position when the other two are final.
  *
  *     place      0    1    2    3    4    5         key x touches 0, 2, 5; y touches 2, 3, 5; z touches 1, 3, 4
  *     touched    1    1    2    2    1    2    →    x alone has 0: peel x; then y alone has 2: peel y; then z
@@ -34,8 +34,8 @@ export function buildFuse(lanes: Uint32Array, fingerprintBits: 8 | 16): FuseTabl
   const keyCount = lanes.length / 2;
   const { segmentLength, segmentCount } = segmentsFor(keyCount);
   const placeCount = (segmentCount + 2) * segmentLength;
-  // For each place, the number of keys that touch it, and the xor of their indexes. If there is only one key, that is
-  // its index.
+  // For each position, the number of keys that touch it, and the xor of their indexes. If there is only one key, that
+  // is its index.
   const touched = new Uint8Array(placeCount);
   const numbers = new Uint32Array(placeCount);
   const queue = new Uint32Array(placeCount);
@@ -58,7 +58,7 @@ export function buildFuse(lanes: Uint32Array, fingerprintBits: 8 | 16): FuseTabl
       for (let i = 0; i < 3; i++) {
         const place = places[i]!;
         touched[place]!++;
-        // The counter would overflow. A place is touched by so many keys only by bad luck.
+        // The counter overflowed, which happens only with an unlucky seed.
         if (touched[place] === 0) crowded = true;
         numbers[place]! ^= n;
       }
@@ -68,17 +68,18 @@ export function buildFuse(lanes: Uint32Array, fingerprintBits: 8 | 16): FuseTabl
     for (let i = keyCount - 1; i >= 0; i--) {
       const n = peeled[i]!;
       locate(lanes[2 * n]! | 0, lanes[2 * n + 1]! | 0, shape);
-      // The key's own place is still 0, so it may stay in the xor.
+      // The key's own position is still 0, so it may stay in the xor.
       fingerprints[owned[i]!] =
         mixed[0]! ^ mixed[1]! ^ fingerprints[places[0]!]! ^ fingerprints[places[1]!]! ^ fingerprints[places[2]!]!;
     }
     return { ...shape, fingerprints };
   }
-  assert(false, 'one of a hundred seeds lets all distinct hashes be peeled');
+  assert(false, 'peeling must succeed for one of 100 seeds when the hashes are distinct');
 }
 
 /**
- * Peels as many keys as possible, and returns their number. `peeled` has the keys in order, `owned` the place of each.
+ * Peels as many keys as possible, and returns their number. `peeled` has the keys in order, `owned` the position of
+ * each.
  */
 function peel(
   lanes: Uint32Array,
@@ -102,7 +103,7 @@ function peel(
     for (let i = 0; i < 3; i++) {
       const place = places[i]!;
       numbers[place]! ^= n;
-      // The count of a place becomes 1 only once, so the queue never has more entries than there are places.
+      // The count of a position becomes 1 only once, so the queue never has more entries than there are positions.
       if (--touched[place]! === 1) queue[waiting++] = place;
     }
   }

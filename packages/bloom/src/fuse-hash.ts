@@ -1,8 +1,8 @@
 /**
- * Finds the three places of a key in a binary fuse filter, one in each of three neighbouring segments.
+ * Finds the three positions of a key in a binary fuse filter, one in each of three neighbouring segments.
  *
  *     mixed = fmix64(hash + seed)                             64 bits, other ones for each seed
- *     first      mixed * (segments * length) >>> 64           where the three segments begin, and a place in the first
+ *     first      mixed * (segments * length) >>> 64           where the three segments begin, and a position in the first
  *     second     first + length, its low bits ^ mixed >>> 18
  *     third      first + 2 * length, its low bits ^ mixed
  *     fingerprint                                             mixed ^ mixed >>> 32, 8 or 16 bits of it
@@ -12,22 +12,24 @@
  */
 import { multiplyHigh } from './multiply-high.js';
 
-/** A seed and the segments. */
+/** The seed and table geometry of a binary fuse filter. */
 export interface FuseShape {
+  /** Lower 32 bits of the seed. */
   readonly seedLow: number;
+  /** Upper 32 bits of the seed. */
   readonly seedHigh: number;
-  /** A power of two. */
+  /** Number of slots per segment, a power of two. */
   readonly segmentLength: number;
-  /** How many segments the first of the three may be. */
+  /** Number of segments in which a key's first slot can lie. */
   readonly segmentCount: number;
 }
 
-/** The result of `locate`: the three places. */
+/** The result of `locate`: the three positions. */
 export const places: Uint32Array = /* @__PURE__ */ new Uint32Array(3);
 /** The result of `locate`: the mixed hash, low first. */
 export const mixed: Int32Array = /* @__PURE__ */ new Int32Array(2);
 
-/** Finds the places of a hash, and mixes it. */
+/** Finds the positions of a hash, and mixes it. */
 export function locate(low: number, high: number, shape: FuseShape): void {
   const { seedLow, seedHigh, segmentLength, segmentCount } = shape;
   const sum = (low >>> 0) + (seedLow >>> 0);

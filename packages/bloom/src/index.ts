@@ -1,17 +1,11 @@
 /**
- * Bloom filters: sets that answer "certainly not" or "probably", in a few bits an item.
+ * Bloom filters: compact sets with no false negatives and a configurable false positive rate.
  *
- *     const seen = BloomFilter.forItems({ expected: 1_000_000, falsePositiveRate: 0.01 });
- *     seen.add('user:42');
- *     seen.has('user:42');                  true, always
- *     seen.has('user:43');                  false; or true, for one key in a hundred
+ * Start with {@link BloomFilter}. {@link ScalableBloomFilter} grows, {@link CountingBloomFilter} supports removal,
+ * {@link RotatingBloomFilter} expires old keys, and {@link BinaryFuseFilter} is the smallest for a fixed set.
  *
- * `ScalableBloomFilter` grows, `CountingBloomFilter` can remove, `RotatingBloomFilter` forgets, `BinaryFuseFilter` is
- * the smallest for keys that are all known. `@dsys/bloom/parquet`, `/guava` and `/redisbloom` read and write the
- * filters of these engines, and `/npm-bloom-filters` reads that package's JSON. `/lean` is a `BloomFilter` for single
- * keys, in half the kilobytes.
- *
- * Start reading at `split-block.ts`, then `sizing.ts`.
+ * The entry points `/parquet`, `/guava`, `/redisbloom` and `/npm-bloom-filters` read and write third-party formats.
+ * `/lean` exports a smaller `BloomFilter` for single keys.
  *
  * @module
  */

@@ -5,22 +5,22 @@
  *     lanes    16 KiB    the hashes of a batch, copied here
  *     blocks             as many as the filter has; the memory grows to the largest filter and stays so
  *
- * So the filter itself is always a plain array. Setting eight words takes 10 ns a key in TypeScript, and 4 ns here.
+ * So the filter itself is always a plain array. Setting eight words takes 10 ns per key in TypeScript, and 4 ns here.
  *
- * Reading an array may run foreign code, such as a getter, which may add to the same filter. So for an array the
- * module's blocks begin empty, and are merged into the filter at the end. This loses no key, and takes 0.8 ns a key in
- * a full filter. A column or packed keys run no code, so the filter is copied in and out, in 0.03 ns a key. Both pay
- * off with twice as many keys as blocks (a full filter has about 25 keys a block).
+ * Reading an array may run user code, such as a getter, which may add to the same filter. So for an array the
+ * module's blocks begin empty, and are merged into the filter at the end. This loses no key, and takes 0.8 ns per key
+ * in a full filter. A column or packed keys run no code, so the filter is copied in and out, in 0.03 ns per key. Both
+ * pay off with twice as many keys as blocks (a full filter has about 25 keys per block).
  *
- * The module is made synchronously at the first use. If that fails (no SIMD, or a content policy), or the filter is too
- * large, TypeScript sets the same bits.
+ * The module is made synchronously at the first use. If that fails (no SIMD, or a Content Security Policy), or the
+ * filter is too large, TypeScript sets the same bits.
  */
 import { hashBatches, hashKernel, type KeyBatch, type PackedKeys, wasmExports } from '@dsys/hash/batch';
 import { moved } from './errors.js';
 import { KERNEL } from './kernel.bytes.js';
 import { BLOCK_WORDS } from './split-block.js';
 
-/** Most keys of a batch. */
+/** Maximum number of keys per call. */
 const MOST_KEYS = 2048;
 /** The offset of the blocks. */
 const BLOCKS: number = 8 * MOST_KEYS;
@@ -34,10 +34,7 @@ interface Kernel {
   insert(count: number, blockCount: number): void;
 }
 
-/**
- * `undefined` before the first use. `null` when there is no WebAssembly, or when a call that has not returned is using
- * it.
- */
+/** `undefined` before first use. `null` if WebAssembly is unavailable or an outer call is using the module. */
 let kernel: Kernel | null | undefined;
 
 /** The number of keys of a batch, if it is known without reading them. */
@@ -62,7 +59,7 @@ export function insertBySimd(words: Uint32Array, keys: KeyBatch): number | null 
   const blocks = new Uint32Array(buffer, BLOCKS, words.length);
   const isQuiet = !Array.isArray(keys);
   let hasBegun = false;
-  kernel = null; // A call from inside the keys finds no kernel.
+  kernel = null; // A reentrant call uses the TypeScript fallback.
   try {
     return hashBatches(keys, (lanes, count) => {
       // The words are copied only now, since even packed keys may have run a getter before the first visit.

@@ -1,6 +1,6 @@
 /**
- * A small `BloomFilter` for bundles in which every kilobyte counts. It has no batches, no `toBytes` and no `fromBytes`.
- * Its bits are the same, so `new BloomFilter(lean.toParts())` of `@dsys/bloom` can go on with them.
+ * A smaller `BloomFilter` without batches or serialization. Its bits are compatible, so you can pass `toParts()` to the
+ * `BloomFilter` constructor from `@dsys/bloom`.
  *
  * @module
  */

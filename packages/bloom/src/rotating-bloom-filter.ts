@@ -1,7 +1,5 @@
 /**
- * A Bloom filter that forgets old keys. It has a few generations of the same size. Keys go into the newest, and are
- * looked up in all. `rotate` empties the oldest and makes it the newest, so that a key is remembered for `generations −
- * 1` to `generations` turns (Chang, Feng, Li, "Approximate caches for packet classification", 2004, has it with two).
+ * Rotating Bloom filters. Keys are added to the newest of several equal generations and looked up in all of them. `rotate` clears the oldest generation and makes it the newest. Chang, Feng and Li ("Approximate caches for packet classification", 2004) describe this with two generations.
  *
  *     add ─▸ ▓▓░░ │ ▓▓▓▓ │ ▓▓▓▓ ─▸ emptied by the next rotate()
  *            newest        oldest
@@ -22,32 +20,49 @@ import { computePlan, type ItemOptions, SIZING_POLICY } from './sizing.js';
 const KIND = 'bloom-r';
 const MAX_GENERATIONS = 255;
 
-/** Options of `forItems`. */
+/** Options for {@link RotatingBloomFilter.forItems}. */
 export interface RotatingOptions extends ItemOptions {
-  /** The number of distinct items between two rotations, from 1. */
+  /** Number of distinct items added between two rotations, at least 1. */
   readonly expected: number;
-  /** Chance of a wrong yes when every generation has `expected` items. */
+  /** Target false positive rate when every generation has `expected` items. */
   readonly falsePositiveRate: number;
   /**
-   * The number of generations, 2..255. Default 2. With more, keys are forgotten at more exact times, but each takes one
-   * more look-up.
+   * Number of generations, 2 to 255. More generations make expiry more precise, but each adds a lookup.
+   *
+   * @defaultValue 2
    */
   readonly generations?: number;
 }
 
 /** A rotating filter as plain data, the newest generation first. */
 export interface RotatingParts {
+  /** The generations, newest first. */
   readonly generations: readonly BloomFilterParts[];
 }
 
 const pair = /* @__PURE__ */ new Uint32Array(2);
 
-/** A Bloom filter of recent keys. */
+/**
+ * A Bloom filter in which old keys expire. A key survives `generations − 1` rotations and is dropped by the next. The
+ * filter has no clock: call `rotate` from a timer, or after a number of keys.
+ *
+ * @example
+ * ```ts
+ * import { RotatingBloomFilter } from '@dsys/bloom';
+ *
+ * const recent = RotatingBloomFilter.forItems({ expected: 100_000, falsePositiveRate: 0.01 });
+ * recent.add('event:1');
+ * recent.rotate();
+ * console.log(recent.has('event:1')); // true
+ * recent.rotate();
+ * console.log(recent.has('event:1')); // false
+ * ```
+ */
 export class RotatingBloomFilter {
   /** The generations, the newest first. All have the same parameters. */
   readonly #generations: BloomFilter[];
 
-  /** Makes an empty filter for a number of items a generation. Throws `RangeError` for a bad option. */
+  /** Creates an empty filter for a number of items a generation. Throws `RangeError` for an invalid option. */
   static forItems(options: RotatingOptions): RotatingBloomFilter {
     const {
       generations = 2,
@@ -68,8 +83,8 @@ export class RotatingBloomFilter {
   }
 
   /**
-   * Makes a filter of its parts, and works on their words from then on. Throws `TypeError` or `RangeError` for invalid
-   * parts.
+   * Creates a filter that uses the given parts without copying their words. Throws `TypeError` or `RangeError` for
+   * invalid parts.
    */
   constructor({ generations }: RotatingParts) {
     checkGenerations(generations.length);
@@ -87,7 +102,7 @@ export class RotatingBloomFilter {
     return this.generations * this.#newest.bitCount;
   }
 
-  /** Empties the oldest generation, with all keys that were not added since, and makes it the newest. */
+  /** Clears the oldest generation and makes it the newest. Keys that were only in that generation expire. */
   rotate(): void {
     const oldest = this.#generations.pop()!;
     oldest.clear();
@@ -99,7 +114,7 @@ export class RotatingBloomFilter {
     this.#newest.add(key);
   }
 
-  /** Adds a key. Returns true if it was certainly in no generation before. */
+  /** Adds a key. Returns true if it was definitely in no generation before. */
   addIfNew(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
     const isNew = !this.#isIn(pair[0]! | 0, pair[1]! | 0);
@@ -107,18 +122,18 @@ export class RotatingBloomFilter {
     return isNew;
   }
 
-  /** Adds many keys, and returns how many there were. */
+  /** Adds a batch of keys, and returns the batch size. */
   addMany(keys: KeyBatch): number {
     return hashBatches(keys, (lanes, count) => insertAll(this.#newest.words, this.#newest, lanes, count));
   }
 
-  /** Returns false for a key that was certainly not added within the last `generations` rotations. */
+  /** Returns false for a key that was definitely not added within the last `generations` rotations. */
   has(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
     return this.#isIn(pair[0]! | 0, pair[1]! | 0);
   }
 
-  /** Returns one byte a key, in order: 1 when `has` is true, else 0. */
+  /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
     return answersOf(keys, (low, high) => this.#isIn(low, high));
   }
@@ -142,7 +157,7 @@ export class RotatingBloomFilter {
     return this.#generations.map((generation) => generation.estimateCount());
   }
 
-  /** Estimates the current chance of a wrong yes. O(bits). */
+  /** Estimates the current false positive rate. O(bits). */
   estimateFalsePositiveRate(): number {
     return 1 - this.#generations.reduce((no, generation) => no * (1 - generation.estimateFalsePositiveRate()), 1);
   }
@@ -152,12 +167,12 @@ export class RotatingBloomFilter {
     for (const generation of this.#generations) generation.clear();
   }
 
-  /** The filter as plain data that shares its words, to be posted to a worker. */
+  /** The filter as plain data that shares its words, for transfer to a worker. */
   toParts(): RotatingParts {
     return { generations: this.#generations.map((generation) => generation.toParts()) };
   }
 
-  /** Returns the stored form, for `fromBytes`. */
+  /** Serializes the filter for `fromBytes`. */
   toBytes(): Uint8Array<ArrayBuffer> {
     const { generations } = this.toParts();
     const byteCount = generations.reduce((sum, parts) => sum + filterBytes(parts), 1);
@@ -167,7 +182,7 @@ export class RotatingBloomFilter {
     });
   }
 
-  /** Reads a filter from its stored form. Throws `DecodeError` for other bytes. */
+  /** Restores a filter from the output of `toBytes`. Throws `DecodeError` for invalid bytes. */
   static fromBytes(bytes: Uint8Array): RotatingBloomFilter {
     const reader = openSketch(bytes, KIND, MAX_PAYLOAD_BYTES);
     const count = readU8(reader, 'generations');

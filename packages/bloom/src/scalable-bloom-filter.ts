@@ -1,6 +1,6 @@
 /**
  * A Bloom filter for an unknown number of items (Almeida, Baquero, Preguiça, Hutchison, "Scalable Bloom Filters",
- * 2007). It is a row of filters, each larger and stricter than the one before. Keys go into the last filter, and are
+ * 2007). It is a sequence of filters, each larger and stricter than the one before. Keys go into the last filter, and are
  * looked up in all:
  *
  *     layer          0            1             2              …
@@ -35,23 +35,34 @@ const PARAMETER_BYTES = 26;
 /** The number of keys in a layer. */
 const COUNT_BYTES = 8;
 
-/** Options of `create`. */
+/** Options for {@link ScalableBloomFilter.create}. */
 export interface ScalableOptions {
-  /** Chance of a wrong yes, for any number of items: above 0, below 1. */
+  /** Maximum false positive rate for any number of items, above 0 and below 1. */
   readonly falsePositiveRate: number;
-  /** The number of items in the first layer, from 1. Default 1024. */
+  /**
+   * Capacity of the first layer in items, at least 1.
+   *
+   * @defaultValue 1024
+   */
   readonly initialCapacity?: number;
   /**
-   * How many times larger each layer is, 2..16. Default 2. With 4 there are fewer layers to look into, but the last one
-   * is emptier.
+   * Ratio of each layer's capacity to the previous layer's, 2 to 16. A higher value means fewer layers to search, but
+   * more unused space in the last one.
+   *
+   * @defaultValue 2
    */
   readonly growth?: number;
-  /** The ratio between the rates of a layer and the one before: above 0, below 1. Default 0.5. */
+  /**
+   * Ratio of each layer's false positive rate to the previous layer's, above 0 and below 1.
+   *
+   * @defaultValue 0.5
+   */
   readonly tightening?: number;
 }
 
-/** A scalable filter as plain data: `words` of its layers can be posted without a copy. */
+/** A scalable filter as plain data: `words` of its layers can be transferred without copying. */
 export interface ScalableParts extends Required<ScalableOptions> {
+  /** The layers with their key counts, oldest first. */
   readonly layers: readonly { readonly count: number; readonly filter: BloomFilterParts }[];
 }
 
@@ -63,15 +74,31 @@ interface Layer {
 
 const pair = /* @__PURE__ */ new Uint32Array(2);
 
-/** A Bloom filter that grows. It can't be merged, since two half-full filters would make one that is too full. */
+/**
+ * A Bloom filter that adds layers as it fills, for an unknown number of items. It cannot be merged, because two
+ * half-full layers could combine into an overfull one.
+ *
+ * @example
+ * ```ts
+ * import { ScalableBloomFilter } from '@dsys/bloom';
+ *
+ * const seen = ScalableBloomFilter.create({ falsePositiveRate: 0.01 });
+ * for (let i = 0; i < 10_000; i++) seen.add(i);
+ * console.log(seen.has(42), seen.layerCount); // true 4
+ * ```
+ */
 export class ScalableBloomFilter {
+  /** Maximum false positive rate of the whole filter. */
   readonly falsePositiveRate: number;
+  /** Capacity of the first layer, in items. */
   readonly initialCapacity: number;
+  /** Ratio of each layer's capacity to the previous layer's. */
   readonly growth: number;
+  /** Ratio of each layer's false positive rate to the previous layer's. */
   readonly tightening: number;
   readonly #layers: Layer[] = [];
 
-  /** Makes an empty filter. Throws `RangeError` for a bad option. */
+  /** Creates an empty filter. Throws `RangeError` for an invalid option. */
   static create(options: ScalableOptions): ScalableBloomFilter {
     resolveOptions(
       'ScalableBloomFilter.create',
@@ -83,8 +110,8 @@ export class ScalableBloomFilter {
   }
 
   /**
-   * Makes a filter of its parts, and works on their words from then on. Throws `TypeError` or `RangeError` for invalid
-   * parts.
+   * Creates a filter that uses the given parts without copying their words. Throws `TypeError` or `RangeError` for
+   * invalid parts.
    */
   constructor(parts: ScalableParts) {
     const { falsePositiveRate, initialCapacity, growth, tightening } = withDefaults(parts);
@@ -96,7 +123,7 @@ export class ScalableBloomFilter {
     if (layers.length > MAX_LAYERS) throw outOfRange('layers', `at most ${MAX_LAYERS}`, layers.length);
     for (const [i, { count, filter }] of layers.entries()) {
       const capacity = initialCapacity * growth ** i;
-      // Only the last layer has room.
+      // Every layer except the last must be full.
       const least = i < layers.length - 1 ? capacity : 0;
       if (!(Number.isSafeInteger(count) && count >= least && count <= capacity))
         throw outOfRange('count', `${least}..${capacity} in layer ${i}`, count);
@@ -105,7 +132,7 @@ export class ScalableBloomFilter {
     if (layers.length === 0) this.#grow();
   }
 
-  /** The number of distinct keys, less a few that were wrongly taken for known ones. */
+  /** The number of distinct keys added, excluding those that were false positives when added. */
   get count(): number {
     return this.#layers.reduce((sum, { count }) => sum + count, 0);
   }
@@ -125,31 +152,31 @@ export class ScalableBloomFilter {
     this.addIfNew(key);
   }
 
-  /** Adds a key unless it is in already. Returns true if the key was certainly new. */
+  /** Adds a key unless it is already present. Returns true if the key was definitely new. */
   addIfNew(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
     return this.#insert(pair[0]! | 0, pair[1]! | 0);
   }
 
-  /** Adds many keys, and returns how many there were. */
+  /** Adds a batch of keys, and returns the batch size. */
   addMany(keys: KeyBatch): number {
     return hashBatches(keys, (lanes, count) => {
       for (let i = 0; i < 2 * count; i += 2) this.#insert(lanes[i]! | 0, lanes[i + 1]! | 0);
     });
   }
 
-  /** Returns false for a key that was certainly never added. */
+  /** Returns false for a key that was definitely never added. */
   has(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
     return this.#isIn(pair[0]! | 0, pair[1]! | 0);
   }
 
-  /** Returns one byte a key, in order: 1 when `has` is true, else 0. */
+  /** Returns one byte per key, in order: 1 if `has` is true, otherwise 0. */
   hasMany(keys: KeyBatch): Uint8Array<ArrayBuffer> {
     return answersOf(keys, (low, high) => this.#isIn(low, high));
   }
 
-  /** Estimates the current chance of a wrong yes. O(bits). */
+  /** Estimates the current false positive rate. O(bits). */
   estimateFalsePositiveRate(): number {
     const no = this.#layers.reduce((product, { filter }) => product * (1 - filter.estimateFalsePositiveRate()), 1);
     return 1 - no;
@@ -161,14 +188,14 @@ export class ScalableBloomFilter {
     this.#grow();
   }
 
-  /** The filter as plain data that shares its words, to be posted to a worker. */
+  /** The filter as plain data that shares its words, for transfer to a worker. */
   toParts(): ScalableParts {
     const { falsePositiveRate, initialCapacity, growth, tightening } = this;
     const layers = this.#layers.map(({ count, filter }) => ({ count, filter: filter.toParts() }));
     return { falsePositiveRate, initialCapacity, growth, tightening, layers };
   }
 
-  /** Returns the stored form, for `fromBytes`. */
+  /** Serializes the filter for `fromBytes`. */
   toBytes(): Uint8Array<ArrayBuffer> {
     const { layers } = this.toParts();
     const byteCount = layers.reduce((sum, { filter }) => sum + COUNT_BYTES + filterBytes(filter), PARAMETER_BYTES);
@@ -185,7 +212,7 @@ export class ScalableBloomFilter {
     });
   }
 
-  /** Reads a filter from its stored form. Throws `DecodeError` for other bytes. */
+  /** Restores a filter from the output of `toBytes`. Throws `DecodeError` for invalid bytes. */
   static fromBytes(bytes: Uint8Array): ScalableBloomFilter {
     const reader = openSketch(bytes, KIND, MAX_PAYLOAD_BYTES);
     const falsePositiveRate = readF64(reader, 'falsePositiveRate');
@@ -201,7 +228,7 @@ export class ScalableBloomFilter {
     try {
       return new ScalableBloomFilter({ falsePositiveRate, initialCapacity, growth, tightening, layers });
     } catch (error) {
-      throw reader.invalid('parameters', 'those of a scalable filter', (error as Error).message);
+      throw reader.invalid('parameters', 'valid for a scalable filter', (error as Error).message);
     }
   }
 
@@ -238,7 +265,7 @@ function withDefaults(options: ScalableOptions): Required<ScalableOptions> {
   if (!(falsePositiveRate > 0 && falsePositiveRate < 1))
     throw outOfRange('falsePositiveRate', 'above 0 and below 1', falsePositiveRate);
   if (!(Number.isSafeInteger(initialCapacity) && initialCapacity >= 1))
-    throw outOfRange('initialCapacity', 'an integer from 1', initialCapacity);
+    throw outOfRange('initialCapacity', 'a positive integer', initialCapacity);
   if (!(Number.isInteger(growth) && growth >= 2 && growth <= 16))
     throw outOfRange('growth', 'an integer from 2 to 16', growth);
   if (!(tightening > 0 && tightening < 1)) throw outOfRange('tightening', 'above 0 and below 1', tightening);

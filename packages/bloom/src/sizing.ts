@@ -1,12 +1,12 @@
 /**
  * Computes the size of a filter. For n items in m bits, all bits of a key that was never added are set with the chance
  *
- *     classic        (1 − e^(−kn/m))^k                                    k bits a key
+ *     classic        (1 − e^(−kn/m))^k                                    k bits per key
  *     split-block    Σ Poisson(λ; j) · (1 − (31/32)^j)^8                  λ = 256 n / m items a block on average
  *                    j≥0
  *
- * The sum runs over the number of items in a block (Putze, Sanders, Singler, 2007). Parquet's own formula takes all
- * blocks for equally full; it promises 1 % and gives 1.46 %. Bits per item:
+ * The sum runs over the number of items in a block (Putze, Sanders, Singler, 2007). Parquet's formula assumes equally
+ * full blocks, and gives 1.46 % when 1 % is requested. Bits per item:
  *
  *     rate           10 %     1 %      0.1 %    0.01 %
  *     classic        4.8      9.6      14.4     19.2
@@ -20,29 +20,34 @@ export type BloomLayout = 'split-block' | 'classic';
 
 /** Options of `BloomFilter.forItems`. */
 export interface ItemOptions {
-  /** The number of distinct items, from 1. With more items, only the rate of wrong answers rises. */
+  /** Expected number of distinct items, at least 1. Adding more raises the false positive rate. */
   readonly expected: number;
-  /** Chance of a wrong yes when the filter has `expected` items: above 0, below 1. */
+  /** Target false positive rate when the filter has `expected` items: above 0, below 1. */
   readonly falsePositiveRate: number;
   /**
-   * Default `auto`: split-block, which is faster, but classic for rates below 0.001, since it is much smaller there.
+   * Bit layout. `'auto'` selects the faster split-block layout, except for rates below 0.001, where the classic layout
+   * is much smaller.
+   *
+   * @defaultValue `'auto'`
    */
   readonly layout?: BloomLayout | 'auto';
 }
 
 /** The parameters of a filter. */
 export interface BloomParameters {
+  /** How a key's bits are distributed. */
   readonly layout: BloomLayout;
-  /** A multiple of 32 (classic) or of 256 (split-block), at most 2^32. */
+  /** Size in bits: a multiple of 32 (classic) or 256 (split-block), at most 2^32. */
   readonly bitCount: number;
-  /** Bits a key: 1..64, and always 8 in the split-block layout. */
+  /** Number of bits set per key: 1 to 64, and always 8 in the split-block layout. */
   readonly hashCount: number;
 }
 
 /** The result of `planBloomFilter`. */
 export interface BloomPlan extends BloomParameters {
+  /** `bitCount` divided by the expected number of items. */
   readonly bitsPerItem: number;
-  /** The expected rate of this size, which is at most the one that was asked for. */
+  /** The predicted false positive rate, which is at most the requested rate. */
   readonly falsePositiveRate: number;
 }
 
@@ -53,8 +58,16 @@ const BLOCK_BITS = 32 * BLOCK_WORDS;
 const CLASSIC_BELOW = 0.001;
 
 /**
- * Returns the size that `BloomFilter.forItems` chooses. Throws `RangeError` for a bad option and for more than 2^32
- * bits.
+ * Returns the parameters that `BloomFilter.forItems` would choose, without allocating a filter.
+ *
+ * @throws RangeError if an option is invalid or the filter would exceed 2^32 bits.
+ * @example
+ * ```ts
+ * import { planBloomFilter } from '@dsys/bloom';
+ *
+ * const { bitCount } = planBloomFilter({ expected: 1_000_000, falsePositiveRate: 0.01 });
+ * console.log(`${bitCount / 8} bytes`);
+ * ```
  */
 export function planBloomFilter(options: ItemOptions): BloomPlan {
   return computePlan(resolveOptions('planBloomFilter', options, ITEM_OPTIONS, SIZING_POLICY));
@@ -63,7 +76,7 @@ export function planBloomFilter(options: ItemOptions): BloomPlan {
 /** {@link planBloomFilter} without the check of option names, which `/lean` omits. */
 export function computePlan(options: ItemOptions): BloomPlan {
   const { expected, falsePositiveRate, layout = 'auto' } = requireOptions(options);
-  if (!(Number.isSafeInteger(expected) && expected >= 1)) throw outOfRange('expected', 'an integer from 1', expected);
+  if (!(Number.isSafeInteger(expected) && expected >= 1)) throw outOfRange('expected', 'a positive integer', expected);
   if (!(falsePositiveRate > 0 && falsePositiveRate < 1))
     throw outOfRange('falsePositiveRate', 'above 0 and below 1', falsePositiveRate);
   const chosen = layout !== 'auto' ? layout : falsePositiveRate < CLASSIC_BELOW ? 'classic' : 'split-block';
@@ -106,12 +119,19 @@ function planClassic(expected: number, wanted: number): [bitCount: number, hashC
 }
 
 /**
- * Returns the chance of a wrong yes in a split-block filter with this average number of items a block. Cost: about λ +
- * 40 steps.
+ * Returns the false positive rate of a split-block filter with the given mean number of items per 256-bit block. It
+ * takes about `itemsPerBlock` + 40 steps.
+ *
+ * @example
+ * ```ts
+ * import { splitBlockRate } from '@dsys/bloom';
+ *
+ * splitBlockRate(256 / 10.5); // about 0.01
+ * ```
  */
 export function splitBlockRate(itemsPerBlock: number): number {
   if (!(typeof itemsPerBlock === 'number' && itemsPerBlock >= 0))
-    throw outOfRange('itemsPerBlock', 'a number from 0', itemsPerBlock);
+    throw outOfRange('itemsPerBlock', 'a non-negative number', itemsPerBlock);
   // Above 700, e^−λ is too small for a float64. In a block with so many items, only one bit in 10^9 is unset.
   if (itemsPerBlock > 700) return 1;
   let poisson = Math.exp(-itemsPerBlock);
@@ -126,12 +146,18 @@ export function splitBlockRate(itemsPerBlock: number): number {
 }
 
 /**
- * Returns the chance of a wrong yes in a classic filter with this many bits an item, in which a key sets `hashCount`
- * bits.
+ * Returns the false positive rate of a classic filter with the given bits per item and hashes per key.
+ *
+ * @example
+ * ```ts
+ * import { classicRate } from '@dsys/bloom';
+ *
+ * classicRate(9.6, 7); // about 0.01
+ * ```
  */
 export function classicRate(bitsPerItem: number, hashCount: number): number {
   for (const [name, value] of Object.entries({ bitsPerItem, hashCount }))
-    if (!(typeof value === 'number' && value >= 0)) throw outOfRange(name, 'a number from 0', value);
+    if (!(typeof value === 'number' && value >= 0)) throw outOfRange(name, 'a non-negative number', value);
   return (-Math.expm1(-hashCount / bitsPerItem)) ** hashCount;
 }
 
@@ -150,7 +176,7 @@ export function checkParameters(options: BloomParameters | LooseParameters): Blo
   return { layout, bitCount, hashCount: hashes };
 }
 
-/** Parameters from a caller, who may leave out the number of hashes of a split-block. */
+/** Parameters for `BloomFilter.create`. `hashCount` is optional for the split-block layout. */
 export type LooseParameters =
   | { readonly layout: 'split-block'; readonly bitCount: number; readonly hashCount?: 8 }
   | { readonly layout: 'classic'; readonly bitCount: number; readonly hashCount: number };

@@ -6,7 +6,7 @@
  *
  *     block 17             ····1···   1·······   ······1·   …       (each word 32 bits wide, 8 of them)
  *
- * Blocks fill unevenly, and fuller ones answer wrongly more often. For a rate of 1 %, this takes some 10 % more bits
+ * Blocks fill unevenly, and fuller ones give more false positives. For a rate of 1 %, this takes some 10 % more bits
  * than `classic`; `sizing.ts` accounts for it. The filter is that of Parquet, bit for bit (Apache Parquet format,
  * BloomFilter.md). The idea is from Putze, Sanders, Singler, "Cache-, hash- and space-efficient Bloom filters", 2007.
  */
@@ -20,7 +20,7 @@ export const BLOCK_WORDS = 8;
 
 /**
  * Sets the bits of one hash. It doesn't return whether a bit was unset before, since that would take 11 ns. Callers
- * that need it ask first.
+ * that need it call `isInBlock` first.
  */
 export function insertIntoBlock(words: Uint32Array, low: number, high: number): void {
   const at = multiplyHigh(high, words.length >>> 3) << 3;
@@ -52,7 +52,7 @@ export function isInBlock(words: Uint32Array, low: number, high: number): boolea
 }
 
 /**
- * Returns the chance of a wrong yes for the current bits: the mean over all blocks of the product of their words'
+ * Returns the false positive rate for the current bits: the mean over all blocks of the product of their words'
  * shares of set bits.
  */
 export function rateOfBlocks(words: Uint32Array): number {

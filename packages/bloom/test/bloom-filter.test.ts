@@ -198,7 +198,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
       () => filter.toParts(),
       () => filter.toBytes(),
     ])
-      expect(call).toThrow('this filter was handed over');
+      expect(call).toThrow('the buffer of this filter was transferred');
     expect(() => other.merge(filter)).toThrow('filters must have the same');
   });
 });

@@ -110,5 +110,5 @@ test('options, parts and words that are none are refused', () => {
   expect(() => BinaryFuseFilter.ofHashes(BigUint64Array.of(1n, 1n))).toThrow(RangeError);
   const filter = new BinaryFuseFilter(parts);
   structuredClone(parts, { transfer: [parts.fingerprints.buffer as ArrayBuffer] });
-  expect(() => filter.has('key:1')).toThrow('this filter was handed over');
+  expect(() => filter.has('key:1')).toThrow('the buffer of this filter was transferred');
 });

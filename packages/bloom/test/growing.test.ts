@@ -57,7 +57,7 @@ describe('a scalable filter', () => {
   test('options and parts that make no sense are refused', () => {
     const of = (options: object) => () => ScalableBloomFilter.create({ falsePositiveRate: 0.01, ...options });
     expect(of({ falsePositiveRate: 0 })).toThrow('falsePositiveRate must be above 0 and below 1, got 0');
-    expect(of({ initialCapacity: 0 })).toThrow('initialCapacity must be an integer from 1, got 0');
+    expect(of({ initialCapacity: 0 })).toThrow('initialCapacity must be a positive integer, got 0');
     expect(of({ growth: 1 })).toThrow('growth must be an integer from 2 to 16, got 1');
     expect(of({ tightening: 1 })).toThrow('tightening must be above 0 and below 1, got 1');
     expect(of({ initialCapacity: 1e9 })).toThrow('2^32 bits');
@@ -159,8 +159,8 @@ describe.each([4, 8] as const)('a counting filter with counters of %d bits', (co
       copy.merge(CountingBloomFilter.forItems({ expected: 9, falsePositiveRate: 0.01, counterBits })),
     ).toThrow('filters must have the same');
     structuredClone(filter.toParts(), { transfer: [filter.counters.buffer as ArrayBuffer] });
-    expect(() => filter.has('a')).toThrow('this filter was handed over');
-    expect(() => filter.add('a')).toThrow('this filter was handed over');
+    expect(() => filter.has('a')).toThrow('the buffer of this filter was transferred');
+    expect(() => filter.add('a')).toThrow('the buffer of this filter was transferred');
   });
 });
 
@@ -257,7 +257,7 @@ describe('a rotating filter', () => {
       RotatingBloomFilter.forItems({ expected: 10, falsePositiveRate: 0.01, ...options });
     expect(of({ generations: 1 })).toThrow('generations must be an integer from 2 to 255, got 1');
     expect(of({ falsePositiveRate: 2 })).toThrow('falsePositiveRate must be above 0 and below 1, got 2');
-    expect(of({ expected: Number.NaN })).toThrow('expected must be an integer from 1, got NaN');
+    expect(of({ expected: Number.NaN })).toThrow('expected must be a positive integer, got NaN');
     const [a, b] = [create().toParts().generations[0]!, create(2).toParts().generations[0]!];
     expect(() => new RotatingBloomFilter({ generations: [a, b] })).toThrow('filters must have the same');
   });

@@ -98,7 +98,9 @@ test('options that make no sense are refused', () => {
   expect(() => RedisBloomFilter.reserve({ errorRate: 0, capacity: 1 })).toThrow(
     'errorRate must be above 0 and below 1',
   );
-  expect(() => RedisBloomFilter.reserve({ errorRate: 0.1, capacity: 0 })).toThrow('capacity must be an integer from 1');
+  expect(() => RedisBloomFilter.reserve({ errorRate: 0.1, capacity: 0 })).toThrow(
+    'capacity must be a positive integer',
+  );
   expect(() => RedisBloomFilter.reserve({ errorRate: 0.1, capacity: 1, expansion: 0 })).toThrow(RangeError);
   expect(() => RedisBloomFilter.reserve({ errorRate: 0.01, capacity: 1e9 })).toThrow('2^32 bits');
   expect(() => [...RedisBloomFilter.reserve({ errorRate: 0.1, capacity: 1 }).chunks({ chunkBytes: 0 })]).toThrow(

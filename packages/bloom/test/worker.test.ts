@@ -44,7 +44,7 @@ test('a Bloom filter', async () => {
   filter.add('here');
   const back = new BloomFilter(await thereAndBack('BloomFilter', filter.toParts(), [filter.words.buffer]));
   expect([back.has('here'), back.has('there')]).toEqual([true, true]);
-  expect(() => filter.has('here')).toThrow('this filter was handed over');
+  expect(() => filter.has('here')).toThrow('the buffer of this filter was transferred');
 });
 
 test('a Bloom filter in shared memory is asked by both', async () => {
@@ -63,7 +63,7 @@ test('a scalable filter', async () => {
   const memory = parts.layers.map((layer) => layer.filter.words.buffer);
   const back = new ScalableBloomFilter(await thereAndBack('ScalableBloomFilter', parts, memory));
   expect([...keysOf(100), 'there'].every((key) => back.has(key))).toBe(true);
-  expect(() => filter.add('x')).toThrow('this filter was handed over');
+  expect(() => filter.add('x')).toThrow('the buffer of this filter was transferred');
 });
 
 test('a counting filter', async () => {
@@ -82,7 +82,7 @@ test('a rotating filter', async () => {
   const memory = parts.generations.map(({ words }) => words.buffer);
   const back = new RotatingBloomFilter(await thereAndBack('RotatingBloomFilter', parts, memory));
   expect([back.has('here'), back.has('there')]).toEqual([true, true]);
-  expect(() => filter.has('here')).toThrow('this filter was handed over');
+  expect(() => filter.has('here')).toThrow('the buffer of this filter was transferred');
 });
 
 test('a static filter', async () => {
@@ -90,5 +90,5 @@ test('a static filter', async () => {
   const parts = filter.toParts();
   const back = new BinaryFuseFilter(await thereAndBack('BinaryFuseFilter', parts, [parts.fingerprints.buffer]));
   expect(keysOf(100).every((key) => back.has(key))).toBe(true);
-  expect(() => filter.has('key:1')).toThrow('this filter was handed over');
+  expect(() => filter.has('key:1')).toThrow('the buffer of this filter was transferred');
 });

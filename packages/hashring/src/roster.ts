@@ -100,7 +100,7 @@ const unknownNode = (id: string): RingError =>
 const entriesOf = <N extends RingNode>(option: string, nodes: Iterable<N>): Entry<N>[] =>
   listed(option, nodes, (node) => ({ node, member: memberOf(node), from: -1 }));
 
-/** Maps the items of an iterable. Rejects a string, which is iterable but almost certainly passed by mistake. */
+/** Maps the items of an iterable. Rejects a string, which is iterable but almost definitely passed by mistake. */
 export function listed<T, R>(option: string, list: Iterable<T>, read: (item: T) => R): R[] {
   if (typeof list === 'string' || typeof list?.[Symbol.iterator] !== 'function')
     throw wrongType(option, 'an iterable', list);

@@ -29,16 +29,25 @@ export type GuavaStrategy = 'MURMUR128_MITZ_32' | 'MURMUR128_MITZ_64';
 
 /** The arguments of `BloomFilter.create(funnel, expectedInsertions, fpp)`. */
 export interface GuavaOptions {
-  /** At least 0, which counts as 1. */
+  /** Expected number of distinct keys. 0 is treated as 1. */
   readonly expectedInsertions: number;
-  /** Above 0, below 1. Default 0.03, as in Guava. */
+  /**
+   * Target false positive rate, above 0 and below 1.
+   *
+   * @defaultValue 0.03, as in Guava.
+   */
   readonly fpp?: number;
-  /** Default `MURMUR128_MITZ_64`. */
+  /**
+   * Guava's hashing strategy.
+   *
+   * @defaultValue `'MURMUR128_MITZ_64'`
+   */
   readonly strategy?: GuavaStrategy;
   /**
-   * How to choose the number of hashes. `bits` (default) derives it from the bits an item, as Guava 31 does; `fpp`
-   * derives it from that alone, as newer releases do. The results differ only for few `expectedInsertions`. `putAll`
-   * needs the same number on both sides.
+   * How to derive the number of hashes: from the bits per item, like Guava 31, or from `fpp` alone, like newer
+   * releases. The results differ only for small `expectedInsertions`. Merging requires the same number on both sides.
+   *
+   * @defaultValue `'bits'`
    */
   readonly hashesFrom?: 'bits' | 'fpp';
 }
@@ -49,22 +58,34 @@ const HEADER_BYTES = 6;
 
 /** h1 low, h1 high, h2 low and h2 high of the current key. */
 const lanes = /* @__PURE__ */ new Uint32Array(4);
-/** Places of the current key. */
+/** Positions of the current key. */
 const places = /* @__PURE__ */ new Float64Array(MAX_HASHES);
 
 /**
- * A filter of Guava. Strings are keys as under `Funnels.stringFunnel(UTF_8)`, bytes as under `byteArrayFunnel`,
- * integers as under `longFunnel`; for `integerFunnel` and `unencodedCharsFunnel` see `guavaKey`.
+ * A Bloom filter that is bit-compatible with Guava's. Strings are encoded like `Funnels.stringFunnel(UTF_8)`, bytes
+ * like `byteArrayFunnel`, and integers like `longFunnel`. For `integerFunnel` and `unencodedCharsFunnel`, use
+ * {@link guavaKey}.
+ *
+ * @example
+ * ```ts
+ * import { GuavaBloomFilter } from '@dsys/bloom/guava';
+ *
+ * const filter = GuavaBloomFilter.create({ expectedInsertions: 1000, fpp: 0.01 });
+ * filter.add('user:42');
+ * const bytes = filter.toBytes(); // input for BloomFilter.readFrom in Java
+ * ```
  */
 export class GuavaBloomFilter {
+  /** Guava's hashing strategy. */
   readonly strategy: GuavaStrategy;
+  /** Number of bits set per key. */
   readonly hashCount: number;
   /** Bit i is bit i % 32 of word i / 32. */
   readonly words: Uint32Array;
 
   /**
-   * Makes an empty filter of the size that Guava would choose. Throws `RangeError` for a bad option, and beyond 2^32
-   * bits.
+   * Creates an empty filter of the size that Guava would choose. Throws `RangeError` for an invalid option, or a size
+   * above 2^32 bits.
    */
   static create(options: GuavaOptions): GuavaBloomFilter {
     const {
@@ -79,7 +100,7 @@ export class GuavaBloomFilter {
       { suggestions: { falsePositiveRate: 'fpp', errorRate: 'fpp' } },
     );
     if (!(Number.isSafeInteger(expectedInsertions) && expectedInsertions >= 0))
-      throw outOfRange('expectedInsertions', 'an integer from 0', expectedInsertions);
+      throw outOfRange('expectedInsertions', 'a non-negative integer', expectedInsertions);
     if (!(fpp > 0 && fpp < 1)) throw outOfRange('fpp', 'above 0 and below 1', fpp);
     if (hashesFrom !== 'bits' && hashesFrom !== 'fpp') throw wrongType('hashesFrom', '"bits" or "fpp"', hashesFrom);
     const n = Math.max(1, expectedInsertions);
@@ -88,13 +109,13 @@ export class GuavaBloomFilter {
     if (!(64 * Math.ceil(bits / 64) <= MAX_BITS) || hashCount > MAX_HASHES)
       throw outOfRange(
         'expectedInsertions',
-        'so few that 2^32 bits and 255 hashes suffice for this fpp',
+        'small enough to reach this fpp with 2^32 bits and 255 hashes',
         expectedInsertions,
       );
     return new GuavaBloomFilter({ strategy, hashCount, words: new Uint32Array(2 * Math.ceil(bits / 64)) });
   }
 
-  /** Makes a filter of its parts, and works on them from then on. */
+  /** Creates a filter that uses the given parts without copying them. */
   constructor({ strategy, hashCount, words }: Pick<GuavaBloomFilter, 'strategy' | 'hashCount' | 'words'>) {
     if (!STRATEGIES.includes(strategy)) throw outOfRange('strategy', STRATEGIES.join(' or '), strategy);
     if (!(Number.isInteger(hashCount) && hashCount >= 1 && hashCount <= MAX_HASHES))

@@ -1,9 +1,16 @@
 import { outOfRange } from '@dsys/codec';
 
 /**
- * Returns the key of a value under a funnel that our own rules don't cover. `integerFunnel` writes 4 bytes, but our
- * numbers have 8 (`longFunnel`). `unencodedCharsFunnel` writes UTF-16, but our strings are UTF-8
- * (`stringFunnel(UTF_8)`).
+ * Encodes a value like Guava's `integerFunnel` (4 bytes) or `unencodedCharsFunnel` (UTF-16). Without it, integers are
+ * encoded as 8 bytes and strings as UTF-8.
+ *
+ * @example
+ * ```ts
+ * import { GuavaBloomFilter, guavaKey } from '@dsys/bloom/guava';
+ *
+ * const filter = GuavaBloomFilter.create({ expectedInsertions: 1000 });
+ * filter.add(guavaKey('integerFunnel', 42));
+ * ```
  */
 export function guavaKey(funnel: 'integerFunnel', value: number): Uint8Array;
 export function guavaKey(funnel: 'unencodedCharsFunnel', value: string): Uint8Array;

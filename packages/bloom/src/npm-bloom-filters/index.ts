@@ -1,5 +1,5 @@
 /**
- * Moves filters over from npm `bloom-filters`: `NpmBloomFilter.fromJSON` reads the output of its `saveAsJSON`.
+ * Compatibility with npm `bloom-filters`: `NpmBloomFilter.fromJSON` reads the output of its `saveAsJSON`.
  *
  * @module
  */

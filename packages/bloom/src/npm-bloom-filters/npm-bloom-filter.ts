@@ -1,10 +1,9 @@
 /**
- * The JSON of npm `bloom-filters` 2 and 3 (`saveAsJSON`), so that its filters can be asked, filled and saved here. That
- * package hashes keys by its own rules, and the filter doesn't keep the keys. So such a filter can't become one of
- * ours.
+ * The JSON of npm `bloom-filters` 2 and 3 (`saveAsJSON`), for querying, updating and saving its filters. That package
+ * hashes keys differently and a filter does not retain its keys, so it cannot be converted to a `BloomFilter`.
  *
  *     first, second    lower 32 bits of XXH64 of the UTF-8 bytes, with the lower 32 bits of seed + 1 and seed + 2
- *     i-th place       |(first + i * second + ⌊(i³ − i) / 6⌋) % size|, a bit of byte place / 8
+ *     i-th position       |(first + i * second + ⌊(i³ − i) / 6⌋) % size|, a bit of byte place / 8
  *
  * A `PartitionedBloomFilter` has an array of bits for each i. (npm `bloom-filters` 3.0.4, `hashing.js` and
  * `bit-set.js`.)
@@ -39,14 +38,16 @@ export type NpmBloomFilterJson =
 
 /** Bits, the lowest of a byte first, in base64. */
 export interface NpmBitSetJson {
-  /** A multiple of 8. */
+  /** Number of bits, a multiple of 8. */
   readonly size: number;
+  /** The bits, in base64. */
   readonly content: string;
 }
 
-/** The JSON is no filter of npm `bloom-filters`, or one of another kind. */
+/** Thrown when JSON is not a supported filter from npm `bloom-filters`. */
 export class NpmFormatError extends Error {
   override readonly name: string = 'NpmFormatError';
+  /** Identifies the kind of error. */
   readonly code = 'npm-format';
   /** The field that is wrong, such as `_nbHashes`. */
   readonly field: string;
@@ -63,11 +64,22 @@ const MAX_HASHES = 1024;
 
 const lanes = /* @__PURE__ */ new Uint32Array(2);
 
-/** A filter of npm `bloom-filters`. */
+/**
+ * A Bloom filter that is compatible with npm `bloom-filters` 2 and 3.
+ *
+ * @example
+ * ```ts
+ * import { NpmBloomFilter } from '@dsys/bloom/npm-bloom-filters';
+ *
+ * declare const saved: string; // JSON.stringify(filter.saveAsJSON())
+ * const filter = NpmBloomFilter.fromJSON(JSON.parse(saved));
+ * console.log(filter.has('user:42'));
+ * ```
+ */
 export class NpmBloomFilter {
   readonly #json: NpmBloomFilterJson;
   readonly #rows: readonly Uint8Array[];
-  /** The number of places in a row. */
+  /** The number of positions in a row. */
   readonly #size: number;
   readonly #seed: number;
   #added = 0;
@@ -103,12 +115,12 @@ export class NpmBloomFilter {
     this.#json = json;
   }
 
-  /** How many bits a key has. */
+  /** Number of bits set per key. */
   get hashCount(): number {
     return this.#json._nbHashes;
   }
 
-  /** The number of bits, without those that only fill up a byte. */
+  /** The number of bits, excluding padding. */
   get bitCount(): number {
     return this.#size * this.#rows.length;
   }
@@ -122,7 +134,7 @@ export class NpmBloomFilter {
     });
   }
 
-  /** Returns false for a key that was certainly never added, here or there. */
+  /** Returns false if the key was definitely never added. */
   has(key: string | Uint8Array): boolean {
     return this.#eachBit(key, (row, place) => ((row[Math.floor(place / 8)]! >>> (place & 7)) & 1) === 1);
   }

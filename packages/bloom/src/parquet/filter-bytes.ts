@@ -30,9 +30,19 @@ const BLOCK_BYTES = 32;
 const MAX_BYTES = 2 ** 27;
 
 /**
- * Reads the filter at the beginning of these bytes. Give it the file from a column's `bloom_filter_offset` on; bytes
- * behind the filter are ignored. Throws `DecodeError` for other bytes, and for an unknown algorithm, hash or
- * compression.
+ * Reads a Parquet Bloom filter. Pass the file's contents starting at a column's `bloom_filter_offset`; bytes after the
+ * filter are ignored.
+ *
+ * @throws DecodeError if the bytes are invalid, or use an unknown algorithm, hash or compression.
+ * @example
+ * ```ts
+ * import { findParquetBloomFilters, parquetKey, readParquetBloomFilter } from '@dsys/bloom/parquet';
+ *
+ * declare const file: Uint8Array;
+ * for (const { path, type, offset } of findParquetBloomFilters(file)) {
+ *   if (path[0] === 'user') console.log(readParquetBloomFilter(file.subarray(offset)).has(parquetKey(type, 'ada')));
+ * }
+ * ```
  */
 export function readParquetBloomFilter(bytes: Uint8Array): BloomFilter {
   const reader = new ByteReader(bytes);
@@ -68,8 +78,20 @@ function readChoice(reader: ByteReader, field: string, known: string): void {
 }
 
 /**
- * Writes header and blocks, for a Parquet file. Throws `RangeError` for a classic filter, and for more than 128 MiB.
- * Some readers need a size that is a power of two; `parquetBitCount` gives one.
+ * Encodes a filter's header and blocks for a Parquet file. Some readers require a size that is a power of two, which
+ * {@link parquetBitCount} returns.
+ *
+ * @throws RangeError if the filter has the classic layout or exceeds 128 MiB.
+ * @example
+ * ```ts
+ * import { BloomFilter } from '@dsys/bloom';
+ * import { parquetBitCount, parquetKey, writeParquetBloomFilter } from '@dsys/bloom/parquet';
+ *
+ * const bitCount = parquetBitCount({ expected: 1000, falsePositiveRate: 0.01 });
+ * const filter = BloomFilter.create({ layout: 'split-block', bitCount });
+ * filter.add(parquetKey('INT32', 7));
+ * const bytes = writeParquetBloomFilter(filter);
+ * ```
  */
 export function writeParquetBloomFilter(filter: CoreBloomFilter): Uint8Array<ArrayBuffer> {
   if (typeof filter?.toParts !== 'function') throw wrongType('filter', 'a BloomFilter', filter);
@@ -87,8 +109,15 @@ export function writeParquetBloomFilter(filter: CoreBloomFilter): Uint8Array<Arr
 }
 
 /**
- * Returns the bits for a number of distinct values and a rate of wrong answers, rounded up to a power of two as
- * Parquet's writers do, and at most 2^30.
+ * Returns the filter size in bits for a number of distinct values and a false positive rate. Like Parquet's writers, it
+ * rounds up to a power of two, at most 2^30.
+ *
+ * @example
+ * ```ts
+ * import { parquetBitCount } from '@dsys/bloom/parquet';
+ *
+ * parquetBitCount({ expected: 1000, falsePositiveRate: 0.01 }); // 16384
+ * ```
  */
 export function parquetBitCount(options: Pick<ItemOptions, 'expected' | 'falsePositiveRate'>): number {
   const { expected, falsePositiveRate } = resolveOptions('parquetBitCount', options, {

@@ -29,9 +29,18 @@ const MAGIC = 'PAR1';
 const MAGIC_ENCRYPTED = 'PARE';
 
 /**
- * Finds every filter of a file, in the order of its row groups and columns. `end` is the end of the file, or all of it.
- * Throws `DecodeError` for other files and for an encrypted footer. If `end` doesn't have the whole footer, the code is
- * `decode-truncated`, and the error has the number of bytes that are needed.
+ * Lists the Bloom filters of a Parquet file, in row group and column order.
+ *
+ * @param end - The whole file, or a suffix that contains the footer.
+ * @throws DecodeError if the file is invalid or its footer is encrypted. If `end` is too short, the code is
+ * `decode-truncated` and the error reports the number of bytes needed.
+ * @example
+ * ```ts
+ * import { findParquetBloomFilters } from '@dsys/bloom/parquet';
+ *
+ * declare const file: Uint8Array;
+ * for (const { rowGroup, path, offset } of findParquetBloomFilters(file)) console.log(rowGroup, path, offset);
+ * ```
  */
 export function findParquetBloomFilters(end: Uint8Array): ParquetBloomFilterPlace[] {
   const reader = new ByteReader(end);

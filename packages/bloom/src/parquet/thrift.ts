@@ -20,7 +20,7 @@ const I16 = 4;
 const DOUBLE = 7;
 const SET = 10;
 const MAP = 11;
-/** Deepest nesting. Parquet's metadata needs less, and any stack has room for it. */
+/** Maximum nesting depth. It is more than Parquet's metadata needs, and too small to overflow the stack. */
 const MAX_DEPTH = 32;
 
 /**
@@ -33,7 +33,7 @@ export function readStruct(
   field: (id: number, type: number) => boolean,
   depth = 0,
 ): void {
-  if (depth > MAX_DEPTH) throw reader.invalid(name, `at most ${MAX_DEPTH} structs in each other`, 'more');
+  if (depth > MAX_DEPTH) throw reader.invalid(name, `nested at most ${MAX_DEPTH} structs deep`, 'more');
   let id = 0;
   for (;;) {
     const head = readU8(reader, name);
@@ -65,7 +65,7 @@ function readListHead(reader: ByteReader, name: string): [type: number, count: n
 }
 
 function skip(reader: ByteReader, name: string, type: number, depth: number): void {
-  if (depth > MAX_DEPTH) throw reader.invalid(name, `at most ${MAX_DEPTH} structs in each other`, 'more');
+  if (depth > MAX_DEPTH) throw reader.invalid(name, `nested at most ${MAX_DEPTH} structs deep`, 'more');
   switch (type) {
     case TRUE:
     case FALSE:

@@ -37,9 +37,15 @@ export const PARQUET_TYPES: readonly ParquetType[] = [
 export type ParquetValue = number | bigint | string | Uint8Array;
 
 /**
- * Returns the key of a value, for `has` and `add` of a filter from a file: `filter.has(parquetKey('INT32', 7))`. A DATE
- * is its days since 1970 as INT32. Throws `RangeError` or `TypeError` for a value that the type doesn't have, and for
- * BOOLEAN, which has no filters.
+ * Encodes a column value as the key that Parquet's filters use. Pass a DATE as an INT32 of days since 1970.
+ *
+ * @throws RangeError or TypeError if the value does not fit the type, or the type is BOOLEAN, which has no filters.
+ * @example
+ * ```ts
+ * import { parquetKey } from '@dsys/bloom/parquet';
+ *
+ * parquetKey('INT32', 7); // bytes 07 00 00 00
+ * ```
  */
 export function parquetKey(type: ParquetType, value: ParquetValue): Uint8Array {
   switch (type) {

@@ -144,6 +144,6 @@ function readLayer(reader: ByteReader, bytes: number): Omit<Layer, 'bytes'> {
   const entries = readU64Number(reader, 'entries');
   if (entries < 1) throw reader.invalid('entries', '1 or more', entries);
   const log2 = readU8(reader, 'log2');
-  if (log2 !== 0 && 2 ** log2 !== bits) throw reader.invalid('log2', `that of ${bits}, or 0`, log2);
+  if (log2 !== 0 && 2 ** log2 !== bits) throw reader.invalid('log2', `the base-2 logarithm of ${bits}, or 0`, log2);
   return { bits, size, error, bitsPerEntry, hashes, entries, log2 };
 }

@@ -1,5 +1,5 @@
 /**
- * RedisBloom's filters: `RedisBloomFilter.fromChunks` reads the answers of `BF.SCANDUMP`, and `chunks()` gives the
+ * RedisBloom's filters: `RedisBloomFilter.fromChunks` reads the replies of `BF.SCANDUMP`, and `chunks()` gives the
  * arguments of `BF.LOADCHUNK`.
  *
  * @module

@@ -1,13 +1,13 @@
 /**
- * RedisBloom's scalable filter (`BF.RESERVE`, `BF.ADD` …), bit for bit, by way of its `BF.SCANDUMP`: a header, then the bits of
- * all layers one behind the other, cut into chunks. `BF.LOADCHUNK` takes the same.
+ * RedisBloom's scalable filter (`BF.RESERVE`, `BF.ADD` …), bit for bit, by way of its `BF.SCANDUMP`: a header, then the
+ * bits of all layers concatenated, cut into chunks. `BF.LOADCHUNK` takes the same.
  *
  *     header   size u64 ‖ layers u32 ‖ options u32 ‖ growth u32, then for each layer
  *              bytes u64 ‖ bits u64 ‖ size u64 ‖ error f64 ‖ bitsPerEntry f64 ‖ hashes u32 ‖ entries u64 ‖ log2 u8
  *
  * A key is hashed twice by MurmurHash64A, a with seed 0xc6a4a7935bd1e995 and b with seed a; its i-th bit is at
- * `(a + i * b) % bits`. It goes into the last layer if it is in none, and a full layer is followed by one `growth` times
- * larger, of half the error. (RedisBloom 2.4, `sb.c` and `bloom.c`; checked against 2.4.23.)
+ * `(a + i * b) % bits`. It goes into the last layer if it is in none, and a full layer is followed by one `growth`
+ * times larger, of half the error. (RedisBloom 2.4, `sb.c` and `bloom.c`; checked against 2.4.23.)
  */
 import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { murmur64aLanes } from '@dsys/hash';
@@ -16,25 +16,36 @@ import { modulo64 } from '../modulo.js';
 import { MAX_BITS } from '../sizing.js';
 import { FORCE_64, type Layer, NO_ROUND, NO_SCALING, readDump, writeHeader } from './dump.js';
 
-/** One answer of `BF.SCANDUMP`, one call of `BF.LOADCHUNK`. */
+/** One reply from `BF.SCANDUMP`, or the arguments of one `BF.LOADCHUNK` call. */
 export interface RedisBloomChunk {
+  /** The iterator value that accompanies the data. */
   readonly iterator: number;
+  /** The chunk's bytes. */
   readonly data: Uint8Array;
 }
 
 /** The arguments of `BF.RESERVE key errorRate capacity [EXPANSION expansion] [NONSCALING]`. */
 export interface ReserveOptions {
-  /** Above 0, below 1. */
+  /** Target false positive rate, above 0 and below 1. */
   readonly errorRate: number;
-  /** Items of the first layer, from 1. */
+  /** Capacity of the first layer in items, at least 1. */
   readonly capacity: number;
-  /** Default 2. */
+  /**
+   * Ratio of each layer's capacity to the previous layer's, 1 to 32,768.
+   *
+   * @defaultValue 2
+   */
   readonly expansion?: number;
-  /** Whether an `errorRate` above 0.25 counts as 0.25, as in RedisBloom 8, which comes with Redis 8. Default false. */
+  /**
+   * Whether to cap `errorRate` at 0.25, like RedisBloom 8 (part of Redis 8).
+   *
+   * @defaultValue false
+   */
   readonly capErrorRate?: boolean;
   /**
-   * Whether the filter has only one layer. Then `add` throws `BloomError` (`filter-full`) when it is full. Default
-   * false.
+   * Whether to limit the filter to one layer. `add` then throws `BloomError` (`filter-full`) when it is full.
+   *
+   * @defaultValue false
    */
   readonly nonScaling?: boolean;
 }
@@ -54,13 +65,27 @@ const CHUNK_BYTES = 10 * 1024 * 1024;
 const first = /* @__PURE__ */ new Uint32Array(2);
 const second = /* @__PURE__ */ new Uint32Array(2);
 
-/** A scalable filter of RedisBloom. */
+/**
+ * A scalable Bloom filter that is bit-compatible with RedisBloom.
+ *
+ * @example
+ * ```ts
+ * import { RedisBloomFilter } from '@dsys/bloom/redisbloom';
+ *
+ * const filter = RedisBloomFilter.reserve({ errorRate: 0.01, capacity: 1000 });
+ * filter.add('user:42');
+ * for (const { iterator, data } of filter.chunks()) console.log('BF.LOADCHUNK', iterator, data.length);
+ * ```
+ */
 export class RedisBloomFilter {
   readonly #layers: Layer[];
   readonly #options: number;
   readonly #growth: number;
 
-  /** Makes the filter that `BF.RESERVE` makes. Throws `RangeError` for a bad option, and beyond 2^32 bits a layer. */
+  /**
+   * Makes the filter that `BF.RESERVE` makes. Throws `RangeError` for an invalid option, or a size above 2^32 bits per
+   * layer.
+   */
   static reserve(options: ReserveOptions): RedisBloomFilter {
     const {
       errorRate,
@@ -75,7 +100,8 @@ export class RedisBloomFilter {
       { suggestions: { falsePositiveRate: 'errorRate', expected: 'capacity' } },
     );
     if (!(errorRate > 0 && errorRate < 1)) throw outOfRange('errorRate', 'above 0 and below 1', errorRate);
-    if (!(Number.isSafeInteger(capacity) && capacity >= 1)) throw outOfRange('capacity', 'an integer from 1', capacity);
+    if (!(Number.isSafeInteger(capacity) && capacity >= 1))
+      throw outOfRange('capacity', 'a positive integer', capacity);
     if (!(Number.isInteger(expansion) && expansion >= 1 && expansion <= 32_768))
       throw outOfRange('expansion', 'an integer from 1 to 32768', expansion);
     const flags = NO_ROUND | FORCE_64 | (nonScaling ? NO_SCALING : 0);
@@ -84,7 +110,7 @@ export class RedisBloomFilter {
   }
 
   /**
-   * Reads a filter from all answers of `BF.SCANDUMP`, in order. The empty answer at the end may be left out. Throws
+   * Reads a filter from all replies from `BF.SCANDUMP`, in order. The empty reply at the end may be left out. Throws
    * `DecodeError` for an invalid header, unknown options, and missing or extra bits.
    */
   static fromChunks(chunks: Iterable<RedisBloomChunk>): RedisBloomFilter {
@@ -99,7 +125,7 @@ export class RedisBloomFilter {
     this.#growth = growth;
   }
 
-  /** `BF.INFO`'s "Number of items inserted": those that were found in no layer. */
+  /** The number of added keys that were not already reported present (`BF.INFO`'s "Number of items inserted"). */
   get count(): number {
     return this.#layers.reduce((sum, { size }) => sum + size, 0);
   }
@@ -116,7 +142,7 @@ export class RedisBloomFilter {
 
   /**
    * `BF.ADD`. Returns true when the key was in no layer. Throws `BloomError` (`filter-full`) when the filter is full
-   * and may not grow, and `RangeError` beyond 2^32 bits a layer.
+   * and may not grow, and `RangeError` beyond 2^32 bits per layer.
    */
   add(key: RedisKey): boolean {
     hashTwice(key);
@@ -143,13 +169,13 @@ export class RedisBloomFilter {
   }
 
   /**
-   * Returns the answers of `BF.SCANDUMP` without the empty one at the end. Give each to one `BF.LOADCHUNK key iterator
+   * Returns the replies of `BF.SCANDUMP` without the empty one at the end. Give each to one `BF.LOADCHUNK key iterator
    * data`.
    */
   *chunks(options: { readonly chunkBytes?: number } = {}): Generator<RedisBloomChunk> {
     const { chunkBytes = CHUNK_BYTES } = resolveOptions('RedisBloomFilter.chunks', options, { chunkBytes: true });
     if (!(Number.isInteger(chunkBytes) && chunkBytes >= 1))
-      throw outOfRange('chunkBytes', 'an integer from 1', chunkBytes);
+      throw outOfRange('chunkBytes', 'a positive integer', chunkBytes);
     yield { iterator: 1, data: writeHeader({ layers: this.#layers, options: this.#options, growth: this.#growth }) };
     let iterator = 1;
     // No chunk spans two layers, as on the server.
@@ -168,7 +194,7 @@ const LN_2 = 0.693147180559945;
 const LN_2_SQUARED = 0.480453013918201;
 
 /**
- * Makes a layer of RedisBloom's size: the bits a key follow from the error, and the sum is rounded up to whole 64-bit
+ * Makes a layer of RedisBloom's size: the bits per key follow from the error, and the sum is rounded up to whole 64-bit
  * words.
  */
 function emptyLayer(entries: number, error: number): Layer {
@@ -176,7 +202,7 @@ function emptyLayer(entries: number, error: number): Layer {
   const hashes = Math.ceil(LN_2 * bitsPerEntry);
   const bits = 64 * Math.max(1, Math.ceil(Math.floor(entries * bitsPerEntry) / 64));
   if (!(bits <= MAX_BITS) || hashes > MAX_HASHES)
-    throw outOfRange('capacity', 'so little that 2^32 bits a layer suffice for this errorRate', entries);
+    throw outOfRange('capacity', 'small enough to reach this errorRate with 2^32 bits per layer', entries);
   return { bytes: new Uint8Array(bits / 8), bits, error, bitsPerEntry, hashes, entries, log2: 0, size: 0 };
 }
 
@@ -190,7 +216,7 @@ function hashTwice(key: RedisKey): void {
 const isInLayer = (layer: Layer): boolean =>
   eachBit(layer, (place) => ((layer.bytes[Math.floor(place / 8)]! >>> (place & 7)) & 1) === 1);
 
-/** Visits the places of the key that was hashed last, until `visit` returns false. */
+/** Visits the positions of the key that was hashed last, until `visit` returns false. */
 function eachBit({ bits, hashes }: Layer, visit: (place: number) => boolean): boolean {
   let low = first[0]!;
   let high = first[1]!;

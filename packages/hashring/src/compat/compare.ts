@@ -10,14 +10,23 @@ import { sentenceOf } from './comparison-labels.js';
 import { type Difference, differencesOf, keyHashOf } from './differences.js';
 
 /**
- * A placement to compare: a dialect, or a function that makes a strategy of nodes (`(nodes) => EnvoyMaglev.of(nodes)`).
+ * A placement to compare: a dialect, or a function that builds a strategy, such as `(nodes) => EnvoyMaglev.of(nodes)`.
  */
 export type Preset = RingDialect | (<N extends RingNode>(nodes: readonly N[]) => Placement<N>);
 
+/** Options for {@link compare}. */
 export interface CompareOptions {
-  /** The keys to count. Default: the whole key space. */
+  /**
+   * The keys to compare.
+   *
+   * @defaultValue The whole key space.
+   */
   readonly keys?: readonly Key[] | undefined;
-  /** The number of sample keys, if no keys are given and no exact answer is possible. Default 100,000. */
+  /**
+   * Number of keys to sample if `keys` is omitted and an exact comparison is not possible.
+   *
+   * @defaultValue 100,000
+   */
   readonly sampleSize?: number | undefined;
 }
 
@@ -26,30 +35,38 @@ export interface Comparison {
   /** Share of the keys that the two presets send to different nodes, 0..1. */
   readonly moved: number;
   /**
-   * `exact`: both presets hash keys alike, so their ranges were compared. `sampled`: they don't, so evenly spread
-   * sample keys were tried. `keys`: the given keys were counted.
+   * How `moved` was determined. `exact`: both presets use the same key hash, so their ranges were compared. `sampled`:
+   * pseudorandom keys were compared. `keys`: the given keys were compared.
    */
   readonly method: 'exact' | 'sampled' | 'keys';
-  /** Half the width of the 95 % interval round `moved`; 0 unless `sampled`. */
+  /** Half-width of the 95 % confidence interval of `moved`; 0 unless `method` is `sampled`. */
   readonly error: number;
-  /** Keys tried; 0 when exact. */
+  /** Number of keys compared; 0 if `method` is `exact`. */
   readonly sampleSize: number;
-  /** The shares that nodes would send to each other in a change from the first preset to the second, greatest first. */
+  /**
+   * Fraction of keys that would move between each pair of nodes when switching from the first preset to the second,
+   * largest first.
+   */
   readonly flows: readonly Flow[];
   /** The rules in which the two presets differ for these nodes. The first has the largest effect. */
   readonly differences: readonly Difference[];
-  /** The result in a sentence or two. */
+  /** A human-readable summary. */
   readonly sentence: string;
 }
 
 /**
- * Finds the share of keys that two presets send to different nodes, and the reasons. Use it to choose a dialect that
- * agrees with your deployed clients, or to see how many keys a change of client moves.
+ * Measures the fraction of keys that two presets assign to different nodes, and reports why. Use it to choose a dialect
+ * that matches your deployed clients, or to see how many keys would move if you switched clients.
  *
- *     compare(libketama(), uhashring(), ['10.0.0.1:11211', '10.0.0.2:11211']).sentence
+ * It builds both placements, then makes one pass over their points or performs `sampleSize` lookups. Invalid nodes
+ * throw as in `Ring.of`.
  *
- * Cost: two rings, and one pass over their points or `sampleSize` look-ups. Throws as `Ring.of` does for nodes that a
- * dialect can't read.
+ * @example
+ * ```ts
+ * import { compare, libketama, uhashring } from '@dsys/hashring/compat';
+ *
+ * const { moved, sentence } = compare(libketama(), uhashring(), ['10.0.0.1:11211', '10.0.0.2:11211']);
+ * ```
  */
 export function compare<N extends RingNode>(
   a: Preset,
@@ -88,7 +105,7 @@ function placed<N extends RingNode>(preset: Preset, nodes: readonly N[]): Placem
   if (typeof preset !== 'function') return Ring.of(nodes, { dialect: preset });
   const placement = preset(nodes);
   if (typeof placement?.owner !== 'function')
-    throw wrongType('a preset', 'a dialect, or a function that gives a placement', preset);
+    throw wrongType('a preset', 'a dialect, or a function that returns a placement', preset);
   return placement;
 }
 
@@ -119,8 +136,8 @@ function overlay(a: Ring, b: Ring): Tally {
 }
 
 /**
- * Counts the positions or keys that are at one node and would be at another. The numbers are whole, so that no rounding
- * adds up.
+ * Counts the positions or keys that move between each pair of nodes. It sums integers to avoid accumulating rounding
+ * errors.
  */
 class Tally {
   readonly #total: number;
@@ -155,8 +172,7 @@ class Tally {
 const lanes = /* @__PURE__ */ new Uint32Array(2);
 
 /**
- * Makes key i of a sample. It has 16 hexadecimal digits that look random, since rings with a weak key hash would spread
- * counted keys unevenly.
+ * Returns sample key i: 16 pseudorandom hexadecimal digits. A weak key hash would distribute sequential keys unevenly.
  */
 function sampleKey(i: number): string {
   xxh64Lanes(i, lanes);

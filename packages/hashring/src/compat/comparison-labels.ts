@@ -1,7 +1,7 @@
 import type { Comparison } from './compare.js';
 import type { Difference } from './differences.js';
 
-/** "libketama and libmemcached-weighted send 6.1 % of the keys to different nodes (exactly). Their labels differ: …" */
+/** Summarizes a comparison: the fraction of keys that move, and the reasons. */
 export function sentenceOf(a: string, b: string, found: Omit<Comparison, 'sentence'>, nodeCount: number): string {
   return `${a} and ${b} ${shareInWords(found)}. ${reasonInWords(found, nodeCount)}`;
 }
@@ -57,5 +57,5 @@ function percent(share: number): string {
 }
 
 function unreachable(difference: never): never {
-  throw new TypeError(`no words for ${JSON.stringify(difference)}`);
+  throw new TypeError(`unknown kind of difference: ${JSON.stringify(difference)}`);
 }

@@ -6,12 +6,12 @@ import type { CompatDialect, DialectRules } from './rules.js';
 
 /** A rule in which two presets differ. `a` and `b` describe the rule of each. */
 export type Difference =
-  /** Keys are hashed differently, so nearly all go elsewhere. Other differences hardly matter then. */
+  /** The key hashes differ, so nearly all keys move and other differences hardly matter. */
   | { readonly rule: 'key-hash'; readonly a: string; readonly b: string }
   | { readonly rule: 'point-hash'; readonly a: string; readonly b: string }
-  /** `node` is the first whose points are labelled differently, `nodes` is how many there are. */
+  /** Point labels differ for `nodes` nodes, of which `node` is the first. */
   | { readonly rule: 'label'; readonly a: string; readonly b: string; readonly node: string; readonly nodes: number }
-  /** `node` is the first that has another number of points, `a` and `b` its numbers, `nodes` is how many there are. */
+  /** Point counts differ for `nodes` nodes. `node` is the first of them, and `a` and `b` are its counts. */
   | {
       readonly rule: 'point-count';
       readonly a: number;
@@ -25,10 +25,12 @@ export type Difference =
    * alone are affected.
    */
   | { readonly rule: 'ties'; readonly a: string; readonly b: string; readonly positions: number }
-  /** At least one of the two is no ring, but a table, slots or a formula. */
+  /** At least one of the presets is not a ring. */
   | { readonly rule: 'strategy'; readonly a: string; readonly b: string };
 
-/** The rules of our own dialect. They stand here, so that bundles with only a ring don't contain these texts. */
+/**
+ * Description of the default dialect. It is defined here to keep these strings out of bundles that use only the ring.
+ */
 const OUR_RULES: DialectRules = {
   program: '@dsys/hashring',
   keyHash: 'XXH32 with the seed "dsys"',

@@ -9,31 +9,40 @@ import { Roster } from '../roster.js';
 
 /** The options of Envoy's `MaglevLbConfig`. */
 export interface EnvoyMaglevOptions {
-  /** `table_size`: a prime up to 5,000,011; default 65,537. */
+  /**
+   * Envoy's `table_size`: a prime up to 5,000,011.
+   *
+   * @defaultValue 65,537
+   */
   readonly tableSize?: number | undefined;
 }
 
 /**
  * Envoy's `maglev` load balancer: a table of M entries, filled by the hosts in turns, each taking the next free entry
- * of its own permutation (Eisenbud et al., NSDI 2016, §3.4). A key asks one entry.
+ * of its own permutation (Eisenbud et al., NSDI 2016, §3.4). A key's hash selects one entry.
  *
  *     offset = XXH64(id, 0) mod M      skip = XXH64(id, 1) mod (M - 1) + 1      entry j of the permutation = (offset + j · skip) mod M
  *
  * - Node id: the host's address, `10.0.0.1:8080`, or its hostname with `use_hostname_for_hashing`, or its `hash_key`
  *   metadata.
  * - Hosts take their turns in the order of their ids, as bytes. A host of the greatest weight gets an entry in every
- *   round, one of a third of it in every third.
+ *   round, and a host with a third of that weight in every third round.
  * - Key: XXH64 with seed 0, mod M.
  *
  * Written from Envoy's rules and checked against the tables in its own tests; no Envoy was run. Locality weights are
  * not covered.
  *
- * Known faults: a host that comes or goes moves a few keys between others too (0.2 % of all at 10 hosts, 0.5 % at 100);
- * with fewer than a hundred entries a host, shares are uneven.
+ * Known defects: adding or removing a host also moves a few keys between other hosts (0.2 % of all keys at 10 hosts, 0.5 % at 100). Shares are uneven with fewer than 100 entries per host. Migration: a table has no ranges, so `diff` is not available. Use {@link compare} to see how many keys would move.
  *
- * Migrate: a table has no ranges, so there is no plan. `compare` tells how many keys would move.
+ * @example
+ * ```ts
+ * import { EnvoyMaglev } from '@dsys/hashring/compat';
+ *
+ * const host = EnvoyMaglev.of(['10.0.0.1:8080', '10.0.0.2:8080']).owner('user:42');
+ * ```
  */
 export class EnvoyMaglev<N extends RingNode = RingNode> implements Removable<N>, Weighted<N> {
+  /** The features that this strategy supports. */
   readonly capabilities = {
     strategy: 'envoy-maglev',
     weights: true,
@@ -42,6 +51,7 @@ export class EnvoyMaglev<N extends RingNode = RingNode> implements Removable<N>,
     minimal: false,
     ranges: false,
   } as const;
+  /** Number of entries in the lookup table. */
   readonly tableSize: number;
   readonly #roster: Roster<N>;
   /** Index of the host in each entry. */
@@ -54,8 +64,10 @@ export class EnvoyMaglev<N extends RingNode = RingNode> implements Removable<N>,
   }
 
   /**
-   * Throws `RingError` empty-ring, duplicate-node; `RangeError` when `tableSize` is no prime up to 5,000,011, or a
-   * weight is no whole number.
+   * Builds the lookup table for the given hosts.
+   *
+   * @throws RingError `empty-ring` or `duplicate-node`.
+   * @throws RangeError if `tableSize` is not a prime up to 5,000,011, or a weight is not an integer.
    */
   static of<N extends RingNode>(nodes: Iterable<N>, options: EnvoyMaglevOptions = {}): EnvoyMaglev<N> {
     const { tableSize = 65_537 } = resolveOptions('EnvoyMaglev.of', options, { tableSize: true });
@@ -63,26 +75,28 @@ export class EnvoyMaglev<N extends RingNode = RingNode> implements Removable<N>,
     return new EnvoyMaglev(Roster.of(nodes), tableSize);
   }
 
-  /** The hosts by id, in the order of UTF-8. */
+  /** The hosts, sorted by the UTF-8 bytes of their IDs. */
   get nodes(): readonly N[] {
     return this.#roster.nodes;
   }
 
-  /** Id, weight in force and zone of each node, in the order of `nodes`. */
+  /** The ID, current weight and zone of each node, in the order of `nodes`. */
   get members(): readonly Member[] {
     return this.#roster.members;
   }
 
-  /** How many nodes there are. */
+  /** The number of nodes. */
   get size(): number {
     return this.#roster.nodes.length;
   }
 
+  /** Returns the host that Envoy selects for a key. */
   owner(key: Key): N {
     xxh64Lanes(key, lanes);
     return this.#roster.nodes[this.#table[remainder(lanes, this.tableSize)]!]!;
   }
 
+  /** Returns the owner of each key, reusing `out` if given. */
   ownerMany(keys: readonly Key[], out: N[] = []): N[] {
     checkLists(keys, out);
     out.length = keys.length;
@@ -95,16 +109,17 @@ export class EnvoyMaglev<N extends RingNode = RingNode> implements Removable<N>,
     return Array.from(this.#table, (host) => this.#roster.nodes[host]!);
   }
 
-  /** Returns a table with one more host. Cost: it builds the table anew. */
+  /** Builds a new table with the host added. */
   with<M extends RingNode>(node: M): EnvoyMaglev<N | M> {
     return this.#changed({ add: [node] });
   }
 
-  /** Returns a table without this host. Cost: it builds the table anew. */
+  /** Builds a new table with the host removed. */
   without(id: string): EnvoyMaglev<N> {
     return this.#changed({ remove: [id] });
   }
 
+  /** Returns a host's current weight. */
   weightOf(id: string): number {
     return this.#roster.members[this.#roster.at(id)]!.weight;
   }
@@ -139,7 +154,7 @@ function fill(members: readonly Member[], tableSize: number): Uint32Array {
     next: hashMod(id, 0, tableSize),
     skip: hashMod(id, 1, tableSize - 1) + 1,
     weight: weight / totalWeight,
-    // The host has a turn in the first round in which round · weight reaches it.
+    // The host takes its next turn in the first round in which round · weight reaches this value.
     target: 0,
   }));
   const greatest = hosts.reduce((max, { weight }) => Math.max(max, weight), 0);

@@ -7,11 +7,23 @@ import { type CompatDialect, fixedPoints } from './rules.js';
 
 /** The options of Envoy's `RingHashLbConfig`. */
 export interface EnvoyRingOptions {
-  /** `minimum_ring_size`, default 1,024. */
+  /**
+   * Envoy's `minimum_ring_size`, in points.
+   *
+   * @defaultValue 1,024
+   */
   readonly minimumRingSize?: number | undefined;
-  /** `maximum_ring_size`, default 8,388,608 (2^23). */
+  /**
+   * Envoy's `maximum_ring_size`, in points.
+   *
+   * @defaultValue 8,388,608
+   */
   readonly maximumRingSize?: number | undefined;
-  /** `hash_function` of the points; keys are hashed with XXH64 either way. Default `XX_HASH`. */
+  /**
+   * Envoy's `hash_function`, used for points. Keys are always hashed with XXH64.
+   *
+   * @defaultValue `'XX_HASH'`
+   */
   readonly hashFunction?: 'XX_HASH' | 'MURMUR_HASH_2' | undefined;
 }
 
@@ -24,21 +36,29 @@ export interface EnvoyRingOptions {
  * - Points: the ring is scaled so that the lightest host gets a whole number, `scale = min(⌈w · minimum⌉ / w, maximum)`
  *   with w its share, and each host, in the order of the list, gets points until the count reaches the running sum of
  *   scale · share, in double.
- * - Key hash: XXH64 with seed 0, of what the route's hash policy yields, when that is one header. Several policies are
- *   combined before they get here.
+ * - Key hash: XXH64 with seed 0, of the header value that the route's hash policy selects. Combining several policies
+ *   is not covered.
  * - Equal points: `std::sort` leaves their order open; among 64-bit positions none are expected. Here: the first in the
  *   list.
  *
  * Written from Envoy's rules and checked against the positions in its own tests; no Envoy was run. Locality weights are
  * not covered.
  *
- * Known faults: the size of the ring is shared out, so that a change of one host changes the number of points of all
- * and moves keys between the others (an eleventh host: 7 % of all keys, besides the 9 % that it takes); 1,024 points
- * are too few for 100 hosts, of which the fullest has 1.9 times the mean; with unequal weights, a host's points also
- * depend on the hosts before it in the list.
+ * Known defects: the ring size is divided among the hosts, so changing one host changes every host's point count and
+ * moves keys between the others. An eleventh host moves 7 % of all keys in addition to the 9 % that it receives. With
+ * 1,024 points and 100 hosts, the largest share is 1.9 times the mean. With unequal weights, a host's points also
+ * depend on the hosts listed before it.
  *
- * Migrate: raise `minimum_ring_size` before anything else, and measure with `compare(envoyRing(), envoyRing({
+ * Migration: raise `minimum_ring_size` before anything else, and measure with `compare(envoyRing(), envoyRing({
  * minimumRingSize: … }), nodes)`.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ * import { envoyRing } from '@dsys/hashring/compat';
+ *
+ * const ring = Ring.of(['10.0.0.1:8080', '10.0.0.2:8080'], { dialect: envoyRing({ minimumRingSize: 4096 }) });
+ * ```
  */
 export function envoyRing(options: EnvoyRingOptions = {}): CompatDialect {
   const {
@@ -76,8 +96,8 @@ export function envoyRing(options: EnvoyRingOptions = {}): CompatDialect {
 }
 
 /**
- * Points of each host. Four equal hosts and a ring of 6 have 1.5 each: the running sum is 1.5, 3, 4.5, 6, and the count
- * follows it up, so they get 2, 1, 2 and 1.
+ * Returns the point count of each host. With four equal hosts and a ring size of 6, the running sums are 1.5, 3, 4.5
+ * and 6. Each is rounded up, so the hosts get 2, 1, 2 and 1 points.
  */
 export function envoyCounts(
   members: readonly Pick<Member, 'weight'>[],

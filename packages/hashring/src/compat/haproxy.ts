@@ -8,11 +8,16 @@ export type HaproxyHash = 'sdbm' | 'djb2' | 'wt6' | 'crc32';
 
 /** The options of HAProxy's line `hash-type consistent`. */
 export interface HaproxyOptions {
-  /** The function, default `sdbm`. */
+  /**
+   * The key hash function.
+   *
+   * @defaultValue `'sdbm'`
+   */
   readonly hash?: HaproxyHash | undefined;
   /**
-   * The modifier `avalanche`: the key's hash is mixed once more. The default is HAProxy's: `hash-type consistent` alone
-   * means sdbm with avalanche, with a function named there is none.
+   * Whether to apply HAProxy's `avalanche` modifier, which mixes the key's hash again.
+   *
+   * @defaultValue As in HAProxy: true if `hash` is omitted, otherwise false.
    */
   readonly avalanche?: boolean | undefined;
   /**
@@ -34,16 +39,24 @@ export interface HaproxyOptions {
  * - Key hash: sdbm, djb2, wt6 or crc32, and the same mix over it with `avalanche`. Search: the nearest point either
  *   way, distance mod 2^32, the lower one at equal distance.
  * - `balance source` is not covered: it hashes by none of these, but takes the address as a number.
- * - Equal points: only ids that differ by a multiple of 2^20 have them; they stand in the order of the list.
+ * - Equal points: only ids that differ by a multiple of 2^20 have them; the first in the list wins.
  *
- * Known faults: 16 points a server spread badly, the fullest of 100 has 1.5 times the mean (multiply all weights by 10,
- * and pay once in moved keys); without `avalanche`, sdbm and djb2 keep similar keys together (djb2 sends 900 of `key-0`
- * … `key-999` to one of 10 servers); with `ids: 'listed'` a server taken out of the list renumbers, and so moves, all
- * those behind it. A server of weight 0 gets no keys: leave it out. A request without the key is not hashed: HAProxy
- * goes round robin.
+ * Known defects: 16 points per server balance poorly; with 100 servers, the largest share is 1.5 times the mean.
+ * Multiplying all weights by 10 fixes this, but moves keys once. Without `avalanche`, sdbm and djb2 cluster similar
+ * keys: djb2 sends 900 of `key-0` … `key-999` to one of 10 servers. With `ids: 'listed'`, removing a server renumbers
+ * and therefore moves all later servers. Omit servers of weight 0, which receive no keys. HAProxy uses round robin for
+ * requests without a key.
  *
- * Migrate: first give every server its present number as explicit `id`; from then on a change of the list moves what it
- * must, and the plan of `diff` tells what that is.
+ * Migration: first give every server its current number as an explicit `id`. Later changes then move the minimum number
+ * of keys, which `diff` lists.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ * import { haproxy } from '@dsys/hashring/compat';
+ *
+ * const ring = Ring.of(['web-1', 'web-2'], { dialect: haproxy({ ids: 'listed' }) });
+ * ```
  */
 export function haproxy(options: HaproxyOptions = {}): CompatDialect {
   const {
@@ -78,7 +91,8 @@ const KEY_HASHES: Readonly<Record<HaproxyHash, (key: Key) => number>> = { sdbm, 
 
 function pointsOf(id: number, count: number): Uint32Array {
   const points = new Uint32Array(count);
-  // 4096 = the greatest weight, 256, times 16: the points of no two servers begin alike, as long as ids are below 2^20.
+  // 4096 is the maximum weight, 256, times 16. The inputs of different servers do not overlap as long as IDs are below
+  // 2^20.
   for (let k = 0; k < count; k++) points[k] = haproxyAvalanche(Math.imul(id, 4096) + k);
   return points;
 }
@@ -86,7 +100,7 @@ function pointsOf(id: number, count: number): Uint32Array {
 function numberOf(id: string, ids: 'numeric' | 'listed' | Readonly<Record<string, number>>): number {
   const known = typeof ids === 'string' ? /^\d{1,10}$/.test(id) : Object.hasOwn(ids, id);
   if (!known) {
-    throw wrongType('id', 'the number that HAProxy has for the server, as text, or one of the keys of `ids`', id);
+    throw wrongType('id', "the server's numeric HAProxy id as a string, or a key of the `ids` option", id);
   }
   const number = typeof ids === 'string' ? Number(id) : ids[id]!;
   if (!(Number.isInteger(number) && number >= 1 && number < 2 ** 31))
@@ -94,7 +108,7 @@ function numberOf(id: string, ids: 'numeric' | 'listed' | Readonly<Record<string
   return number;
 }
 
-/** Names the numbers in the dialect's name, since they are part of the rules. Many numbers are written as a hash. */
+/** Encodes the `ids` option for the dialect's name, since it affects placement. A record is encoded as a hash. */
 function nameOfIds(ids: 'numeric' | 'listed' | Readonly<Record<string, number>>): string {
   if (ids === 'numeric') return '';
   if (ids === 'listed') return ',listed';

@@ -1,14 +1,14 @@
 import type { Key } from '../dialect.js';
 
 /**
- * Hash tags. Keys with the same text between two marks go to one node, so that they can be used together.
+ * Returns a key's hash tag: the text between two delimiters. Keys with the same tag are assigned to the same node.
  *
  *     {user:42}:name    {user:42}:mail     both hash "user:42"
- *     a{}b              an empty tag is none: the whole key
+ *     a{}b              an empty tag is ignored: the whole key
  *     a{b               no closing mark: the whole key
  *     a{{b}}            from the first opening mark to the next closing one: "{b"
  *
- * Redis Cluster and twemproxy follow the same rule; twemproxy lets one choose the marks, which may be equal (`$$`).
+ * Redis Cluster and twemproxy follow the same rule; twemproxy has configurable delimiters, which may be equal (`$$`).
  */
 export function taggedPart(key: Key, open: string, close: string): Key {
   if (typeof key === 'string') {

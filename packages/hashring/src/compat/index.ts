@@ -1,13 +1,9 @@
 /**
- * The placement rules of other clients and proxies, so that a `Ring` sends every key where they do:
+ * Compatibility modes that place keys exactly like other clients and proxies.
  *
- *     const ring = Ring.of(['10.0.0.1:11211', '10.0.0.2:11211'], { dialect: libmemcachedWeighted() });
- *     ring.owner('user:42');                  // the server that libmemcached asks
- *     compare(libketama(), uhashring(), ids)  // how many keys the two place differently, and why
- *
- * Rings are dialects for `Ring.of`. Other placements (Envoy's maglev, Redis Cluster's slots, Kafka's partitions) are
- * strategies of their own. The comment of each names the program that it was checked against, its known faults, and the
- * way to migrate from it.
+ * Ring-based clients are dialects for `Ring.of`. Envoy's Maglev, Redis Cluster's slots and Kafka's partitions are
+ * separate strategies. The documentation of each names the program version that it matches, its known defects, and how
+ * to migrate away from it.
  */
 export { type CompareOptions, type Comparison, compare, type Preset } from './compare.js';
 export type { Difference } from './differences.js';

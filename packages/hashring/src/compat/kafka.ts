@@ -6,8 +6,8 @@ import { checkLists } from '../placement.js';
 import { Roster } from '../roster.js';
 
 /**
- * A record's key as its serializer wrote it. Text is taken as UTF-8, as `StringSerializer` writes it; numbers depend on
- * the serializer: pass bytes.
+ * A serialized record key. Strings are encoded as UTF-8, like `StringSerializer`. For other types, pass the serialized
+ * bytes.
  */
 export type RecordKey = string | Uint8Array;
 
@@ -22,14 +22,22 @@ export type KafkaClient = 'java' | 'librdkafka';
 const KAFKA_SEED = 0x9747b28c;
 
 /**
- * The partition of a record with a key, as a producer chooses it: Apache Kafka's Java client by
- * `toPositive(murmur2(key)) % partitions`, where `toPositive` clears the sign bit, librdkafka by `crc32(key) %
+ * Returns the partition that a Kafka producer chooses for a record key. The Java client computes
+ * `toPositive(murmur2(key)) % partitions`, where `toPositive` clears the sign bit. librdkafka computes `crc32(key) %
  * partitions`.
  *
- * Known faults: a topic with one partition more sends nearly every key elsewhere, (n − 1) / n of them. Records without
- * a key are not hashed; librdkafka also sends records with an empty key to any partition, so that key is refused here.
+ * Known defects: adding a partition moves nearly every key, (n − 1) / n of them. Records without a key are not hashed.
+ * librdkafka also sends records with an empty key to a random partition, so this function rejects an empty key for that
+ * client.
  *
- * Migrate: choose the number of partitions once, large; where it must grow, copy the topic to a new one.
+ * Migration: choose a large partition count up front. If it must grow, copy the topic to a new one.
+ *
+ * @example
+ * ```ts
+ * import { kafkaPartition } from '@dsys/hashring/compat';
+ *
+ * const partition = kafkaPartition('user:42', 12);
+ * ```
  */
 export function kafkaPartition(key: RecordKey, partitions: number, client: KafkaClient = 'java'): number {
   if (!(Number.isInteger(partitions) && partitions >= 1 && partitions < 2 ** 31)) {
@@ -47,8 +55,18 @@ function checkClient(client: unknown): void {
   if (client !== 'java' && client !== 'librdkafka') throw wrongType('client', '"java" or "librdkafka"', client);
 }
 
-/** Kafka's partitioner as a strategy: the nodes are the partitions, in their order. */
+/**
+ * Kafka's partitioner as a placement strategy. The nodes are the partitions, in order.
+ *
+ * @example
+ * ```ts
+ * import { KafkaPartitions } from '@dsys/hashring/compat';
+ *
+ * const partition = KafkaPartitions.of(['p0', 'p1', 'p2'], { client: 'librdkafka' }).owner('user:42');
+ * ```
+ */
 export class KafkaPartitions<N extends RingNode = RingNode> implements Placement<N> {
+  /** The features that this strategy supports. */
   readonly capabilities = {
     strategy: 'kafka',
     weights: false,
@@ -57,7 +75,9 @@ export class KafkaPartitions<N extends RingNode = RingNode> implements Placement
     minimal: false,
     ranges: false,
   } as const;
+  /** One node per partition, in partition order. */
   readonly nodes: readonly N[];
+  /** The producer whose partitioner is reproduced. */
   readonly client: KafkaClient;
 
   private constructor(nodes: readonly N[], client: KafkaClient) {
@@ -80,10 +100,12 @@ export class KafkaPartitions<N extends RingNode = RingNode> implements Placement
     return this.nodes.length;
   }
 
+  /** Returns the node of the key's partition. */
   owner(key: RecordKey): N {
     return this.nodes[kafkaPartition(key, this.nodes.length, this.client)]!;
   }
 
+  /** Returns the owner of each key, reusing `out` if given. */
   ownerMany(keys: readonly RecordKey[], out: N[] = []): N[] {
     checkLists(keys, out);
     out.length = keys.length;

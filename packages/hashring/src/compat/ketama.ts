@@ -2,7 +2,7 @@ import { keyBytes, md5Lanes, md5Word } from '@dsys/hash';
 import type { Key } from '../dialect.js';
 
 /**
- * The ketama way to make points (Richard Jones, last.fm, 2007): hash `label-0`, `label-1` … with MD5 and read each
+ * Computes ketama points (Richard Jones, last.fm, 2007): hash `label-0`, `label-1` … with MD5 and read each
  * digest as four little-endian 32-bit positions.
  *
  *     md5("10.0.1.1:11211-0")  =  4 words  =  points 0, 1, 2, 3
@@ -34,4 +34,5 @@ const digest = /* @__PURE__ */ new Uint32Array(4);
 
 /** The names of these hashes in `rules.keyHash` and `rules.pointHash`. Words are little-endian. */
 export const MD5_KEY = 'MD5 (its first word)';
+/** The name of the ketama point hash. */
 export const MD5_POINTS = 'MD5 (4 words a digest)';

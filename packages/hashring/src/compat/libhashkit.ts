@@ -21,16 +21,15 @@ import { MD5_KEY, md5Position } from './ketama.js';
  * The key hashes of libhashkit, which libmemcached calls and twemproxy has copied. Several don't match their names:
  *
  *     crc, crc32       bits 16 to 30 of the CRC-32: all keys fall into the first 1/131072 of a ring
- *     crc16            32 bits, 16 of them left over: the register is never cut
+ *     crc16            32 bits, because the register is never truncated to 16
  *     fnv1_64          the lower half of FNV-1 64
  *     murmur           MurmurHash2, seeded with 0xdeadbeef · length
  *
- * Some read bytes as C's `char`, which has a sign on x86 and none on ARM: keys with bytes from 0x80 on (all that is not
- * ASCII) then go elsewhere on each.
+ * Some read bytes as C's `char`, which is signed on x86 and unsigned on ARM, so the two place non-ASCII keys differently.
  */
 export type NamedHash = PlainHash | CharHash;
 
-/** Functions that are equal have equal names, whatever clients call them. */
+/** A hash function with a canonical name, which is the same for all clients that use it. */
 interface PlainHash {
   readonly name: string;
   readonly hash: (key: Key) => number;

@@ -3,21 +3,29 @@ import { libketamaDigests, sharesOf } from './point-count.js';
 import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
 
 /**
- * RJ's libketama (commit 18cf9a7), the first ketama; the PHP, Lua, Python and Erlang bindings in its repository place
- * keys alike.
+ * The dialect of RJ's libketama (commit 18cf9a7), the original ketama, and of the PHP, Lua, Python and Erlang bindings
+ * in its repository.
  *
- * - Node id: the server as its file lists it, `host:port`, hashed as it stands. Weight: the file's second column (MB of
- *   memory).
- * - Label `host:port-k`. Points: `4 · floor(f32(f32(w / W) · 40.0 · n))`, the product in double. Hash: MD5, four words
- *   a digest. Search: first point at or above.
- * - Equal points: glibc's `qsort` merges and keeps the order of the list; elsewhere it is undefined.
+ * - Node ID: `host:port` exactly as in the server file. Weight: the file's second column (MB of memory).
+ * - Label `host:port-k`. Points: `4 · floor(f32(f32(w / W) · 40.0 · n))`, with the product in double precision. Hash:
+ *   MD5, four words per digest. Search: first point at or above.
+ * - Equal points: list order with glibc's stable `qsort`; undefined elsewhere.
  *
- * Known faults: every server's number of points depends on W and n, so a change of one server moves keys between others
- * (with weights from 1 to 4, an eleventh server: 3.6 % of all keys, besides the 10 % that it takes); a low weight gets
- * no points at all; the fullest of 100 equal servers has 1.2 times the mean.
+ * Known defects: each server's point count depends on the total weight W and the server count n, so changing one server
+ * moves keys between others. With weights from 1 to 4, an eleventh server moves 3.6 % of all keys in addition to the 10
+ * % that it receives. A very low weight gets no points. With 100 equal servers, the largest share is 1.2 times the
+ * mean.
  *
- * Migrate: a `Ring` of this dialect in every client first, which moves nothing; then to another one key by key,
- * `compare` tells how many. With ports other than 11211, `libmemcachedWeighted()` is the same ring save for rounding.
+ * Migration: first switch every client to a `Ring` with this dialect, which moves no keys. Then use {@link compare} to
+ * see how many keys another dialect would move. On ports other than 11211, {@link libmemcachedWeighted} differs only in
+ * rounding.
+ *
+ * @example
+ * ```ts
+ * import { libketama } from '@dsys/hashring/compat';
+ *
+ * const dialect = libketama(); // pass to Ring.of(servers, { dialect })
+ * ```
  */
 export function libketama(): CompatDialect {
   return {

@@ -7,13 +7,19 @@ import { hashNamed, LIBMEMCACHED_HASHES, type LibmemcachedHash } from './libhash
 import { float32Digests, sharesOf } from './point-count.js';
 import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
 
-/** The settings of the client, and the type of its machine. */
+/** Options for {@link libmemcached} and {@link libmemcachedWeighted}. */
 export interface LibmemcachedOptions {
-  /** `MEMCACHED_BEHAVIOR_HASH`, in lower case. */
+  /**
+   * The value of `MEMCACHED_BEHAVIOR_HASH`, in lower case.
+   *
+   * @defaultValue `'default'` for `libmemcached`, `'md5'` for `libmemcachedWeighted`.
+   */
   readonly hash?: LibmemcachedHash | undefined;
   /**
-   * The sign of C's `char` where libmemcached runs: `signed` on x86 (default), `unsigned` on ARM. It matters for keys
-   * beyond ASCII, and not with MD5.
+   * Signedness of C's `char` on the client's machine: `signed` on x86, `unsigned` on ARM. It affects only non-ASCII
+   * keys, and does not affect MD5.
+   *
+   * @defaultValue `'signed'`
    */
   readonly char?: ByteSign | undefined;
 }
@@ -31,11 +37,19 @@ export interface LibmemcachedOptions {
  *   after the servers are listed forgets their weights.)
  * - Equal points: the order of the list.
  *
- * Known faults: 100 points spread less well than 160; a first server of weight 2 makes the whole ring anew, and nearly
- * every key moves; after that every server's number of points depends on W and n, so a change of one server moves keys
+ * Known defects: 100 points balance worse than 160. The first server with a weight above 1 changes all points, so
+ * nearly every key moves. After that, each server's point count depends on W and n, so changing one server moves keys
  * between others.
  *
- * Migrate: no other dialect hashes keys like this, so nearly all move: fill a new cache beside the old one.
+ * Migration: no other dialect hashes keys like this, so nearly all keys move. Warm a new cache alongside the old one.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ * import { libmemcached } from '@dsys/hashring/compat';
+ *
+ * const ring = Ring.of(['10.0.0.1:11211', '10.0.0.2:11211'], { dialect: libmemcached() });
+ * ```
  */
 export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
   const { hash = 'default', char = 'signed' } = resolveOptions('libmemcached', options, { hash: true, char: true });
@@ -64,18 +78,26 @@ export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
  *
  * - Node id: the server's address, as for `libmemcached()`.
  * - Label `host-k`, or `host:port-k` when the port is not 11211. Points: `4 · floor(f(f(f(f(w / W) · 160) / 4) · n) +
- *   1e-10))`, f rounding to float32. Hash: MD5, four little-endian words a digest; keys by its first word (`hash`
+ *   1e-10))`, f rounding to float32. Hash: MD5, four little-endian words per digest; keys by its first word (`hash`
  *   replaces it for keys alone). Search: first point at or above.
  * - Equal points: the order of the list.
  *
- * Known faults: every server's number of points depends on W and n, so a change of one server moves keys between
+ * Known defects: every server's number of points depends on W and n, so a change of one server moves keys between
  * others, also of equal ones where float32 rounds (25, 47, 50, 55, 61 … have 156 points each, not 160: from 24 to 25
  * servers 2.2 % of all keys move needlessly); a low weight gets no points at all; with `hash: 'crc'` all keys fall into
- * the first 1/131072 of the ring, in practice to one server. Debian's build ends the program when there are more than
+ * the first 1/131072 of the ring, in practice to one server. Debian's build aborts when there are more than
  * 100 servers.
  *
- * Migrate: `twemproxy({ hash: 'md5' })` is the same ring, so a proxy can take the clients' place and no key moves; to
- * another dialect key by key, `compare` tells how many.
+ * Migration: `twemproxy({ hash: 'md5' })` is the same ring, so a proxy can replace the clients without moving keys. For
+ * other dialects, {@link compare} reports how many keys would move.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ * import { libmemcachedWeighted } from '@dsys/hashring/compat';
+ *
+ * const ring = Ring.of(['10.0.0.1:11211', '10.0.0.2:11211'], { dialect: libmemcachedWeighted() });
+ * ```
  */
 export function libmemcachedWeighted(options: LibmemcachedOptions = {}): CompatDialect {
   const { hash = 'md5', char = 'signed' } = resolveOptions('libmemcachedWeighted', options, { hash: true, char: true });

@@ -15,11 +15,20 @@ import { type CompatDialect, fixedPoints } from './rules.js';
  * - Points: 160 · weight, independent of the other servers. Key hash: CRC-32. Search: first point at or above.
  * - Equal points: one is kept, the first in the list on glibc (whose `qsort` merges); elsewhere it is undefined.
  *
- * Known faults: the fullest of 100 equal servers has 1.2 times the mean; an empty key is not hashed (nginx goes round
- * robin); a name that resolves to several addresses is one server here, among whose addresses nginx goes round robin.
+ * Known defects: with 100 equal servers, the largest share is 1.2 times the mean; an empty key is not hashed (nginx
+ * uses round robin); a name that resolves to several addresses is one server here, among whose addresses nginx uses
+ * round robin.
  *
- * Migrate: a change moves keys only to or from the server that changes, so the ring is no reason to leave; to another
- * dialect key by key, `compare` tells how many.
+ * Migration: rarely needed, because a change moves keys only to or from the changed server. {@link compare} reports how
+ * many keys another dialect would move.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ * import { nginx } from '@dsys/hashring/compat';
+ *
+ * const ring = Ring.of(['10.0.0.1:8080', '10.0.0.2:8080'], { dialect: nginx() });
+ * ```
  */
 export function nginx(): CompatDialect {
   return {
@@ -41,7 +50,7 @@ export function nginx(): CompatDialect {
   };
 }
 
-/** nginx has no limit. Here it is a million points a server. */
+/** nginx has no limit. This one allows about a million points per server. */
 const MAX_WEIGHT = 6_553;
 
 function pointsOf({ id, weight }: Member): Uint32Array {

@@ -1,10 +1,10 @@
 /**
- * A cache of the latest answers, as in npm `hashring`, in two generations. When the young one has half of the allowed
- * answers, it becomes the old one, and the old one is dropped. An answer that is found in the old one moves to the
- * young one. So frequent keys stay, without a list in the order of use:
+ * A two-generation cache of recent lookups, as in npm `hashring`. When the young generation reaches half the capacity,
+ * it replaces the old one. A hit in the old generation is promoted to the young one. This retains frequent keys without
+ * an LRU list. Time per lookup, compared with the original and with no cache:
  *
  *     1,000 keys again and again, the same strings     19 ns     the original 26     without 190
- *     1,000 keys again and again, read anew            53 ns     the original 88     without 170
+ *     1,000 keys again and again, read again            53 ns     the original 88     without 170
  *     keys never seen before                          360 ns     the original 3,500  without 220
  */
 export class RecentAnswers {
@@ -12,7 +12,7 @@ export class RecentAnswers {
   #young = new Map<string, string>();
   #old = new Map<string, string>();
 
-  /** Keeps at most `size` answers; with 0 or 1, none. */
+  /** Holds at most `size` entries. A size of 0 or 1 disables the cache. */
   constructor(size: number) {
     this.#half = Math.floor(size / 2);
   }
@@ -39,7 +39,7 @@ export class RecentAnswers {
     this.#old = new Map();
   }
 
-  /** Answers kept: never more than `size`. */
+  /** The number of entries, at most `size`. */
   get count(): number {
     return this.#young.size + this.#old.size;
   }

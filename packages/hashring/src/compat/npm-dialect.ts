@@ -5,17 +5,33 @@ import { type CompatDialect, fixedPoints } from './rules.js';
 
 /** The options of npm `hashring` that decide where keys go. */
 export interface NpmDialectOptions {
-  /** The original's `'vnode count'`: digests of a server of average weight, default 40. */
+  /**
+   * The original's `'vnode count'`: digests per server of average weight.
+   *
+   * @defaultValue 40
+   */
   readonly vnodeCount?: number | undefined;
-  /** Points a digest: 4, or 3 for the original's `compatibility: 'hash_ring'`. */
+  /**
+   * Points per digest. Use 3 for the original's `compatibility: 'hash_ring'`.
+   *
+   * @defaultValue 4
+   */
   readonly replicas?: 3 | 4 | undefined;
   /** The original's `'default port'`. For a server on this port, only the host is hashed. */
   readonly defaultPort?: number | undefined;
 }
 
 /**
- * The ring of npm `hashring` 3.2.0 with its MD5, as a dialect: for `Ring`, `compare` and `diff`. See `NpmHashring` for
- * the rules and their faults; servers with their own `vnodes` are not covered, since a node has only a weight.
+ * The MD5 ring of npm `hashring` 3.2.0 as a dialect, for use with `Ring`, `diff` and {@link compare}. See
+ * {@link NpmHashring} for its rules and defects. Per-server `vnodes` are not supported, because a node has only a
+ * weight.
+ *
+ * @example
+ * ```ts
+ * import { npmHashringDialect } from '@dsys/hashring/compat';
+ *
+ * const dialect = npmHashringDialect({ defaultPort: 11211 }); // pass to Ring.of(servers, { dialect })
+ * ```
  */
 export function npmHashringDialect(options: NpmDialectOptions = {}): CompatDialect {
   const {
@@ -27,7 +43,7 @@ export function npmHashringDialect(options: NpmDialectOptions = {}): CompatDiale
     throw outOfRange('vnodeCount', 'an integer, 1..65536', vnodeCount);
   }
   if (replicas !== 3 && replicas !== 4) throw outOfRange('replicas', '3 or 4', replicas);
-  // The original takes the text before the first colon for the host and the one behind it for the port.
+  // The original splits at colons and uses the first two parts as host and port.
   const labelOf = (id: string): string => {
     const [host, port] = id.split(':');
     return defaultPort !== undefined && Number(port) === defaultPort ? host! : id;

@@ -20,8 +20,8 @@ export interface Digester {
 export function digesterOf(algorithm: NpmAlgorithm): Digester {
   if (typeof algorithm === 'function') return slow(algorithm);
   if (algorithm.toLowerCase() === 'md5') return fastMd5();
-  // A drop-in must know every algorithm of the original, which are Node's own. They are pure functions, so the core
-  // stays free of the outside world.
+  // A drop-in replacement must support the original's algorithms, which come from Node.js. They are pure functions, so
+  // this adds no I/O.
   const crypto = (globalThis as MaybeNode).process?.getBuiltinModule?.('node:crypto');
   if (crypto === undefined) {
     throw wrongType('algorithm', "'md5' or a function of the key; other names need Node's crypto", algorithm);

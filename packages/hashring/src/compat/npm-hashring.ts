@@ -7,38 +7,45 @@ import { mergeServers, type NpmServer, type NpmServers, parseServers, vnodesOf }
 import { npmHashringDigests } from './point-count.js';
 
 /**
- * A drop-in for npm `hashring` 3.2.0: the same constructor and methods, the same points, the same server for every key.
+ * A drop-in replacement for npm `hashring` 3.2.0, with the same constructor, methods and key placement.
  *
- *     import { NpmHashring as HashRing } from '@dsys/hashring/compat';
- *     new HashRing(['10.0.0.1:11211', '10.0.0.2:11211']).get('user:42');
+ * - Label `server-k`, or `host-k` on the default port. Points: 4 · floor(w / W · 40 · n) in double precision, or 4 ·
+ *   vnodes. Hash: MD5, four little-endian words per digest. Search: first point at or above. Equal points: server order
+ *   (V8's sort is stable since Node.js 11).
  *
- * - Label `server-k`, or `host-k` on the default port. Points: 4 · floor(w / W · 40 · n) in double, or 4 · vnodes.
- *   Hash: MD5, four little-endian words a digest. Search: first point at or above. Equal points: in the order of the
- *   servers (V8's sort is stable since Node 11).
+ * These defects of the original are preserved, because they affect placement. Each server's point count depends on w /
+ * W · n, so `add` and `remove` move keys between the remaining servers. Rounding costs each server four points when
+ * there are 7, 14, 28 … equal servers. `remove` with a list removes only its last server.
  *
- * Its known faults, which are kept because they decide where keys go: every server's number of points depends on w / W
- * · n, so `add` and `remove` move keys between servers that stay; rounding takes four points from each of 7, 14, 28 …
- * equal servers; `remove` of a list removes its last server only.
+ * These defects are fixed. The original throws for a server object with a weight, and its cache writes to
+ * `Object.prototype` and `Object` for the keys `__proto__` and `constructor`. It throws on the first `get` with `'max
+ * cache size': 0`, which here disables the cache. Its old method names print warnings.
  *
- * Faults that are not kept: a server object with a weight throws there; its cache writes into `Object.prototype` and
- * `Object` for the keys `__proto__` and `constructor`; `'max cache size': 0` throws on the first `get` (here it means
- * no cache, which is the quickest for keys that do not come again); its old method names print warnings.
+ * Migration: `Ring.of(servers, { dialect: npmHashringDialect() })` places every key identically. You can then use
+ * `diff` to plan changes, and {@link compare} to evaluate other dialects.
  *
- * Migrate: `Ring.of(servers, { dialect: npmHashringDialect() })` places every key alike; from there `diff` plans
- * changes of the list, and `compare` tells what another dialect would move.
+ * @example
+ * ```ts
+ * import { NpmHashring } from '@dsys/hashring/compat';
+ *
+ * const server = new NpmHashring(['10.0.0.1:11211', '10.0.0.2:11211']).get('user:42');
+ * ```
  */
 export class NpmHashring {
-  /** The version of npm `hashring` with the same answers. */
+  /** The version of npm `hashring` that this class reproduces. */
   static readonly version = '3.2.0';
 
   /** Digests of a server of average weight. */
   readonly vnode: number;
-  /** Points a digest. */
+  /** Points per digest. */
   readonly replicas: number;
+  /** The digest algorithm. */
   readonly algorithm: NpmAlgorithm;
+  /** The port that is omitted from labels, or null. */
   readonly defaultport: number | null;
+  /** The parsed servers. */
   servers: NpmServer[];
-  /** The digests that servers were given by name; 0 where the weight decides. */
+  /** Explicit digest counts by server name; 0 if the weight determines the count. */
   vnodes: Record<string, number | undefined>;
   /** Points on the ring. */
   size = 0;
@@ -48,13 +55,10 @@ export class NpmHashring {
   #table: PointTable | null = null;
   /** The server of each owner in the table, which `swap` renames. */
   #names: string[] = [];
-  /**
-   * The latest points, by number of digests and name. They are kept, since hashing takes most of a rebuild's time, and
-   * most servers keep their points.
-   */
+  /** Cached points, by digest count and name. Hashing dominates a rebuild, and most servers keep their points. */
   #made: ReadonlyMap<string, Uint32Array> = new Map();
 
-  /** Throws `TypeError` or `RangeError` for servers and options that can't be read, and for more than 2^24 points. */
+  /** Creates a ring. Throws `TypeError` or `RangeError` for invalid servers or options, or too many points. */
   constructor(servers?: NpmServers, algorithm?: NpmAlgorithm | null, options: NpmHashringOptions = {}) {
     this.vnode = countOption('vnode count', options['vnode count'] ?? 40, 2 ** 24);
     this.algorithm = algorithm || 'md5';
@@ -69,7 +73,7 @@ export class NpmHashring {
     this.continuum();
   }
 
-  /** The server of a key; undefined when there is none. */
+  /** Returns the server for a key, or undefined if the ring is empty. */
   get(key: string): string | undefined {
     const table = this.#table;
     if (table === null) return undefined;
@@ -82,8 +86,8 @@ export class NpmHashring {
   }
 
   /**
-   * The servers of the points from the key's on: `size` of them (default: as many as there are servers), each once
-   * unless `unique` is false.
+   * Returns up to `size` servers, clockwise from the key's position. `size` defaults to the number of servers.
+   * Duplicates are skipped unless `unique` is false.
    */
   range(key: string, size?: number, unique = true): string[] {
     const table = this.#table;
@@ -102,7 +106,7 @@ export class NpmHashring {
     return list;
   }
 
-  /** Index of the first point at or above a position, 0 behind the last one. */
+  /** Returns the index of the first point at or above a position, wrapping around to 0. */
   find(hashValue: number): number {
     const table = this.#table;
     if (table === null || !(hashValue > 0 && hashValue < 2 ** 32)) return 0;
@@ -128,7 +132,7 @@ export class NpmHashring {
     return points;
   }
 
-  /** All points in order; made anew at each call. */
+  /** All points in order. Each access builds a new array. */
   get ring(): { value: number; server: string }[] {
     const table = this.#table;
     if (table === null) return [];
@@ -156,7 +160,7 @@ export class NpmHashring {
     return this;
   }
 
-  /** Removes a server; of a list, the last one only, as the original does. */
+  /** Removes a server. Given a list, it removes only the last entry, like the original. */
   remove(server: NpmServers): this {
     const gone = parseServers(server).at(-1);
     if (gone === undefined) throw wrongType('server', 'the server to remove', server);
@@ -165,9 +169,7 @@ export class NpmHashring {
     return this.continuum();
   }
 
-  /**
-   * Puts a server in another's place: it gets all its points, and no other key moves, until the ring is next rebuilt.
-   */
+  /** Replaces a server with another, which takes over its points. No other key moves until the ring is next rebuilt. */
   swap(from: string, to: string): this {
     const target = parseServers(to).at(-1);
     this.#names = this.#names.map((name) => (name === from ? to : name));
@@ -182,13 +184,13 @@ export class NpmHashring {
     return this;
   }
 
-  /** Makes the points of `servers` anew. */
+  /** Recomputes the points of `servers`. */
   continuum(): this {
     this.#place(this.servers, this.#pointsOf(this.servers, this.vnodes));
     return this;
   }
 
-  /** Takes all points off the ring, but keeps the servers. */
+  /** Removes all points, but keeps the servers. */
   reset(): this {
     this.#table = null;
     this.#names = [];
@@ -197,7 +199,7 @@ export class NpmHashring {
     return this;
   }
 
-  /** Takes points and servers off the ring. */
+  /** Removes all points and servers. */
   end(): this {
     this.reset();
     this.vnodes = {};

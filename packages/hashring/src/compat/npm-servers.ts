@@ -21,7 +21,11 @@ export interface NpmServerObject extends NpmServerOptions {
 
 /** The options of a server in npm `hashring`. */
 export interface NpmServerOptions {
-  /** Share relative to the others; 1 when absent, 0 or no number. */
+  /**
+   * Relative weight. 0 and non-numeric values count as 1.
+   *
+   * @defaultValue 1
+   */
   readonly weight?: number | string | undefined;
   /** The number of digests for this server. If it is absent or 0, it follows from the weight. */
   readonly vnodes?: number | string | undefined;
@@ -29,10 +33,15 @@ export interface NpmServerOptions {
 
 /** A server in the ring. `string` is its name, which is also hashed. */
 export interface NpmServer {
+  /** The server's name, usually `host:port`. */
   string: string;
+  /** Hostname or address. */
   host: string;
+  /** Port number. */
   port: number | string;
+  /** Relative weight. */
   readonly weight: number;
+  /** Explicit number of digests, or 0 to derive it from the weight. */
   readonly vnodes: number;
 }
 
@@ -49,7 +58,7 @@ function parseServer(server: string | NpmServerObject, value?: unknown): NpmServ
   if (typeof server !== 'string') {
     if (typeof server !== 'object' || server === null)
       throw new TypeError(`a server must be a string or an object, got ${server}`);
-    // npm hashring throws a TypeError when an object has a weight, and writes into an object that has none; here the weight counts.
+    // npm hashring throws if an object has a weight, and modifies the object otherwise. Here the weight is used.
     return {
       string: `${server.host}:${server.port}`,
       host: server.host,
@@ -81,7 +90,7 @@ export function mergeServers(present: readonly NpmServer[], added: readonly NpmS
   return Object.values(byString).map((server) => parseServer(server.string, server));
 }
 
-/** The digests that servers were given by name. */
+/** Returns the explicit digest counts by server name. */
 export function vnodesOf(servers: readonly NpmServer[]): Record<string, number | undefined> {
   const vnodes: Record<string, number | undefined> = Object.create(null);
   for (const { string, vnodes: own } of servers) vnodes[string] = own;

@@ -3,17 +3,25 @@ import { hashRingDigests, sharesOf, uhashringDigests } from './point-count.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
 /**
- * Python's hash_ring (Doist, commit 22c91ce): ketama with three points a digest instead of four.
+ * Python's hash_ring (Doist, commit 22c91ce): ketama with three points per digest instead of four.
  *
- * - Node id: the node's string, whatever it is, hashed as it stands. Weights may be fractions.
- * - Label `node-k`. Points: `3 · floor(40 · n · w / W)`. Hash: MD5, three words a digest. Search: first point strictly
- *   above (`bisect_right`).
+ * - Node id: the node's string, whatever it is, hashed verbatim. Weights may be fractions.
+ * - Label `node-k`. Points: `3 · floor(40 · n · w / W)`. Hash: MD5, three words per digest. Search: first point
+ *   strictly above (`bisect_right`).
  * - Equal points: one dictionary entry, the node listed last has it.
  *
- * Known faults: 120 points spread less well than 160; every node's number of points depends on W and n, so with unequal
+ * Known defects: 120 points balance worse than 160; every node's number of points depends on W and n, so with unequal
  * weights a change of one node moves keys between others.
  *
- * Migrate: to `libketama()`, where each digest has a fourth point, 22 % of the keys move among 10 nodes.
+ * Migration: to `libketama()`, where each digest has a fourth point, 22 % of the keys move among 10 nodes.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ * import { pythonHashRing } from '@dsys/hashring/compat';
+ *
+ * const ring = Ring.of(['cache-1', 'cache-2'], { dialect: pythonHashRing() });
+ * ```
  */
 export function pythonHashRing(): CompatDialect {
   return {
@@ -34,15 +42,23 @@ export function pythonHashRing(): CompatDialect {
  * Python's uhashring (commit 9c0e25c) with `hash_fn="ketama"`; its default hash, a 128-bit MD5 ring, is another one and
  * not covered.
  *
- * - Node id: the node's name, hashed as it stands. Weights are integers.
- * - Label `node-k`. Points: `4 · ((40 · n · w) // W)`, exact in integers. Hash: MD5, four words a digest. Search: first
- *   point strictly above.
+ * - Node id: the node's name, hashed verbatim. Weights are integers.
+ * - Label `node-k`. Points: `4 · ((40 · n · w) // W)`, exact in integers. Hash: MD5, four words per digest. Search:
+ *   first point strictly above.
  * - Equal points: one dictionary entry, the node listed last has it.
  *
- * Known faults: as `libketama()`, with which it agrees on equal servers, save where float32 rounds (61, 122, 237 … of
- * them).
+ * Known defects: the same as `libketama()`. The two agree for equal servers, except at counts where float32 rounding
+ * differs (61, 122, 237 …).
  *
- * Migrate: `compare(uhashring(), libketama(), nodes)` tells whether your list is one on which both agree.
+ * Migration: `compare(uhashring(), libketama(), nodes)` shows whether the two agree for your servers.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ * import { uhashring } from '@dsys/hashring/compat';
+ *
+ * const ring = Ring.of(['cache-1', 'cache-2'], { dialect: uhashring() });
+ * ```
  */
 export function uhashring(): CompatDialect {
   return {

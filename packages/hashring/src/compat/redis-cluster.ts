@@ -14,30 +14,44 @@ export type SlotRange = readonly [first: number, last: number];
 
 /** A master and its slots. */
 export interface SlotNode extends RingNodeObject {
+  /** The slot ranges that this master serves. */
   readonly slots: readonly SlotRange[];
 }
 
 /** Slots that go from one node to another. */
 export interface SlotMove {
+  /** The range of slots that moves. */
   readonly slots: SlotRange;
-  /** Ids of the nodes. */
+  /** ID of the source node. */
   readonly from: string;
+  /** ID of the destination node. */
   readonly to: string;
 }
 
 /**
- * The hash slot of a key in a Redis Cluster (cluster specification, "Key distribution model"; Valkey is the same):
- * CRC-16/XMODEM of its hash tag, or of the whole key when it has none, mod 16384.
+ * Returns a key's hash slot in Redis Cluster or Valkey: the CRC-16/XMODEM of its hash tag, or of the whole key if it
+ * has none, modulo 16384 (cluster specification, "Key distribution model").
+ *
+ * @example
+ * ```ts
+ * import { keySlot } from '@dsys/hashring/compat';
+ *
+ * console.log(keySlot('{user:42}:name') === keySlot('{user:42}:mail')); // true
+ * ```
  */
 export function keySlot(key: Key): number {
   return crc16(taggedPart(key, '{', '}')) & (SLOT_COUNT - 1);
 }
 
 /**
- * The slots that `redis-cli --cluster create` gives to each of n masters: one range each, as even as whole numbers
- * allow. Its float32 arithmetic is kept.
+ * Returns the slot range that `redis-cli --cluster create` assigns to each master, reproducing its float32 arithmetic.
  *
- *     evenSlots(3)   [0, 5460]  [5461, 10922]  [10923, 16383]
+ * @example
+ * ```ts
+ * import { evenSlots } from '@dsys/hashring/compat';
+ *
+ * evenSlots(3); // [0, 5460], [5461, 10922], [10923, 16383]
+ * ```
  */
 export function evenSlots(masters: number): SlotRange[] {
   if (!(Number.isInteger(masters) && masters >= 1 && masters <= SLOT_COUNT)) {
@@ -57,13 +71,21 @@ export function evenSlots(masters: number): SlotRange[] {
 }
 
 /**
- * A Redis Cluster as a strategy: keys to slots by `keySlot`, slots to nodes by a table that is configured, not hashed.
+ * Redis Cluster as a placement strategy. {@link keySlot} maps keys to slots, and a configured table maps slots to
+ * nodes.
  *
- * Known faults: slots don't move by themselves, so an operator must balance them.
+ * Slots are not rebalanced automatically. `movesTo(after)` lists the slots to move with `CLUSTER SETSLOT … MIGRATING`.
  *
- * Migrate: `movesTo(after)` lists the slots to move; each is one `CLUSTER SETSLOT … MIGRATING`.
+ * @example
+ * ```ts
+ * import { evenSlots, RedisCluster } from '@dsys/hashring/compat';
+ *
+ * const cluster = RedisCluster.of(evenSlots(3).map((range, i) => ({ id: `redis-${i}`, slots: [range] })));
+ * console.log(cluster.owner('user:42').id);
+ * ```
  */
 export class RedisCluster<N extends SlotNode = SlotNode> implements Placement<N> {
+  /** The features that this strategy supports. */
   readonly capabilities = {
     strategy: 'redis-cluster',
     weights: false,
@@ -72,6 +94,7 @@ export class RedisCluster<N extends SlotNode = SlotNode> implements Placement<N>
     minimal: true,
     ranges: false,
   } as const;
+  /** The masters, sorted by ID. */
   readonly nodes: readonly N[];
   /** Index into `nodes` of each slot's owner. */
   readonly #owners: Uint16Array;
@@ -112,10 +135,12 @@ export class RedisCluster<N extends SlotNode = SlotNode> implements Placement<N>
     return this.nodes.length;
   }
 
+  /** Returns the master that serves a key. */
   owner(key: Key): N {
     return this.nodes[this.#owners[keySlot(key)]!]!;
   }
 
+  /** Returns the owner of each key, reusing `out` if given. */
   ownerMany(keys: readonly Key[], out: N[] = []): N[] {
     out.length = keys.length;
     for (let i = 0; i < keys.length; i++) out[i] = this.owner(keys[i]!);

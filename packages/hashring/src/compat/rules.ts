@@ -1,28 +1,24 @@
 import type { RingDialect } from '../dialect.js';
 
-/**
- * The rules by which the rings of two clients may differ. `compare` finds its reasons here, and the table of dialects
- * in the guide has these columns.
- */
+/** A description of a dialect's rules, which {@link compare} uses to explain differences. */
 export interface DialectRules {
-  /** The program and version whose answers this dialect was checked against, or whose source it was written from. */
+  /** The program and version that the dialect reproduces. */
   readonly program: string;
-  /** How a key becomes a position. Equal text means equal function: rings may then be compared exactly. */
+  /** Name of the key hash. Equal names mean equal functions, which allows an exact comparison. */
   readonly keyHash: string;
-  /** How the text of a point becomes a position. */
+  /** Name of the hash that maps a point's label to its position. */
   readonly pointHash: string;
-  /**
-   * The text that is hashed for point k of a node, k left out: `10.0.0.1:11212` where the label is `10.0.0.1:11212-k`.
-   */
+  /** Returns a node's label without the point number: `10.0.0.1:11212` for the label `10.0.0.1:11212-k`. */
   labelOf(id: string): string;
 }
 
 /** A dialect of another client: a `RingDialect` that also describes its rules. */
 export interface CompatDialect extends RingDialect {
+  /** Describes the dialect's rules. */
   readonly rules: DialectRules;
 }
 
-/** The points of a node of weight 1, for a client without a choice. */
+/** Returns the `pointsPerNode` bounds of a client with a fixed point count. */
 export const fixedPoints = (count: number): RingDialect['pointsPerNode'] => ({
   min: count,
   max: count,

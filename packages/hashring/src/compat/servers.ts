@@ -2,9 +2,15 @@ import { wrongType } from '../errors.js';
 
 /** A server in the configuration of a client or proxy. */
 export interface Server {
+  /** Hostname, IP address or Unix socket path. */
   readonly host?: string | undefined;
+  /** Port number. */
   readonly port?: number | undefined;
-  /** Share relative to the others; 1 when absent. */
+  /**
+   * Relative weight.
+   *
+   * @defaultValue 1
+   */
   readonly weight?: number | undefined;
   /** A name that the client hashes in place of the address (twemproxy, Envoy's hostname). */
   readonly name?: string | undefined;
@@ -24,8 +30,7 @@ export type ServerNode<S extends Server> = Omit<S, 'id'> & { readonly id: string
  *     { host: '10.0.0.1', port: 80, id: 7 }             id '7'
  *     { host: 'fe80::1', port: 11211 }                  id '[fe80::1]:11211'
  *
- * The nodes are copies, their other fields as given. A list of ids (`['10.0.0.1:11211']`) needs none of this. Throws
- * `TypeError` for a server with none of these.
+ * The nodes are copies that keep all other fields. A list of IDs, such as `['10.0.0.1:11211']`, needs no conversion. Throws `TypeError` for a server without an ID, name or host.
  */
 export function nodesOf<S extends Server>(servers: Iterable<S>): ServerNode<S>[] {
   if (typeof servers?.[Symbol.iterator] !== 'function' || typeof servers === 'string')

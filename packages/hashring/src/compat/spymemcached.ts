@@ -7,8 +7,10 @@ import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
 /** Options of `spymemcached`. */
 export interface SpymemcachedOptions {
   /**
-   * The version of the ring: `libmemcached` (default) is libmemcached's mode `CONSISTENT_KETAMA_SPY`, `java` is the
-   * Java client itself. The two differ.
+   * The implementation to match: libmemcached's `CONSISTENT_KETAMA_SPY` mode, or the Java client itself. They place
+   * keys differently.
+   *
+   * @defaultValue `'libmemcached'`
    */
   readonly client?: 'libmemcached' | 'java' | undefined;
 }
@@ -30,12 +32,20 @@ export interface SpymemcachedOptions {
  * - Points: 160 for each server; where weights differ from 1, as in `libmemcachedWeighted()`.
  * - Equal points: the one that was put into the map last.
  *
- * Known faults: spymemcached has left the leading slash out since 2010, so libmemcached's imitation agrees with no
- * later release of it; labels of servers that are given by name contain the resolved address, so that a server moves on
- * the ring when its address changes; and those of `libmemcachedWeighted()`.
+ * Known defects: spymemcached dropped the leading slash in 2010, so libmemcached's mode matches no later release. The
+ * label of a named server contains its resolved address, so its points move when the address changes. The defects of
+ * `libmemcachedWeighted()` also apply.
  *
- * Migrate: give servers by address, so that labels stop depending on the resolver; spymemcached's own format
+ * Migration: give servers by address, so that labels stop depending on the resolver; spymemcached's own format
  * `LIBMEMCACHED` has the labels of `libmemcachedWeighted()`.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ * import { spymemcached } from '@dsys/hashring/compat';
+ *
+ * const ring = Ring.of(['10.0.0.1:11211', '10.0.0.2:11211'], { dialect: spymemcached({ client: 'java' }) });
+ * ```
  */
 export function spymemcached(options: SpymemcachedOptions = {}): CompatDialect {
   const { client = 'libmemcached' } = resolveOptions('spymemcached', options, { client: true });

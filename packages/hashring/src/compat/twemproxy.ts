@@ -10,13 +10,23 @@ import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
 
 /** The settings of a pool in nutcracker.yml. */
 export interface TwemproxyOptions {
-  /** `hash:` of the pool, default `fnv1a_64`. */
+  /**
+   * The pool's `hash:` setting.
+   *
+   * @defaultValue `'fnv1a_64'`
+   */
   readonly hash?: TwemproxyHash | undefined;
-  /** `hash_tag:` of the pool, two ASCII characters: `{}`, `$$`. Default: none. */
+  /**
+   * The pool's `hash_tag:` setting: two ASCII characters, such as `{}` or `$$`.
+   *
+   * @defaultValue No hash tag.
+   */
   readonly hashTag?: string | undefined;
   /**
-   * The sign of C's `char` where twemproxy runs: `signed` on x86 (default), `unsigned` on ARM. It matters for keys
-   * beyond ASCII.
+   * Signedness of C's `char` on the proxy's machine: `signed` on x86, `unsigned` on ARM. It affects only non-ASCII
+   * keys.
+   *
+   * @defaultValue `'signed'`
    */
   readonly char?: ByteSign | undefined;
 }
@@ -26,20 +36,28 @@ export interface TwemproxyOptions {
  *
  * - Node id: the server's name when the pool's line has one (`10.0.0.1:11211:1 cache-01`), else its address,
  *   `10.0.0.1:11211`, or the path of a Unix socket.
- * - Label `name-k`, its first 272 bytes; without a name `host-k`, or `host:port-k` when the port is not 11211. A name that
- *   ends in `:11211` or begins with `/` can't be told from an address: rename it.
+ * - Label `name-k`, its first 272 bytes; without a name `host-k`, or `host:port-k` when the port is not 11211. A name
+ *   that ends in `:11211` or begins with `/` cannot be distinguished from an address: rename it.
  * - Points: as `libmemcachedWeighted()`. Search: first point at or above.
  * - Key hash: the pool's `hash`, of the part of the key between the two characters of `hashTag` where there is such a
  *   part. The empty key has hash 0.
  * - Equal points: twemproxy sorts its servers by length of name, then by bytes; the first one wins.
  *
- * Known faults: the default hash, `fnv1a_64`, is cut to 32 bits and ends with a small factor, so that keys which differ
- * in their last character alone nearly always share a server; `crc32` keeps 15 bits and in practice sends all keys to
- * one; `crc16` is never cut and so is no CRC-16; `auto_eject_hosts` takes a server out of W and n, so keys move between
- * the others too.
+ * Known defects: the default hash, `fnv1a_64`, is truncated to 32 bits and ends with a small multiplier, so keys that
+ * differ only in their last character nearly always share a server. `crc32` keeps 15 bits, and in practice sends all
+ * keys to one server. `crc16` is never truncated, so it is not a real CRC-16. `auto_eject_hosts` changes W and n, so
+ * keys also move between the other servers.
  *
- * Migrate: give each server its present label as a name (`10.0.0.1:6379:1 10.0.0.1:6379`); then it can move without
+ * Migration: give each server its present label as a name (`10.0.0.1:6379:1 10.0.0.1:6379`); then it can move without
  * moving keys.
+ *
+ * @example
+ * ```ts
+ * import { Ring } from '@dsys/hashring';
+ * import { twemproxy } from '@dsys/hashring/compat';
+ *
+ * const ring = Ring.of(['cache-1', 'cache-2'], { dialect: twemproxy({ hashTag: '{}' }) });
+ * ```
  */
 export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {
   const {
@@ -73,8 +91,8 @@ export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {
 const isEmpty = (key: Key): boolean => (typeof key === 'string' || key instanceof Uint8Array) && key.length === 0;
 
 /**
- * The longest label for which `ketama_update` has room. A server with a longer name gets few points, and twemproxy logs
- * it.
+ * The size of the label buffer in `ketama_update`. A server with a longer name gets few distinct points, and twemproxy
+ * logs this.
  */
 const MOST_LABEL_BYTES = 272;
 

@@ -171,7 +171,7 @@ test('ties are a difference where there are any', () => {
 });
 
 test('nodes that one of the two cannot read are refused, as Ring.of refuses them', () => {
-  expect(() => compare(libketama(), haproxy(), ['10.0.0.1:80'])).toThrow(/the number that HAProxy has/);
+  expect(() => compare(libketama(), haproxy(), ['10.0.0.1:80'])).toThrow(/numeric HAProxy id/);
   expect(() => compare(libketama(), libketama(), [])).toThrow(/at least one node/);
   expect(() => compare(libketama(), libketama(), ['a'], { sampleSize: 0 })).toThrow(/sampleSize must be/);
 });
