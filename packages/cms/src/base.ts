@@ -3,38 +3,55 @@ import { outOfRange, requireOptions, wrongType } from './errors.js';
 import { type Count, type CounterBits, checkCount, countOf, errorShare, type ShapeRule, shapeFor } from './shape.js';
 import { type addPlain, clearTable, decayTable, emptyTable, leastOf, type Table } from './table.js';
 
-/** The error that a sketch may have, and the rule for its shape. */
+/** Options for sizing a sketch from an error bound. */
 export interface ErrorOptions {
-  /** Largest error of an estimate, as a share of the sum of all counts: above 0, below 1. */
+  /** Maximum error of an estimate, as a fraction of the sum of all counts. Above 0 and below 1. */
   readonly epsilon: number;
-  /** Share of the keys whose error may be larger: above 0, below 1. */
+  /** Probability that an estimate exceeds that error. Above 0 and below 1. */
   readonly delta: number;
-  /** The formulas for width and depth. Default `paper`. */
+  /**
+   * The formulas used to compute width and depth.
+   *
+   * @defaultValue `'paper'`
+   */
   readonly rule?: ShapeRule;
-  /** Default 32. */
+  /**
+   * Counter width in bits.
+   *
+   * @defaultValue 32
+   */
   readonly counterBits?: CounterBits;
 }
 
-/** The shape of a sketch. */
+/** Options for a sketch of an explicit size. */
 export interface ShapeOptions {
-  /** Counters in a row, 1..2^28 / depth. */
+  /** Number of counters per row, from 1 to 2^28 / `depth`. */
   readonly width: number;
-  /** Rows, 1..64. */
+  /** Number of rows, 1 to 64. */
   readonly depth: number;
-  /** Default 32. */
+  /**
+   * Counter width in bits.
+   *
+   * @defaultValue 32
+   */
   readonly counterBits?: CounterBits;
 }
 
-/** Options of `fromBytes`. */
+/** Options for `fromBytes`. */
 export interface ReadOptions {
   /**
-   * Whether the sketch counts in the given bytes instead of a copy. They must begin at a multiple of 8 in their buffer,
-   * and their checksum no longer holds after a change. Default false.
+   * Whether to use the given bytes as the counters instead of copying them. This requires 32-bit counters and 8-byte
+   * alignment. Updates then modify the bytes, which invalidates their checksum.
+   *
+   * @defaultValue false
    */
   readonly view?: boolean;
 }
 
-/** The cells that `add` raises: all of a key, or only those that need it. */
+/**
+ * How `add` updates a key's counters: `plain` increments all of them, and `conservative` raises each only as far as
+ * necessary.
+ */
 export type UpdateRule = 'plain' | 'conservative';
 
 /** Makes a table of zeros for these options. */
@@ -49,9 +66,9 @@ export function checkUpdate(update: unknown): void {
   if (update !== 'plain' && update !== 'conservative') throw wrongType('update', '"plain" or "conservative"', update);
 }
 
-/** The common part of plain and conservative sketches. */
+/** Base class of {@link CountMinSketch} and {@link ConservativeCountMin}. */
 export abstract class BaseCountMin {
-  /** The cells that `add` raises. */
+  /** How `add` updates the counters. */
   abstract readonly update: UpdateRule;
   /** @internal */
   readonly table: Table;
@@ -64,50 +81,55 @@ export abstract class BaseCountMin {
     this.rule = rule;
   }
 
-  /** Counters in a row. */
+  /** Number of counters per row. */
   get width(): number {
     return this.table.width;
   }
 
-  /** Rows. */
+  /** Number of rows. */
   get depth(): number {
     return this.table.depth;
   }
 
-  /** Bits of a counter. */
+  /** Counter width in bits. */
   get counterBits(): CounterBits {
     return this.table.counterBits;
   }
 
-  /** Sum of all counts: N in the bounds. */
+  /** The sum of all counts, called N in the error bounds. */
   get total(): number {
     return this.table.total;
   }
 
-  /** e / width: an estimate is above the truth by at most epsilon · total … */
+  /**
+   * The error bound, e / width. An estimate exceeds the true count by at most `epsilon` · `total`, with probability 1 −
+   * `delta`.
+   */
   get epsilon(): number {
     return Math.E / this.width;
   }
 
-  /** … with probability 1 − delta, e^−depth, for each key that is asked about. */
+  /** The probability that a key's estimate exceeds the error bound: e^−depth. */
   get delta(): number {
     return Math.exp(-this.depth);
   }
 
-  /** Bytes of the counters. */
+  /** Size of the counters in bytes. */
   get memoryBytes(): number {
     return this.table.cells.byteLength;
   }
 
-  /** Returns the error, in counts, that an estimate stays within with probability 1 − delta, for any delta. */
+  /** Returns the absolute error bound that holds with probability 1 − `delta`, for a `delta` of your choice. */
   errorAt({ delta }: { readonly delta: number }): number {
     if (!(delta > 0 && delta < 1)) throw outOfRange('delta', 'above 0 and below 1', delta);
     return errorShare(this, delta) * this.total;
   }
 
   /**
-   * Counts a key n times, default once. Throws `RangeError` unless n is an integer from 0, `CountMinError`
-   * counter-overflow. O(depth).
+   * Adds `n` occurrences of a key. O(depth).
+   *
+   * @throws RangeError if `n` is not a non-negative integer.
+   * @throws CountMinError `counter-overflow` if a counter would overflow.
    */
   add(key: Key | HashedKey, n = 1): void {
     checkCount('n', n);
@@ -116,9 +138,11 @@ export abstract class BaseCountMin {
   }
 
   /**
-   * How often a key came: never more than `upper`, and with probability 1 − delta at least `lower`. `estimate` is at
-   * least the truth, less the rounding of `decay`. If a decayed sketch was subtracted, `lower` may be too high by that
-   * sketch's rounding. O(depth).
+   * Estimates a key's frequency. The true count is never above `upper`, and is at least `lower` with probability 1 −
+   * delta. O(depth).
+   *
+   * `estimate` is at least the true count, except for rounding by `decay`. If a decayed sketch was subtracted, `lower`
+   * may be too high by that sketch's rounding error.
    */
   count(key: Key | HashedKey): Count {
     hashedLanes(key, pair);
@@ -126,14 +150,14 @@ export abstract class BaseCountMin {
   }
 
   /**
-   * Makes old counts weigh less. Every count is multiplied by a factor above 0 and below 1, and rounded down. The
-   * bounds then hold for the multiplied counts. O(width · depth).
+   * Multiplies every counter by a factor between 0 and 1 (exclusive) and rounds down, so that older occurrences weigh
+   * less. The bounds then apply to the decayed counts. O(width · depth).
    */
   decay(factor: number): void {
     decayTable(this.table, factor);
   }
 
-  /** Forgets everything. */
+  /** Resets the sketch to empty. */
   clear(): void {
     clearTable(this.table);
   }

@@ -6,7 +6,7 @@ import { ROW_STEP } from './rows.js';
 import { checkCount } from './shape.js';
 import { addPlain, type Cells, maxCounter, type Table } from './table.js';
 
-/** Counts many keys by the update rule of `add`: each once, or as often as its entry in `counts`. */
+/** Adds a batch of keys using the update rule `add`. Each key counts once, or by its entry in `counts`. */
 export function addKeys(table: Table, add: typeof addPlain, keys: KeyBatch, counts?: ArrayLike<number>): number {
   if (counts !== undefined && !(Object(counts) === counts && counts.length >= 0))
     throw wrongType('counts', 'an array of counts', counts);
@@ -20,7 +20,7 @@ export function addKeys(table: Table, add: typeof addPlain, keys: KeyBatch, coun
   });
 }
 
-/** Returns the least cells of many keys, in their order. */
+/** Returns the smallest cells of many keys, in their order. */
 export function leastOfKeys(table: Table, keys: KeyBatch): Float64Array<ArrayBuffer> {
   const batches: Float64Array<ArrayBuffer>[] = [];
   const total = hashBatches(keys, (lanes, count) => {
@@ -63,7 +63,7 @@ function addOnes(table: Table, lanes: Uint32Array, count: number): void {
   table.total += count;
 }
 
-/** Increments four counters at a time, in 1.0 ns a counter instead of 1.8. */
+/** Increments four counters at a time, in 1.0 ns per counter instead of 1.8. */
 function increment(cells: Int32Array | Cells, places: Int32Array, count: number): void {
   let i = 0;
   for (; i + 3 < count; i += 4) {
@@ -75,7 +75,7 @@ function increment(cells: Int32Array | Cells, places: Int32Array, count: number)
   for (; i < count; i++) cells[places[i]!]!++;
 }
 
-/** Returns the least cells of a batch of hashes. */
+/** Returns the smallest cells of a batch of hashes. */
 function leastOfEach(table: Table, lanes: Uint32Array, count: number): Float64Array<ArrayBuffer> {
   const { cells } = table;
   const least = new Float64Array(count).fill(Infinity);

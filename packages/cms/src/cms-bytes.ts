@@ -1,6 +1,6 @@
 /**
- * The stored form of a sketch, kind `cms`, version 1, and the parts that windows, dyadic levels and top-k lists are
- * stored with as well. The README has the tables, which never change.
+ * Serialization of a sketch (kind `cms`, version 1), and the parts shared with windowed, dyadic and top-k sketches. The
+ * format is frozen and documented in the README.
  */
 import {
   ByteReader,
@@ -26,14 +26,14 @@ import type { Cells, Table } from './table.js';
 
 const KIND = 'cms';
 const VERSION = 1;
-/** Largest payload: 2^28 counters of 8 bytes, and their head. */
+/** Largest payload: 2^28 counters of 8 bytes, and their header. */
 export const MAX_BYTES: number = 8 * MAX_CELLS + 4096;
 
 const XXH64 = 1;
 const KEYS_OF_DSYS_HASH = 1;
 const UPDATES: readonly UpdateRule[] = ['plain', 'conservative'];
 
-/** Writes the common head of all our sketches, 10 bytes: the hash, its seed, and the rules for keys. */
+/** Writes the common header of all our sketches, 10 bytes: the hash, its seed, and the rules for keys. */
 export function writeHead(writer: ByteWriter): void {
   writeU8(writer, XXH64);
   writeU64(writer, 0n);
@@ -46,10 +46,10 @@ export function readHead(reader: ByteReader): void {
   const seed = readU64(reader, 'seed');
   if (seed !== 0n) throw reader.invalid('seed', '0', seed);
   const domain = readU8(reader, 'keyDomain');
-  if (domain !== KEYS_OF_DSYS_HASH) throw reader.invalid('keyDomain', '1 (keys as @dsys/hash reads them)', domain);
+  if (domain !== KEYS_OF_DSYS_HASH) throw reader.invalid('keyDomain', '1 (the key encoding of @dsys/hash)', domain);
 }
 
-/** Writes the head, two bytes that depend on the structure, and zeros up to 16. */
+/** Writes the header, two bytes that depend on the structure, and zeros up to 16. */
 export function writeParameters(writer: ByteWriter, own: number, counterBits: CounterBits): void {
   writeHead(writer);
   writeU8(writer, own);
@@ -91,7 +91,9 @@ export function writeTable(writer: ByteWriter, { width, depth, counterBits, tota
   writeCells(writer, cells, counterBits);
 }
 
-/** Reads a table. With `exactSums`, every `add` has raised all rows alike, so the sum of each row must be the total. */
+/**
+ * Reads a table. `exactSums` means that every `add` incremented all rows equally, so each row must sum to the total.
+ */
 export function readTable(reader: ByteReader, counterBits: CounterBits, exactSums: boolean, view = false): Table {
   const { width, depth } = readShape(reader);
   const total = readU64Number(reader, 'total');
@@ -144,7 +146,7 @@ function viewOf(bytes: Uint8Array, length: number, counterBits: CounterBits): Ce
   return cells;
 }
 
-/** Refuses sums that no sketch can have. They would break the bounds, or let a counter overflow later. */
+/** Rejects impossible row sums, which would violate the bounds or allow a later overflow. */
 export function checkSums(reader: ByteReader, cells: Cells, width: number, total: number, exact: boolean): void {
   for (let row = 0; row < cells.length; row += width) {
     let sum = 0;

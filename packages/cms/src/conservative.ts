@@ -7,11 +7,21 @@ import { ERROR_OPTIONS, SHAPE_OPTIONS } from './option-names.js';
 import { addConservative, copyTable, mergeTable, type Table } from './table.js';
 
 /**
- * A count-min sketch that raises only the cells it must (Estan, Varghese 2002). On skewed streams its errors are much
- * smaller than a plain sketch's, and its bounds are the same. In return it lacks `remove`, `innerProduct` and `merge`,
- * since the sum of two such sketches is not the sketch of both streams.
+ * A count-min sketch with conservative update (Estan and Varghese, 2002): it raises each counter only as far as
+ * necessary. It has the same bounds as a plain sketch, and much smaller errors on skewed streams. It does not support
+ * `remove`, `innerProduct` or `merge`, because the sum of two such sketches is not the sketch of both streams.
+ *
+ * @example
+ * ```ts
+ * import { ConservativeCountMin } from '@dsys/cms';
+ *
+ * const hits = ConservativeCountMin.forError({ epsilon: 0.001, delta: 0.001 });
+ * hits.add('/index.html', 3);
+ * console.log(hits.count('/index.html').estimate); // 3
+ * ```
  */
 export class ConservativeCountMin extends BaseCountMin {
+  /** How `add` updates the counters. */
   readonly update = 'conservative';
 
   /** @internal */
@@ -19,24 +29,24 @@ export class ConservativeCountMin extends BaseCountMin {
     super(table, addConservative);
   }
 
-  /** An empty sketch for a wanted error. Throws `RangeError` or `TypeError` that name the option. */
+  /** Creates an empty sketch sized for an error bound. Throws `RangeError` or `TypeError` for an invalid option. */
   static forError(options: ErrorOptions): ConservativeCountMin {
     return new ConservativeCountMin(tableFor(resolveOptions('ConservativeCountMin.forError', options, ERROR_OPTIONS)));
   }
 
-  /** An empty sketch of this shape. Throws `RangeError` that names the option. */
+  /** Creates an empty sketch of an explicit size. Throws `RangeError` for an invalid option. */
   static create(options: ShapeOptions): ConservativeCountMin {
     return new ConservativeCountMin(tableFor(resolveOptions('ConservativeCountMin.create', options, SHAPE_OPTIONS)));
   }
 
-  /** Reads the output of `toBytes`. Throws `DecodeError` for other bytes, also for a plain sketch. */
+  /** Reads the output of `toBytes`. Throws `DecodeError` for invalid bytes, also for a plain sketch. */
   static fromBytes(bytes: Uint8Array, options?: ReadOptions): ConservativeCountMin {
     return new ConservativeCountMin(decodeSketch(bytes, 'conservative', options));
   }
 
   /**
-   * Counts many keys: an iterable, a 64-bit column, or packed keys; each once, or as often as its entry in `counts`.
-   * Returns how many keys there were. When it throws, the keys before the bad one may have been counted.
+   * Adds a batch of keys and returns the batch size. Each key counts once, or by its entry in `counts`. If the call
+   * throws, earlier keys may already have been added.
    */
   addMany(keys: KeyBatch, counts?: ArrayLike<number>): number {
     return addKeys(this.table, this.rule, keys, counts);
@@ -48,21 +58,22 @@ export class ConservativeCountMin extends BaseCountMin {
   }
 
   /**
-   * Adds the counters of another sketch. The estimates are never below the truth, and within the bounds. They are
-   * larger than those of one conservative sketch of both streams, but at most those of a plain one. Throws
-   * `CountMinError`.
+   * Adds the counters of another sketch. The error bounds still hold. The estimates can exceed those of one
+   * conservative sketch of both streams, but not those of a plain sketch.
+   *
+   * @throws CountMinError if the sizes differ or a counter would overflow.
    */
   mergeUpperBounds(other: ConservativeCountMin): this {
     mergeTable(this.table, other.table, 1);
     return this;
   }
 
-  /** Makes a separate sketch with the same counts. */
+  /** Returns an independent copy. */
   copy(): ConservativeCountMin {
     return new ConservativeCountMin(copyTable(this.table));
   }
 
-  /** Returns the stored form, which is equal for equal counters. The README has its layout, which never changes. */
+  /** Serializes the sketch for `fromBytes`. The format is stable and canonical. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeSketch(this.update, this.table);
   }

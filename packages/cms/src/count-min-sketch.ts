@@ -17,17 +17,26 @@ import type { Count, Shape } from './shape.js';
 import { copyTable, type Table } from './table.js';
 
 /**
- * Counts how often each key of a stream came, in a few kilobytes for any number of keys (Cormode, Muthukrishnan 2005).
+ * A count-min sketch: estimates the frequency of each key in a stream, in fixed memory (Cormode and Muthukrishnan,
+ * 2005).
  *
- *     epsilon 0.001, delta 0.001: 2,719 × 7 counters, 76 kB
- *     of 1,000,000 keys, an estimate is the truth or up to 1,000 above it, for 999 of 1,000 keys
+ * With `epsilon` and `delta` of 0.001, it has 2,719 × 7 counters (76 kB). After 1,000,000 additions, an estimate
+ * exceeds the true count by at most 1,000, with probability 0.999. The order of keys does not matter, and merging two
+ * sketches of the same size gives the sketch of both streams.
  *
- * The order of keys never matters. The sum of two sketches with one shape is the sketch of both streams.
+ * @example
+ * ```ts
+ * import { CountMinSketch } from '@dsys/cms';
+ *
+ * const hits = CountMinSketch.forError({ epsilon: 0.001, delta: 0.001 });
+ * hits.addMany(['/index.html', '/about', '/index.html']);
+ * const { estimate, lower, upper } = hits.count('/index.html');
+ * ```
  */
 export class CountMinSketch extends PlainCountMin {
   /**
-   * An empty sketch for a wanted error. `update: 'conservative'` gives a `ConservativeCountMin`, which has smaller
-   * errors but fewer methods. Throws `RangeError` or `TypeError` that name the option.
+   * Creates an empty sketch sized for an error bound. `update: 'conservative'` gives a `ConservativeCountMin`, which
+   * has smaller errors but fewer methods. Throws `RangeError` or `TypeError` for an invalid option.
    */
   static forError(options: ErrorOptions & { readonly update?: 'plain' }): CountMinSketch;
   static forError(options: ErrorOptions & { readonly update: 'conservative' }): ConservativeCountMin;
@@ -35,22 +44,22 @@ export class CountMinSketch extends PlainCountMin {
     return sketchOf(resolveOptions('CountMinSketch.forError', options, { ...ERROR_OPTIONS, update: true }));
   }
 
-  /** An empty sketch of this shape. Throws `RangeError` or `TypeError` that name the option. */
+  /** Creates an empty sketch of an explicit size. Throws `RangeError` or `TypeError` for an invalid option. */
   static create(options: ShapeOptions & { readonly update?: 'plain' }): CountMinSketch;
   static create(options: ShapeOptions & { readonly update: 'conservative' }): ConservativeCountMin;
   static create(options: ShapeOptions & { readonly update?: UpdateRule }): CountMinSketch | ConservativeCountMin {
     return sketchOf(resolveOptions('CountMinSketch.create', options, { ...SHAPE_OPTIONS, update: true }));
   }
 
-  /** Reads the output of `toBytes`. Throws `DecodeError` for other bytes, also for a conservative sketch. */
+  /** Reads the output of `toBytes`. Throws `DecodeError` for invalid bytes, also for a conservative sketch. */
   static fromBytes(bytes: Uint8Array, options?: ReadOptions): CountMinSketch {
     return new CountMinSketch(decodeSketch(bytes, 'plain', options));
   }
 
   /**
-   * Returns the sum, over all keys, of the product of a key's two counts, which is the size of a join. `estimate` is at
-   * least the truth, and with probability 1 − delta at most epsilon · N · N' above it. Exact arithmetic up to 2^53.
-   * O(width · depth).
+   * Estimates the inner product of two frequency vectors, which is the size of a join. `estimate` is at least the true
+   * value, and exceeds it by at most epsilon · N · N' with probability 1 − delta, where N and N' are the two totals.
+   * The arithmetic is exact up to 2^53. O(width · depth).
    */
   innerProduct(other: CountMinSketch): Count {
     const { rounding } = this.table;
@@ -66,8 +75,8 @@ export class CountMinSketch extends PlainCountMin {
   }
 
   /**
-   * Counts many keys: an iterable, a 64-bit column, or packed keys; each once, or as often as its entry in `counts`.
-   * Returns how many keys there were. When it throws, the keys before the bad one may have been counted.
+   * Adds a batch of keys and returns the batch size. Each key counts once, or by its entry in `counts`. If the call
+   * throws, earlier keys may already have been added.
    */
   addMany(keys: KeyBatch, counts?: ArrayLike<number>): number {
     return addKeys(this.table, this.rule, keys, counts);
@@ -78,12 +87,12 @@ export class CountMinSketch extends PlainCountMin {
     return leastOfKeys(this.table, keys);
   }
 
-  /** Makes a separate sketch with the same counts. */
+  /** Returns an independent copy. */
   copy(): CountMinSketch {
     return new CountMinSketch(copyTable(this.table));
   }
 
-  /** Returns the stored form, which is equal for equal counters. The README has its layout, which never changes. */
+  /** Serializes the sketch for `fromBytes`. The format is stable and canonical. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeSketch(this.update, this.table);
   }

@@ -68,7 +68,7 @@ export function removeAt(level: Level, exact: boolean, prefix: number, n: number
   level.total -= n;
 }
 
-/** Returns how often values of an interval came, at most. */
+/** Returns an upper bound on the number of values in an interval. */
 export function upperAt(level: Level, exact: boolean, prefix: number): number {
   if (exact) return level.cells[prefix]!;
   xxh64Lanes(prefix, pair);

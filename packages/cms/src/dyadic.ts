@@ -35,12 +35,13 @@ import { copyTable, mergeTable } from './table.js';
 
 /** The range of the counted integers. */
 export interface BitsOption {
-  /** Values are integers 0..2^bits − 1; 1..53. */
+  /** Width of the values in bits, 1 to 53. Values range from 0 to 2^bits − 1. */
   readonly bits: number;
 }
 
-/** A value that came often. */
+/** A frequent value with its estimated count. */
 export interface HeavyHitter extends Count {
+  /** The value. */
   readonly value: number;
 }
 
@@ -48,19 +49,32 @@ const KIND = 'dyadic';
 const VERSION = 1;
 
 /**
- * Counts how often integers came, and how many fell into any range (Cormode, Muthukrishnan 2005, §4.2). Level j counts
- * values without their last j bits; a range is put together from at most two intervals a level:
+ * A dyadic count-min sketch for range, rank, quantile and heavy-hitter queries on integers (Cormode and Muthukrishnan,
+ * 2005, §4.2). Level j counts values without their last j bits. A range is the sum of at most two intervals per level:
  *
  *     level 2   │       0..3        │       4..7        │        2..6  =  2..3  +  4..5  +  6
  *     level 1   │  0..1   │  2..3   │  4..5   │  6..7   │               level 1  level 1  level 0
  *     level 0   │ 0  │ 1  │ 2  │ 3  │ 4  │ 5  │ 6  │ 7  │
  *
- * Levels that have no more intervals than a row has counters are exact.
+ * A level with at most `width` intervals is exact.
+ *
+ * @example
+ * ```ts
+ * import { DyadicCountMin } from '@dsys/cms';
+ *
+ * const latencies = DyadicCountMin.forError({ bits: 24, epsilon: 0.01, delta: 0.01 });
+ * latencies.addMany([120, 340, 95, 2200, 101]);
+ * console.log(latencies.quantile(0.5), latencies.range(100, 400).estimate); // 120 3
+ * ```
  */
 export class DyadicCountMin {
+  /** Width of the values in bits. */
   readonly bits: number;
+  /** Number of counters per row. */
   readonly width: number;
+  /** Number of rows in each level that is not exact. */
   readonly depth: number;
+  /** Counter width in bits. */
   readonly counterBits: CounterBits;
   #levels: Level[];
 
@@ -82,8 +96,8 @@ export class DyadicCountMin {
   }
 
   /**
-   * An empty sketch whose ranges, ranks and quantiles are off by at most epsilon times all counts, with probability
-   * 1 − delta each. Throws `RangeError` that names the option.
+   * Creates an empty sketch whose ranges, ranks and quantiles are off by at most epsilon times all counts, with
+   * probability 1 − delta each. Throws `RangeError` for an invalid option.
    */
   static forError(options: ErrorOptions & BitsOption): DyadicCountMin {
     const { bits, epsilon, delta, rule, ...rest } = resolveOptions('DyadicCountMin.forError', options, {
@@ -95,13 +109,13 @@ export class DyadicCountMin {
     return new DyadicCountMin(bits, { ...rest, depth, width: widthFor(bits, epsilon) });
   }
 
-  /** An empty sketch with levels of this shape. Throws `RangeError` that names the option. */
+  /** Creates an empty sketch with levels of an explicit size. Throws `RangeError` for an invalid option. */
   static create(options: ShapeOptions & BitsOption): DyadicCountMin {
     const { bits, ...shape } = resolveOptions('DyadicCountMin.create', options, { ...SHAPE_OPTIONS, bits: true });
     return new DyadicCountMin(bits, shape);
   }
 
-  /** Reads the output of `toBytes`. Throws `DecodeError` for other bytes. */
+  /** Reads the output of `toBytes`. Throws `DecodeError` for invalid bytes. */
   static fromBytes(bytes: Uint8Array): DyadicCountMin {
     const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: MAX_BYTES });
     const reader = new ByteReader(payload);
@@ -112,7 +126,7 @@ export class DyadicCountMin {
     const levels: Level[] = [];
     for (let level = 0; level < bits; level++) {
       const shape = levelShape({ bits, width, depth }, level);
-      // The size is limited by the bytes that are really there, before memory is allocated.
+      // `readCells` checks that the bytes are present before it allocates memory.
       const cells = readCells(reader, shape.width * shape.depth, counterBits);
       checkSums(reader, cells, shape.width, total, true);
       levels.push({ ...shape, counterBits, cells, total, rounding: 0 });
@@ -128,22 +142,22 @@ export class DyadicCountMin {
     return this.#levels[0]!.total;
   }
 
-  /** A range is off by at most epsilon · total … */
+  /** The error bound. A range estimate is off by at most `epsilon` · `total`, with probability 1 − `delta`. */
   get epsilon(): number {
     return (Math.E * 2 * this.#levels.filter((_, level) => !isExact(this, level)).length) / this.width;
   }
 
-  /** … with probability 1 − delta, e^−depth. */
+  /** The probability that an estimate exceeds the error bound: e^−depth. */
   get delta(): number {
     return Math.exp(-this.depth);
   }
 
-  /** Bytes of the counters. */
+  /** Size of the counters in bytes. */
   get memoryBytes(): number {
     return this.#levels.reduce((bytes, { cells }) => bytes + cells.byteLength, 0);
   }
 
-  /** Counts a value n times, default once. Throws `RangeError`, `CountMinError` counter-overflow. O(bits · depth). */
+  /** Adds `n` occurrences of a value. Throws `RangeError`, `CountMinError` counter-overflow. O(bits · depth). */
   add(value: number, n = 1): void {
     this.#checkValue('value', value);
     checkCount('n', n);
@@ -159,7 +173,7 @@ export class DyadicCountMin {
       }
   }
 
-  /** Counts many values once each. Returns how many there were. */
+  /** Counts many values once each. Returns the batch size. */
   addMany(values: Iterable<number>): number {
     if (typeof values?.[Symbol.iterator] !== 'function') throw wrongType('values', 'a list of integers', values);
     let count = 0;
@@ -170,28 +184,29 @@ export class DyadicCountMin {
     return count;
   }
 
-  /** Takes back n counts of a value, default one. Throws `CountMinError` negative-count when there are not so many. */
+  /**
+   * Removes `n` occurrences of a value.
+   *
+   * @throws CountMinError `negative-count` if the value's estimated count is below `n`.
+   */
   remove(value: number, n = 1): void {
     this.#checkValue('value', value);
     checkCount('n', n);
     const least = Math.min(...this.#levels.map((_, level) => this.#at(level, prefixOf(value, level))));
     if (n > least)
-      throw new CountMinError(
-        'negative-count',
-        `at most ${least} can be removed of ${value}, which is all it came, got ${n}`,
-      );
+      throw new CountMinError('negative-count', `at most ${least} occurrences of ${value} can be removed, got ${n}`);
     for (let level = 0; level < this.bits; level++)
       removeAt(this.#levels[level]!, isExact(this, level), prefixOf(value, level), n);
   }
 
-  /** How often a value came. */
+  /** Estimates a value's frequency. */
   count(value: number): Count {
     return this.range(value, value);
   }
 
   /**
-   * Returns how many values fell into low..high, both included: never more than `upper`, with probability 1 − delta at
-   * least `lower`. O(bits · depth).
+   * Estimates the number of values from `low` to `high`, inclusive. The true count is never above `upper`, and is at
+   * least `lower` with probability 1 − delta. O(bits · depth).
    */
   range(low: number, high: number): Count {
     this.#checkValue('low', low);
@@ -226,8 +241,8 @@ export class DyadicCountMin {
   }
 
   /**
-   * Returns the value up to which a share q (0..1) of all counts lies: 0.5 is the median. The true share differs from q
-   * by at most epsilon, with probability 1 − delta. `null` when nothing was counted. O(bits · depth).
+   * Estimates the `q`-quantile, for `q` from 0 to 1; 0.5 is the median. The result's true rank differs from `q` by at
+   * most epsilon, with probability 1 − delta. Returns `null` if the sketch is empty. O(bits · depth).
    */
   quantile(q: number): number | null {
     if (!(typeof q === 'number' && q >= 0 && q <= 1)) throw outOfRange('q', '0..1', q);
@@ -245,9 +260,10 @@ export class DyadicCountMin {
   }
 
   /**
-   * The values that may have come more often than a share `above` of all counts, most frequent first. No such value is
-   * missing. A listed value came at least (above − epsilon) · total times, with probability 1 − delta each. Throws
-   * `RangeError` unless `above` is at most 1 and above e/width, since noise alone reaches that share.
+   * Returns the values whose frequency may exceed the fraction `above` of the total, most frequent first. No such value
+   * is missed. Each listed value occurred at least (above − epsilon) · total times, with probability 1 − delta.
+   *
+   * @throws RangeError unless `above` is at most 1 and greater than e / width, which collisions alone can reach.
    */
   heavyHitters(options: { readonly above: number }): HeavyHitter[] {
     const { above } = resolveOptions('DyadicCountMin.heavyHitters', options, { above: true });
@@ -279,17 +295,17 @@ export class DyadicCountMin {
     return this;
   }
 
-  /** Makes a separate sketch with the same counts. */
+  /** Returns an independent copy. */
   copy(): DyadicCountMin {
     return new DyadicCountMin(this.bits, this).merge(this);
   }
 
-  /** Forgets everything. */
+  /** Resets the sketch to empty. */
   clear(): void {
     this.#levels = emptyLevels(this);
   }
 
-  /** Returns the stored form, which is equal for equal counters. The README has its layout, which never changes. */
+  /** Serializes the sketch for `fromBytes`. The format is stable and canonical. */
   toBytes(): Uint8Array<ArrayBuffer> {
     const writer = new ByteWriter({ maxBytes: MAX_BYTES });
     writeParameters(writer, this.bits, this.counterBits);

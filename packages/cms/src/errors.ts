@@ -1,12 +1,12 @@
 export { type BadOption, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
 /**
- * The reason of a `CountMinError`. Codes are stable. Compare `error.code`, since two installed copies break
- * `instanceof`.
+ * The stable code of a {@link CountMinError}. Compare `error.code` instead of using `instanceof`, which fails if two
+ * copies of the package are installed.
  */
 export type CountMinErrorCode =
   /**
-   * Two sketches can't be joined because their shape, counters, window or kind differ. The message names the
+   * The sketches cannot be combined because their size, counter width, window or kind differs. The message names the
    * difference.
    */
   | 'different-parameters'
@@ -14,12 +14,13 @@ export type CountMinErrorCode =
   | 'counter-overflow'
   /** The call would remove more counts than were added. */
   | 'negative-count'
-  /** The pane has left the window, or has not come yet. */
+  /** The pane is older or newer than the window. */
   | 'outside-window';
 
-/** The sketch can't do this. It is unchanged. */
+/** Thrown when an operation on a sketch is not possible. The sketch is unchanged. */
 export class CountMinError extends Error {
   override readonly name: string = 'CountMinError';
+  /** Identifies the kind of error. */
   readonly code: CountMinErrorCode;
 
   constructor(code: CountMinErrorCode, message: string) {

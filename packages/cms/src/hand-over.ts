@@ -16,11 +16,12 @@ import { checkCounterBits, checkShape } from './shape.js';
 import { emptyCells, type Table } from './table.js';
 import { WindowedCountMin } from './windowed.js';
 
-/** The sketches that can be moved. */
+/** The sketches that {@link toTransferable} accepts. */
 export type Transferable = CountMinSketch | ConservativeCountMin | WindowedCountMin | DyadicCountMin;
 
 /** A sketch as plain data. Its contents are private to `toTransferable` and `fromTransferable`. */
 export interface CountMinMessage<S extends Transferable = Transferable> {
+  /** The type of sketch. */
   readonly kind: S extends CountMinSketch
     ? 'plain'
     : S extends ConservativeCountMin
@@ -28,20 +29,35 @@ export interface CountMinMessage<S extends Transferable = Transferable> {
       : S extends WindowedCountMin
         ? 'windowed'
         : 'dyadic';
+  /** The counter tables; null for an empty pane. */
   readonly tables: readonly (Table | null)[];
   /** The newest pane of a window, or the bits of a dyadic sketch. */
   readonly own: number;
+  /** The dimensions of the tables. */
   readonly shape: Omit<Table, 'cells'>;
 }
 
 /** The arguments of `postMessage`: the message, and the buffers to transfer. */
 export interface TransferableMessage<S extends Transferable = Transferable> {
+  /** The message to post. */
   readonly message: CountMinMessage<S>;
+  /** The transfer list. */
   readonly transfer: ArrayBufferLike[];
 }
 
 /**
- * Takes the state out of a sketch, which is empty afterwards. It copies only counters that are a view of your bytes.
+ * Moves a sketch's state into a message for another thread, leaving the sketch empty. Counters are copied only if they
+ * are a view of your bytes. Both threads must run the same version of this package. To move a top-k list or store a
+ * sketch, use `toBytes`.
+ *
+ * @example
+ * ```ts
+ * import { CountMinSketch, toTransferable } from '@dsys/cms';
+ *
+ * declare const worker: { postMessage(message: unknown, transfer: ArrayBufferLike[]): void };
+ * const { message, transfer } = toTransferable(CountMinSketch.create({ width: 1024, depth: 4 }));
+ * worker.postMessage(message, transfer);
+ * ```
  */
 export function toTransferable<S extends Transferable>(sketch: S): TransferableMessage<S> {
   const message = messageOf(sketch) as CountMinMessage<S>;
@@ -77,14 +93,25 @@ function messageOf(sketch: Transferable): CountMinMessage {
   return message;
 }
 
-/** Restores the sketch. Throws `TypeError` or `RangeError` for a message that `toTransferable` can't have made. */
+/**
+ * Restores a sketch from a message created by {@link toTransferable}.
+ *
+ * @throws TypeError or RangeError if the message is invalid.
+ * @example
+ * ```ts
+ * import { type CountMinMessage, type CountMinSketch, fromTransferable } from '@dsys/cms';
+ *
+ * declare const message: CountMinMessage<CountMinSketch>; // received by the worker
+ * const sketch = fromTransferable(message);
+ * ```
+ */
 export function fromTransferable<S extends Transferable>(message: CountMinMessage<S>): S {
   return sketchOf(message) as S;
 }
 
 function sketchOf(message: CountMinMessage): Transferable {
   if (typeof message !== 'object' || message === null || !Array.isArray(message.tables))
-    throw wrongType('message', 'one of toTransferable', message);
+    throw wrongType('message', 'a message created by toTransferable', message);
   const { kind, tables, own, shape } = message;
   for (const table of tables) if (table !== null) checkTable(table);
   if (kind === 'windowed') return WindowedCountMin.adopt(shape, own, [...tables]);
@@ -93,7 +120,7 @@ function sketchOf(message: CountMinMessage): Transferable {
   if (kind === 'dyadic') return DyadicCountMin.adopt(own, shape, whole);
   if (kind === 'plain') return new CountMinSketch(whole[0]!);
   if (kind === 'conservative') return new ConservativeCountMin(whole[0]!);
-  throw wrongType('message.kind', 'one of toTransferable', kind);
+  throw wrongType('message.kind', 'a kind created by toTransferable', kind);
 }
 
 function checkTable(table: Table): void {

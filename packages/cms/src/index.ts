@@ -1,14 +1,13 @@
 /**
- * `@dsys/cms`: how often keys came, from counters that many keys share.
+ * Count-min sketches: frequency estimation for streams, in fixed memory.
  *
- *     CountMinSketch             add, count with bounds, remove, merge, inner product, decay
- *     ConservativeCountMin       smaller errors, but no removing and merging
- *     WindowedCountMin           the counts of the last minutes
- *     DyadicCountMin             ranges and quantiles of integers
- *     TopK                       the keys that came most: by SpaceSaving, or by a sketch and a heap
+ * - {@link CountMinSketch} estimates frequencies with error bounds, and supports removal, merging and decay.
+ * - {@link ConservativeCountMin} has smaller errors, but no removal or merging.
+ * - {@link WindowedCountMin} counts over a sliding window.
+ * - {@link DyadicCountMin} estimates ranges and quantiles of integers.
+ * - {@link SpaceSaving} and {@link CountMinTopK} list the most frequent keys (heavy hitters).
  *
- * `@dsys/cms/redisbloom` and `@dsys/cms/datasketches` read and write the bytes of Redis and DataSketches. Start reading
- * at `table.ts`, then `rows.ts`.
+ * `@dsys/cms/redisbloom` and `@dsys/cms/datasketches` read and write third-party formats.
  *
  * @module
  */

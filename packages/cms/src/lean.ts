@@ -1,7 +1,6 @@
 /**
- * A small `CountMinSketch` for bundles in which every kilobyte counts. It has no batches, conservative update, inner
- * products or stored bytes. Its counters are the same, so `new CountMinSketch(lean.table)` of `@dsys/cms` can go on
- * with them.
+ * A smaller `CountMinSketch` without batches, conservative update, inner products or serialization. Its counters are
+ * compatible, so the `CountMinSketch` from `@dsys/cms` can merge it.
  *
  * @module
  */
@@ -15,21 +14,28 @@ export type { PlainCountMin } from './plain.js';
 export type { Count, CounterBits, ShapeRule } from './shape.js';
 
 /**
- * Counts how often each key of a stream came, in a few kilobytes. The results are those of `CountMinSketch` of
- * `@dsys/cms`.
+ * A count-min sketch for single keys. It gives the same results as the `CountMinSketch` from `@dsys/cms`.
+ *
+ * @example
+ * ```ts
+ * import { CountMinSketch } from '@dsys/cms/lean';
+ *
+ * const hits = CountMinSketch.forError({ epsilon: 0.001, delta: 0.001 });
+ * hits.add('/index.html');
+ * ```
  */
 export class CountMinSketch extends PlainCountMin {
-  /** An empty sketch for a wanted error. Throws `RangeError` or `TypeError` that name the option. */
+  /** Creates an empty sketch sized for an error bound. Throws `RangeError` or `TypeError` for an invalid option. */
   static forError(options: ErrorOptions): CountMinSketch {
     return new CountMinSketch(tableFor(options));
   }
 
-  /** An empty sketch of this shape. Throws `RangeError` that names the option. */
+  /** Creates an empty sketch of an explicit size. Throws `RangeError` for an invalid option. */
   static create(options: ShapeOptions): CountMinSketch {
     return new CountMinSketch(tableFor(options));
   }
 
-  /** Makes a separate sketch with the same counts. */
+  /** Returns an independent copy. */
   copy(): CountMinSketch {
     return new CountMinSketch(copyTable(this.table));
   }

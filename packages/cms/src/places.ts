@@ -1,13 +1,13 @@
 /**
  * Finds the cells of a batch of keys in one row. A WebAssembly module with SIMD does it (`kernel/assembly/columns.ts`,
- * 0.3 kB). TypeScript finds the same cells where there is no WebAssembly, or where `@dsys/hash/batch` is told not to
- * use it.
+ * 0.3 kB). TypeScript finds the same cells where there is no WebAssembly, or where `@dsys/hash/batch` is configured not
+ * to use it.
  */
 import { hashKernel, wasmExports } from '@dsys/hash/batch';
 import { KERNEL } from './kernel.bytes.js';
 import { columnOf } from './rows.js';
 
-/** Most keys at a time, for which the module has room. */
+/** Maximum number of keys per call, limited by the module's memory. */
 export const MOST_KEYS = 2048;
 /** Up to this width, a product of float64 is exact, and so equal to the module's. */
 const MOST_WIDTH = 2 ** 21;

@@ -6,6 +6,7 @@ import { addPlain, mergeTable, removePlain, type Table } from './table.js';
 
 /** A sketch with plain update, which can also remove and merge. */
 export class PlainCountMin extends BaseCountMin {
+  /** How `add` updates the counters. */
   readonly update = 'plain';
 
   /** @internal */
@@ -14,8 +15,9 @@ export class PlainCountMin extends BaseCountMin {
   }
 
   /**
-   * Removes n counts of a key, default one. The bounds hold as long as you remove only counts that you added. Throws
-   * `CountMinError` negative-count when the key surely has fewer.
+   * Removes `n` occurrences of a key. The bounds hold as long as you remove only occurrences that you added.
+   *
+   * @throws CountMinError `negative-count` if the key's estimate is below `n`.
    */
   remove(key: Key | HashedKey, n = 1): void {
     checkCount('n', n);
@@ -24,8 +26,11 @@ export class PlainCountMin extends BaseCountMin {
   }
 
   /**
-   * Adds the counts of another sketch, times `weight`, an integer (default 1). −1 undoes a merge. Throws
-   * `CountMinError` and changes nothing when shapes differ or a counter would pass its range. O(width · depth).
+   * Adds the counts of another sketch, multiplied by the integer `weight` (default 1). A weight of −1 undoes a merge.
+   * O(width · depth).
+   *
+   * @throws CountMinError if the sizes differ, or a counter would overflow or become negative. The sketch is then
+   * unchanged.
    */
   merge(other: PlainCountMin, options: { readonly weight?: number } = {}): this {
     const { weight = 1 } = requireOptions(options);
@@ -34,10 +39,7 @@ export class PlainCountMin extends BaseCountMin {
   }
 }
 
-/**
- * Returns the other sketch's table. Throws for a value that the types would refuse, since a caller may use plain
- * JavaScript.
- */
+/** Returns the other sketch's table. The update rule is checked at run time for JavaScript callers. */
 export function plainTable(other: PlainCountMin): Table {
   checkSame<{ readonly update: unknown }>({ update: 'plain' }, other, ['update']);
   return other.table;

@@ -1,13 +1,13 @@
 /**
  * Finds the cells of a key, one in each row. A key's place in a row looks random, and doesn't depend on its places in
- * other rows. A key is hashed once, by XXH64, and each row mixes the 64 bits anew:
+ * other rows. A key is hashed once, by XXH64, and each row mixes the 64 bits again:
  *
  *     low ──xor k(row)──× ──fold── + high ──mix── × width >> 32  =  column
  *
  * The usual shortcut takes column = h1 + row · h2 (double hashing). Then two keys that share a cell in two rows share
  * one in all rows as soon as their h2 agree modulo the width, as in 1 of 1,024 pairs at a width of 1,024. This breaks
  * the bound, which multiplies the rows' chances. In a trial with a width of a power of two, the worst error was 2331,
- * where εN was 664. So every row has a hash of its own, which takes 4 ns.
+ * where εN was 664. So every row has its own hash, which takes 4 ns.
  *
  * The multiplications and shifts of the last step are those of lowbias32 (C. Wellons, hash-prospector, 2018, with the
  * constants 0x21f0aaad and 0x735a2d97 of 2022); 0x85ebca6b is of MurmurHash3's fmix32. Stored bytes depend on all this.

@@ -3,27 +3,26 @@ import { outOfRange, wrongType } from './errors.js';
 
 /** Columns and rows. */
 export interface Shape {
-  /** Counters in a row: the error is in inverse proportion to it. */
+  /** Number of counters per row: the error is in inverse proportion to it. */
   readonly width: number;
-  /** Rows. Each further row divides the chance of a larger error. */
+  /** Number of rows. Each further row divides the chance of a larger error. */
   readonly depth: number;
 }
 
 /**
- * The formulas for a shape from epsilon and delta. Both keep the promise: the sum of n rows' chances is 1/k each for an
- * error k times the mean (Markov), and `paper` takes k = e, which needs the fewest counters.
+ * The formulas for a shape from epsilon and delta. Both satisfy the error bound: by Markov's inequality, a row's error exceeds k times its mean with probability at most 1/k. `paper` uses k = e, which needs the fewest counters.
  *
  *     paper        ⌈e/ε⌉ × ⌈ln 1/δ⌉         Cormode, Muthukrishnan 2005, §3
  *     redisbloom   ⌈2/ε⌉ × ⌈log₂ 1/δ⌉      CMS.INITBYPROB; in 32-bit floats, as in Redis
  */
 export type ShapeRule = 'paper' | 'redisbloom';
 
-/** Bits of a counter: 32, up to 4,294,967,295; or 53, up to 2^53 − 1, in 8 bytes. */
+/** Counter width in bits: 32, up to 4,294,967,295; or 53, up to 2^53 − 1, in 8 bytes. */
 export type CounterBits = 32 | 53;
 
-/** Most rows. With more, a broken machine would be likelier than a larger error (e^−64 is 1.6 · 10^−28). */
+/** Maximum number of rows. At this depth the failure probability, e^−64 or 1.6 · 10^−28, is already negligible. */
 export const MAX_DEPTH = 64;
-/** Most counters: 1 GiB of 32 bits. */
+/** Maximum number of counters: 1 GiB of 32 bits. */
 export const MAX_CELLS: number = 2 ** 28;
 
 /** Throws `RangeError` that names epsilon or delta. */
@@ -35,7 +34,7 @@ export function shapeFor(epsilon: number, delta: number, rule: ShapeRule = 'pape
   const depth =
     rule === 'paper'
       ? Math.ceil(-Math.log(delta))
-      : // A delta that rounds to 1 has a logarithm of −0: there, no row at all.
+      : // A delta that rounds to 1 has a logarithm of −0, which would give zero rows.
         Math.max(1, Math.ceil(Math.fround(log10f(delta) / log10f(0.5))));
   if (depth > MAX_DEPTH) throw outOfRange('delta', `large enough for ${MAX_DEPTH} rows`, delta);
   if (width * depth > MAX_CELLS) throw outOfRange('epsilon', 'large enough for at most 2^28 counters', epsilon);
@@ -69,16 +68,16 @@ export const errorShare = ({ width, depth }: Shape, delta: number): number => de
 
 /** An estimated count with its bounds. */
 export interface Count {
-  /** The best guess. */
+  /** The estimated count. */
   readonly estimate: number;
-  /** With the sketch's probability 1 − delta, the true count is at least this. */
+  /** Lower bound on the true count, which holds with probability 1 − delta. */
   readonly lower: number;
-  /** The true count is certainly not above this. */
+  /** Upper bound on the true count, which always holds. */
   readonly upper: number;
 }
 
 /**
- * Makes a count with bounds. The estimate is below the truth by at most `rounding`, and with probability 1 − delta
+ * Makes a count with bounds. The estimate is below the true count by at most `rounding`, and with probability 1 − delta
  * above it by at most `error`.
  */
 export function countOf(estimate: number, error: number, rounding = 0): Count {

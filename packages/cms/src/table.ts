@@ -2,7 +2,7 @@
  * The counters, row by row in one array, and the basic steps of all sketches here. A key has one cell in each row,
  * shared with others; the least of its cells is the one that was shared least.
  *
- *     row 0   │ 0 │ 7 │ 2 │ 0 │       a came 3 times, b 4, c 2
+ *     row 0   │ 0 │ 7 │ 2 │ 0 │       a occurred 3 times, b 4, c 2
  *     row 1   │ 3 │ 0 │ 4 │ 2 │       a is in cells 1 and 0: min(7, 3) = 3
  */
 import { CountMinError, checkSame, outOfRange } from './errors.js';
@@ -14,12 +14,13 @@ export type Cells = Uint32Array | Float64Array;
 
 /** The counters of a sketch, as plain data. The functions below change it. */
 export interface Table extends Shape {
+  /** Counter width in bits. */
   readonly counterBits: CounterBits;
   /** `depth` rows of `width` cells. No cell and no row's sum is above `total`. */
   cells: Cells;
   /** Sum of all counts, N in the bounds; after `decay`, rounded up. */
   total: number;
-  /** How much a cell may be below the truth. It is 0 until `decay` rounds down. */
+  /** Maximum amount by which a cell can be below the true count. It is 0 until `decay` rounds down. */
   rounding: number;
 }
 
@@ -29,7 +30,7 @@ export const maxCounter = (counterBits: CounterBits): number =>
 export const emptyCells = ({ width, depth, counterBits }: Omit<Table, 'cells' | 'total' | 'rounding'>): Cells =>
   counterBits === 32 ? new Uint32Array(width * depth) : new Float64Array(width * depth);
 
-/** A table of zeros. Throws `RangeError` that names the option. */
+/** A table of zeros. Throws `RangeError` for an invalid option. */
 export function emptyTable(shape: Shape, counterBits: CounterBits): Table {
   checkShape(shape);
   checkCounterBits(counterBits);
@@ -55,7 +56,7 @@ export function addPlain(table: Table, low: number, high: number, n: number): vo
 }
 
 /**
- * Raises the least cell of a key by n, and the others only up to the same value (Estan, Varghese 2002, "conservative
+ * Raises the smallest cell of a key by n, and the others only up to the same value (Estan, Varghese 2002, "conservative
  * update"). Cells above it are there already because of other keys.
  */
 export function addConservative(table: Table, low: number, high: number, n: number): void {
@@ -79,13 +80,14 @@ const places = /* @__PURE__ */ new Uint32Array(MAX_DEPTH);
 export function removePlain(table: Table, low: number, high: number, n: number): void {
   const { cells, width } = table;
   const least = leastOf(table, low, high);
-  if (n > least) throw new CountMinError('negative-count', `at most ${least} can be removed of this key, got ${n}`);
+  if (n > least)
+    throw new CountMinError('negative-count', `at most ${least} occurrences of this key can be removed, got ${n}`);
   for (let row = 0, k = ROW_STEP; row < cells.length; row += width, k = (k + ROW_STEP) | 0)
     cells[row + columnOf(low, high, k, width)]! -= n;
   table.total -= n;
 }
 
-/** Returns the least cell of a key: its own count, and the least that other keys have added to any of its cells. */
+/** Returns the smallest cell of a key: its own count, and the least that other keys have added to any of its cells. */
 export function leastOf(table: Table, low: number, high: number): number {
   const { cells, width } = table;
   let least = Infinity;
@@ -153,8 +155,8 @@ function greatestSum({ cells, width }: Table): number {
 }
 
 /**
- * Multiplies every count by a factor below 1 and rounds down. It records that a cell is now up to 1 lower than the
- * truth.
+ * Multiplies every count by a factor below 1 and rounds down. It records that a cell is now up to 1 lower than the true
+ * count.
  */
 export function decayTable(table: Table, factor: number): void {
   if (!(factor > 0 && factor < 1)) throw outOfRange('factor', 'above 0 and below 1', factor);

@@ -40,16 +40,27 @@ const VERSION = 1;
 const MAX_PANES = 4096;
 
 /**
- * Counts how often each key came lately. Time is cut into panes, each with its own sketch, and old panes are thrown
- * away:
+ * A count-min sketch over a sliding window. Time is divided into panes, each with its own sketch, and old panes are
+ * discarded:
  *
  *     panes: 3     … │ 41 │ 42 │ 43 │        newest: 43, the window is 41..43
  *     advanceTo(44)       │ 42 │ 43 │ 44 │
  *
- * The caller numbers the panes with a growing number, such as `Math.floor(Date.now() / 60_000)`. Use the same numbers
- * for the same time on all machines, so that their windows can be merged.
+ * You supply increasing pane numbers. To merge windows from several machines, number the panes identically on all of
+ * them.
+ *
+ * @example
+ * ```ts
+ * import { WindowedCountMin } from '@dsys/cms';
+ *
+ * const lastHour = WindowedCountMin.forError({ epsilon: 0.01, delta: 0.01, panes: 60 });
+ * lastHour.advanceTo(Math.floor(Date.now() / 60_000));
+ * lastHour.add('10.0.0.1');
+ * const lastFiveMinutes = lastHour.count('10.0.0.1', { last: 5 });
+ * ```
  */
 export class WindowedCountMin {
+  /** Number of panes in the window. */
   readonly panes: number;
   /** The shape of all panes. */
   readonly #shape: Omit<Table, 'cells'>;
@@ -68,19 +79,22 @@ export class WindowedCountMin {
     this.#tables = new Array<Table | null>(panes).fill(null);
   }
 
-  /** An empty window for a wanted error, as a share of all counts in the window. Throws `RangeError` that names the option. */
+  /**
+   * Creates an empty window sized for an error bound, as a fraction of all counts in the window. Throws `RangeError`
+   * for an invalid option.
+   */
   static forError(options: ErrorOptions & PanesOption): WindowedCountMin {
     const { panes } = resolveOptions('WindowedCountMin.forError', options, { ...ERROR_OPTIONS, panes: true });
     return new WindowedCountMin(tableFor(options), panes);
   }
 
-  /** An empty window of sketches of this shape. Throws `RangeError` that names the option. */
+  /** Creates an empty window with panes of an explicit size. Throws `RangeError` for an invalid option. */
   static create(options: ShapeOptions & PanesOption): WindowedCountMin {
     const { panes } = resolveOptions('WindowedCountMin.create', options, { ...SHAPE_OPTIONS, panes: true });
     return new WindowedCountMin(tableFor(options), panes);
   }
 
-  /** Reads the output of `toBytes`. Throws `DecodeError` for other bytes. */
+  /** Reads the output of `toBytes`. Throws `DecodeError` for invalid bytes. */
   static fromBytes(bytes: Uint8Array): WindowedCountMin {
     const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: MAX_BYTES + 8 * MAX_PANES });
     const reader = new ByteReader(payload);
@@ -108,7 +122,7 @@ export class WindowedCountMin {
     return sketch;
   }
 
-  /** Counters in a row of each pane. */
+  /** Number of counters per row of each pane. */
   get width(): number {
     return this.#shape.width;
   }
@@ -118,22 +132,25 @@ export class WindowedCountMin {
     return this.#shape.depth;
   }
 
-  /** Bits of a counter. */
+  /** Counter width in bits. */
   get counterBits(): CounterBits {
     return this.#shape.counterBits;
   }
 
-  /** e / width: an estimate is above the truth by at most epsilon times all counts in the window … */
+  /**
+   * The error bound, e / width. An estimate exceeds the true count by at most `epsilon` · `total`, with probability 1 −
+   * `delta`.
+   */
   get epsilon(): number {
     return Math.E / this.width;
   }
 
-  /** … with probability 1 − delta, e^−depth. */
+  /** The probability that an estimate exceeds the error bound: e^−depth. */
   get delta(): number {
     return Math.exp(-this.depth);
   }
 
-  /** The number of the newest pane, in which `add` counts. At first 0. */
+  /** The number of the newest pane, which `add` updates by default. It starts at 0. */
   get newest(): number {
     return this.#newest;
   }
@@ -145,7 +162,7 @@ export class WindowedCountMin {
     return total;
   }
 
-  /** Bytes of the counters. Empty panes have none. */
+  /** Size of the counters in bytes. Empty panes have none. */
   get memoryBytes(): number {
     let bytes = 0;
     for (const table of this.#tables) bytes += table?.cells.byteLength ?? 0;
@@ -153,8 +170,9 @@ export class WindowedCountMin {
   }
 
   /**
-   * Moves the window so that this pane is the newest, and forgets the panes that are too old then. Throws `CountMinError`
-   * outside-window for a pane before the newest.
+   * Makes the given pane the newest, and discards the panes that leave the window.
+   *
+   * @throws CountMinError `outside-window` if the pane is older than the newest one.
    */
   advanceTo(pane: number): void {
     checkCount('pane', pane);
@@ -170,7 +188,8 @@ export class WindowedCountMin {
   }
 
   /**
-   * Counts a key n times, in the newest pane or in another one of the window. Throws `RangeError` for an invalid count,
+   * Adds `n` occurrences of a key, in the newest pane or in another one of the window. Throws `RangeError` for an
+   * invalid count,
    * `CountMinError` counter-overflow, outside-window.
    */
   add(key: Key | HashedKey, n = 1, options: { readonly pane?: number } = {}): void {
@@ -182,8 +201,8 @@ export class WindowedCountMin {
   }
 
   /**
-   * Counts many keys once each. Returns how many there were. An iterable may move the window while it runs. A key is
-   * then counted in the pane that is the newest when its batch is counted, which is its own pane or a later one.
+   * Adds each key of a batch once, and returns the batch size. If the iterable advances the window while it is being
+   * read, a key may be counted in a later pane than the one that was newest when it was yielded.
    */
   addMany(keys: KeyBatch, options: { readonly pane?: number } = {}): number {
     const { pane } = resolveOptions('WindowedCountMin.addMany', options, { pane: true });
@@ -196,9 +215,9 @@ export class WindowedCountMin {
   }
 
   /**
-   * Returns how often a key came in the last panes (default all): never more than `upper`, and with probability 1 −
-   * delta at least `lower`. It adds the estimates of the panes, which is more exact than one sketch of the whole
-   * window. O(depth) a pane.
+   * Estimates a key's frequency in the `last` panes (all by default). The true count is never above `upper`, and is at
+   * least `lower` with probability 1 − delta. Summing the per-pane estimates is more accurate than one sketch of the
+   * whole window. O(depth) per pane.
    */
   count(key: Key | HashedKey, options: { readonly last?: number } = {}): Count {
     const { last = this.panes } = requireOptions(options);
@@ -240,17 +259,17 @@ export class WindowedCountMin {
     return this;
   }
 
-  /** Makes a separate window with the same counts. */
+  /** Returns an independent copy. */
   copy(): WindowedCountMin {
     return new WindowedCountMin(this.#shape, this.panes).merge(this);
   }
 
-  /** Forgets every count; the newest pane stays. */
+  /** Resets all counts, but keeps the number of the newest pane. */
   clear(): void {
     this.#tables.fill(null);
   }
 
-  /** Returns the stored form, which is equal for equal windows. The README has its layout, which never changes. */
+  /** Serializes the window for `fromBytes`. The format is stable and canonical. */
   toBytes(): Uint8Array<ArrayBuffer> {
     const { width, depth, counterBits } = this.#shape;
     const writer = new ByteWriter({ maxBytes: MAX_BYTES + 8 * MAX_PANES });

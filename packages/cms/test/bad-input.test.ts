@@ -183,7 +183,7 @@ test('sketches that differ are not merged, and the message says in what', () => 
   const cpp = DataSketchesCountMin.create({ width: 3, depth: 1 });
   expect(refusal(() => cpp.merge(DataSketchesCountMin.create({ width: 3, depth: 1, seed: 1n })))).toMatch(/same seed/);
   expect(refusal(() => cpp.merge(DataSketchesCountMin.create({ width: 3, depth: 1, rows: 'java' })))).toMatch(
-    /hash their rows alike/,
+    /different row seeds/,
   );
 });
 

@@ -14,7 +14,16 @@ import { byteCount, bytesOf, checkSeed, encodedBytes, type Key, SHORT_STRING } f
 let table16: Uint16Array | undefined;
 let table32: Int32Array | undefined;
 
-/** CRC-16/XMODEM, in 0..65535. */
+/**
+ * Returns the CRC-16/XMODEM of a key, from 0 to 65535.
+ *
+ * @example
+ * ```ts
+ * import { crc16 } from '@dsys/hash';
+ *
+ * crc16('123456789'); // 0x31c3
+ * ```
+ */
 export function crc16(key: Key): number {
   const table = (table16 ??= makeTable16());
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
@@ -34,8 +43,15 @@ export function crc16(key: Key): number {
 }
 
 /**
- * The function that twemproxy calls `crc16`, in 0..2^32−1. Its register has 32 bits and is never cut, so the bits that
- * were shifted out stay in the two bytes above the CRC. The lower 16 bits are `crc16(key)`.
+ * Returns twemproxy's `crc16`, an unsigned 32-bit integer. Its register is never truncated, so shifted-out bits remain
+ * in the upper half. The lower 16 bits equal {@link crc16}.
+ *
+ * @example
+ * ```ts
+ * import { crc16Uncut } from '@dsys/hash';
+ *
+ * crc16Uncut('123456789') & 0xffff; // 0x31c3
+ * ```
  */
 export function crc16Uncut(key: Key): number {
   const table = (table16 ??= makeTable16());
@@ -46,8 +62,16 @@ export function crc16Uncut(key: Key): number {
 }
 
 /**
- * CRC-32, in 0..2^32−1. `previous` continues an earlier CRC: `crc32('b', crc32('a'))` is `crc32('ab')`. (libmemcached's
- * and twemproxy's `crc32` are bits 16 to 30 of it: `(crc32(key) >>> 16) & 0x7fff`.)
+ * Returns the CRC-32 of a key as an unsigned integer. The `crc32` of libmemcached and twemproxy is `(crc32(key) >>> 16)
+ * & 0x7fff`.
+ *
+ * @param previous - The CRC of the preceding data, to continue from.
+ * @example
+ * ```ts
+ * import { crc32 } from '@dsys/hash';
+ *
+ * console.log(crc32('b', crc32('a')) === crc32('ab')); // true
+ * ```
  */
 export function crc32(key: Key, previous = 0): number {
   checkSeed(previous);

@@ -1,5 +1,5 @@
 /**
- * FNV, the Fowler-Noll-Vo hash: one multiplication and one xor a byte.
+ * FNV, the Fowler-Noll-Vo hash: one multiplication and one XOR per byte.
  *
  *     FNV-1:  hash = (hash * prime) xor byte       FNV-1a:  hash = (hash xor byte) * prime
  *
@@ -12,7 +12,17 @@
 import { type ByteSign, byteCount, bytesOf, encodedBytes, type Key, SHORT_STRING, unusedBits } from './key.js';
 import { checkOut, result, toBigInt } from './lanes.js';
 
-/** FNV-1 in 32 bits, in 0..2^32−1. Pass `'signed'` to get the results of libmemcached and twemproxy. */
+/**
+ * Returns the FNV-1 hash as an unsigned 32-bit integer. Pass `'signed'` to get the results of libmemcached and
+ * twemproxy.
+ *
+ * @example
+ * ```ts
+ * import { fnv1_32 } from '@dsys/hash';
+ *
+ * const digest = fnv1_32('user:42');
+ * ```
+ */
 export function fnv1_32(key: Key, sign: ByteSign = 'unsigned'): number {
   const unused = unusedBits(sign);
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
@@ -31,7 +41,17 @@ export function fnv1_32(key: Key, sign: ByteSign = 'unsigned'): number {
   return hash >>> 0;
 }
 
-/** FNV-1a in 32 bits, in 0..2^32−1. Pass `'signed'` to get the results of libmemcached and twemproxy. */
+/**
+ * Returns the FNV-1a hash as an unsigned 32-bit integer. Pass `'signed'` to get the results of libmemcached and
+ * twemproxy.
+ *
+ * @example
+ * ```ts
+ * import { fnv1a_32 } from '@dsys/hash';
+ *
+ * const digest = fnv1a_32('user:42');
+ * ```
+ */
 export function fnv1a_32(key: Key, sign: ByteSign = 'unsigned'): number {
   const unused = unusedBits(sign);
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
@@ -51,14 +71,32 @@ export function fnv1a_32(key: Key, sign: ByteSign = 'unsigned'): number {
 }
 
 /**
- * FNV-1 in 64 bits, in 0..2^64−1. The `fnv1_64` of libmemcached and twemproxy is its lower half with `'signed'` bytes.
+ * Returns the FNV-1 hash as an unsigned 64-bit integer. The `fnv1_64` of libmemcached and twemproxy is its lower
+ * half with `'signed'` bytes.
+ *
+ * @example
+ * ```ts
+ * import { fnv1_64 } from '@dsys/hash';
+ *
+ * const digest = fnv1_64('user:42');
+ * ```
  */
 export function fnv1_64(key: Key, sign: ByteSign = 'unsigned'): bigint {
   fnv1_64Lanes(key, result, sign);
   return toBigInt(result, 2);
 }
 
-/** FNV-1 in 64 bits into `out[0]` (low) and `out[1]` (high). */
+/**
+ * Writes the 64-bit FNV-1 hash to `out[0]` (low) and `out[1]` (high).
+ *
+ * @example
+ * ```ts
+ * import { fnv1_64Lanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(2);
+ * fnv1_64Lanes('user:42', lanes);
+ * ```
+ */
 export function fnv1_64Lanes(key: Key, out: Uint32Array, sign: ByteSign = 'unsigned'): void {
   const unused = unusedBits(sign);
   checkOut(out, 2);
@@ -75,15 +113,32 @@ export function fnv1_64Lanes(key: Key, out: Uint32Array, sign: ByteSign = 'unsig
 }
 
 /**
- * FNV-1a in 64 bits, in 0..2^64−1. The `fnv1a_64` of libmemcached and twemproxy is its lower half with `'signed'`
- * bytes.
+ * Returns the FNV-1a hash as an unsigned 64-bit integer. The `fnv1a_64` of libmemcached and twemproxy is its lower
+ * half with `'signed'` bytes.
+ *
+ * @example
+ * ```ts
+ * import { fnv1a_64 } from '@dsys/hash';
+ *
+ * const digest = fnv1a_64('user:42');
+ * ```
  */
 export function fnv1a_64(key: Key, sign: ByteSign = 'unsigned'): bigint {
   fnv1a_64Lanes(key, result, sign);
   return toBigInt(result, 2);
 }
 
-/** FNV-1a in 64 bits into `out[0]` (low) and `out[1]` (high). */
+/**
+ * Writes the 64-bit FNV-1a hash to `out[0]` (low) and `out[1]` (high).
+ *
+ * @example
+ * ```ts
+ * import { fnv1a_64Lanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(2);
+ * fnv1a_64Lanes('user:42', lanes);
+ * ```
+ */
 export function fnv1a_64Lanes(key: Key, out: Uint32Array, sign: ByteSign = 'unsigned'): void {
   const unused = unusedBits(sign);
   checkOut(out, 2);

@@ -1,16 +1,25 @@
 /**
- * The hashes of HAProxy's `hash-type`: three one-line string hashes of old, and the integer mix that it calls
+ * The hashes of HAProxy's `hash-type`: three one-line string hashes, and the integer mix that it calls
  * `avalanche` and also uses to place its servers. (Its fourth function is `crc32`.)
  *
  *     sdbm   hash * 65599 + byte      djb2   hash * 33 + byte      wt6   two words, rotated by amounts that they choose
  *
  * Source: HAProxy configuration manual, `hash-type`; sdbm by Ozan Yigit, djb2 by Daniel Bernstein, wt6 by Willy Tarreau
- * (haproxy list, October 2013). The mix is one of Bob Jenkins' 32-bit integer hashes ("Integer Hash Function", six shifts),
- * times 3221225473, a prime near 3 · 2^30.
+ * (haproxy list, October 2013). The mix is one of Bob Jenkins' 32-bit integer hashes ("Integer Hash Function", six
+ * shifts), times 3221225473, a prime near 3 · 2^30.
  */
 import { byteCount, bytesOf, checkSeed, type Key } from './key.js';
 
-/** sdbm, in 0..2^32−1: HAProxy's default. */
+/**
+ * Returns sdbm, as an unsigned 32-bit integer: HAProxy's default.
+ *
+ * @example
+ * ```ts
+ * import { sdbm } from '@dsys/hash';
+ *
+ * const digest = sdbm('user:42');
+ * ```
+ */
 export function sdbm(key: Key): number {
   const bytes = bytesOf(key);
   let hash = 0;
@@ -18,7 +27,16 @@ export function sdbm(key: Key): number {
   return hash >>> 0;
 }
 
-/** djb2, the variant that adds, in 0..2^32−1. */
+/**
+ * Returns djb2, the variant that adds, as an unsigned 32-bit integer.
+ *
+ * @example
+ * ```ts
+ * import { djb2 } from '@dsys/hash';
+ *
+ * const digest = djb2('user:42');
+ * ```
+ */
 export function djb2(key: Key): number {
   const bytes = bytesOf(key);
   let hash = 5381;
@@ -26,7 +44,16 @@ export function djb2(key: Key): number {
   return hash >>> 0;
 }
 
-/** wt6, in 0..2^32−1. */
+/**
+ * Returns wt6, as an unsigned 32-bit integer.
+ *
+ * @example
+ * ```ts
+ * import { wt6 } from '@dsys/hash';
+ *
+ * const digest = wt6('user:42');
+ * ```
+ */
 export function wt6(key: Key): number {
   const bytes = bytesOf(key);
   let first = 0xa53c965a | 0;
@@ -47,9 +74,16 @@ export function wt6(key: Key): number {
 }
 
 /**
- * HAProxy's avalanche: mixes a 32-bit integer so that every bit of it reaches every bit of the result, in 0..2^32−1.
- * `hash-type consistent FUNCTION avalanche` is `haproxyAvalanche(FUNCTION(key))`; point k of server `id` lies at
- * `haproxyAvalanche(id * 4096 + k)`.
+ * HAProxy's avalanche: mixes a 32-bit integer so that every bit of it reaches every bit of the result, as an unsigned
+ * 32-bit integer. `hash-type consistent FUNCTION avalanche` is `haproxyAvalanche(FUNCTION(key))`; point k of server
+ * `id` lies at `haproxyAvalanche(id * 4096 + k)`.
+ *
+ * @example
+ * ```ts
+ * import { haproxyAvalanche } from '@dsys/hash';
+ *
+ * const digest = haproxyAvalanche(4096);
+ * ```
  */
 export function haproxyAvalanche(value: number): number {
   checkSeed(value);

@@ -7,7 +7,7 @@ export type ByteChunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array> | Read
 
 /** The part of a web `ReadableStream` that is used here. Not every runtime can iterate over one. */
 export interface ReadableBytes {
-  /** Takes the stream for reading. */
+  /** Locks the stream and returns its reader. */
   getReader(): ReadableBytesReader;
 }
 
@@ -15,31 +15,50 @@ export interface ReadableBytes {
 export interface ReadableBytesReader {
   /** The next chunk, or `done`. */
   read(): Promise<{ done: boolean; value?: Uint8Array | undefined }>;
-  /** Tells the source to stop. */
+  /** Cancels the stream. */
   cancel(reason?: unknown): Promise<void>;
 }
 
 /** Options for the hash of a stream. */
 export interface StreamOptions<Seed> {
-  /** Default 0. */
+  /**
+   * The hash seed.
+   *
+   * @defaultValue 0
+   */
   readonly seed?: Seed | undefined;
-  /** Ends the wait for the next chunk: the promise rejects with the signal's reason and the source is told to stop. */
+  /** Aborts hashing: the promise rejects with the signal's reason, and the source is closed. */
   readonly signal?: AbortSignal | undefined;
   /** Called after each chunk with the number of bytes hashed so far. */
   readonly onProgress?: ((bytes: number) => void) | undefined;
 }
 
 /**
- * XXH32 of all chunks. Rejects with the source's error, with the signal's reason, or with a `TypeError` for a chunk
- * that is not bytes.
+ * Computes the XXH32 of a stream. Rejects with the source's error, the signal's reason, or a `TypeError` if a chunk is
+ * not a `Uint8Array`.
+ *
+ * @example
+ * ```ts
+ * import { xxh32Stream } from '@dsys/hash/stream';
+ *
+ * const checksum = await xxh32Stream([Uint8Array.of(1, 2), Uint8Array.of(3)]);
+ * ```
  */
 export async function xxh32Stream(chunks: ByteChunks, options: StreamOptions<number> = {}): Promise<number> {
   return consume(await createXxh32(optionsOf(options).seed), chunks, options);
 }
 
 /**
- * XXH64 of all chunks. Rejects with the source's error, with the signal's reason, or with a `TypeError` for a chunk
- * that is not bytes.
+ * Computes the XXH64 of a stream. Rejects with the source's error, the signal's reason, or a `TypeError` if a chunk is
+ * not a `Uint8Array`.
+ *
+ * @example
+ * ```ts
+ * import { xxh64Stream } from '@dsys/hash/stream';
+ *
+ * declare const chunks: AsyncIterable<Uint8Array>;
+ * const checksum = await xxh64Stream(chunks, { onProgress: (bytes) => console.log(bytes) });
+ * ```
  */
 export async function xxh64Stream(chunks: ByteChunks, options: StreamOptions<bigint> = {}): Promise<bigint> {
   return consume(await createXxh64(optionsOf(options).seed), chunks, options);

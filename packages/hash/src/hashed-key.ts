@@ -12,7 +12,7 @@ import { ofRange, xxh64Lanes } from './xxh64.js';
 
 /** XXH64 with seed 0 of some key, as plain data: it can be cloned, stored, and sent to a worker. */
 export interface HashedKey {
-  /** The name of the hash function, so that no other hash is taken for it. */
+  /** Identifies the hash function. */
   readonly algorithm: 'xxh64';
   /** Bits 0 to 31, in 0..2^32−1. */
   readonly low: number;
@@ -20,7 +20,17 @@ export interface HashedKey {
   readonly high: number;
 }
 
-/** The reusable hash of a key. `hash('a')` and `xxh64('a')` are the same 64 bits. */
+/**
+ * Hashes a key once, so that several sketches can use the result in place of the key. It holds the same 64 bits as
+ * {@link xxh64}.
+ *
+ * @example
+ * ```ts
+ * import { hash } from '@dsys/hash';
+ *
+ * const { low, high } = hash('203.0.113.9');
+ * ```
+ */
 export function hash(key: Key): HashedKey {
   lanes ??= new Uint32Array(2);
   xxh64Lanes(key, lanes);
@@ -29,7 +39,16 @@ export function hash(key: Key): HashedKey {
 
 let lanes: Uint32Array | undefined;
 
-/** Whether a value is a well-formed `HashedKey`. */
+/**
+ * Returns whether a value is a well-formed {@link HashedKey}.
+ *
+ * @example
+ * ```ts
+ * import { hash, isHashedKey } from '@dsys/hash';
+ *
+ * console.log(isHashedKey(hash('a')), isHashedKey('a')); // true false
+ * ```
+ */
 export function isHashedKey(value: unknown): value is HashedKey {
   if (typeof value !== 'object' || value === null) return false;
   const { algorithm, low, high } = value as Partial<HashedKey>;
@@ -37,8 +56,17 @@ export function isHashedKey(value: unknown): value is HashedKey {
 }
 
 /**
- * XXH64 with seed 0 of a key, or the one that it carries already, into `out[0]` (low) and `out[1]` (high). For sketches,
- * which accept both. Throws `TypeError` for an object that is neither.
+ * Writes a key's XXH64 with seed 0 to `out[0]` (low) and `out[1]` (high). For a {@link HashedKey}, it copies the stored
+ * hash.
+ *
+ * @throws TypeError if the value is neither a key nor a hashed key.
+ * @example
+ * ```ts
+ * import { hashedLanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(2);
+ * hashedLanes('user:42', lanes);
+ * ```
  */
 export function hashedLanes(key: Key | HashedKey, out: Uint32Array): void {
   if (typeof key === 'string' && key.length <= 16 && out?.length >= 2) {
@@ -50,7 +78,7 @@ export function hashedLanes(key: Key | HashedKey, out: Uint32Array): void {
     out[0] = key.low;
     out[1] = key.high;
   } else {
-    // The value is bytes of another realm, or no key. `xxh64Lanes` tells them apart.
+    // The value is a byte array from another realm, or invalid. `xxh64Lanes` handles both cases.
     xxh64Lanes(key, out);
   }
 }

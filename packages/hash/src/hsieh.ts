@@ -3,12 +3,21 @@
  * remaining bytes, then six shifts. Keys collide more often than with a good hash. It is here for fleets that already
  * use it.
  *
- * Source: P. Hsieh, "Hash functions" (2004-2008). Differs from it as twemproxy does: it starts from 0, not from the
+ * Source: P. Hsieh, "Hash functions" (2004-2008). Like twemproxy's version, this one starts from 0, not from the
  * length, and of the bytes left over only the third may be signed.
  */
 import { type ByteSign, byteCount, bytesOf, type Key, unusedBits } from './key.js';
 
-/** SuperFastHash, in 0..2^32−1. Pass `'signed'` to get the results of twemproxy. */
+/**
+ * Returns SuperFastHash, as an unsigned 32-bit integer. Pass `'signed'` to get the results of twemproxy.
+ *
+ * @example
+ * ```ts
+ * import { hsieh } from '@dsys/hash';
+ *
+ * const digest = hsieh('user:42');
+ * ```
+ */
 export function hsieh(key: Key, sign: ByteSign = 'unsigned'): number {
   const unused = unusedBits(sign);
   const bytes = bytesOf(key);

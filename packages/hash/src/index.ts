@@ -1,15 +1,10 @@
 /**
- * `@dsys/hash`: hash functions for placement, sketches and checksums, the same in every runtime.
+ * Non-cryptographic hash functions for placement, sketches and checksums, with identical results in every runtime. Do
+ * not use them for security.
  *
- *     xxh32('user:42')                      a 32-bit hash is a number
- *     xxh64('user:42')                      a 64-bit hash is a bigint for people …
- * … and two 32-bit lanes, low first, for fast code
- *     hash('user:42')                       a hashed key, which sketches accept instead of a key
- *
- * A key is a string (its UTF-8 bytes), bytes, an integer (8 bytes) or another number (float64): the exact rules are at
- * the top of `key.ts`. Streams have their own entry point, `@dsys/hash/stream`. Nothing here is for security.
- *
- * Start reading at `key.ts`, then `xxh32.ts`; `lanes.ts` has the 64-bit arithmetic that the others share.
+ * Every function accepts a {@link Key}. A 32-bit hash such as {@link xxh32} returns a number. A 64-bit hash such as
+ * {@link xxh64} returns a bigint, and has a faster variant, {@link xxh64Lanes}, that writes two 32-bit halves
+ * (*lanes*). Batches and streams are in `@dsys/hash/batch` and `@dsys/hash/stream`.
  */
 export { crc16, crc16Uncut, crc32 } from './crc.js';
 export { fnv1_32, fnv1_64, fnv1_64Lanes, fnv1a_32, fnv1a_64, fnv1a_64Lanes } from './fnv.js';

@@ -1,6 +1,6 @@
 /**
  * Two hashes of Bob Jenkins. *One-at-a-time* takes byte by byte; libmemcached places keys with it by default. *lookup3*
- * (its `hashlittle`) takes twelve bytes at a time through three words that are mixed like the strands of a braid.
+ * (its `hashlittle`) takes twelve bytes at a time through three words that are mixed with each other.
  *
  * Source: B. Jenkins, "A hash function for hash table lookup" (one-at-a-time) and the reference lookup3.c (May 2006),
  * both public domain. One-at-a-time of 'a' is 0xca2e9442; lookup3 of 'Four score and seven years ago' is 0x17770551.
@@ -16,7 +16,17 @@ import {
   unusedBits,
 } from './key.js';
 
-/** Jenkins one-at-a-time, in 0..2^32−1. Pass `'signed'` to get the results of libmemcached and twemproxy. */
+/**
+ * Returns Jenkins one-at-a-time, as an unsigned 32-bit integer. Pass `'signed'` to get the results of libmemcached and
+ * twemproxy.
+ *
+ * @example
+ * ```ts
+ * import { jenkinsOneAtATime } from '@dsys/hash';
+ *
+ * const digest = jenkinsOneAtATime('user:42');
+ * ```
+ */
 export function jenkinsOneAtATime(key: Key, sign: ByteSign = 'unsigned'): number {
   const unused = unusedBits(sign);
   if (typeof key === 'string' && key.length <= SHORT_STRING) {
@@ -48,8 +58,15 @@ function finishOneAtATime(state: number): number {
 }
 
 /**
- * Jenkins lookup3 (`hashlittle`), in 0..2^32−1. `initial` is any 32-bit value; libmemcached and twemproxy call this
- * function `jenkins`, and use 13.
+ * Returns Jenkins lookup3 (`hashlittle`), as an unsigned 32-bit integer. `initial` is any 32-bit value; libmemcached
+ * and twemproxy call this function `jenkins`, and use 13.
+ *
+ * @example
+ * ```ts
+ * import { jenkinsLookup3 } from '@dsys/hash';
+ *
+ * const digest = jenkinsLookup3('user:42');
+ * ```
  */
 export function jenkinsLookup3(key: Key, initial = 0): number {
   checkSeed(initial);

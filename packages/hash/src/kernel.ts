@@ -5,13 +5,13 @@
  *     ends      8 KiB    u32 between keys: key i lies between the ends i and i + 1
  *     bytes   100 KiB    the keys of a batch, where they are strings or bytes
  *     result             u64: the hash of a single key
- *     part      4 KiB    its bytes, as many at a time as have room
+ *     part      4 KiB    its bytes, as many at a time as fit
  *
  * The module is made synchronously at the first use. If that fails, because there is no WebAssembly or the page's
- * content policy forbids it, TypeScript computes the same bits in memory of its own (`xxh64-plain.ts`). A string of 16
- * characters takes 38 ns here, of which 25 go into reading it, and 69 there.
+ * Content Security Policy forbids it, TypeScript computes the same bits in a separate buffer (`xxh64-plain.ts`). A
+ * string of 16 characters takes 38 ns here, of which 25 go into reading it, and 69 there.
  *
- * No foreign code runs between filling the part and reading the result, so all calls can share one.
+ * No user code runs between filling the part and reading the result, so all calls can share one.
  */
 import { KERNEL } from './kernel.bytes.js';
 import { forbidWasm, isBigEndian, wasmExports } from './wasm.js';
@@ -29,13 +29,18 @@ export interface Xxh64Kernel {
   readonly bytes: Uint8Array;
   /** The hash, lower lane first, until the next one. */
   readonly result: Uint32Array;
-  /** Begins a key of 32 bytes or more. */
+  /** Starts hashing a key of 32 bytes or more. */
   start(seedLow: number, seedHigh: number): void;
-  /** Takes in `count` bytes of the part, a multiple of 32 and not 0. */
+  /** Processes `count` bytes of the part, a multiple of 32 and not 0. */
   consume(count: number): void;
-  /** Takes in the last `total % 32` bytes, from byte `at` of the part on, a multiple of 4; the hash is in `result` then. */
+  /**
+   * Processes the last `total % 32` bytes, from byte `at` of the part on, a multiple of 4; the hash is in `result`
+   * then.
+   */
   end(at: number, totalLow: number, totalHigh: number, seedLow: number, seedHigh: number): void;
-  /** Hashes up to 16 bytes with seed 0. Each word has four, the first one lowest; those behind the last one are zeros. */
+  /**
+   * Hashes up to 16 bytes with seed 0. Each word has four, the first one lowest; bytes after the last one are zeros.
+   */
   ofWords(length: number, a: number, b: number, c: number, d: number): void;
 }
 
@@ -50,11 +55,12 @@ export interface WasmKernel extends Xxh64Kernel {
 }
 
 /**
- * Most keys of a batch. With twice as many, strings of 16 characters would no longer fit, and would not be read faster.
+ * Maximum number of keys per batch. With twice as many, strings of 16 characters would no longer fit, and would not be
+ * read faster.
  */
 export const BATCH = 2048;
 export const ENDS: number = 8 * BATCH;
-/** The offset of a batch's bytes in the memory. They have room for `CAPACITY` bytes. */
+/** The offset of a batch's bytes in the memory. The region holds `CAPACITY` bytes. */
 export const BYTES: number = ENDS + 4 * BATCH + 16;
 const STATE = 126_928;
 export const CAPACITY: number = STATE - BYTES;
@@ -84,14 +90,31 @@ function choose(): Xxh64Kernel {
 /** Returns the current kernel if it is WebAssembly. */
 export const batchKernel = (): WasmKernel | null => (xxh64Kernel() === wasm ? wasm! : null);
 
-/** Tells which kernel hashes keys. The first call makes the WebAssembly instance, in under a millisecond. */
+/**
+ * Returns which implementation hashes keys. The first call instantiates the WebAssembly module, which takes under a
+ * millisecond.
+ *
+ * @example
+ * ```ts
+ * import { hashKernel } from '@dsys/hash/batch';
+ *
+ * if (hashKernel() === 'typescript') console.warn('WebAssembly is unavailable');
+ * ```
+ */
 export function hashKernel(): HashKernel {
   return batchKernel() === null ? 'typescript' : 'wasm';
 }
 
 /**
- * For tests: runs `body` with every key hashed by this kernel, until it returns, and gives its result. Throws `Error`
- * (`code` `no-wasm`) when WebAssembly is asked for and not available. Programs don't need this function.
+ * Runs `body` synchronously with the given implementation, and returns its result. This is intended for tests.
+ *
+ * @throws Error `no-wasm` if WebAssembly is requested but unavailable.
+ * @example
+ * ```ts
+ * import { hashKernel, withHashKernel } from '@dsys/hash/batch';
+ *
+ * withHashKernel('typescript', () => console.log(hashKernel())); // typescript
+ * ```
  */
 export function withHashKernel<T>(kernel: HashKernel, body: () => T): T {
   const wanted = kernel === 'wasm' ? wasmKernel() : typescriptKernel();

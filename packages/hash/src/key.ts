@@ -11,18 +11,25 @@
  *     −0                   00 00 00 00 00 00 00 00     the integer 0
  *     NaN                  00 00 00 00 00 00 f8 7f     one NaN, whatever its payload
  *
- * A number is an integer only within ±(2^53 − 1). Beyond, it no longer says which integer was meant (2^53 + 1 has
+ * A number is an integer only within ±(2^53 − 1). Larger values are ambiguous (2^53 + 1 has
  * become 2^53), so 2**53 is hashed as the float64 that it is and 2n**53n as the integer that it is: they differ.
  */
 import { isBytes } from './is-bytes.js';
 import { withCode } from './with-code.js';
 
-/** A value that can be hashed. The top of `key.ts` and the README have the bytes of each kind. */
+/**
+ * A value that can be hashed.
+ *
+ * - A string is hashed as UTF-8. A lone surrogate becomes U+FFFD.
+ * - A safe integer, or a bigint from −2^63 to 2^64 − 1, is hashed as 8 bytes of little-endian two's complement. `42`
+ *   equals `42n`, but not `'42'`.
+ * - Any other number is hashed as a little-endian float64, with one canonical NaN.
+ */
 export type Key = string | Uint8Array | number | bigint;
 
 /**
- * How to count bytes from 128 on, in hashes that C programs compute on `char`: as 128..255, or as −128..−1 where `char`
- * is signed (x86; on ARM it is not, so that the same program there gives the hash of `'unsigned'`).
+ * How to interpret bytes from 128 up in hashes that C programs compute on `char`: as 128 to 255 (`'unsigned'`, as on
+ * ARM), or as −128 to −1 (`'signed'`, as on x86).
  */
 export type ByteSign = 'unsigned' | 'signed';
 
@@ -36,10 +43,7 @@ export function unusedBits(sign: ByteSign): 0 | 24 {
   throw withCode(new TypeError(`sign must be 'unsigned' or 'signed', got ${String(sign)}`), 'sign-type');
 }
 
-/**
- * Throws `TypeError` for a seed that is not a number. Only its lowest 32 bits count, and those of a text would all be
- * 0.
- */
+/** Throws `TypeError` if the seed is not a number. A string would otherwise be silently coerced. */
 export function checkSeed(seed: number): void {
   if (typeof seed !== 'number')
     throw withCode(new TypeError(`a seed, lane or start value must be a number, got ${typeof seed}`), 'seed-type');
@@ -55,7 +59,7 @@ const COPIED_STRING = 24;
 
 /**
  * The scratch buffer, made at its first use. A string of up to a third of its size cannot overflow it (a UTF-16 unit
- * takes 3 bytes at most); a longer one gets an array of its own, which nothing keeps alive.
+ * takes 3 bytes at most); a longer one gets a separate array, which nothing keeps alive.
  */
 let scratch: Uint8Array | undefined;
 let scratchView: DataView | undefined;
@@ -98,7 +102,16 @@ export function bytesOf(key: Key): Uint8Array {
   return encodedBytes(key);
 }
 
-/** A copy of the bytes that a key stands for, the caller's to keep. */
+/**
+ * Returns a copy of the bytes that are hashed for a key.
+ *
+ * @example
+ * ```ts
+ * import { keyBytes } from '@dsys/hash';
+ *
+ * keyBytes(42); // 2a 00 00 00 00 00 00 00
+ * ```
+ */
 export function keyBytes(key: Key): Uint8Array {
   const bytes = bytesOf(key);
   // `slice` of a Buffer would not be a copy.
@@ -133,7 +146,7 @@ function bytesOfNumber(key: number): Uint8Array {
 
 function bytesOfBigInt(key: bigint): Uint8Array {
   if (key < -(2n ** 63n) || key >= 2n ** 64n) {
-    throw withCode(new RangeError(`a bigint key must be of 64 bits, got ${key}`), 'key-out-of-range');
+    throw withCode(new RangeError(`a bigint key must fit in 64 bits, got ${key}`), 'key-out-of-range');
   }
   const bytes = scratchBytes();
   scratchView!.setBigInt64(0, key, true);

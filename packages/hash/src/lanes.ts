@@ -12,7 +12,7 @@
 
 import { withCode } from './with-code.js';
 
-/** 1 when the 32-bit sum of `a` and `b`, which is `sum`, ran over; without a branch, since half of all are taken. */
+/** Returns 1 if the 32-bit addition `a + b = sum` overflowed. It is branchless, because the carry is unpredictable. */
 export const carry = (a: number, b: number, sum: number): number => ((a & b) | ((a | b) & ~sum)) >>> 31;
 
 /** Upper 32 bits of the 64-bit product of two unsigned 32-bit integers, by schoolbook multiplication of 16-bit halves. */
@@ -83,12 +83,12 @@ export function lowOf(seed: bigint): number {
 /** Upper lane of a 64-bit seed. */
 export const highOf = (seed: bigint): number => Number(BigInt.asIntN(32, seed >> 32n));
 
-/** Throws unless `out` has room for `count` lanes. A typed array would silently drop the rest. */
+/** Throws unless `out` can hold `count` lanes. A typed array would silently drop the rest. */
 export function checkOut(out: Uint32Array, count: 2 | 4): void {
-  // The negation also refuses an `out` without a length.
+  // The negation also rejects an `out` without a length.
   if (!(out?.length >= count)) {
     throw withCode(
-      new RangeError(`out must have room for ${count} lanes, got a length of ${out?.length}`),
+      new RangeError(`out must hold at least ${count} lanes, got a length of ${out?.length}`),
       'out-too-short',
     );
   }

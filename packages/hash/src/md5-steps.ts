@@ -4,8 +4,7 @@
  *
  *     a = b + ((a + F(b, c, d) + X[k] + T[i]) <<< s)
  *
- * Written out, no step looks into an array: a look-up in a ring of libmemcached, which is hardly more than this, went
- * from 210 ns to 155. Within a step, terms that are known early are added first, so that only the function, one
+ * Unrolling avoids array lookups, which cuts a lookup in a libmemcached ring from 210 ns to 155. Within a step, terms that are known early are added first, so that only the function, one
  * addition, the rotation and one more addition wait for the step before; for the same reason G is a sum of two terms
  * that share no bit, of which one does not depend on the step before. T[i] = floor(2^32 · |sin i|).
  */

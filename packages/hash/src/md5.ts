@@ -14,14 +14,24 @@ import { byteCount, encodedBytes, type Key } from './key.js';
 import { checkOut } from './lanes.js';
 import { compress } from './md5-steps.js';
 
-/** The longest string that fits into one block with its mark (a 1-bit) and its length in bits (8 bytes). */
+/** The longest string that fits into one block together with the padding bit and the 8-byte length. */
 const ONE_BLOCK = 55;
 
 /** 16 words of the message, and the digest so far. Filled and emptied within one call. */
 const block: Int32Array = /* @__PURE__ */ new Int32Array(16);
 const state: Int32Array = /* @__PURE__ */ new Int32Array(4);
 
-/** MD5 of a key as 16 bytes, for placement, not for security. Throws `TypeError` or `RangeError` for an invalid key. */
+/**
+ * Returns the MD5 of a key as 16 bytes, for placement, not for security. Throws `TypeError` or `RangeError` for an
+ * invalid key.
+ *
+ * @example
+ * ```ts
+ * import { md5 } from '@dsys/hash';
+ *
+ * const digest = md5('user:42');
+ * ```
+ */
 export function md5(key: Key): Uint8Array {
   digest(key);
   const out = new Uint8Array(16);
@@ -30,8 +40,16 @@ export function md5(key: Key): Uint8Array {
 }
 
 /**
- * MD5 of a key as four words, each four bytes of the digest read as little-endian: the points that ketama makes of a
- * label, in its order. For placement, not for security.
+ * Writes the MD5 of a key to `out` as four words, each four bytes of the digest read as little-endian: the ketama
+ * points of a label, in order. For placement, not for security.
+ *
+ * @example
+ * ```ts
+ * import { md5Lanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(4);
+ * md5Lanes('user:42', lanes);
+ * ```
  */
 export function md5Lanes(key: Key, out: Uint32Array): void {
   checkOut(out, 4);
@@ -43,8 +61,15 @@ export function md5Lanes(key: Key, out: Uint32Array): void {
 }
 
 /**
- * The first word of `md5Lanes`, in 0..2^32−1: the position of a key on a ketama ring. It is a tenth faster than
- * `md5Lanes`. For placement, not for security.
+ * Returns the first word of `md5Lanes`, as an unsigned 32-bit integer: the position of a key on a ketama ring. It is a
+ * tenth faster than `md5Lanes`. For placement, not for security.
+ *
+ * @example
+ * ```ts
+ * import { md5Word } from '@dsys/hash';
+ *
+ * const digest = md5Word('user:42');
+ * ```
  */
 export function md5Word(key: Key): number {
   digest(key);
@@ -103,7 +128,7 @@ function fillFromString(key: string, length: number): boolean {
   return seen < 0x80;
 }
 
-/** One block of `count` bytes; when there are fewer than 64, the mark follows them and then zeros. */
+/** One block of `count` bytes; when there are fewer than 64, the padding bit follows them and then zeros. */
 function fillFromBytes(bytes: Uint8Array, start: number, count: number): void {
   for (let word = 0; word < count >> 2; word++) {
     const i = start + 4 * word;

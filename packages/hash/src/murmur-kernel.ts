@@ -10,7 +10,7 @@ import { KERNEL } from './murmur.bytes.js';
 import { readShort } from './short-string.js';
 import { isForbidden, wasmExports } from './wasm.js';
 
-/** Most bytes of a key. */
+/** Maximum key length in bytes. */
 const MOST_BYTES = 1024;
 /** The offset of the key in the module's memory. */
 const KEY = 16;
@@ -19,7 +19,7 @@ interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer };
   murmur64a(length: number, seedLow: number, seedHigh: number): void;
   murmur3(length: number, seedLow: number, seedHigh: number): void;
-  /** Hashes up to 16 bytes, four in each word, the first one lowest. Those behind the last one are zeros. */
+  /** Hashes up to 16 bytes, four in each word, the first one lowest. Bytes after the last one are zeros. */
   murmur3OfWords(length: number, a: number, b: number, c: number, d: number, seedLow: number, seedHigh: number): void;
 }
 
@@ -34,7 +34,7 @@ export interface MurmurKernel extends Exports {
 /** `null` when this runtime has no WebAssembly. */
 let kernel: MurmurKernel | null | undefined;
 
-/** Returns the module, or `null` when TypeScript must do. */
+/** Returns the module, or `null` if the TypeScript fallback must be used. */
 export function murmurKernel(): MurmurKernel | null {
   if (kernel === undefined) kernel = instance();
   return isForbidden ? null : kernel;
@@ -61,7 +61,7 @@ export function putKey({ words }: MurmurKernel, key: Key): number {
   const count = byteCount;
   if (count > MOST_BYTES) return -1;
   for (let i = 0, at = 0; i < count; i += 4, at++)
-    // Bytes beyond the array count as zeros, and the module ignores those behind the key.
+    // Bytes beyond the array count as zeros, and the module ignores bytes after the key.
     words[at] = bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24);
   return count;
 }

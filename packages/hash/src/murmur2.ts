@@ -1,5 +1,5 @@
 /**
- * MurmurHash2 and its 64-bit sister MurmurHash64A: multiply, shift, multiply a word, then multiply and xor it in. Kafka
+ * MurmurHash2 and its 64-bit variant MurmurHash64A: multiply, shift, multiply a word, then multiply and xor it in. Kafka
  * partitions and memcached clients use the first, Redis' HyperLogLog the second.
  *
  * Source: A. Appleby, MurmurHash2.cpp (public domain): m = 0x5bd1e995, r = 24; m = 0xc6a4a7935bd1e995, r = 47.
@@ -9,8 +9,15 @@ import { checkOut, highOf, lowOf, mulHigh, result, toBigInt } from './lanes.js';
 import { murmurKernel, putKey } from './murmur-kernel.js';
 
 /**
- * MurmurHash2 in 32 bits, in 0..2^32−1. Kafka's default partitioner takes the seed 0x9747b28c; libmemcached and
- * twemproxy take 0xdeadbeef times the number of bytes.
+ * Returns the MurmurHash2 of a key as an unsigned 32-bit integer. Kafka's default partitioner uses the seed 0x9747b28c;
+ * libmemcached and twemproxy use 0xdeadbeef times the number of bytes.
+ *
+ * @example
+ * ```ts
+ * import { murmur2 } from '@dsys/hash';
+ *
+ * const digest = murmur2('user:42');
+ * ```
  */
 export function murmur2(key: Key, seed = 0): number {
   checkSeed(seed);
@@ -32,13 +39,33 @@ export function murmur2(key: Key, seed = 0): number {
   return (hash ^ (hash >>> 15)) >>> 0;
 }
 
-/** MurmurHash64A, in 0..2^64−1. Redis' PFADD takes the seed 0xadc83b19n. Only the lowest 64 bits of the seed count. */
+/**
+ * Returns MurmurHash64A, as an unsigned 64-bit integer. Redis' PFADD uses the seed 0xadc83b19n. Only the lowest 64 bits
+ * of the seed are used.
+ *
+ * @example
+ * ```ts
+ * import { murmur64a } from '@dsys/hash';
+ *
+ * const digest = murmur64a('user:42');
+ * ```
+ */
 export function murmur64a(key: Key, seed = 0n): bigint {
   murmur64aLanes(key, result, lowOf(seed), highOf(seed));
   return toBigInt(result, 2);
 }
 
-/** MurmurHash64A into `out[0]` (low) and `out[1]` (high). */
+/**
+ * Writes the MurmurHash64A to `out[0]` (low) and `out[1]` (high).
+ *
+ * @example
+ * ```ts
+ * import { murmur64aLanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(2);
+ * murmur64aLanes('user:42', lanes);
+ * ```
+ */
 export function murmur64aLanes(key: Key, out: Uint32Array, seedLow = 0, seedHigh = 0): void {
   checkSeed(seedLow);
   checkSeed(seedHigh);

@@ -10,15 +10,32 @@ import { carry, checkOut, highOf, lowOf, mulHigh, result, toBigInt } from './lan
 import { type MurmurKernel, murmurKernel, putKey } from './murmur-kernel.js';
 
 /**
- * MurmurHash3_x64_128 of a key, in 0..2^128−1: h1 is its lower half, h2 its upper one. The original takes 32 bits of
- * seed; some programs take 64 (Guava extends the sign of its 32), and so does this function.
+ * Returns the MurmurHash3_x64_128 of a key, as an unsigned 128-bit integer: h1 is its lower half, h2 its upper one. The
+ * original takes 32 bits of seed; some programs take 64 (Guava extends the sign of its 32), and so does this function.
+ *
+ * @example
+ * ```ts
+ * import { murmur3_x64_128 } from '@dsys/hash';
+ *
+ * const digest = murmur3_x64_128('user:42');
+ * ```
  */
 export function murmur3_x64_128(key: Key, seed = 0n): bigint {
   murmur3_x64_128Lanes(key, result, lowOf(seed), highOf(seed));
   return toBigInt(result, 4);
 }
 
-/** MurmurHash3_x64_128 of a key into `out[0..3]`: h1 low, h1 high, h2 low, h2 high. */
+/**
+ * Writes the MurmurHash3_x64_128 of a key to `out[0..3]`: h1 low, h1 high, h2 low, h2 high.
+ *
+ * @example
+ * ```ts
+ * import { murmur3_x64_128Lanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(4);
+ * murmur3_x64_128Lanes('user:42', lanes);
+ * ```
+ */
 export function murmur3_x64_128Lanes(key: Key, out: Uint32Array, seedLow = 0, seedHigh = 0): void {
   checkSeed(seedLow);
   checkSeed(seedHigh);

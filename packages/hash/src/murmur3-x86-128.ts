@@ -13,13 +13,32 @@ const C2 = 0xab0e9789;
 const C3 = 0x38b34ae5;
 const C4 = 0xa1e38b93;
 
-/** MurmurHash3_x86_128 of a key, in 0..2^128−1: h1 is its lowest 32 bits, h4 its highest. */
+/**
+ * Returns the MurmurHash3_x86_128 of a key, as an unsigned 128-bit integer: h1 is its lowest 32 bits, h4 its highest.
+ *
+ * @example
+ * ```ts
+ * import { murmur3_x86_128 } from '@dsys/hash';
+ *
+ * const digest = murmur3_x86_128('user:42');
+ * ```
+ */
 export function murmur3_x86_128(key: Key, seed = 0): bigint {
   murmur3_x86_128Lanes(key, result, seed);
   return toBigInt(result, 4);
 }
 
-/** MurmurHash3_x86_128 of a key into `out[0..3]`: h1, h2, h3, h4. */
+/**
+ * Writes the MurmurHash3_x86_128 of a key to `out[0..3]`: h1, h2, h3, h4.
+ *
+ * @example
+ * ```ts
+ * import { murmur3_x86_128Lanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(4);
+ * murmur3_x86_128Lanes('user:42', lanes);
+ * ```
+ */
 export function murmur3_x86_128Lanes(key: Key, out: Uint32Array, seed = 0): void {
   checkSeed(seed);
   checkOut(out, 4);

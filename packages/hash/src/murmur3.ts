@@ -10,7 +10,17 @@ import { byteCount, checkSeed, encodedBytes, type Key, SHORT_STRING } from './ke
 /** The result of `ofShortString` for a string that is not ASCII. No hash has this value, since it is no int32. */
 const NOT_ASCII = 2 ** 32;
 
-/** MurmurHash3_x86_32 of a key, in 0..2^32−1. libmemcached takes the seed 0xdeadbeef times the number of bytes. */
+/**
+ * Returns the MurmurHash3_x86_32 of a key, as an unsigned 32-bit integer. libmemcached uses the seed 0xdeadbeef times
+ * the number of bytes.
+ *
+ * @example
+ * ```ts
+ * import { murmur3_x86_32 } from '@dsys/hash';
+ *
+ * const digest = murmur3_x86_32('user:42');
+ * ```
+ */
 export function murmur3_x86_32(key: Key, seed = 0): number {
   checkSeed(seed);
   if (typeof key === 'string' && key.length <= SHORT_STRING) {

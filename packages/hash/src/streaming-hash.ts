@@ -3,24 +3,44 @@ import { isBytes } from './is-bytes.js';
 import { checkSeed } from './key.js';
 import { withCode } from './with-code.js';
 
-/** A hash that is fed piece by piece. */
+/** An incremental hash. */
 export interface StreamingHash<T> {
   /**
-   * Takes the next bytes. It has read them when it returns, so the caller may reuse them. Throws `TypeError` for other
-   * values.
+   * Hashes the next bytes. The caller may reuse the array after the call. Throws `TypeError` if the argument is not a
+   * `Uint8Array`.
    */
   update(bytes: Uint8Array): StreamingHash<T>;
-  /** The hash of everything so far. More may follow. */
+  /** Returns the hash of all bytes so far. You can continue to call `update` afterwards. */
   digest(): T;
 }
 
-/** XXH32 by pieces; resolves once the WebAssembly module has started, which takes about a millisecond, once. */
+/**
+ * Creates an incremental XXH32. The first call initializes WebAssembly, which takes about a millisecond.
+ *
+ * @example
+ * ```ts
+ * import { createXxh32 } from '@dsys/hash/stream';
+ *
+ * const hasher = await createXxh32();
+ * const checksum = hasher.update(Uint8Array.of(1, 2)).update(Uint8Array.of(3)).digest();
+ * ```
+ */
 export async function createXxh32(seed = 0): Promise<StreamingHash<number>> {
   checkSeed(seed);
   return byPieces((await start()).create32(seed));
 }
 
-/** XXH64 by pieces; resolves once the WebAssembly module has started, which takes about a millisecond, once. */
+/**
+ * Creates an incremental XXH64. The first call initializes WebAssembly, which takes about a millisecond.
+ *
+ * @example
+ * ```ts
+ * import { createXxh64 } from '@dsys/hash/stream';
+ *
+ * const hasher = await createXxh64();
+ * const checksum = hasher.update(Uint8Array.of(1, 2)).update(Uint8Array.of(3)).digest();
+ * ```
+ */
 export async function createXxh64(seed = 0n): Promise<StreamingHash<bigint>> {
   if (typeof seed !== 'bigint')
     throw withCode(new TypeError(`a seed must be a bigint, got ${typeof seed}`), 'seed-type');

@@ -11,8 +11,8 @@ interface Universal {
 
 /**
  * Makes a small module without imports from its bytes in base64, synchronously, and returns its exports. Returns `null`
- * when there is no WebAssembly, the page's content policy forbids it, the runtime lacks SIMD and the module needs it,
- * or the processor is big-endian, so that typed arrays would misread the module's memory.
+ * when there is no WebAssembly, the page's Content Security Policy forbids it, the runtime lacks SIMD and the module
+ * needs it, or the processor is big-endian, so that typed arrays would misread the module's memory.
  */
 export function wasmExports<Exports>(base64: string): Exports | null {
   if (isBigEndian()) return null;
@@ -28,7 +28,7 @@ export function wasmExports<Exports>(base64: string): Exports | null {
 /** Whether typed arrays have the highest byte first. */
 export const isBigEndian = (): boolean => new Uint8Array(Uint32Array.of(1).buffer)[0] !== 1;
 
-/** Whether a test has every key hashed in TypeScript at the moment. */
+/** Whether a test is currently forcing the TypeScript fallback. */
 export let isForbidden = false;
 
 /** Sets `isForbidden`, and returns what it was. */

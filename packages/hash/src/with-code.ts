@@ -1,2 +1,2 @@
-/** One of the language's errors with a stable `code`: two installed copies of a package share no classes, but codes. */
+/** Adds a stable `code` to a built-in error. Unlike classes, codes work across installed copies of a package. */
 export const withCode = <E extends Error>(error: E, code: string): E => Object.assign(error, { code });

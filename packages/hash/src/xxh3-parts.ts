@@ -9,7 +9,7 @@ import { carry, mulHigh, multiply, product, wordAt } from './lanes.js';
 
 let defaultSecret: Uint8Array | undefined;
 
-/** The 192 bytes that every XXH3 without a secret of its own is mixed with. Made at the first call. */
+/** Returns the 192-byte default secret, which is created on first use. */
 export function secretBytes(): Uint8Array {
   if (defaultSecret !== undefined) return defaultSecret;
   const hex =
@@ -22,7 +22,7 @@ export function secretBytes(): Uint8Array {
   return (defaultSecret = bytes);
 }
 
-/** 1 when the 32-bit difference `a - b`, which is `difference`, ran under. */
+/** Returns 1 if the 32-bit subtraction `a - b = difference` underflowed. */
 export const borrow = (a: number, b: number, difference: number): number => ((~a & b) | ((~a | b) & difference)) >>> 31;
 
 /** XXH3's avalanche of (high, low) into `out[at]` (low) and `out[at + 1]`: xor with >> 37, * PRIME_MX1, xor with >> 32. */

@@ -2,7 +2,7 @@
  * XXH3 in 64 and in 128 bits: XXH64's successor, made for processors that multiply eight lanes at once. Without those
  * it is no faster, so our rings and sketches don't use it. It is here to read data of programs that do.
  *
- * Each of three length classes has an algorithm of its own: up to 16 bytes, up to 240, and more.
+ * Each of three length classes has its own algorithm: up to 16 bytes, up to 240, and more.
  *
  * Source: xxHash fast digest algorithm (Yann Collet), specification 0.2.0, "XXH3 Algorithm Overview", with the default
  * secret. XXH3-64 of no bytes is 0x2d06800538d394c2.
@@ -13,13 +13,32 @@ import { long64, long128 } from './xxh3-long.js';
 import { medium64, medium128 } from './xxh3-medium.js';
 import { short64, short128 } from './xxh3-short.js';
 
-/** XXH3-64 of a key, in 0..2^64−1. Only the lowest 64 bits of the seed count. */
+/**
+ * Returns the XXH3-64 of a key, as an unsigned 64-bit integer. Only the lowest 64 bits of the seed are used.
+ *
+ * @example
+ * ```ts
+ * import { xxh3 } from '@dsys/hash';
+ *
+ * const digest = xxh3('user:42');
+ * ```
+ */
 export function xxh3(key: Key, seed = 0n): bigint {
   xxh3Lanes(key, result, lowOf(seed), highOf(seed));
   return toBigInt(result, 2);
 }
 
-/** XXH3-64 of a key into `out[0]` (low) and `out[1]` (high). */
+/**
+ * Writes the XXH3-64 of a key to `out[0]` (low) and `out[1]` (high).
+ *
+ * @example
+ * ```ts
+ * import { xxh3Lanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(2);
+ * xxh3Lanes('user:42', lanes);
+ * ```
+ */
 export function xxh3Lanes(key: Key, out: Uint32Array, seedLow = 0, seedHigh = 0): void {
   checkSeed(seedLow);
   checkSeed(seedHigh);
@@ -30,13 +49,33 @@ export function xxh3Lanes(key: Key, out: Uint32Array, seedLow = 0, seedHigh = 0)
   else long64(bytes, 0, byteCount, out, seedLow | 0, seedHigh | 0);
 }
 
-/** XXH3-128 (also called XXH128) of a key, in 0..2^128−1. Only the lowest 64 bits of the seed count. */
+/**
+ * Returns XXH3-128 (also called XXH128) of a key, as an unsigned 128-bit integer. Only the lowest 64 bits of the seed
+ * are used.
+ *
+ * @example
+ * ```ts
+ * import { xxh3_128 } from '@dsys/hash';
+ *
+ * const digest = xxh3_128('user:42');
+ * ```
+ */
 export function xxh3_128(key: Key, seed = 0n): bigint {
   xxh3_128Lanes(key, result, lowOf(seed), highOf(seed));
   return toBigInt(result, 4);
 }
 
-/** XXH3-128 of a key into `out[0..3]`, lowest lane first. */
+/**
+ * Writes the XXH3-128 of a key to `out[0..3]`, lowest lane first.
+ *
+ * @example
+ * ```ts
+ * import { xxh3_128Lanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(4);
+ * xxh3_128Lanes('user:42', lanes);
+ * ```
+ */
 export function xxh3_128Lanes(key: Key, out: Uint32Array, seedLow = 0, seedHigh = 0): void {
   checkSeed(seedLow);
   checkSeed(seedHigh);

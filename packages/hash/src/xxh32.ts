@@ -1,5 +1,5 @@
 /**
- * XXH32: 32 bits at the speed of four multiplications that do not wait for each other. The ring hashes its keys with it.
+ * XXH32: a 32-bit hash with four independent accumulators. The ring hashes its keys with it.
  *
  *     16 bytes at a time:   word 0 ─► lane 1   word 1 ─► lane 2   word 2 ─► lane 3   word 3 ─► lane 4
  *     then one after the other:   the words left over ─► the bytes left over ─► avalanche
@@ -13,8 +13,15 @@ import { byteCount, checkRange, checkSeed, encodedBytes, type Key, SHORT_STRING 
 const NOT_ASCII = 2 ** 32;
 
 /**
- * XXH32 of a key, in 0..2^32−1. Only the lowest 32 bits of the seed count. Throws `TypeError` or `RangeError` for an
- * invalid key.
+ * Returns the XXH32 of a key, as an unsigned 32-bit integer. Only the lowest 32 bits of the seed are used. Throws
+ * `TypeError` or `RangeError` for an invalid key.
+ *
+ * @example
+ * ```ts
+ * import { xxh32 } from '@dsys/hash';
+ *
+ * const digest = xxh32('user:42');
+ * ```
  */
 export function xxh32(key: Key, seed = 0): number {
   checkSeed(seed);
@@ -26,7 +33,17 @@ export function xxh32(key: Key, seed = 0): number {
   return ofRange(bytes, 0, byteCount, seed | 0) >>> 0;
 }
 
-/** XXH32 of `bytes[start, end)`, without a view of them. Throws `RangeError` for a range that is not within the bytes. */
+/**
+ * Returns the XXH32 of `bytes[start, end)`, without creating a subarray. Throws `RangeError` for a range that is not
+ * within the bytes.
+ *
+ * @example
+ * ```ts
+ * import { xxh32Bytes } from '@dsys/hash';
+ *
+ * const digest = xxh32Bytes(Uint8Array.of(1, 2, 3, 4), 1, 3);
+ * ```
+ */
 export function xxh32Bytes(bytes: Uint8Array, start: number, end: number, seed = 0): number {
   checkSeed(seed);
   checkRange(bytes, start, end);
@@ -35,7 +52,7 @@ export function xxh32Bytes(bytes: Uint8Array, start: number, end: number, seed =
 
 /**
  * Steps 1 to 5 are written out in both loops below, and no helper is called: engines stop inlining at a budget, the
- * functions that call us have spent some of it already, and a call a word costs more than the word (38 against 30 ns
+ * functions that call us have spent some of it already, and a call per word costs more than the word (38 against 30 ns
  * for 16 characters). The primes are constants of each function because bundlers turn those of a module into variables,
  * which have to be read each time (a sixth slower). Results are int32: an engine keeps those out of the heap, which it
  * cannot do with every uint32.

@@ -1,6 +1,6 @@
 /**
- * XXH64 without WebAssembly, for pages whose content policy forbids that. It takes the same steps over words of 32
- * bits. A stripe of 32 bytes is four words of 64 bits, one for each accumulator:
+ * XXH64 without WebAssembly, for pages whose Content Security Policy forbids that. It takes the same steps over words
+ * of 32 bits. A stripe of 32 bytes is four words of 64 bits, one for each accumulator:
  *
  *     word 1 ─► accumulator 1 ─┐
  *     word 2 ─► accumulator 2 ─┤   round: acc = ((acc + word * P2) <<< 31) * P1

@@ -1,7 +1,5 @@
 /**
- * XXH64: the hash of every sketch here and the checksum of every envelope. It comes with two faces: a bigint for
- * people, and two 32-bit lanes for code that runs millions of times a second, which a bigint would slow down four times
- * over.
+ * XXH64: the hash of every sketch here and the checksum of every envelope. It has two forms: a convenient bigint, and two 32-bit lanes, which are four times as fast.
  *
  *     xxh64('abc')              0x44bc2cf5ad770999n
  *     xxh64Lanes('abc', out)    out[0] = 0xad770999 (low)   out[1] = 0x44bc2cf5 (high)
@@ -23,15 +21,32 @@ import { readShort } from './short-string.js';
 const SHORT_BYTES = 1024;
 
 /**
- * XXH64 of a key, in 0..2^64−1. Only the lowest 64 bits of the seed count. Throws `TypeError` or `RangeError` for an
- * invalid key.
+ * Returns the XXH64 of a key, as an unsigned 64-bit integer. Only the lowest 64 bits of the seed are used. Throws
+ * `TypeError` or `RangeError` for an invalid key.
+ *
+ * @example
+ * ```ts
+ * import { xxh64 } from '@dsys/hash';
+ *
+ * const digest = xxh64('user:42');
+ * ```
  */
 export function xxh64(key: Key, seed = 0n): bigint {
   xxh64Lanes(key, result, lowOf(seed), highOf(seed));
   return toBigInt(result, 2);
 }
 
-/** XXH64 of a key into `out[0]` (low) and `out[1]` (high). A seed above 2^32 − 1 is given as two lanes. */
+/**
+ * Writes the XXH64 of a key to `out[0]` (low) and `out[1]` (high). A seed above 2^32 − 1 is given as two lanes.
+ *
+ * @example
+ * ```ts
+ * import { xxh64Lanes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(2);
+ * xxh64Lanes('user:42', lanes);
+ * ```
+ */
 export function xxh64Lanes(key: Key, out: Uint32Array, seedLow = 0, seedHigh = 0): void {
   checkSeed(seedLow);
   checkSeed(seedHigh);
@@ -52,8 +67,16 @@ export function xxh64Lanes(key: Key, out: Uint32Array, seedLow = 0, seedHigh = 0
 }
 
 /**
- * XXH64 of `bytes[start, end)` into `out[0]` (low) and `out[1]` (high), without a view of them. Throws `RangeError` for
- * a range that is not within the bytes.
+ * Writes the XXH64 of `bytes[start, end)` to `out[0]` (low) and `out[1]` (high), without creating a subarray. Throws
+ * `RangeError` for a range that is not within the bytes.
+ *
+ * @example
+ * ```ts
+ * import { xxh64Bytes } from '@dsys/hash';
+ *
+ * const lanes = new Uint32Array(2);
+ * xxh64Bytes(Uint8Array.of(1, 2, 3, 4), 1, 3, lanes);
+ * ```
  */
 export function xxh64Bytes(
   bytes: Uint8Array,

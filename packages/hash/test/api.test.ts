@@ -78,7 +78,7 @@ describe('faces', () => {
     ['murmur3_x86_128Lanes', () => hashes.murmur3_x86_128Lanes('a', new Uint32Array(2))],
   ])('%s refuses an array that is too short for its lanes', (_, call) => {
     expect(call).toThrow(RangeError);
-    expect(call).toThrow(/out must have room for \d lanes, got a length of \d/);
+    expect(call).toThrow(/out must hold at least \d lanes, got a length of \d/);
   });
 });
 

@@ -4,21 +4,25 @@ import { type Bounds, boundsAround, IMPROVED_ERROR, improvedEstimate, MARTINGALE
 import { copyParts, emptyParts, type HashSource, insert, join, type Parts } from './parts.js';
 import { itemsBehind, LEAST_PRECISION, MOST_PRECISION } from './small.js';
 
-/** Options of a sketch. */
+/** Options for creating a HyperLogLog. */
 export interface HyperLogLogOptions {
-  /** Bits of the index, 4..18. A dense sketch takes 0.75 · 2^precision bytes. Default 14: 12 kB, standard error 0.65 to 0.81 %. */
+  /**
+   * Base-2 logarithm of the number of registers, 4 to 18. A dense sketch takes 0.75 · 2^precision bytes. The default
+   * takes 12 kB and has a standard error of 0.65 to 0.81 %.
+   *
+   * @defaultValue 14
+   */
   readonly precision?: number;
   /**
-   * The hash of the keys. With `xxh64` (default), the sketch hashes keys itself, with seed 0. With `other`, you hash
-   * the items yourself and add the 64-bit hashes by `addHash`; such a sketch refuses keys, and merges only with others
-   * of this kind.
+   * The hash function. With `'xxh64'`, the sketch hashes keys with seed 0. With `'other'`, you pass your own 64-bit
+   * hashes to `addHash`; such a sketch rejects keys and merges only with others of its kind.
+   *
+   * @defaultValue `'xxh64'`
    */
   readonly hash?: HashSource;
 }
 
-/**
- * A class whose instances are made of parts. With it, a factory returns an instance of the class that it was called on.
- */
+/** The constructor type that lets a static factory return an instance of the subclass it was called on. */
 export type MadeOfParts<S> = new (parts: never) => S;
 
 const DSYS: Dialect = {
@@ -27,10 +31,17 @@ const DSYS: Dialect = {
 };
 
 /**
- * Counts distinct items in a few kilobytes, for any number of items. Up to 32 items, it keeps their hashes, and the
- * count is exact. For more it keeps 32 bits of each, with an error of at most one in 100,000. Then it has registers of
- * six bits, and its standard error is 0.83 / √(2^precision) for a stream, 1.04 / √(2^precision) once it has been
- * merged. Memory grows up to 0.75 · 2^precision bytes. The same items give the same state in any order.
+ * A HyperLogLog without batches or serialization. `@dsys/hll/lean` exports it as `HyperLogLog`. It has the same state
+ * and accuracy as the full class.
+ *
+ * @example
+ * ```ts
+ * import { HyperLogLog } from '@dsys/hll/lean';
+ *
+ * const visitors = HyperLogLog.create();
+ * visitors.add('203.0.113.9');
+ * console.log(visitors.estimate()); // 1
+ * ```
  */
 export class CoreHyperLogLog {
   readonly #parts: Parts;
@@ -45,7 +56,7 @@ export class CoreHyperLogLog {
     return this.#parts;
   }
 
-  /** An empty sketch. Throws `RangeError` or `TypeError` for bad options. */
+  /** Creates an empty sketch. Throws `RangeError` or `TypeError` for invalid options. */
   static create<S extends CoreHyperLogLog>(this: MadeOfParts<S>, options: HyperLogLogOptions = {}): S {
     const { precision = 14, hash = 'xxh64' } = requireOptions(options);
     checkPrecision(precision);
@@ -53,7 +64,7 @@ export class CoreHyperLogLog {
     return new this(emptyParts(precision, hash) as never);
   }
 
-  /** Bits of the index. A merge with a sketch of a lower precision lowers it. */
+  /** Base-2 logarithm of the number of registers. A merge with a sketch of a lower precision lowers it. */
   get precision(): number {
     return this.parts.precision;
   }
@@ -63,7 +74,7 @@ export class CoreHyperLogLog {
     return 65 - this.parts.precision;
   }
 
-  /** The hash of the keys: that of the sketch, or your own. */
+  /** Whether the sketch hashes keys itself or accepts your hashes. */
   get hash(): HashSource {
     return this.parts.hash;
   }
@@ -73,27 +84,28 @@ export class CoreHyperLogLog {
     return DSYS;
   }
 
-  /** The current representation: whole hashes, tokens of 32 bits, or registers. */
+  /** The current representation: full hashes (`exact`), 32-bit tokens (`sparse`) or registers (`dense`). */
   get representation(): 'exact' | 'sparse' | 'dense' {
     const { hashes, tokens } = this.parts;
     return hashes !== null ? 'exact' : tokens !== null ? 'sparse' : 'dense';
   }
 
   /**
-   * Whether `estimate` uses the martingale, or will from the first register on. A merge ends this for a dense sketch.
+   * Whether the martingale (HIP) estimator is in use, or will be once the sketch becomes dense. A merge invalidates it
+   * for a dense sketch.
    */
   get hasMartingale(): boolean {
     return !Number.isNaN(this.parts.registers?.martingale);
   }
 
-  /** Counts a key. O(1). */
+  /** Adds a key. O(1). */
   add(key: Key | HashedKey): void {
     this.addIfNew(key);
   }
 
   /**
-   * Counts a key. Returns true when the state changed, and then the key was new. After false, the key may or may not
-   * have been new. O(1).
+   * Adds a key and returns whether the state changed. True means that the key was new, but false does not prove that it
+   * was a duplicate. O(1).
    */
   addIfNew(key: Key | HashedKey): boolean {
     const { parts } = this;
@@ -104,9 +116,11 @@ export class CoreHyperLogLog {
   }
 
   /**
-   * Estimates the number of distinct items, not rounded. `'best'` is exact up to 32 items, then nearly exact, then the
-   * martingale's estimate, and after a merge Ertl's improved estimate. `'improved'` always uses Ertl's estimate for
-   * registers, and so depends only on the set of items. O(1); O(m) for the improved estimate.
+   * Estimates the cardinality, without rounding.
+   *
+   * @param estimator - `'best'` uses the martingale estimator (O(1)) if it is valid, and otherwise Ertl's improved
+   * estimator (O(m) for m registers). `'improved'` always uses the latter, so the result depends only on the set of
+   * items. Exact and sparse sketches ignore this argument.
    */
   estimate(estimator: 'best' | 'improved' = 'best'): number {
     const { hashes, tokens, registers, precision } = this.parts;
@@ -116,7 +130,10 @@ export class CoreHyperLogLog {
     return improvedEstimate(registers!.histogram(), precision, 64 - precision);
   }
 
-  /** Standard error of `estimate()`, relative to it: 0.0065 is 0.65 %. Stated for large counts; for small ones it is less. */
+  /**
+   * The relative standard error of `estimate()`: 0.0065 is 0.65 %. This is the value for large counts; it is lower for
+   * small ones.
+   */
   get error(): number {
     const { hashes, tokens, precision } = this.parts;
     if (hashes !== null) return 0;
@@ -124,7 +141,7 @@ export class CoreHyperLogLog {
     return (this.hasMartingale ? MARTINGALE_ERROR : IMPROVED_ERROR) / Math.sqrt(2 ** precision);
   }
 
-  /** The counts within `sigmas` standard errors (default 2, so about 95 %) of the estimate. */
+  /** Returns a confidence interval of `sigmas` standard errors. The default of 2 gives about 95 %. */
   bounds(sigmas = 2): Bounds {
     const { tokens, registers, precision } = this.parts;
     const least = registers !== null ? 2 ** precision - registers.histogram()[0]! : (tokens?.count ?? 0);
@@ -132,8 +149,9 @@ export class CoreHyperLogLog {
   }
 
   /**
-   * Adds the items of another sketch, which stays as it is. The result has the lower of the two precisions. Throws
-   * `HllError` for a sketch of another dialect.
+   * Merges another sketch into this one, at the lower of the two precisions. The other sketch is unchanged.
+   *
+   * @throws HllError `different-dialects` if the sketches use different hashing rules.
    */
   merge(other: CoreHyperLogLog): this {
     checkDialect(DSYS, other);
@@ -141,12 +159,12 @@ export class CoreHyperLogLog {
     return this;
   }
 
-  /** Makes a separate sketch of the same items. */
+  /** Returns an independent copy. */
   copy(): this {
     return new (this.constructor as MadeOfParts<this>)(copyParts(this.parts) as never);
   }
 
-  /** Forgets everything. */
+  /** Resets the sketch to empty. */
   clear(): void {
     Object.assign(this.parts, emptyParts(this.precision, this.hash));
   }
@@ -160,7 +178,7 @@ export function checkPrecision(precision: unknown): void {
 
 /** The error for a key in a sketch of your own hashes, or for a hash in a sketch of keys. */
 export const foreign = (given: string, call: string): HllError =>
-  new HllError('foreign-hash', `${given} were not what this sketch was made for (its hash option): call ${call}`);
+  new HllError('foreign-hash', `this sketch does not accept ${given} because of its hash option; call ${call} instead`);
 
 /** The lanes of the key that is being added. */
 let pair: Uint32Array | undefined;

@@ -2,7 +2,7 @@ import type { HashedKey, Key } from '@dsys/hash';
 import type { KeyBatch, PackedKeys } from '@dsys/hash/batch';
 import { HllError, outOfRange, wrongType } from './errors.js';
 
-/** Visits every key of a batch, for sketches whose hash has no batches. Returns how many there were. */
+/** Visits every key of a batch, for sketches whose hash has no batches. Returns the batch size. */
 export function eachKey(keys: KeyBatch, visit: (key: Key) => void): number {
   let count = 0;
   if (isPacked(keys)) {
@@ -23,10 +23,13 @@ export function eachKey(keys: KeyBatch, visit: (key: Key) => void): number {
   return count;
 }
 
-/** Refuses a `HashedKey`, since it has an XXH64 hash, which other dialects can't use. */
+/** Rejects a `HashedKey`, since it has an XXH64 hash, which other dialects can't use. */
 function asKey(key: Key | HashedKey): Key {
   if (typeof key === 'object' && 'algorithm' in key)
-    throw new HllError('foreign-hash', `this dialect has a hash of its own: give it the key, not its ${key.algorithm}`);
+    throw new HllError(
+      'foreign-hash',
+      `this dialect uses a different hash function; pass the original key, not its ${key.algorithm} hash`,
+    );
   return key as Key;
 }
 

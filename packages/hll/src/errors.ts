@@ -1,19 +1,21 @@
 export { outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
 /**
- * The reason of an `HllError`. Codes are stable. Compare `error.code`, since two installed copies break `instanceof`.
+ * The stable code of an {@link HllError}. Compare `error.code` instead of using `instanceof`, which fails if two copies
+ * of the package are installed.
  */
 export type HllErrorCode =
-  /** Two sketches can't be joined, since they hash keys or index registers differently. */
+  /** Two sketches cannot be merged, since they hash keys or index registers differently. */
   | 'different-dialects'
-  /** Two sketches of one dialect have parameters that don't fit. */
+  /** The sketches have the same dialect but incompatible parameters. */
   | 'different-parameters'
-  /** A key was given to a sketch of the caller's own hashes, or a hash to a sketch of keys. */
+  /** A key was passed to a sketch that expects hashes, or a hash to a sketch that expects keys. */
   | 'foreign-hash';
 
-/** The sketch can't do this. It is unchanged. */
+/** Thrown when an operation on a sketch is not possible. The sketch is unchanged. */
 export class HllError extends Error {
   override readonly name: string = 'HllError';
+  /** Identifies the kind of error. */
   readonly code: HllErrorCode;
 
   constructor(code: HllErrorCode, message: string) {
@@ -22,17 +24,17 @@ export class HllError extends Error {
   }
 }
 
-/**
- * The rules by which a sketch hashes and places keys. Two sketches can be joined only if all their rules are the same.
- */
+/** The rules by which a sketch hashes keys and selects registers. Only sketches with the same dialect can be merged. */
 export interface Dialect {
+  /** The dialect's name. */
   readonly name: 'dsys' | 'redis' | 'postgres' | 'datasketches' | 'ultraloglog';
-  /** The hash with its seed, and the bits of index and rank, in words. */
+  /** A description of the hash function, its seed, and the bits used for index and rank. */
   readonly rule: string;
 }
 
 /** A value with a dialect: every sketch of this package, also from another installed copy. */
 export interface HasDialect {
+  /** The sketch's dialect. */
   readonly dialect: Dialect;
 }
 
@@ -44,6 +46,6 @@ export function checkDialect(mine: Dialect, other: HasDialect): void {
   if (theirs?.name === mine.name && theirs.rule === mine.rule) return;
   throw new HllError(
     'different-dialects',
-    `this is of ${mine.name} (${mine.rule}), the other of ${theirs?.name} (${theirs?.rule}): keys are gone, hashes don't convert, so count again in one dialect`,
+    `cannot combine a ${mine.name} sketch (${mine.rule}) with a ${theirs?.name} sketch (${theirs?.rule}); rebuild both from the original keys in one dialect`,
   );
 }

@@ -16,11 +16,17 @@ import { UltraLogLog } from './ultraloglog.js';
 
 /** A HyperLogLog as plain data. */
 export interface HyperLogLogMessage {
+  /** The type of sketch. */
   readonly kind: 'hll';
+  /** The sketch's precision. */
   readonly precision: number;
+  /** The source of the hashes. */
   readonly hash: HashSource;
+  /** How `state` is encoded. */
   readonly representation: 'exact' | 'sparse' | 'dense';
+  /** Number of hashes or tokens; 0 for a dense sketch. */
   readonly count: number;
+  /** The martingale estimate, or NaN if there is none. */
   readonly martingale: number;
   /** Hashes or tokens; or registers. */
   readonly state: Uint32Array | Uint8Array;
@@ -28,9 +34,13 @@ export interface HyperLogLogMessage {
 
 /** An UltraLogLog as plain data. */
 export interface UltraLogLogMessage {
+  /** The type of sketch. */
   readonly kind: 'ull';
+  /** The sketch's precision. */
   readonly precision: number;
+  /** The source of the hashes. */
   readonly hash: HashSource;
+  /** The martingale estimate, or NaN if there is none. */
   readonly martingale: number;
   /** Registers. */
   readonly state: Uint8Array;
@@ -38,11 +48,25 @@ export interface UltraLogLogMessage {
 
 /** The arguments of `postMessage`: the message, and the buffers to transfer. */
 export interface TransferableMessage<M = HyperLogLogMessage> {
+  /** The message to post. */
   readonly message: M;
+  /** The transfer list. */
   readonly transfer: ArrayBufferLike[];
 }
 
-/** Takes the state out of a sketch, which is empty afterwards. It copies only a state that is a view of your bytes. */
+/**
+ * Moves a sketch's state into a message for another thread, leaving the sketch empty. The state is copied only if it is
+ * a view of your bytes. Both threads must run the same version of this package. To store a sketch, use `toBytes`.
+ *
+ * @example
+ * ```ts
+ * import { HyperLogLog, toTransferable } from '@dsys/hll';
+ *
+ * declare const worker: { postMessage(message: unknown, transfer: ArrayBufferLike[]): void };
+ * const { message, transfer } = toTransferable(HyperLogLog.create());
+ * worker.postMessage(message, transfer);
+ * ```
+ */
 export function toTransferable(sketch: HyperLogLog): TransferableMessage;
 export function toTransferable(sketch: UltraLogLog): TransferableMessage<UltraLogLogMessage>;
 export function toTransferable(
@@ -76,12 +100,23 @@ function ultraMessage({ precision, hash, parts }: UltraLogLog): UltraLogLogMessa
   return { kind: 'ull', precision, hash, martingale: parts.martingale, state: parts.bytes };
 }
 
-/** Restores the sketch. Throws `TypeError` or `RangeError` for a message that `toTransferable` can't have made. */
+/**
+ * Restores a sketch from a message created by {@link toTransferable}.
+ *
+ * @throws TypeError or RangeError if the message is invalid.
+ * @example
+ * ```ts
+ * import { fromTransferable, type HyperLogLogMessage } from '@dsys/hll';
+ *
+ * declare const message: HyperLogLogMessage; // received by the worker
+ * console.log(fromTransferable(message).estimate());
+ * ```
+ */
 export function fromTransferable(message: HyperLogLogMessage): HyperLogLog;
 export function fromTransferable(message: UltraLogLogMessage): UltraLogLog;
 export function fromTransferable(message: HyperLogLogMessage | UltraLogLogMessage): HyperLogLog | UltraLogLog {
   if (message?.kind === 'hll') return takePlain(message);
-  if (message?.kind !== 'ull') throw wrongType('message', 'one of toTransferable', message);
+  if (message?.kind !== 'ull') throw wrongType('message', 'a message created by toTransferable', message);
   const { precision, hash, martingale, state } = message;
   const sketch = UltraLogLog.create({ precision, hash });
   expectState(state, 1, 2 ** precision);

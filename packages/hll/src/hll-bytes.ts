@@ -1,4 +1,4 @@
-/** The stored form of a HyperLogLog, kind `hll`, version 1. The README has its table, which never changes. */
+/** Serialization of a HyperLogLog (kind `hll`, version 1). The format is frozen and documented in the README. */
 import {
   ByteReader,
   ByteWriter,
@@ -43,7 +43,7 @@ const DENSE = 2;
 const HASH_IDS: Record<HashSource, number> = { xxh64: 1, other: 255 };
 
 /**
- * Writes the common head of all our sketches: the hash, its seed, and the rules for keys, 1 for those of `@dsys/hash`
+ * Writes the common header of all our sketches: the hash, its seed, and the rules for keys, 1 for those of `@dsys/hash`
  * and 0 for hashes.
  */
 export function writeHead(writer: ByteWriter, hash: HashSource): void {
@@ -114,7 +114,7 @@ export function decodeParts(bytes: Uint8Array, asView: boolean): Parts {
 function readRegisters(reader: ByteReader, precision: number, asView: boolean): Registers {
   const martingale = readMartingale(reader);
   const stored = readFixedBytes(reader, 'registers', registerBytes(precision));
-  // `Registers` also reads the byte behind the registers, and ignores it. That byte exists, since the checksum follows
+  // `Registers` also reads the byte after the registers, and ignores it. That byte exists, since the checksum follows
   // the payload.
   const view = new Uint8Array(stored.buffer, stored.byteOffset, stored.length + 1);
   const registers = new Registers(precision, view);
@@ -124,7 +124,7 @@ function readRegisters(reader: ByteReader, precision: number, asView: boolean): 
   return registers;
 }
 
-/** Reads the martingale's estimate, or NaN if a merge has ended it. */
+/** Reads the martingale's estimate, or NaN if a merge has invalidated it. */
 export function readMartingale(reader: ByteReader): number {
   const martingale = readF64(reader, 'martingale');
   if (martingale < 0 || martingale === Infinity || Object.is(martingale, -0))
@@ -132,7 +132,7 @@ export function readMartingale(reader: ByteReader): number {
   return martingale;
 }
 
-/** Refuses registers above the highest rank that a hash of 64 bits can have. */
+/** Rejects registers above the highest rank that a hash of 64 bits can have. */
 export function checkRanks(reader: ByteReader, registers: Registers, most: number): void {
   const counts = registers.histogram();
   for (let rank = 63; rank > most; rank--)

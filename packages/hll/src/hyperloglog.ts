@@ -16,10 +16,22 @@ import { registerValues } from './registers.js';
 import { LEAST_PRECISION, MOST_PRECISION } from './small.js';
 
 /**
- * Counts distinct items in a few kilobytes, for any number of items. Up to 32 items, it keeps their hashes, and the
- * count is exact. For more it keeps 32 bits of each, with an error of at most one in 100,000. Then it has registers of
- * six bits, and its standard error is 0.83 / √(2^precision) for a stream, 1.04 / √(2^precision) once it has been
- * merged. Memory grows up to 0.75 · 2^precision bytes. The same items give the same state in any order.
+ * A HyperLogLog: estimates the number of distinct items (the cardinality) in at most 0.75 · 2^precision bytes.
+ *
+ * At the default precision, the count is exact up to 32 items. The sketch then keeps 32 bits per item, with an error of
+ * at most 1 in 100,000, until it switches to 6-bit registers. From then on, the standard error is 0.83 / √(2^precision)
+ * for a single stream and 1.04 / √(2^precision) after a merge. The registers do not depend on the order of the items.
+ *
+ * @example
+ * ```ts
+ * import { HyperLogLog } from '@dsys/hll';
+ *
+ * const monday = HyperLogLog.create({ precision: 14 });
+ * const tuesday = HyperLogLog.create({ precision: 14 });
+ * monday.addMany(['ada', 'bob', 'ada']);
+ * tuesday.addMany(['bob', 'eve']);
+ * console.log(monday.merge(tuesday).estimate()); // 3
+ * ```
  */
 export class HyperLogLog extends CoreHyperLogLog {
   /** Creates an empty sketch. Throws `RangeError` for an invalid option value, and warns about unknown options. */
@@ -35,8 +47,8 @@ export class HyperLogLog extends CoreHyperLogLog {
   }
 
   /**
-   * Makes the smallest sketch whose standard error is at most `error`, also after a merge. `error` is 0.0021..1; 0.01
-   * is one per cent.
+   * Creates the smallest sketch whose relative standard error is at most `error`, even after a merge. `error` ranges
+   * from 0.0021 to below 1; 0.01 means 1 %.
    */
   static forError(options: { error: number }): HyperLogLog {
     const { error } = resolveOptions('HyperLogLog.forError', options, { error: true });
@@ -46,7 +58,7 @@ export class HyperLogLog extends CoreHyperLogLog {
   }
 
   /**
-   * Reads the output of `toBytes`. Throws `DecodeError` for other bytes. With `view`, dense registers are used in
+   * Reads the output of `toBytes`. Throws `DecodeError` for invalid bytes. With `view`, dense registers are used in
    * place. The first change copies them, so your bytes are never changed.
    */
   static fromBytes(bytes: Uint8Array, options: { view?: boolean } = {}): HyperLogLog {
@@ -57,16 +69,13 @@ export class HyperLogLog extends CoreHyperLogLog {
   /** Whether this sketch hashes keys itself. */
   readonly #hashes: boolean = super.parts.hash === 'xxh64';
 
-  /** @internal The state, with all waiting keys in it. */
+  /** @internal The state, with all deferred keys in it. */
   override get parts(): Parts {
     flushKeys(this);
     return super.parts;
   }
 
-  /**
-   * Counts a key. A short string may wait, to be hashed together with those that follow, until the sketch is read in any
-   * way. O(1).
-   */
+  /** Adds a key. Short strings may be buffered and hashed in a batch before the next read. O(1). */
   override add(key: Key | HashedKey): void {
     if (typeof key === 'string' && this.#hashes && deferKey(this, key)) return;
     this.addIfNew(key);
@@ -77,17 +86,14 @@ export class HyperLogLog extends CoreHyperLogLog {
     insertBatch(super.parts, lanes, count);
   }
 
-  /**
-   * Counts many keys: an iterable, a 64-bit column, or packed keys; up to four times as fast as one by one. Returns how many
-   * keys there were, repeated ones included.
-   */
+  /** Adds a batch of keys, up to four times as fast as `add`. Returns the batch size, including duplicates. */
   addMany(keys: KeyBatch): number {
     const { parts } = this;
     if (parts.hash !== 'xxh64') throw foreign('keys', 'addHash');
     return hashBatches(keys, (lanes, count) => insertBatch(parts, lanes, count));
   }
 
-  /** Counts an item by your own 64-bit hash, given in two halves. The sketch must be made with `hash: 'other'`. */
+  /** Adds a 64-bit hash that you computed, as two 32-bit halves. Requires `hash: 'other'`. */
   addHash(low: number, high: number): boolean {
     if (this.parts.hash !== 'other') throw foreign('hashes', 'add');
     return insert(this.parts, low, high);
@@ -99,7 +105,10 @@ export class HyperLogLog extends CoreHyperLogLog {
     return (hashes?.lanes ?? tokens?.table ?? registers!.bytes).byteLength;
   }
 
-  /** Makes a smaller copy, as if it had been made with this precision, 4..precision. The copy has no martingale. */
+  /**
+   * Returns a copy reduced to a precision from 4 to the current one. Reducing the precision invalidates the martingale
+   * of a dense sketch.
+   */
   fold(precision: number): HyperLogLog {
     checkPrecision(precision);
     if (precision > this.precision) throw outOfRange('precision', `4..${this.precision} here`, precision);
@@ -113,7 +122,7 @@ export class HyperLogLog extends CoreHyperLogLog {
     return registerValues(registersOf(this.parts));
   }
 
-  /** Returns the stored form, which is equal for equal states. The README has its layout, which never changes. */
+  /** Serializes the sketch for `fromBytes`. The format is stable and canonical. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeParts(this.parts);
   }

@@ -56,10 +56,13 @@ function tau(x: number): number {
   return sum / 3;
 }
 
-/** An estimate with its bounds. */
+/** An estimate with a confidence interval. */
 export interface Bounds {
+  /** Lower end of the interval. */
   readonly lower: number;
+  /** The estimated cardinality. */
   readonly estimate: number;
+  /** Upper end of the interval. */
   readonly upper: number;
 }
 

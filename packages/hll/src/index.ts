@@ -1,14 +1,9 @@
 /**
- * Counts distinct items in a few kilobytes.
+ * Cardinality estimation: counts distinct items in a few kilobytes.
  *
- *     const visitors = HyperLogLog.create({ precision: 14 });
- *     visitors.addMany(addresses);
- *     visitors.estimate();                               within 0.65 % two times in three
- *     visitors.merge(HyperLogLog.fromBytes(theirs));     as if one sketch had seen both streams
- *     intersection(monday, tuesday).estimate             visitors who came on both days
- *
- * `UltraLogLog` needs a quarter less memory for the same error. The sketches of Redis, PostgreSQL, DataSketches and
- * hash4j have their own entry points. Start reading at `place.ts`, then `registers.ts` and `improved.ts`.
+ * Start with {@link HyperLogLog}. {@link UltraLogLog} needs a quarter less memory for the same error, and
+ * {@link intersection} estimates the overlap of two sketches. The entry points `/redis`, `/postgres`, `/datasketches`
+ * and `/hash4j` read and write third-party formats.
  *
  * @module
  */

@@ -10,7 +10,10 @@ export interface Cell {
   readonly count: number;
 }
 
-/** Items a register: only in A, only in B, in both; and the covariance of these three, row by row, or null if they are exact. */
+/**
+ * Items per register: only in A, only in B, in both; and the covariance of these three, row by row, or null if they are
+ * exact.
+ */
 export interface Fit {
   readonly rates: readonly [number, number, number];
   readonly covariance: readonly number[] | null;
@@ -18,7 +21,7 @@ export interface Fit {
 
 type Rates = readonly [a: number, b: number, x: number];
 
-/** Below this rate, in items a register, a kind counts as absent. */
+/** Below this rate, in items per register, a kind counts as absent. */
 const ABSENT = 1e-7;
 const MOST_ROUNDS = 60;
 
@@ -64,7 +67,7 @@ export function fit(cells: readonly Cell[], most: number, start: Rates): Fit {
 
 /**
  * Computes the covariance at these rates. A rate that may be above 0 counts as at least its own standard error, since
- * the information is unbounded near 0. Otherwise a kind without a trace would count as certainly absent, though its
+ * the information is unbounded near 0. Otherwise a kind without a trace would count as definitely absent, though its
  * items may be hidden by those of others.
  */
 function covarianceOf(found: Rates, mayBe: readonly boolean[], most: number, m: number): number[] {

@@ -24,6 +24,7 @@ import { MOST_PRECISION, sortedTokens } from './small.js';
 
 /** A sketch that can be compared with others of its kind: every HyperLogLog of this package. */
 export interface Joinable extends HasDialect {
+  /** Base-2 logarithm of the number of registers. */
   readonly precision: number;
   /** Highest value of a register. */
   readonly maxRank: number;
@@ -37,6 +38,7 @@ export interface Joinable extends HasDialect {
 
 /** A sketch that is turned into a HyperLogLog of the same items for the comparison: an `UltraLogLog`. */
 export interface JoinableAsHyperLogLog extends HasDialect {
+  /** Base-2 logarithm of the number of registers. */
   readonly precision: number;
   /** Makes a copy with a lower precision. */
   fold(precision: number): JoinableAsHyperLogLog;
@@ -44,37 +46,75 @@ export interface JoinableAsHyperLogLog extends HasDialect {
   toHyperLogLog(): Joinable;
 }
 
-/** An estimated number of items, or share, with its standard error in the same unit. */
+/** An estimate with its standard error. */
 export interface Estimated {
+  /** The estimated count or ratio. */
   readonly estimate: number;
+  /** The absolute standard error, in the same unit as `estimate`. */
   readonly error: number;
 }
 
 /** The sizes of two sets, of their parts and of their union. */
 export interface Joint {
+  /** Number of items only in the first set. */
   readonly onlyA: Estimated;
+  /** Number of items only in the second set. */
   readonly onlyB: Estimated;
+  /** Number of items in both sets. */
   readonly both: Estimated;
+  /** Number of items in either set. */
   readonly union: Estimated;
   /** |A ∩ B| / |A ∪ B|, 0..1; 0 for two empty sets. */
   readonly jaccard: Estimated;
 }
 
-/** Estimates the number of items in both sets, with its error. See `joint`. */
+/**
+ * Estimates the number of items that are in both sets. See {@link joint} for details.
+ *
+ * @example
+ * ```ts
+ * import { type HyperLogLog, intersection } from '@dsys/hll';
+ *
+ * declare const monday: HyperLogLog;
+ * declare const tuesday: HyperLogLog;
+ * const { estimate, error } = intersection(monday, tuesday);
+ * ```
+ */
 export function intersection(a: Joinable | JoinableAsHyperLogLog, b: Joinable | JoinableAsHyperLogLog): Estimated {
   return joint(a, b).both;
 }
 
-/** Estimates the similarity of two sets, |A ∩ B| / |A ∪ B|, 0..1, with its error. See `joint`. */
+/**
+ * Estimates the Jaccard similarity |A ∩ B| / |A ∪ B|, from 0 to 1. See {@link joint} for details.
+ *
+ * @example
+ * ```ts
+ * import { type HyperLogLog, jaccard } from '@dsys/hll';
+ *
+ * declare const monday: HyperLogLog;
+ * declare const tuesday: HyperLogLog;
+ * const { estimate, error } = jaccard(monday, tuesday);
+ * ```
+ */
 export function jaccard(a: Joinable | JoinableAsHyperLogLog, b: Joinable | JoinableAsHyperLogLog): Estimated {
   return joint(a, b).jaccard;
 }
 
 /**
- * Estimates all sizes at once. The result is exact for two exact sketches, and nearly exact for sparse ones. For
- * registers it takes O(m), a few milliseconds. Sketches are compared at the lower of their precisions, and an
- * `UltraLogLog` as a HyperLogLog. Throws `HllError` for sketches of two dialects, and `TypeError` for a value that is
- * no sketch.
+ * Estimates the intersection, union and differences of two sets by maximum likelihood. The result is exact for two
+ * exact sketches, and nearly exact for sparse ones. For dense sketches it takes O(m), a few milliseconds. Sketches are
+ * compared at the lower precision, and an `UltraLogLog` is converted to a HyperLogLog first.
+ *
+ * @throws HllError if the sketches have different dialects.
+ * @throws TypeError if an argument is not a sketch.
+ * @example
+ * ```ts
+ * import { type HyperLogLog, joint } from '@dsys/hll';
+ *
+ * declare const monday: HyperLogLog;
+ * declare const tuesday: HyperLogLog;
+ * const { onlyA, onlyB, both, union } = joint(monday, tuesday);
+ * ```
  */
 export function joint(a: Joinable | JoinableAsHyperLogLog, b: Joinable | JoinableAsHyperLogLog): Joint {
   return jointOf(joinable(a, 'a'), joinable(b, 'b'));
@@ -85,12 +125,15 @@ function jointOf(a: Joinable, b: Joinable): Joint {
   if (a.parts?.hash !== b.parts?.hash)
     throw new HllError(
       'different-dialects',
-      `one sketch was fed with ${a.parts?.hash} hashes, the other with ${b.parts?.hash} ones`,
+      `both sketches must have the same hash option, got ${a.parts?.hash} and ${b.parts?.hash}`,
     );
   const counted = countSmall(a.parts, b.parts);
   if (counted !== null) return described(counted, 1);
   if (a.maxRank + a.precision !== b.maxRank + b.precision && a.maxRank !== b.maxRank)
-    throw new HllError('different-parameters', `registers of one go up to ${a.maxRank}, of the other to ${b.maxRank}`);
+    throw new HllError(
+      'different-parameters',
+      `both sketches must have the same maximum register value, got ${a.maxRank} and ${b.maxRank}`,
+    );
   const precision = Math.min(a.precision, b.precision);
   const ofA = a.precision > precision ? a.fold(precision) : a;
   const ofB = b.precision > precision ? b.fold(precision) : b;
@@ -159,7 +202,7 @@ function start(cells: readonly Cell[], precision: number, most: number): [number
   return [Math.max(countA - both, least), Math.max(countB - both, least), both];
 }
 
-/** Turns rates a register, and their covariance, into numbers of items. */
+/** Turns rates per register, and their covariance, into numbers of items. */
 function described({ rates: [a, b, x], covariance: c }: Fit, m: number): Joint {
   const variance = (da: number, db: number, dx: number): number => {
     if (c === null) return 0;

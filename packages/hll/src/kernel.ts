@@ -1,22 +1,22 @@
 /**
  * Adds many hashes to dense registers at once. A WebAssembly module (`kernel/assembly/registers.ts`, 0.4 kB) takes 3 ns
- * a key, and TypeScript 6. Registers are copied into its memory and back for each batch, so that a sketch always
- * consists of plain arrays. For 12 kB of registers, copying takes 0.3 ns a key.
+ * per key, and TypeScript 6. Registers are copied into its memory and back for each batch, so that a sketch always
+ * consists of plain arrays. For 12 kB of registers, copying takes 0.3 ns per key.
  *
- * Where there is no WebAssembly, or `@dsys/hash/batch` is told not to use it, TypeScript computes the same bits.
+ * Where there is no WebAssembly, or `@dsys/hash/batch` is configured not to use it, TypeScript computes the same bits.
  */
 import { hashKernel, wasmExports } from '@dsys/hash/batch';
 import { KERNEL } from './kernel.bytes.js';
 import { insertAll, type Parts } from './parts.js';
 import { NONE, type Registers } from './registers.js';
 
-/** Most hashes of a batch. */
+/** Maximum number of hashes of a batch. */
 const MOST_KEYS = 2048;
 const SUMS: number = 8 * MOST_KEYS;
 const REGISTERS: number = SUMS + 32;
 /**
- * The module is used only with at most this many bytes of registers for each hash. So 2,048 hashes are enough for a
- * precision of 15, for which it has room, but not for 16.
+ * The module is used only if there are at most this many register bytes per hash. A full batch of 2,048 hashes
+ * therefore qualifies up to precision 15, which also fits the module's memory.
  */
 const BYTES_A_HASH = 16;
 

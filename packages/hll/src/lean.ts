@@ -1,6 +1,6 @@
 /**
- * A small `HyperLogLog` for bundles in which every kilobyte counts. It has no batches, stored bytes, folding or
- * intersections. Its state is the same, so `HyperLogLog.create().merge(lean)` of `@dsys/hll` can go on with it.
+ * A smaller `HyperLogLog` without batches, serialization, folding or intersections. Its state is compatible, so the
+ * `HyperLogLog` from `@dsys/hll` can merge it.
  *
  * @module
  */

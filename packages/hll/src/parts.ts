@@ -16,7 +16,7 @@ export interface Parts {
   registers: Registers | null;
 }
 
-/** Makes an empty state. */
+/** Creates an empty state. */
 export function emptyParts(precision: number, hash: HashSource): Parts {
   const capacity = exactCapacity(precision);
   if (capacity > 0) return { precision, hash, hashes: new Hashes(capacity), tokens: null, registers: null };
@@ -58,7 +58,7 @@ function insertSmall(parts: Parts, low: number, high: number): boolean {
   return insert(parts, low, high);
 }
 
-/** Turns whole hashes into tokens, or into registers at precisions that keep no tokens. */
+/** Turns full hashes into tokens, or into registers at precisions that keep no tokens. */
 function toTokens(parts: Parts): void {
   const { lanes, count } = parts.hashes!;
   parts.tokens = new Tokens();
@@ -94,9 +94,9 @@ export function join(parts: Parts, from: Parts): void {
   if (from.hash !== parts.hash)
     throw new HllError(
       'different-dialects',
-      `this was fed with ${parts.hash} hashes, the other with ${from.hash} ones`,
+      `both sketches must have the same hash option, got ${parts.hash} and ${from.hash}`,
     );
-  // An empty sketch adds no items, so it doesn't end the martingale.
+  // An empty sketch adds no items, so it doesn't invalidate the martingale.
   if (isEmpty(from)) return lower(parts, from.precision);
   if (isEmpty(parts)) {
     const copied = copyParts(from);
@@ -106,8 +106,8 @@ export function join(parts: Parts, from: Parts): void {
   }
   lower(parts, from.precision);
   joinFilled(parts, from);
-  // A merge ends the martingale. Otherwise it would depend on the order of the two streams, and count their common
-  // items twice.
+  // A merge invalidates the martingale. Otherwise it would depend on the order of the two streams, and count their
+  // common items twice.
   if (parts.registers !== null) parts.registers.martingale = NONE;
 }
 

@@ -18,7 +18,7 @@
 /** Bits of the index that a token keeps, and so the highest precision that it can serve. */
 export const TOKEN_INDEX_BITS = 26;
 
-/** Most zeros that can follow the index of a token. */
+/** Maximum number of zeros that can follow the index of a token. */
 export const MOST_ZEROS = 38;
 
 /** Rank of a hash at precision p, 1..65 − p. */

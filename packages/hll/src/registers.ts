@@ -5,13 +5,13 @@
  *     byte 0     byte 1     byte 2
  *     11000000   22221111   33333322        register 0 in the six low bits of byte 0, and so on
  *
- * Beside them goes the *martingale* (HIP: Ting 2014; Cohen 2014), a second estimator that watches them change. Before
- * each change it adds 1 / q, where q is the probability that a new item changes anything: q = (Σ 2^−register) / m. It
- * is a fifth more accurate than any estimate from the registers alone, but works only for a single stream, so a merge
- * ends it.
+ * The class also maintains the *martingale* estimator (HIP: Ting 2014; Cohen 2014), which is updated on every change.
+ * Before each change it adds 1 / q, where q is the probability that a new item changes anything: q = (Σ 2^−register) /
+ * m. It is a fifth more accurate than any estimate from the registers alone, but works only for a single stream, so a
+ * merge invalidates it.
  */
 
-/** The value of `martingale` after a merge has ended it. */
+/** The value of `martingale` after a merge has invalidated it. */
 export const NONE: number = Number.NaN;
 
 /** 2^−rank for each rank, since computing a power would take longer than the rest of a change. */
@@ -22,7 +22,7 @@ export const registerBytes = (precision: number): number => 3 * 2 ** (precision 
 
 export class Registers {
   readonly precision: number;
-  /** The martingale's estimate so far, or NaN once a merge has ended it. */
+  /** The martingale's estimate so far, or NaN once a merge has invalidated it. */
   martingale: number = NONE;
   /** The registers, and one more byte, so that a register can always be read from two bytes. */
   bytes: Uint8Array;
@@ -39,7 +39,7 @@ export class Registers {
 
   /**
    * Makes registers of zeros, or a view of the caller's bytes, which the first change copies. There must be one more
-   * byte behind them, whose value is ignored.
+   * byte after them, whose value is ignored.
    */
   constructor(precision: number, view?: Uint8Array) {
     this.precision = precision;
@@ -102,7 +102,7 @@ export class Registers {
     this.bytes[at + 1]! ^= turned >>> 8;
   }
 
-  /** Raises every register by one of the same precision, which ends the martingale. */
+  /** Raises every register by one of the same precision, which invalidates the martingale. */
   unite(other: Registers): void {
     this.own();
     this.martingale = this.coarse = NONE;
@@ -119,7 +119,7 @@ export class Registers {
     }
   }
 
-  /** Makes the bytes this object's alone. */
+  /** Copies the bytes if they are a view of the caller's buffer. */
   own(): void {
     if (!this.#isView) return;
     const own = new Uint8Array(registerBytes(this.precision) + 1);

@@ -1,6 +1,6 @@
 /**
  * The state of a sketch before it has registers. Up to `exactCapacity(p)` items, it keeps their 64-bit hashes, and its
- * count is exact. Then it keeps tokens (see `place.ts`), 4 bytes an item. Their count would be too low by at most one
+ * count is exact. Then it keeps tokens (see `place.ts`), 4 bytes per item. Their count would be too low by at most one
  * in a hundred thousand, and is corrected for that. When tokens would take as much memory as registers, registers take
  * over.
  *
@@ -14,15 +14,18 @@ export const LEAST_PRECISION = 4;
 export const MOST_PRECISION = 18;
 
 /**
- * Most hashes that are kept whole: 32 from precision 10 on, and none at precision 4, which has registers from the
- * start.
+ * Maximum number of hashes that are kept in full: 32 from precision 10 on, and none at precision 4, which has registers
+ * from the start.
  */
 export const exactCapacity = (precision: number): number => Math.min(32, (2 ** (precision - 5)) | 0);
 
-/** Most tokens: three quarters of a table that takes about half the registers' bytes. None below precision 6. */
+/**
+ * Maximum number of tokens: three quarters of a table that takes about half the registers' bytes. None below precision
+ * 6.
+ */
 export const tokenCapacity = (precision: number): number => (precision < 6 ? 0 : 3 * 2 ** (precision - 5));
 
-/** Whole hashes, in the order in which they came. */
+/** Full hashes, in the order in which they came. */
 export class Hashes {
   readonly lanes: Uint32Array;
   count = 0;
@@ -37,7 +40,7 @@ export class Hashes {
     return false;
   }
 
-  /** Adds a hash that is not there yet. There must be room. */
+  /** Adds a hash that is not there yet. There must be spare capacity. */
   push(low: number, high: number): void {
     this.lanes[2 * this.count] = low;
     this.lanes[2 * this.count + 1] = high;

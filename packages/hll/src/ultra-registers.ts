@@ -126,7 +126,7 @@ export class UltraRegisters {
     else this.#fine += times * (above + one + two);
   }
 
-  /** Makes the bytes this object's alone. */
+  /** Copies the bytes if they are a view of the caller's buffer. */
   own(): void {
     if (this.#isView) this.bytes = new Uint8Array(this.bytes);
     this.#isView = false;

@@ -1,7 +1,7 @@
 /**
- * UltraLogLog: HyperLogLog with two more bits a register, and so a quarter less memory for the same error. At 2^p bytes its
- * standard error is 0.66 / √m for a stream, 0.78 / √m after a merge (0.76 by maximum likelihood); a HyperLogLog has 0.83
- * and 1.04 at 0.75 · 2^p bytes. States are those of hash4j, for hashes by XXH64.
+ * UltraLogLog: HyperLogLog with two more bits per register, and so a quarter less memory for the same error. At 2^p
+ * bytes its standard error is 0.66 / √m for a stream, 0.78 / √m after a merge (0.76 by maximum likelihood); a
+ * HyperLogLog has 0.83 and 1.04 at 0.75 · 2^p bytes. States are those of hash4j, for hashes by XXH64.
  *
  * Source: O. Ertl, UltraLogLog: a practical and more space-efficient alternative to HyperLogLog, PVLDB 17 (2024),
  * arXiv:2308.16862.
@@ -31,11 +31,20 @@ import { rankOf } from './place.js';
 import { Registers } from './registers.js';
 import { foldUltra, isRegister, rankIn, UltraRegisters } from './ultra-registers.js';
 
-/** Options of a sketch. */
+/** Options for {@link UltraLogLog.create}. */
 export interface UltraLogLogOptions {
-  /** Bits of the index, 3..26: 2^precision bytes. Default 13: 8 kB, standard error 0.73 to 0.86 %. */
+  /**
+   * Base-2 logarithm of the number of registers, 3 to 26. The sketch takes 2^precision bytes. The default takes 8 kB
+   * and has a standard error of 0.73 to 0.86 %.
+   *
+   * @defaultValue 13
+   */
   readonly precision?: number;
-  /** The hash of the keys, as for `HyperLogLog`. */
+  /**
+   * The hash function, as in {@link HyperLogLogOptions.hash}.
+   *
+   * @defaultValue `'xxh64'`
+   */
   readonly hash?: HashSource;
 }
 
@@ -54,9 +63,23 @@ const ULTRA: Dialect = {
   rule: 'XXH64, seed 0; index from the first bits, rank from the zeros after them; registers of eight bits',
 };
 
-/** Counts distinct items in 2^precision bytes. The same items give the same registers in any order. */
+/**
+ * An UltraLogLog (Ertl, 2024): estimates cardinality with a quarter less memory than a HyperLogLog of the same error.
+ * With m = 2^precision one-byte registers, the standard error is 0.66 / √m for a single stream and 0.78 / √m after a
+ * merge. The registers do not depend on the order of the items.
+ *
+ * @example
+ * ```ts
+ * import { UltraLogLog } from '@dsys/hll';
+ *
+ * const visitors = UltraLogLog.create({ precision: 13 });
+ * for (let i = 0; i < 50_000; i++) visitors.add(`visitor:${i}`);
+ * const { lower, estimate, upper } = visitors.bounds();
+ * ```
+ */
 export class UltraLogLog {
   #parts: UltraRegisters;
+  /** Whether the sketch hashes keys itself or accepts your hashes. */
   readonly hash: HashSource;
 
   /** @internal */
@@ -65,13 +88,13 @@ export class UltraLogLog {
     this.hash = hash;
   }
 
-  /** @internal The state, with all waiting keys in it. */
+  /** @internal The state, with all deferred keys in it. */
   get parts(): UltraRegisters {
     flushKeys(this);
     return this.#parts;
   }
 
-  /** An empty sketch. Throws `RangeError` or `TypeError` for bad options. */
+  /** Creates an empty sketch. Throws `RangeError` or `TypeError` for invalid options. */
   static create(options: UltraLogLogOptions = {}): UltraLogLog {
     const { precision = 13, hash = 'xxh64' } = resolveOptions(
       'UltraLogLog.create',
@@ -108,7 +131,7 @@ export class UltraLogLog {
     return new UltraLogLog(registers, hash);
   }
 
-  /** Bits of the index. A merge with a sketch of a lower precision lowers it. */
+  /** Base-2 logarithm of the number of registers. A merge with a sketch of a lower precision lowers it. */
   get precision(): number {
     return this.parts.precision;
   }
@@ -118,7 +141,7 @@ export class UltraLogLog {
     return ULTRA;
   }
 
-  /** Whether the martingale still runs: no merge has ended it. */
+  /** Whether the martingale (HIP) estimator is valid. A merge invalidates it. */
   get hasMartingale(): boolean {
     return this.parts.martingale >= 0;
   }
@@ -128,18 +151,15 @@ export class UltraLogLog {
     return this.parts.bytes.byteLength;
   }
 
-  /**
-   * Counts a key. A short string may wait, to be hashed together with those that follow, until the sketch is read in any
-   * way. O(1).
-   */
+  /** Adds a key. Short strings may be buffered and hashed in a batch before the next read. O(1). */
   add(key: Key | HashedKey): void {
     if (typeof key === 'string' && this.hash === 'xxh64' && deferKey(this, key)) return;
     this.addIfNew(key);
   }
 
   /**
-   * Counts a key. Returns true when the state changed, and then the key was new. After false, the key may or may not
-   * have been new. O(1).
+   * Adds a key and returns whether the state changed. True means that the key was new, but false does not prove that it
+   * was a duplicate. O(1).
    */
   addIfNew(key: Key | HashedKey): boolean {
     if (this.hash !== 'xxh64') throw foreign('keys', 'addHash');
@@ -148,14 +168,14 @@ export class UltraLogLog {
     return this.#see(pair[0]! | 0, pair[1]! | 0);
   }
 
-  /** Counts many keys: an iterable, a 64-bit column, or packed keys. Returns how many there were. */
+  /** Adds a batch of keys. Returns the batch size. */
   addMany(keys: KeyBatch): number {
     if (this.hash !== 'xxh64') throw foreign('keys', 'addHash');
     // `parts` is read for each batch, since the iterable may merge or clear, which gives the sketch other registers.
     return hashBatches(keys, (lanes, count) => this.parts.seeAll(lanes, count));
   }
 
-  /** Counts an item by your own 64-bit hash, given in two halves. The sketch must be made with `hash: 'other'`. */
+  /** Adds a 64-bit hash that you computed, as two 32-bit halves. Requires `hash: 'other'`. */
   addHash(low: number, high: number): boolean {
     if (this.hash !== 'other') throw foreign('hashes', 'add');
     return this.#see(low, high);
@@ -180,12 +200,12 @@ export class UltraLogLog {
     return estimator === 'likelihood' ? likelihood(counts, this.precision) : fgraEstimate(counts, this.precision);
   }
 
-  /** Standard error of `estimate()`, relative to it. Stated for large counts; for small ones it is less. */
+  /** The relative standard error of `estimate()`. This is the value for large counts; it is lower for small ones. */
   get error(): number {
     return (this.hasMartingale ? MARTINGALE_ERROR : FGRA_ERROR) / Math.sqrt(2 ** this.precision);
   }
 
-  /** The counts within `sigmas` standard errors (default 2, so about 95 %) of the estimate. */
+  /** Returns a confidence interval of `sigmas` standard errors. The default of 2 gives about 95 %. */
   bounds(sigmas = 2): Bounds {
     const least = 2 ** this.precision - this.parts.histogram()[0]!;
     return boundsAround(this.estimate(), this.error, sigmas, least);
@@ -200,7 +220,7 @@ export class UltraLogLog {
     if (other.hash !== this.hash)
       throw new HllError(
         'different-dialects',
-        `one sketch was fed with ${this.hash} hashes, the other with ${other.hash} ones`,
+        `both sketches must have the same hash option, got ${this.hash} and ${other.hash}`,
       );
     const theirs = other.parts;
     const isEmpty = theirs.bytes.every((register) => register === 0);
@@ -217,7 +237,7 @@ export class UltraLogLog {
     return this;
   }
 
-  /** Makes a separate sketch of the same items. */
+  /** Returns an independent copy. */
   copy(): UltraLogLog {
     return new UltraLogLog(this.parts.copy(), this.hash);
   }
@@ -246,19 +266,21 @@ export class UltraLogLog {
     return sketch;
   }
 
-  /** Returns a copy of the registers, one byte each: see `ultra-registers.ts`. */
+  /**
+   * Returns a copy of the registers. Each byte is 4 · (rank + precision − 2), plus 2 if rank − 1 was seen and 1 if rank
+   * − 2 was seen, or 0 if the register is empty.
+   */
   registers(): Uint8Array<ArrayBuffer> {
     return new Uint8Array(this.parts.bytes);
   }
 
-  /** Forgets everything. */
+  /** Resets the sketch to empty. */
   clear(): void {
     this.#parts = new UltraRegisters(this.precision);
   }
 
   /**
-   * Returns the stored form, kind `ull`, which is equal for equal states. The README has its layout, which never
-   * changes.
+   * Serializes the sketch for `fromBytes`. The format is stable and canonical.
    */
   toBytes(): Uint8Array<ArrayBuffer> {
     const { bytes, martingale } = this.parts;

@@ -196,7 +196,7 @@ describe('merging', () => {
   test('what is no sketch of this kind is refused, and told why', () => {
     const redis = { dialect: { name: 'redis', rule: 'MurmurHash64A' } };
     expect(() => of(['a']).merge(redis as never)).toThrow(
-      /of dsys \(XXH64, seed 0.*of redis \(MurmurHash64A\).*hashes don't convert/,
+      /a dsys sketch \(XXH64, seed 0.*a redis sketch \(MurmurHash64A\).*rebuild both/,
     );
     expect(() => of(['a']).merge({} as never)).toThrow(/of undefined/);
   });

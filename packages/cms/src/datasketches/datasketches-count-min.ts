@@ -16,25 +16,28 @@ import { CountMinError, checkSame, outOfRange, resolveOptions, wrongType } from 
 import { type Count, checkCount, countOf, MAX_CELLS } from '../shape.js';
 import { rowSeeds, type SeedRule } from './row-seeds.js';
 
-/** The hash of the keys. The bytes don't have it, so both sides must know it. */
+/** Hashing options. They are not stored in the bytes, so the writer and reader must agree on them. */
 export interface HashOptions {
   /**
-   * The seed of the sketch, 64 bits. The bytes have its hash, which is checked. Default 9001, as everywhere in
-   * DataSketches.
+   * The sketch's 64-bit seed. The bytes contain a hash of it, which is verified.
+   *
+   * @defaultValue 9001n, as in DataSketches.
    */
   readonly seed?: bigint;
   /**
-   * The generator that draws the rows' seeds from it: `cpp` (default) for GCC's library and Python's wheels for Linux,
-   * or `java`. For Go and other C++ libraries, give the seeds themselves, one a row.
+   * How row seeds derive from `seed`: `'cpp'` for GCC's libstdc++ and the Python wheels for Linux, or `'java'`. For Go
+   * and other C++ standard libraries, pass one seed per row.
+   *
+   * @defaultValue `'cpp'`
    */
   readonly rows?: SeedRule | readonly bigint[];
 }
 
-/** Buckets and hashes, in DataSketches' words. */
+/** Options for a DataSketches sketch of an explicit size. */
 export interface DataSketchesShape extends HashOptions {
-  /** 3..2^28 / depth. */
+  /** Number of counters per row ("buckets"), from 3 to 2^28 / `depth`. */
   readonly width: number;
-  /** 1..127. */
+  /** Number of rows ("hashes"), 1 to 127. */
   readonly depth: number;
 }
 
@@ -46,16 +49,29 @@ const DEFAULT_SEED = 9001n;
 const SAFE = BigInt(Number.MAX_SAFE_INTEGER);
 
 /**
- * A CountMin sketch of Apache DataSketches with 64-bit integers as counts: it reads the bytes of its libraries, goes on
- * counting, and writes bytes for them. Row i hashes a key by MurmurHash3_x64_128 with the i-th seed, and takes the
- * first half modulo the width, in Java as a signed number. As in DataSketches, the empty string is never counted.
+ * A count-min sketch that is compatible with Apache DataSketches, with 64-bit integer counts. Row i hashes a key with
+ * MurmurHash3_x64_128 and the i-th seed, and takes the first half modulo the width (as a signed number in Java). As in
+ * DataSketches, empty keys are ignored.
  *
- * It can't be converted to a `CountMinSketch` or back, since the two hash keys differently and a sketch keeps no keys.
+ * It cannot be converted to or from a `CountMinSketch`, because the two hash keys differently and neither retains them.
+ *
+ * @example
+ * ```ts
+ * import { DataSketchesCountMin } from '@dsys/cms/datasketches';
+ *
+ * declare const bytes: Uint8Array; // written by the Java library
+ * const sketch = DataSketchesCountMin.fromBytes(bytes, { rows: 'java' });
+ * console.log(sketch.count('user:42').estimate);
+ * ```
  */
 export class DataSketchesCountMin {
+  /** Number of counters per row. */
   readonly width: number;
+  /** Number of rows. */
   readonly depth: number;
+  /** The sketch's seed. */
   readonly seed: bigint;
+  /** The rule for deriving row seeds, or the seeds themselves. */
   readonly rows: SeedRule | readonly bigint[];
   /** Seeds of the rows, lower and upper halves in turn. */
   readonly #seeds: Int32Array;
@@ -76,7 +92,7 @@ export class DataSketchesCountMin {
     this.#cells = new Float64Array(width * depth);
   }
 
-  /** An empty sketch. Throws `RangeError` or `TypeError` that name the option. */
+  /** Creates an empty sketch. Throws `RangeError` or `TypeError` for an invalid option. */
   static create(options: DataSketchesShape): DataSketchesCountMin {
     return new DataSketchesCountMin(
       resolveOptions('DataSketchesCountMin.create', options, { width: true, depth: true, seed: true, rows: true }),
@@ -84,8 +100,8 @@ export class DataSketchesCountMin {
   }
 
   /**
-   * ⌈e/epsilon⌉ × ⌈ln 1/delta⌉, the formulas of `suggest_num_buckets` and `suggest_num_hashes` (confidence is 1 −
-   * delta).
+   * Creates a sketch of ⌈e/epsilon⌉ × ⌈ln 1/delta⌉ counters, like `suggest_num_buckets` and `suggest_num_hashes` with a
+   * confidence of 1 − delta.
    */
   static forError(options: HashOptions & { readonly epsilon: number; readonly delta: number }): DataSketchesCountMin {
     const { epsilon, delta, ...hash } = resolveOptions('DataSketchesCountMin.forError', options, {
@@ -104,8 +120,9 @@ export class DataSketchesCountMin {
   }
 
   /**
-   * Reads the bytes of a DataSketches library; give the same hash options as there. Throws `DecodeError` for another
-   * family or version, another seed, and counts that are no 64-bit integers within ±(2^53 − 1).
+   * Reads a sketch written by a DataSketches library. Pass the same hashing options as the writer.
+   *
+   * @throws DecodeError if the family, version or seed differs, or a count is not an integer within ±(2^53 − 1).
    */
   static fromBytes(bytes: Uint8Array, options: HashOptions = {}): DataSketchesCountMin {
     const { seed = DEFAULT_SEED, rows = 'cpp' } = resolveOptions('DataSketchesCountMin.fromBytes', options, {
@@ -156,22 +173,25 @@ export class DataSketchesCountMin {
     return sketch;
   }
 
-  /** Sum of all weights, removals too. */
+  /** The sum of all weights, including removals. */
   get total(): number {
     return this.#total;
   }
 
-  /** e / width: an estimate is above the truth by at most epsilon · total … */
+  /**
+   * The error bound, e / width. An estimate exceeds the true count by at most `epsilon` · `total`, with probability 1 −
+   * `delta`.
+   */
   get epsilon(): number {
     return Math.E / this.width;
   }
 
-  /** … with probability 1 − delta, e^−depth. */
+  /** The probability that an estimate exceeds the error bound: e^−depth. */
   get delta(): number {
     return Math.exp(-this.depth);
   }
 
-  /** Counts a key n times, default once. Throws `RangeError` unless n is an integer from 0. */
+  /** Adds `n` occurrences of a key. Throws `RangeError` unless `n` is a non-negative integer. */
   add(key: Key, n = 1): void {
     checkCount('n', n);
     if (isEmpty(key)) return;
@@ -181,7 +201,10 @@ export class DataSketchesCountMin {
     this.#total += n;
   }
 
-  /** How often a key came: never more than `upper`, if nothing was removed; with probability 1 − delta at least `lower`. */
+  /**
+   * Estimates a key's frequency. If nothing was removed, the true count is never above `upper`. It is at least `lower`
+   * with probability 1 − delta.
+   */
   count(key: Key): Count {
     if (isEmpty(key)) return { estimate: 0, lower: 0, upper: 0 };
     let least = Infinity;
@@ -194,7 +217,10 @@ export class DataSketchesCountMin {
   merge(other: DataSketchesCountMin): this {
     checkSame<DataSketchesCountMin>(this, other, ['width', 'depth', 'seed']);
     if (String(seedsOf(this)) !== String(seedsOf(other)) || (this.rows === 'java') !== (other.rows === 'java'))
-      throw new CountMinError('different-parameters', 'both sketches must hash their rows alike: compare `rows`');
+      throw new CountMinError(
+        'different-parameters',
+        'the sketches use different row seeds; create both with the same `rows` option',
+      );
     if (!Number.isSafeInteger(this.#total + other.#total))
       throw new CountMinError('counter-overflow', `the sum of all counts must stay below 2^53, has ${this.#total}`);
     for (let i = 0; i < this.#cells.length; i++) this.#cells[i]! += other.#cells[i]!;
@@ -262,7 +288,7 @@ function expectZero(reader: ByteReader, field: string, value: number): void {
 
 /**
  * Reads a signed integer of 64 bits. Counters of another type (float64, in C++) look like huge integers, and are
- * refused.
+ * rejected.
  */
 function readSafe(reader: ByteReader, field: string, value: bigint): number {
   const signed = BigInt.asIntN(64, value);

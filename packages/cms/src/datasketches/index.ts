@@ -1,5 +1,5 @@
 /**
- * `@dsys/cms/datasketches`: CountMin sketches of Apache DataSketches (Java, C++, Python, Go), read, counted on and written.
+ * `@dsys/cms/datasketches`: CountMin sketches of Apache DataSketches (Java, C++, Python, Go), which you can read, update and write.
  *
  * @module
  */

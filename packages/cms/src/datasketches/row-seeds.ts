@@ -22,7 +22,7 @@ export function rowSeeds(rule: SeedRule, seed: bigint, count: number): bigint[] 
 
 /**
  * Numbers of 0..2^64−1 from minstd_rand0 (x · 16807 mod 2^31−1, which gives 1..2^31−2), by three draws: the digits of a
- * number to the base 2^31−2, the highest 0..4, drawn anew when they come to more than 2^64−1.
+ * number to the base 2^31−2, the highest 0..4, drawn again when they come to more than 2^64−1.
  */
 function libstdcxx(seed: bigint): () => bigint {
   const M = 2_147_483_647n;

@@ -56,7 +56,7 @@ export function openDump(bytes: Uint8Array, name: string, version: number): { re
   const stored = new DataView(bytes.buffer, bytes.byteOffset + bytes.length - 8, 8);
   reader.fieldOffset = bytes.length - 8;
   if (stored.getUint32(0, true) !== found[0] || stored.getUint32(4, true) !== found[1])
-    throw reader.invalid('checksum', 'that of the bytes before it', 'another', 'decode-damaged');
+    throw reader.invalid('checksum', 'the CRC-64 of the preceding bytes', 'another', 'decode-damaged');
   reader.fieldOffset = end;
   const rdbVersion = bytes[end]! | (bytes[end + 1]! << 8);
   if (rdbVersion < LEAST_RDB_VERSION)
@@ -100,7 +100,7 @@ export function readBlob(reader: ByteReader, field: string, byteCount: number): 
   if (length !== BigInt(byteCount)) throw reader.invalid(field, `${byteCount} bytes`, length);
   if (packedBytes > BigInt(reader.remaining)) throw reader.truncated(field, Number(packedBytes));
   const packed = readFixedBytes(reader, field, Number(packedBytes));
-  // Three bytes of LZF can stand for at most 264. A false length is refused before memory is allocated for it.
+  // Three bytes of LZF can stand for at most 264. A false length is rejected before memory is allocated for it.
   const inflated = byteCount <= 88 * packed.length ? inflateLzf(packed, byteCount) : null;
   if (inflated === null) throw reader.invalid(field, `LZF of ${byteCount} bytes`, 'something else');
   return inflated;
@@ -117,7 +117,7 @@ function readLength(reader: ByteReader, field: string): bigint {
   return value;
 }
 
-/** Begins a value of a module. */
+/** Starts writing a module value. */
 export function beginDump(byteCount: number, name: string, version: number): ByteWriter {
   // Type, up to five numbers, two opcodes, footer.
   const writer = new ByteWriter({ chunkBytes: byteCount + 64, maxBytes: byteCount + 64 });

@@ -15,15 +15,19 @@ import {
 
 /** Columns and rows, the arguments of CMS.INITBYDIM. */
 export interface RedisBloomShape {
-  /** 1..2^28 / depth. */
+  /** Number of counters per row, from 1 to 2^28 / `depth`. */
   readonly width: number;
-  /** 1..65,535. */
+  /** Number of rows, 1 to 65,535. */
   readonly depth: number;
 }
 
-/** Options of `toDump`. */
+/** Options for `toDump`. */
 export interface DumpOptions {
-  /** RDB version in the footer, 8..65,535; a server refuses those above its own. Default 10, that of Redis 7.0. */
+  /**
+   * RDB version in the footer, 8 to 65,535. A server rejects versions newer than its own.
+   *
+   * @defaultValue 10, as in Redis 7.0.
+   */
   readonly rdbVersion?: number;
 }
 
@@ -33,15 +37,26 @@ const MAX_DEPTH = 65_535;
 const MOST = 0xffff_ffff;
 
 /**
- * A count-min sketch of RedisBloom, bit for bit. It does the same as CMS.INCRBY, CMS.QUERY and CMS.MERGE, and reads and
- * writes the bytes of DUMP and RESTORE. Row i hashes a key by MurmurHash2 with seed i, modulo the width. A counter that
- * would pass 2^32 − 1 stays there.
+ * A count-min sketch that is bit-compatible with RedisBloom. It reproduces CMS.INCRBY, CMS.QUERY and CMS.MERGE, reads
+ * DUMP output and writes RESTORE input. Row i hashes a key with MurmurHash2 and seed i, modulo the width. Counters
+ * saturate at 2^32 − 1.
  *
- * Keys are strings or bytes, as in Redis; the number 42 would be the text "42". It can't be converted to a
- * `CountMinSketch` or back, since the two hash keys differently and a sketch keeps no keys.
+ * Keys are strings or bytes, as in Redis, so pass the number 42 as `'42'`. It cannot be converted to or from a
+ * `CountMinSketch`, because the two hash keys differently and neither retains them.
+ *
+ * @example
+ * ```ts
+ * import { RedisBloomCountMin } from '@dsys/cms/redisbloom';
+ *
+ * const sketch = RedisBloomCountMin.byDim({ width: 2000, depth: 5 });
+ * sketch.add('user:42', 3);
+ * const payload = sketch.toDump(); // for RESTORE key 0 payload
+ * ```
  */
 export class RedisBloomCountMin {
+  /** Number of counters per row. */
   readonly width: number;
+  /** Number of rows. */
   readonly depth: number;
   #cells: Uint32Array;
   #total: number;
@@ -53,7 +68,7 @@ export class RedisBloomCountMin {
     this.#total = total;
   }
 
-  /** CMS.INITBYDIM. Throws `RangeError` that names the option. */
+  /** CMS.INITBYDIM. Throws `RangeError` for an invalid option. */
   static byDim(options: RedisBloomShape): RedisBloomCountMin {
     const { width, depth } = resolveOptions('RedisBloomCountMin.byDim', options, { width: true, depth: true });
     if (!(Number.isInteger(depth) && depth >= 1 && depth <= MAX_DEPTH))
@@ -74,7 +89,7 @@ export class RedisBloomCountMin {
     return RedisBloomCountMin.byDim(shapeFor(error, probability, 'redisbloom'));
   }
 
-  /** Reads the output of DUMP. Throws `DecodeError` for other types, other modules, and damage. */
+  /** Reads the output of DUMP. Throws `DecodeError` if it is corrupted or holds another type. */
   static fromDump(bytes: Uint8Array): RedisBloomCountMin {
     const { reader, end } = openDump(bytes, TYPE, TYPE_VERSION);
     const width = readUnsigned(reader, 'width');
@@ -95,17 +110,23 @@ export class RedisBloomCountMin {
     return this.#total;
   }
 
-  /** 2 / width: an estimate is above the truth by at most epsilon · total … */
+  /**
+   * The error bound, 2 / width. An estimate exceeds the true count by at most `epsilon` · `total`, with probability 1 −
+   * `delta`.
+   */
   get epsilon(): number {
     return 2 / this.width;
   }
 
-  /** … with probability 1 − delta, 2^−depth. */
+  /** The probability that an estimate exceeds the error bound: 2^−depth. */
   get delta(): number {
     return 2 ** -this.depth;
   }
 
-  /** CMS.INCRBY: counts a key n times, default once, and returns its estimate. Throws `RangeError` unless n is an integer from 0. */
+  /**
+   * CMS.INCRBY: counts a key n times, default once, and returns its estimate. Throws `RangeError` unless `n` is a
+   * non-negative integer.
+   */
   add(key: string | Uint8Array, n = 1): number {
     checkCount('n', n);
     checkKey(key);
@@ -122,7 +143,7 @@ export class RedisBloomCountMin {
     return least;
   }
 
-  /** CMS.QUERY, with bounds. For a full counter, `upper` is `Infinity`. */
+  /** CMS.QUERY, with bounds. `upper` is `Infinity` if the counters are saturated. */
   count(key: string | Uint8Array): Count {
     checkKey(key);
     let least = MOST;
@@ -134,7 +155,7 @@ export class RedisBloomCountMin {
 
   /**
    * CMS.MERGE of this sketch, with weight 1, and the other, with an integer `weight`, default 1. Throws `CountMinError`
-   * and changes nothing when shapes differ or a counter would pass 0..2^32−1, as Redis refuses it.
+   * and changes nothing when shapes differ or a counter would pass 0..2^32−1, as Redis rejects it.
    */
   merge(other: RedisBloomCountMin, options: { readonly weight?: number } = {}): this {
     const { weight = 1 } = resolveOptions('RedisBloomCountMin.merge', options, { weight: true });

@@ -6,13 +6,14 @@ import type { Candidate, Candidates } from './candidates.js';
 
 /** A frequent key, with its count. */
 export interface TopEntry extends Count {
+  /** The key. */
   readonly key: Key;
 }
 
 /** The number of keys that `addMany` takes from an iterable at a time. */
 const CHUNK = 4096;
 
-/** The common part of both ways to find the most frequent keys. */
+/** Base class of {@link SpaceSaving} and {@link CountMinTopK}. */
 export abstract class BaseTopK {
   /** Sum of all counts. */
   abstract readonly total: number;
@@ -20,9 +21,10 @@ export abstract class BaseTopK {
   abstract candidates: Candidates;
 
   /**
-   * Counts a key n times, default once. Give the key itself and not a `HashedKey`, since it may be listed later. Throws
-   * `RangeError` unless n is an integer from 0, or when the key is longer than 64 KiB; `CountMinError`
-   * counter-overflow.
+   * Adds `n` occurrences of a key. A `HashedKey` is not accepted, because the list must be able to return the key.
+   *
+   * @throws RangeError if `n` is not a non-negative integer, or the key exceeds 64 KiB.
+   * @throws CountMinError `counter-overflow` if a count would overflow.
    */
   add(key: Key, n = 1): void {
     checkCount('n', n);
@@ -31,10 +33,7 @@ export abstract class BaseTopK {
     this.addHashed(pair[0]!, pair[1]!, () => key, n);
   }
 
-  /**
-   * Counts many keys once each: an iterable, a 64-bit column or packed keys, which are listed as bytes. Returns how
-   * many there were.
-   */
+  /** Adds each key of a batch once, and returns the batch size. Packed keys are listed as bytes. */
   addMany(keys: Iterable<Key> | PackedKeys): number {
     if (Array.isArray(keys)) return this.#addArray(keys as readonly Key[]);
     const kind = Object.prototype.toString.call(keys).slice(8, -1);
@@ -59,7 +58,7 @@ export abstract class BaseTopK {
     return total + this.#addArray(chunk);
   }
 
-  /** Returns the n keys with the highest estimates, or all watched keys, highest first. O(k log k). */
+  /** Returns the n keys with the highest estimates, or all tracked keys, highest first. O(k log k). */
   top(n?: number): TopEntry[] {
     if (n !== undefined) checkCount('n', n);
     return this.candidates
@@ -68,7 +67,7 @@ export abstract class BaseTopK {
       .map((candidate) => ({ key: candidate.key, ...this.boundsOf(candidate) }));
   }
 
-  /** Returns how often a key came, watched or not: never more than `upper`. */
+  /** Estimates the frequency of any key, tracked or not. The true count is never above `upper`. */
   count(key: Key | HashedKey): Count {
     hashedLanes(key, pair);
     const { candidates } = this;
@@ -81,7 +80,7 @@ export abstract class BaseTopK {
     });
   }
 
-  /** @internal Counts a key by its hash. `key` returns the key itself, if it must be watched. */
+  /** @internal Counts a key by its hash. `key` returns the key itself, if it must be tracked. */
   protected abstract addHashed(low: number, high: number, key: () => Key, n: number): void;
   /** @internal */
   protected abstract boundsOf(candidate: Candidate): Count;
@@ -113,6 +112,7 @@ export function checkTotal(total: number, n: number): void {
     );
 }
 
-const hashed = (): TypeError => wrongType('key', 'the key itself, since it may have to be named', { hashed: true });
+const hashed = (): TypeError =>
+  wrongType('key', 'an unhashed key, because the list returns its keys', { hashed: true });
 
 const pair = /* @__PURE__ */ new Uint32Array(2);

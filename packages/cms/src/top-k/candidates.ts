@@ -1,8 +1,8 @@
 /**
- * The watched keys, with a hash table to find them, and a heap whose root is the next key to drop. Both are arrays of
- * slots, so that a key that comes again needs no new memory.
+ * The tracked keys, with a hash table to find them, and a heap whose root is the next key to drop. Both are arrays of
+ * slots, so that a key that recurs needs no new memory.
  *
- *     slot       0      1      2            heap   2 0 1      slot 2 has the least count
+ *     slot       0      1      2            heap   2 0 1      slot 2 has the lowest count
  *     key        'a'    'b'    'c'
  *     count      9      12     4
  *
@@ -11,10 +11,10 @@
 import { type Key, xxh64Lanes } from '@dsys/hash';
 import { outOfRange } from '../errors.js';
 
-/** Most keys that are watched. */
+/** Maximum number of keys that are tracked. */
 export const MAX_CAPACITY: number = 2 ** 22;
 
-/** Throws `RangeError` that names the option. */
+/** Throws `RangeError` for an invalid option. */
 export function checkCapacity(option: string, capacity: number): void {
   if (!(Number.isInteger(capacity) && capacity >= 1 && capacity <= MAX_CAPACITY))
     throw outOfRange(option, `an integer 1..${MAX_CAPACITY}`, capacity);
@@ -50,12 +50,12 @@ export class Candidates {
     return this.size === this.capacity;
   }
 
-  /** The slot of the least count. There must be one. */
+  /** The slot of the lowest count. There must be one. */
   get root(): number {
     return this.#heap[0]!;
   }
 
-  /** The least count of a full set. 0 for a set that is not full, since it has not dropped any key. */
+  /** The lowest count of a full set. 0 for a set that is not full, since it has not dropped any key. */
   get floor(): number {
     return this.isFull ? this.counts[this.root]! : 0;
   }
@@ -74,14 +74,14 @@ export class Candidates {
     return this.find(pair[0]!, pair[1]!) >= 0;
   }
 
-  /** Returns the second number of a key; 0 when the key is not watched. */
+  /** Returns the second number of a key; 0 when the key is not tracked. */
   extraOf(key: Key): number {
     xxh64Lanes(key, pair);
     const slot = this.find(pair[0]!, pair[1]!);
     return slot < 0 ? 0 : this.extras[slot]!;
   }
 
-  /** Watches a key that is not watched yet. There must be room. */
+  /** Starts tracking a new key. The set must not be full. */
   insert(low: number, high: number, key: Key, count: number, extra: number): void {
     if (this.size === this.counts.length) this.#grow();
     const slot = this.size++;
@@ -91,7 +91,7 @@ export class Candidates {
     this.#up(slot);
   }
 
-  /** Replaces the key with the least count by another. */
+  /** Replaces the key with the lowest count by another. */
   replaceRoot(low: number, high: number, key: Key, count: number, extra: number): void {
     const slot = this.root;
     this.#unlink(slot);
@@ -142,8 +142,8 @@ export class Candidates {
   }
 
   /**
-   * Makes room for more keys. Memory grows with the keys, so a large capacity alone, also in bytes from outside, takes
-   * none.
+   * Grows the arrays. Memory is allocated as keys arrive, so a large capacity, even from untrusted bytes, costs nothing
+   * by itself.
    */
   #grow(): void {
     const room = Math.min(this.capacity, Math.max(16, 2 * this.counts.length));
@@ -157,7 +157,7 @@ export class Candidates {
     for (let slot = 0; slot < this.size; slot++) this.#link(slot);
   }
 
-  /** Removes a slot from the table, and moves back the entries that were stored behind it because it was taken. */
+  /** Removes a slot from the hash table by backward-shift deletion. */
   #unlink(slot: number): void {
     const table = this.#table;
     const mask = table.length - 1;

@@ -11,17 +11,27 @@ import { encodeTopK } from './top-k-bytes.js';
 
 /** The number of keys to keep. */
 export interface KOption {
-  /** 1..4,194,304. */
+  /** Number of keys to track, 1 to 4,194,304. */
   readonly k: number;
 }
 
 /**
- * Finds the most frequent keys with a count-min sketch and a heap of the k keys with the highest estimates. Unlike
- * `SpaceSaving`, it can also estimate all other keys, within the sketch's error. It takes more memory.
+ * Finds heavy hitters with a count-min sketch and a heap of the k keys with the highest estimates. It uses more memory
+ * than {@link SpaceSaving}, but also estimates untracked keys within the sketch's error bound.
+ *
+ * @example
+ * ```ts
+ * import { CountMinTopK } from '@dsys/cms';
+ *
+ * const top = CountMinTopK.forError({ k: 10, epsilon: 0.001, delta: 0.001 });
+ * top.addMany(['a', 'b', 'a']);
+ * console.log(top.top(1)[0]?.key); // a
+ * ```
  */
 export class CountMinTopK extends BaseTopK {
+  /** Identifies the algorithm. */
   readonly algorithm = 'count-min';
-  /** @internal `extra` is the count while the key was watched, so the key came at least this often. */
+  /** @internal `extra` is the count while the key was tracked, so the key occurred at least this often. */
   candidates: Candidates;
   /** @internal */
   readonly table: Table;
@@ -33,13 +43,15 @@ export class CountMinTopK extends BaseTopK {
     this.table = table;
   }
 
-  /** Keeps k keys beside a sketch for a wanted error. Throws `RangeError` that names the option. */
+  /**
+   * Creates a list of k keys, backed by a sketch sized for an error bound. Throws `RangeError` for an invalid option.
+   */
   static forError(options: ErrorOptions & KOption): CountMinTopK {
     checkCapacity('k', resolveOptions('CountMinTopK.forError', options, { ...ERROR_OPTIONS, k: true }).k);
     return new CountMinTopK(new Candidates(options.k), tableFor(options));
   }
 
-  /** Keeps k keys beside a sketch of this shape. Throws `RangeError` that names the option. */
+  /** Creates a list of k keys, backed by a sketch of an explicit size. Throws `RangeError` for an invalid option. */
   static create(options: ShapeOptions & KOption): CountMinTopK {
     checkCapacity('k', resolveOptions('CountMinTopK.create', options, { ...SHAPE_OPTIONS, k: true }).k);
     return new CountMinTopK(new Candidates(options.k), tableFor(options));
@@ -54,12 +66,14 @@ export class CountMinTopK extends BaseTopK {
     return this.candidates.capacity;
   }
 
-  /** An estimate is above the truth by at most epsilon · total … */
+  /**
+   * The error bound. An estimate exceeds the true count by at most `epsilon` · `total`, with probability 1 − `delta`.
+   */
   get epsilon(): number {
     return Math.E / this.table.width;
   }
 
-  /** … with probability 1 − delta, for each key. */
+  /** The probability that a key's estimate exceeds the error bound. */
   get delta(): number {
     return Math.exp(-this.table.depth);
   }
@@ -115,17 +129,17 @@ export class CountMinTopK extends BaseTopK {
     return this;
   }
 
-  /** Makes a separate copy with the same counts. */
+  /** Returns an independent copy. */
   copy(): CountMinTopK {
     return new CountMinTopK(Candidates.of(this.k, this.candidates.sorted()), copyTable(this.table));
   }
 
-  /** Returns the stored form, which `TopK.fromBytes` reads. The README has its layout, which never changes. */
+  /** Serializes the list for `TopK.fromBytes`. The format is stable. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeTopK(this);
   }
 
-  /** Forgets everything. */
+  /** Resets the sketch to empty. */
   clear(): void {
     this.candidates = new Candidates(this.k);
     clearTable(this.table);

@@ -6,25 +6,35 @@ import { type Candidate, Candidates, checkCapacity } from './candidates.js';
 import { storedKey } from './stored-key.js';
 import { encodeTopK } from './top-k-bytes.js';
 
-/** Options of `create`. */
+/** Options for `create`. */
 export interface SpaceSavingOptions {
   /**
-   * 1..4,194,304: the number of watched keys. The error of a count is at most total / capacity, and a key that came
-   * more often than that is always watched. Begin with ten times as many as you want to list. Each takes about 40 bytes
-   * and the key itself.
+   * Number of keys to track, 1 to 4,194,304. The error of a count is at most total / capacity, and every key more
+   * frequent than that is tracked. Start with ten times the number of keys that you want to list. Each takes about 40
+   * bytes plus the key.
    */
   readonly capacity: number;
 }
 
 /**
- * Finds the most frequent keys by SpaceSaving (Metwally, Agrawal, El Abbadi 2005). It watches `capacity` keys. A new
- * key replaces the one with the least count, and goes on from that count, so it may be too high by that much:
+ * Finds heavy hitters with the Space-Saving algorithm (Metwally, Agrawal and El Abbadi, 2005). It tracks `capacity`
+ * keys. A new key replaces the one with the lowest count and inherits that count, which bounds its overestimate:
  *
  *     a 9, b 7, c 2    + d    a 9, b 7, d 3 (1..3)
  *
- * Its bounds are certain, and don't depend on luck with hashes.
+ * The bounds are deterministic.
+ *
+ * @example
+ * ```ts
+ * import { SpaceSaving } from '@dsys/cms';
+ *
+ * const top = SpaceSaving.create({ capacity: 1000 });
+ * top.addMany(['a', 'b', 'a']);
+ * for (const { key, estimate } of top.top(10)) console.log(key, estimate);
+ * ```
  */
 export class SpaceSaving extends BaseTopK {
+  /** Identifies the algorithm. */
   readonly algorithm = 'space-saving';
   /** @internal `extra` is the most that a count may be too high. */
   candidates: Candidates;
@@ -37,7 +47,7 @@ export class SpaceSaving extends BaseTopK {
     this.#total = total;
   }
 
-  /** Makes an empty list. Throws `RangeError` that names the option. */
+  /** Creates an empty list. Throws `RangeError` for an invalid option. */
   static create(options: SpaceSavingOptions): SpaceSaving {
     const { capacity } = resolveOptions(
       'SpaceSaving.create',
@@ -53,14 +63,13 @@ export class SpaceSaving extends BaseTopK {
     return this.#total;
   }
 
-  /** The number of keys that can be watched. */
+  /** The number of keys that can be tracked. */
   get capacity(): number {
     return this.candidates.capacity;
   }
 
   /**
-   * The most that any count may be too high, and the most that an unwatched key may have come. It is at most total /
-   * capacity.
+   * The maximum overestimate of any count, and the maximum count of any untracked key. It is at most total / capacity.
    */
   get maxError(): number {
     return this.candidates.floor;
@@ -93,9 +102,10 @@ export class SpaceSaving extends BaseTopK {
   }
 
   /**
-   * Adds the counts of another one. A key that only one of them watches may have come to the other as often as the
-   * other's least key (Agarwal et al. 2012). Bounds stay certain, errors at most total / capacity. Throws
-   * `CountMinError` for another capacity.
+   * Merges another list into this one. A key that the other list does not track is assumed to have that list's lowest
+   * count (Agarwal et al., 2012). The bounds remain deterministic, with errors of at most total / capacity.
+   *
+   * @throws CountMinError if the capacities differ.
    */
   merge(other: SpaceSaving): this {
     checkSame<SpaceSaving>(this, other, ['algorithm', 'capacity']);
@@ -110,17 +120,17 @@ export class SpaceSaving extends BaseTopK {
     return this;
   }
 
-  /** Makes a separate copy with the same counts. */
+  /** Returns an independent copy. */
   copy(): SpaceSaving {
     return new SpaceSaving(Candidates.of(this.capacity, this.candidates.sorted()), this.#total);
   }
 
-  /** Returns the stored form, which `TopK.fromBytes` reads. The README has its layout, which never changes. */
+  /** Serializes the list for `TopK.fromBytes`. The format is stable. */
   toBytes(): Uint8Array<ArrayBuffer> {
     return encodeTopK(this);
   }
 
-  /** Forgets everything. */
+  /** Resets the sketch to empty. */
   clear(): void {
     this.candidates = new Candidates(this.capacity);
     this.#total = 0;

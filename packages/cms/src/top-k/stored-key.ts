@@ -37,7 +37,7 @@ export function storedKey(key: Key): Key {
     return key;
   }
   if (typeof key !== 'object') return key;
-  if (!ArrayBuffer.isView(key)) throw wrongType('key', 'a key itself, since it will have to be named', key);
+  if (!ArrayBuffer.isView(key)) throw wrongType('key', 'an unhashed key, because the list returns its keys', key);
   if (key.length > MAX_KEY_BYTES) throw tooLong(key);
   return Uint8Array.from(key);
 }
@@ -48,7 +48,7 @@ const tooLong = (key: string | Uint8Array): RangeError =>
 export function writeKey(writer: ByteWriter, key: Key): void {
   if (typeof key === 'string') {
     writeU8(writer, STRING);
-    // `writeString` would refuse half a surrogate pair, which is U+FFFD as a key.
+    // `writeString` would reject half a surrogate pair, which is U+FFFD as a key.
     writeBytes(writer, keyBytes(key), MAX_KEY_BYTES);
   } else if (typeof key === 'object') {
     writeU8(writer, BYTES);
@@ -73,6 +73,6 @@ export function readKey(reader: ByteReader): Key {
   }
   if (kind !== FLOAT) throw reader.invalid('key.kind', '0 (string), 1 (bytes), 2 (integer) or 3 (float)', kind);
   const value = readF64(reader, 'key');
-  if (Number.isSafeInteger(value)) throw reader.invalid('key', 'a number that is no safe integer', value);
+  if (Number.isSafeInteger(value)) throw reader.invalid('key', 'a number that is not a safe integer', value);
   return value;
 }

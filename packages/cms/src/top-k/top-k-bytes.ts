@@ -1,4 +1,4 @@
-/** The stored form of both lists, kind `topk`, version 1. The README has its table, which never changes. */
+/** Serialization of both top-k lists (kind `topk`, version 1). The format is frozen and documented in the README. */
 import {
   ByteReader,
   ByteWriter,
@@ -47,7 +47,7 @@ export function encodeTopK(summary: SpaceSaving | CountMinTopK): Uint8Array<Arra
   return sealEnvelope({ kind: KIND, version: VERSION }, writer.view());
 }
 
-/** The contents of the stored form: the watched keys, and the sketch of a `CountMinTopK`. */
+/** The contents of the serialized form: the tracked keys, and the sketch of a `CountMinTopK`. */
 export interface StoredTopK {
   readonly candidates: Candidates;
   readonly total: number;
@@ -77,7 +77,7 @@ export function decodeTopK(bytes: Uint8Array): StoredTopK {
   return { candidates, total, table: null };
 }
 
-/** Reads the watched keys. They must be distinct and in falling order, so that equal lists have equal bytes. */
+/** Reads the tracked keys. They must be distinct and in falling order, so that equal lists have equal bytes. */
 function readCandidates(reader: ByteReader, capacity: number, total: number): Candidates {
   const count = readCount(reader, 'entries', { maxCount: capacity, minItemBytes: MIN_ENTRY_BYTES });
   const candidates = new Candidates(capacity);
@@ -111,6 +111,6 @@ function checkAgainst(reader: ByteReader, candidates: Candidates, most: (low: nu
     xxh64Lanes(candidates.keys[slot]!, lanes);
     const least = most(lanes[0]! | 0, lanes[1]! | 0);
     if (candidates.counts[slot]! > least)
-      throw reader.invalid('count', `at most ${least}, as the sketch has it`, candidates.counts[slot]);
+      throw reader.invalid('count', `at most ${least}, the sketch's estimate`, candidates.counts[slot]);
   }
 }

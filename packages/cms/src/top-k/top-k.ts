@@ -1,22 +1,31 @@
-/**
- * Finds the most frequent keys in one of two ways: `SpaceSaving` has certain bounds in the least memory; `CountMinTopK`
- * also knows about the keys that are not on its list.
- */
+/** Factories for the two top-k algorithms. */
 import type { ErrorOptions, ShapeOptions } from '../base.js';
 import { CountMinTopK, type KOption } from './count-min-top-k.js';
 import { SpaceSaving, type SpaceSavingOptions } from './space-saving.js';
 import { decodeTopK } from './top-k-bytes.js';
 
-/** Either of the two; `algorithm` tells which. */
+/** A top-k list. `algorithm` distinguishes the two kinds. */
 export type TopK = SpaceSaving | CountMinTopK;
 
-/** Makes and reads both kinds. */
+/**
+ * Creates and restores lists of the most frequent keys (heavy hitters). {@link SpaceSaving} has deterministic bounds
+ * and uses the least memory. {@link CountMinTopK} also estimates keys that are not on its list.
+ *
+ * @example
+ * ```ts
+ * import { TopK } from '@dsys/cms';
+ *
+ * const top = TopK.spaceSaving({ capacity: 1000 });
+ * top.addMany(['a', 'b', 'a']);
+ * console.log(TopK.fromBytes(top.toBytes()).top(1)[0]?.key); // a
+ * ```
+ */
 export const TopK: {
-  /** Makes a list that watches `capacity` keys. Throws `RangeError` that names the option. */
+  /** Makes a list that tracks `capacity` keys. Throws `RangeError` for an invalid option. */
   spaceSaving(options: SpaceSavingOptions): SpaceSaving;
-  /** Makes a list of k keys beside a count-min sketch. Throws `RangeError` that names the option. */
+  /** Creates a list of k keys, backed by a count-min sketch. Throws `RangeError` for an invalid option. */
   countMin(options: KOption & (ErrorOptions | ShapeOptions)): CountMinTopK;
-  /** Reads the output of `toBytes` of either kind. Throws `DecodeError` for other bytes. */
+  /** Reads the output of `toBytes` of either kind. Throws `DecodeError` for invalid bytes. */
   fromBytes(bytes: Uint8Array): TopK;
 } = {
   spaceSaving: (options) => SpaceSaving.create(options),

@@ -1,7 +1,4 @@
-/**
- * Hashes many keys and hands the hashes out in batches, so that a sketch only loops over lanes and needs no call for
- * each key.
- */
+/** Hashes many keys and delivers the hashes in chunks, so that a sketch can loop over them without a call per key. */
 import { type HashedKey, hash } from '../hashed-key.js';
 import { isBytes } from '../is-bytes.js';
 import { BATCH, BYTES, CAPACITY } from '../kernel.js';
@@ -13,22 +10,33 @@ import { checkPacked, isPacked, notKeys, type PackedKeys } from './packed-keys.j
 import { type Scratch, withScratch } from './scratch.js';
 
 /**
- * Many keys: anything that can be iterated over, or columns. An element of a 64-bit column is an integer key
- * (`BigUint64Array.of(42n)` and `[42]` hash alike). A packed key has the hash of its string or bytes.
+ * A batch of keys: an iterable, a 64-bit typed array of integer keys, or packed keys. A key has the same hash in every
+ * form, so `BigUint64Array.of(42n)` is equivalent to `[42]`.
  */
 export type KeyBatch = Iterable<Key | HashedKey> | BigUint64Array | BigInt64Array | PackedKeys;
 
 type Visit = (lanes: Uint32Array, count: number) => void;
 
 /**
- * XXH64 with seed 0 of every key, in order, in batches: `lanes[2 * i]` is the lower and `lanes[2 * i + 1]` the upper
- * half for the i-th key of the batch, `0 ≤ i < count`. `lanes` is scratch, valid until `visit` returns. A key that has
- * been hashed (`hash(key)`) passes through. Returns how many keys there were.
+ * Computes XXH64 with seed 0 for every key, and passes the hashes to `visit` in order, in chunks. Prehashed keys pass
+ * through unchanged. `visit` and the iterable may call `hashBatches` again. Do not modify typed arrays or packed keys
+ * during the call.
  *
- * `visit` and the iterable may call `hashBatches` again. Throws `TypeError` or `RangeError` for an invalid key, as
- * `xxh64` does; earlier batches have been visited by then. Throws `TypeError` (`keys-type`) for a single string or
- * `Uint8Array`, which are one key each; `TypeError` (`packed-type`) or `RangeError` (`packed-offsets`) for packed keys
- * that don't lie within their bytes, before anything is visited. Columns must not change until it returns.
+ * @param visit - Receives `count` hashes: `lanes[2 * i]` is the lower half of hash i, and `lanes[2 * i + 1]` the upper
+ * half. `lanes` is valid only until `visit` returns.
+ * @returns The number of keys.
+ * @throws TypeError or RangeError if a key is invalid. Earlier chunks have already been delivered.
+ * @throws TypeError `keys-type` if `keys` is a single string or `Uint8Array`.
+ * @throws TypeError `packed-type`, or RangeError `packed-offsets`, if packed keys are invalid. Nothing has been
+ * delivered.
+ * @example
+ * ```ts
+ * import { hashBatches } from '@dsys/hash/batch';
+ *
+ * hashBatches(['a', 'b', 'c'], (lanes, count) => {
+ *   for (let i = 0; i < count; i++) console.log(lanes[2 * i], lanes[2 * i + 1]);
+ * });
+ * ```
  */
 export function hashBatches(keys: KeyBatch, visit: (lanes: Uint32Array, count: number) => void): number {
   // The name also recognizes a column of another realm.
@@ -45,7 +53,10 @@ export function hashBatches(keys: KeyBatch, visit: (lanes: Uint32Array, count: n
   return hashIterable(keys as Iterable<Key | HashedKey>, visit);
 }
 
-/** Fills the lanes of a scratch with hashes and has them visited, until all keys are; `fill` returns how many it hashed. */
+/**
+ * Repeatedly fills the scratch lanes and calls `visit`, until all keys are done. `fill` returns the number of keys that
+ * it hashed.
+ */
 function inBatches(
   keys: { readonly length: number },
   fill: (scratch: Scratch, from: number, count: number) => number,
@@ -67,8 +78,8 @@ const hashArray = (keys: readonly (Key | HashedKey)[], visit: Visit): number =>
   inBatches(keys, (scratch, from, count) => hashKeys(scratch, keys, from, count), visit);
 
 /**
- * Gathers a batch before it takes the scratch, so that the scratch is free while the iterable runs. Bytes are hashed as
- * they come, since a generator may hand out one buffer again and again.
+ * Collects a chunk before acquiring the scratch, so that the scratch is free while the iterable runs. Byte keys are
+ * hashed immediately, because a generator may reuse its buffer.
  */
 function hashIterable(keys: Iterable<Key | HashedKey>, visit: Visit): number {
   const gathered: (Key | HashedKey)[] = [];

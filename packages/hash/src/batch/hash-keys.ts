@@ -1,10 +1,9 @@
 /**
- * Keys of an array into the lanes of a batch, in runs of one kind, each hashed in one go where there is a kernel
- * (without one, keys are hashed one by one):
+ * Hashes an array of keys into the lanes of a batch. With a kernel, each run of keys of the same type is hashed in one call. Without one, keys are hashed separately.
  *
  *     'a' 'bc' 'd' 7 8 bytes 'e' …      texts: put together to one string, encoded once, cut again
  *     └── texts ─┘ └─┘ └───┘ └────      words: put into the lanes as they are
- *                words bytes texts      bytes: copied one behind the other
+ *                words bytes texts      bytes: concatenated
  *
  * Reading the strings takes the time, not hashing them. For 16 characters, Node 20: appended to one string and encoded
  * at once, 11 ns each; read by `charCodeAt`, 29; by an `encodeInto` each, 52; by `join` instead of appending, 16.
@@ -17,7 +16,7 @@ import type { Kernel, Scratch } from './scratch.js';
 
 type Keys = ArrayLike<Key | HashedKey>;
 
-/** A text of this many UTF-16 units always has room, since a unit takes at most 3 bytes. */
+/** A string of this many UTF-16 code units always fits, since a unit takes at most 3 bytes. */
 const MAX_TEXT: number = Math.floor(CAPACITY / 3);
 /** A text of fewer keys is not worth encoding. */
 export const FEW = 4;
@@ -54,7 +53,7 @@ function oneByOne({ lanes, pair }: Scratch, keys: Keys, start: number, end: numb
   }
 }
 
-/** Hashes the strings from `start` on, up to `to` or as many as have room. Returns the index behind them. */
+/** Hashes the strings from `start` up to `to`, or as many as fit. Returns the index after the last one. */
 function texts(scratch: Scratch, kernel: Kernel, keys: Keys, start: number, to: number, from: number): number {
   const { ends } = kernel;
   let text = '';

@@ -1,5 +1,5 @@
 /**
- * Keys that lie one behind the other in one array, as in columns of Arrow or Parquet. They are hashed in place, without
+ * Keys stored contiguously in one array, as in columns of Arrow or Parquet. They are hashed in place, without
  * a string or a view for each.
  *
  *     bytes      o n e t w o t h r e e
@@ -9,19 +9,30 @@ import { isBytes } from '../is-bytes.js';
 import { SHORT_STRING } from '../key.js';
 import { withCode } from '../with-code.js';
 
-/** Keys packed one behind the other: key i is `bytes[offsets[i], offsets[i + 1])`, so n keys have n + 1 offsets. */
+/** Keys stored contiguously: key i is `bytes[offsets[i], offsets[i + 1])`, so n keys have n + 1 offsets. */
 export interface PackedKeys {
   /** The bytes of all keys. */
   readonly bytes: Uint8Array;
-  /** Where each key begins, and where the last one ends. They never fall; the first need not be 0. */
+  /**
+   * The start of each key, followed by the end of the last one. Offsets must not decrease, and the first need not be 0.
+   */
   readonly offsets: Uint32Array;
 }
 
 const MAX_BYTES = 2 ** 32 - 1;
 
 /**
- * Packs keys: a string as its UTF-8 bytes, bytes as they are. Throws `TypeError` (`key-type`) for another key (numbers
- * have their own columns: `BigUint64Array`), and `RangeError` (`packed-too-long`) for more than 2^32 − 1 bytes of keys.
+ * Packs strings (as UTF-8) and byte arrays into one buffer, which is faster to hash. For integers, use a
+ * `BigUint64Array` instead.
+ *
+ * @throws TypeError `key-type` for any other type of key.
+ * @throws RangeError `packed-too-long` if the keys exceed 2^32 − 1 bytes in total.
+ * @example
+ * ```ts
+ * import { packKeys } from '@dsys/hash/batch';
+ *
+ * const { bytes, offsets } = packKeys(['one', 'two']); // offsets: 0, 3, 6
+ * ```
  */
 export function packKeys(keys: Iterable<string | Uint8Array>): PackedKeys {
   if (typeof keys !== 'object' || keys === null || isBytes(keys) || !(Symbol.iterator in keys))
@@ -71,7 +82,7 @@ function putText(encoder: InstanceType<typeof TextEncoder>, text: string, bytes:
   return at + encoder.encodeInto(text, bytes.subarray(at)).written;
 }
 
-/** The bytes, moved to an array of at least double the length if they have no room for so many more. */
+/** Returns the buffer, grown to at least twice its length if `more` bytes do not fit after `end`. */
 function roomFor(bytes: Uint8Array<ArrayBuffer>, end: number, more: number): Uint8Array<ArrayBuffer> {
   if (end + more <= bytes.length) return bytes;
   const longer = new Uint8Array(Math.max(2 * bytes.length, end + more));
@@ -79,13 +90,10 @@ function roomFor(bytes: Uint8Array<ArrayBuffer>, end: number, more: number): Uin
   return longer;
 }
 
-/** Tells packed keys from an iterable of keys. */
+/** Distinguishes packed keys from an iterable of keys. */
 export const isPacked = (keys: object): keys is PackedKeys => 'bytes' in keys && 'offsets' in keys;
 
-/**
- * The columns of packed keys, read once; throws unless every key lies within the bytes. One pass over the offsets, before
- * anything is hashed.
- */
+/** Reads the two arrays once, and verifies that every key lies within the bytes before anything is hashed. */
 export function checkPacked({ bytes, offsets }: PackedKeys): PackedKeys {
   if (!isBytes(bytes) || Object.prototype.toString.call(offsets) !== '[object Uint32Array]') {
     throw withCode(new TypeError('packed keys must be { bytes: Uint8Array, offsets: Uint32Array }'), 'packed-type');
@@ -104,7 +112,7 @@ export function checkPacked({ bytes, offsets }: PackedKeys): PackedKeys {
 
 const badOffsets = ({ length }: Uint8Array, got: string): RangeError =>
   withCode(
-    new RangeError(`the offsets of n packed keys must be n + 1 within 0..${length} that never fall, got ${got}`),
+    new RangeError(`n packed keys must have n + 1 non-decreasing offsets within 0..${length}, got ${got}`),
     'packed-offsets',
   );
 

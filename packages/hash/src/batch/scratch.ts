@@ -7,7 +7,7 @@ import { BATCH, BYTES, batchKernel, ENDS } from '../kernel.js';
 /** The memory of a batch. */
 export interface Scratch {
   taken: boolean;
-  /** Two lanes a key, low first. They are the first part of a kernel's memory. */
+  /** Two lanes per key, low first. They are the first part of a kernel's memory. */
   readonly lanes: Uint32Array;
   /** The lanes of one key. */
   readonly pair: Uint32Array;

@@ -1,43 +1,40 @@
 /**
- * Hashes strings together that come one by one. A key that is added to a sketch need not be hashed before the sketch is
- * read. So keys wait here, joined to one text, until there are some hundred or the sketch is read:
+ * Deferred hashing. A key added to a sketch need not be hashed until the sketch is read, so strings are concatenated in
+ * a buffer until it is full or the sketch is read:
  *
- *     add('a') add('b') … add('z')   ──▸   'ab…z', hashed in one go   ──▸   takeHashes(lanes, 26)
+ *     add('a') add('b') … add('z')   ──▸   'ab…z', hashed in one call   ──▸   takeHashes(lanes, 26)
  *                          count() ──┘
  *
- * For 16 characters, this takes 20 ns a key instead of 40, since reading a string this way takes 14 ns, and 25 by
- * `charCodeAt`.
+ * For 16 characters, this takes 20 ns per key instead of 40, because reading a string this way takes 14 ns, against 25
+ * with `charCodeAt`.
  *
- * All sketches share one waiting text, so that a thousand sketches hold no more memory than one. It belongs to the
- * sketch that was added to last. When another sketch adds a key, the waiting keys are hashed for the first one. This
- * doesn't pay when sketches take turns. So after some turns with too few keys, no keys may wait for a while.
+ * All sketches share one buffer, so memory does not grow with their number. The buffer belongs to the most recently
+ * updated sketch, and is flushed when another sketch adds a key. That is slower when sketches alternate, so deferral is
+ * suspended for a while after several flushes with few keys.
  */
 import { hashedLanes } from '../hashed-key.js';
 import { BYTES } from '../kernel.js';
 import { encode, FEW } from './hash-keys.js';
 import { type Scratch, withScratch } from './scratch.js';
 
-/** A sketch whose keys may wait. */
+/** A sketch that receives deferred hashes. */
 export interface HashTaker {
   /**
-   * Takes in the hashes of its waiting keys, in the order in which they came: `lanes[2 * i]` is the lower half of the
-   * i-th, `lanes[2 * i + 1]` the upper one. They are scratch. It must not throw.
+   * Receives the hashes of the deferred keys, in order: `lanes[2 * i]` is the lower half of hash i, and `lanes[2 * i +
+   * 1]` the upper half. `lanes` is valid only during the call. This method must not throw.
    */
   takeHashes(lanes: Uint32Array, count: number): void;
 }
 
-/**
- * Most keys that wait. 64 keys already save half of the time, and 1,024 nearly all. More would only stay in memory
- * longer.
- */
+/** Maximum number of buffered keys. 64 keys give half of the possible saving, and 1,024 nearly all of it. */
 const MOST_KEYS = 1024;
-/** After this many turns in a row with few keys, some keys may not wait. */
+/** After this many consecutive flushes with few keys, deferral is suspended for `TURNED_AWAY` keys. */
 const POOR_TURNS = 8;
 const TURNED_AWAY = 256;
 
 /**
- * The waiting keys, and their sketch. Each turn has a new object, since an engine takes 6 ns a key to record young
- * strings in an old object.
+ * The buffered keys and their sketch. Each turn allocates a new object, because the write barrier for storing young
+ * strings in an old object costs 6 ns per key.
  */
 interface Turn {
   readonly taker: HashTaker;
@@ -52,11 +49,20 @@ let poorTurns = 0;
 let toTurnAway = 0;
 
 /**
- * Lets a key wait for its taker, and returns whether it does. If it doesn't, the taker calls `flushKeys` and hashes
- * the key itself. The taker must also call `flushKeys` before it reads or changes its data.
+ * Buffers a string so that it can be hashed in a batch later. The taker must call {@link flushKeys} before it reads or
+ * changes its state.
  *
- * At most 1,024 keys of 128 UTF-16 units wait, for one taker. The keys and the taker stay in memory until the next key
- * comes or the sketch is read.
+ * The buffer holds up to 1,024 keys of up to 128 UTF-16 code units, for one taker at a time. It keeps the keys and the
+ * taker alive until it is flushed.
+ *
+ * @returns Whether the key was buffered. If it was not, call {@link flushKeys} and hash the key yourself.
+ * @example
+ * ```ts
+ * import { deferKey, flushKeys, type HashTaker } from '@dsys/hash/batch';
+ *
+ * const taker: HashTaker = { takeHashes: (lanes, count) => console.log(lanes.slice(0, 2 * count)) };
+ * if (deferKey(taker, 'user:42')) flushKeys(taker);
+ * ```
  */
 export function deferKey(taker: HashTaker, key: string): boolean {
   let now = turn;
@@ -64,9 +70,9 @@ export function deferKey(taker: HashTaker, key: string): boolean {
     now = moveIn(taker);
     if (now === undefined) return false;
   }
-  // The limits are written as numbers, since bundlers turn constants into variables, which take 1 ns here. A slice of a
-  // string keeps the whole string alive, so the number of waiting keys is limited too. At three bytes a unit, they fit
-  // into the kernel.
+  // The limits are literals because bundlers turn constants into variables, which costs 1 ns here. A substring keeps
+  // its parent alive, so the number of keys is limited too. At three bytes per code unit, the text fits into the
+  // kernel's memory.
   if (key.length > 128) return false;
   const text = now.text + key;
   now.text = text;
@@ -80,7 +86,17 @@ export function deferKey(taker: HashTaker, key: string): boolean {
   return true;
 }
 
-/** Hashes the keys that wait for this taker. */
+/**
+ * Hashes the keys that {@link deferKey} buffered for this taker, and passes them to its `takeHashes`.
+ *
+ * @example
+ * ```ts
+ * import { flushKeys, type HashTaker } from '@dsys/hash/batch';
+ *
+ * declare const sketch: HashTaker;
+ * flushKeys(sketch); // call before every read
+ * ```
+ */
 export function flushKeys(taker: HashTaker): void {
   if (turn !== undefined && turn.taker === taker && turn.count > 0) endTurn(turn);
 }

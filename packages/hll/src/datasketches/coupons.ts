@@ -1,9 +1,9 @@
 /**
  * The coupons that DataSketches keeps before it has registers. A coupon has 32 bits: 26 of an address and six of a
- * value (1..63). Up to eight stand in a list; from there in a table of 32 slots that doubles when it is three quarters
- * full, and gives way to registers at an eighth of their number. The order of the table is part of the stored form, so
- * the probing is that of DataSketches: from the low bits of the coupon on, by steps of the odd number that its other
- * bits make.
+ * value (1..63). Up to eight are kept in a list. After that they move to a table of 32 slots, which doubles when it is
+ * three quarters full and is replaced by registers when it reaches an eighth of their number. The order of the table is
+ * part of the serialized form, so the probing is that of DataSketches: from the low bits of the coupon on, by steps of
+ * the odd number that its other bits make.
  *
  * Source: Apache DataSketches, `hll` package (CouponList, CouponHashSet, AbstractCoupons.find).
  */
@@ -38,7 +38,7 @@ export class Coupons {
     return slot;
   }
 
-  /** Makes room for the next coupon. Returns false when registers must take over. */
+  /** Grows the storage for the next coupon if needed. Returns false if the sketch must switch to registers. */
   makeRoom(precision: number): boolean {
     if (!this.isTable) {
       if (this.count < LIST_CAPACITY) return true;

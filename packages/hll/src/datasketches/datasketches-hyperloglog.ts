@@ -9,20 +9,32 @@ import { itemsBehind } from '../small.js';
 import { ADDRESS_MASK, Coupons, couponOf, rankIn } from './coupons.js';
 import { type DataSketchesType, MAX_RANK, readSketch, writeSketch } from './serialized.js';
 
-/** Options of a sketch. */
+/** Options for a sketch. */
 export interface DataSketchesOptions {
-  /** `lgConfigK`: 4..21. Default 12. */
+  /**
+   * Base-2 logarithm of the number of registers (`lgConfigK`), 4 to 21.
+   *
+   * @defaultValue 12
+   */
   readonly precision?: number;
-  /** Bits of a register in the stored form. Default HLL_4, the smallest. */
+  /**
+   * Register width in the serialized form. `'HLL_4'` is the smallest.
+   *
+   * @defaultValue `'HLL_4'`
+   */
   readonly type?: DataSketchesType;
-  /** The encoding of strings. Default utf8. */
+  /**
+   * The encoding in which strings are hashed.
+   *
+   * @defaultValue `'utf8'`
+   */
   readonly strings?: StringEncoding;
 }
 
 /**
- * The encoding in which strings are hashed. The stored form doesn't have it. `utf8`: `update(String)` of the libraries,
- * Spark, PostgreSQL. `utf16`: `update(char[])`, little-endian, as Hive does, and Druid unless its `stringEncoding` says
- * UTF-8.
+ * The encoding in which strings are hashed. The serialized form doesn't have it. `utf8`: `update(String)` of the
+ * libraries, Spark, PostgreSQL. `utf16`: `update(char[])`, little-endian, as Hive does, and Druid unless its
+ * `stringEncoding` says UTF-8.
  */
 export type StringEncoding = 'utf8' | 'utf16';
 
@@ -35,10 +47,20 @@ const DIALECTS: Readonly<Record<StringEncoding, Dialect>> = {
 const SEED = 9001;
 
 /**
- * An HLL sketch of Apache DataSketches: the same coupons, registers and martingale as its `HllSketch.update`, for strings
- * (but the empty one, which DataSketches ignores), bytes, longs and doubles.
+ * An HLL sketch that is compatible with Apache DataSketches. It computes the same state as `HllSketch.update` for
+ * strings, bytes, longs and doubles. As in DataSketches, empty keys are ignored.
+ *
+ * @example
+ * ```ts
+ * import { DataSketchesHyperLogLog } from '@dsys/hll/datasketches';
+ *
+ * const visitors = DataSketchesHyperLogLog.create({ precision: 12 });
+ * visitors.add('203.0.113.9');
+ * const bytes = visitors.toBytes({ type: 'HLL_8' }); // input for HllSketch.heapify
+ * ```
  */
 export class DataSketchesHyperLogLog {
+  /** Highest value of a register. */
   readonly maxRank: number = MAX_RANK;
   /** The default form in which `toBytes` writes registers. */
   readonly type: DataSketchesType;
@@ -56,7 +78,7 @@ export class DataSketchesHyperLogLog {
     this.#coupons = new Coupons();
   }
 
-  /** An empty sketch. Throws `RangeError` or `TypeError` for bad options. */
+  /** Creates an empty sketch. Throws `RangeError` or `TypeError` for invalid options. */
   static create(options: DataSketchesOptions = {}): DataSketchesHyperLogLog {
     const {
       precision = 12,
@@ -74,8 +96,8 @@ export class DataSketchesHyperLogLog {
   }
 
   /**
-   * From a serialized sketch, compact or updatable. For a sketch of Hive or Druid give `strings: 'utf16'`, or strings
-   * that it has already will count twice. Throws `DecodeError` for other bytes.
+   * Reads a compact or updatable serialized sketch. For a sketch from Hive or Druid, pass `strings: 'utf16'`, or
+   * strings that it already contains are counted again. Throws `DecodeError` for invalid bytes.
    */
   static fromBytes(bytes: Uint8Array, options: Pick<DataSketchesOptions, 'strings'> = {}): DataSketchesHyperLogLog {
     const { strings = 'utf8' } = resolveOptions('DataSketchesHyperLogLog.fromBytes', options, { strings: true });
@@ -104,7 +126,10 @@ export class DataSketchesHyperLogLog {
     return this.#coupons === null ? 'hll' : this.#coupons.isTable ? 'set' : 'list';
   }
 
-  /** Whether the martingale (HIP) still runs. A merge into registers ends it, which DataSketches calls out of order. */
+  /**
+   * Whether the martingale (HIP) estimator is valid. A merge into registers invalidates it, which DataSketches calls
+   * "out of order".
+   */
   get hasMartingale(): boolean {
     return !Number.isNaN(this.#registers?.martingale);
   }
@@ -121,7 +146,7 @@ export class DataSketchesHyperLogLog {
     return this.#take(couponOf(low & ADDRESS_MASK, rank));
   }
 
-  /** Adds many keys. Returns how many there were. */
+  /** Adds many keys. Returns the batch size. */
   addMany(keys: KeyBatch): number {
     return eachKey(keys, (key) => this.add(key));
   }
@@ -149,8 +174,8 @@ export class DataSketchesHyperLogLog {
   }
 
   /**
-   * Estimates the number of distinct items, not rounded. As long as the martingale runs, the estimate equals that of
-   * DataSketches. After that it is Ertl's improved one, while DataSketches interpolates in tables.
+   * Estimates the cardinality, without rounding. While the martingale is valid, the result equals DataSketches'. After
+   * a merge it uses Ertl's improved estimator, whereas DataSketches interpolates in tables.
    */
   estimate(): number {
     if (this.#coupons !== null) return itemsBehind(this.#coupons.count);
@@ -159,13 +184,13 @@ export class DataSketchesHyperLogLog {
     return improvedEstimate(registers.histogram(), this.#precision, MAX_RANK - 1);
   }
 
-  /** Standard error of `estimate()`, relative to it. Stated for large counts; for small ones it is less. */
+  /** The relative standard error of `estimate()`. This is the value for large counts; it is lower for small ones. */
   get error(): number {
     if (this.#coupons !== null) return 1 / Math.sqrt(6 * 2 ** 26);
     return (this.hasMartingale ? MARTINGALE_ERROR : IMPROVED_ERROR) / Math.sqrt(2 ** this.#precision);
   }
 
-  /** The counts within `sigmas` standard errors (default 2) of the estimate. */
+  /** Returns a confidence interval of `sigmas` standard errors. The default of 2 gives about 95 %. */
   bounds(sigmas = 2): Bounds {
     const least = this.#coupons?.count ?? 2 ** this.#precision - this.#registers!.histogram()[0]!;
     return boundsAround(this.estimate(), this.error, sigmas, least);
@@ -227,7 +252,7 @@ export class DataSketchesHyperLogLog {
     return this;
   }
 
-  /** Makes a separate sketch of the same items. */
+  /** Returns an independent copy. */
   copy(): DataSketchesHyperLogLog {
     const copy = new DataSketchesHyperLogLog(this.#precision, this.type, this.strings);
     copy.#coupons = this.#coupons?.copy() ?? null;
@@ -246,7 +271,7 @@ export class DataSketchesHyperLogLog {
     return registerValues(this.#registersNow());
   }
 
-  /** Forgets everything. */
+  /** Resets the sketch to empty. */
   clear(): void {
     this.#coupons = new Coupons();
     this.#registers = null;

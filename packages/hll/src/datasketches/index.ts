@@ -1,6 +1,5 @@
 /**
- * HLL sketches of Apache DataSketches (Java, C++, Go, Python; Druid, Hive, Spark, BigQuery): made, joined, read and
- * written as by its own libraries.
+ * HLL sketches of Apache DataSketches (Java, C++, Go, Python; Druid, Hive, Spark, BigQuery): create, merge, read and write them like its own libraries.
  *
  *     const sketch = DataSketchesHyperLogLog.fromBytes(cell);      list, set or HLL_4, HLL_6, HLL_8; compact or not
  *     sketch.add('203.0.113.9');

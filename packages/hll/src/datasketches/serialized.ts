@@ -1,5 +1,6 @@
 /**
- * The stored form of a DataSketches HLL (serial version 1, family 7), little-endian; Java, C++ and Go write the same:
+ * The serialized form of a DataSketches HLL (serial version 1, family 7), little-endian; Java, C++ and Go write the
+ * same:
  *
  *     byte 0    2, 3 or 10: words of four bytes before the data            5    flags: empty 4, compact 8, out of order 16
  *          1    serial version, 1                                          6    list: count; HLL_4: the lowest value
@@ -12,7 +13,7 @@
  *     hll       8 martingale (float64)    16, 24 Σ 2^−register below and from 32 (float64)    32 how many have the lowest value
  *               36 count of exceptions    40 registers, then exceptions (HLL_4)
  *
- * Compact tables have only the filled slots. "Out of order" means that a merge has ended the martingale.
+ * Compact tables have only the filled slots. "Out of order" means that a merge has invalidated the martingale.
  */
 import {
   ByteReader,

@@ -1,7 +1,6 @@
 /**
  * States of hash4j, Dynatrace's sketches for Java: `UltraLogLog.getState()` and `HyperLogLog.getState()`, read and
- * written. A state has no header; its length tells the precision. It doesn't tell the hash function. The sketches here
- * can continue a state if the items were hashed by XXH64 with seed 0 (`Hashing.xxh64()`), over a key's bytes.
+ * written. A state has no header: its length determines the precision, and the hash function is not recorded. You can add keys to a state if the Java side hashed their bytes with XXH64 and seed 0 (`Hashing.xxh64()`).
  *
  * @module
  */

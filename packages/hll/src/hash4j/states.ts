@@ -1,4 +1,4 @@
-/** A state is only registers, which hash4j's sketches and ours have alike in memory. */
+/** A hash4j state consists only of registers, in the same memory layout as this package's. */
 import { ByteReader, readFixedBytes, resolveOptions, wrongType } from '@dsys/codec';
 import { checkRanks } from '../hll-bytes.js';
 import { HyperLogLog } from '../hyperloglog.js';
@@ -10,15 +10,25 @@ import { UltraLogLog } from '../ultraloglog.js';
 /** Options for a state. */
 export interface Hash4jOptions {
   /**
-   * `xxh64` (default) if the Java side hashes by XXH64 with seed 0, else `other`. With `other`, you can add hashes but
-   * no keys.
+   * `'xxh64'` if the Java side hashes with XXH64 and seed 0. Otherwise pass `'other'`, which allows adding hashes but
+   * not keys.
+   *
+   * @defaultValue `'xxh64'`
    */
   readonly hash?: HashSource;
 }
 
 /**
- * Returns a copy of the state for hash4j's `wrap`: 2^p bytes, or 0.75 · 2^p. Exact and sparse sketches are turned into
- * registers for it.
+ * Returns a copy of the registers for hash4j's `wrap`: 2^p bytes for an UltraLogLog, or 0.75 · 2^p for a HyperLogLog.
+ * Exact and sparse sketches are converted to registers.
+ *
+ * @example
+ * ```ts
+ * import { UltraLogLog } from '@dsys/hll';
+ * import { hash4jState } from '@dsys/hll/hash4j';
+ *
+ * const state = hash4jState(UltraLogLog.create()); // input for UltraLogLog.wrap in Java
+ * ```
  */
 export function hash4jState(sketch: HyperLogLog | UltraLogLog): Uint8Array<ArrayBuffer> {
   const name = sketch?.dialect?.name;
@@ -28,7 +38,18 @@ export function hash4jState(sketch: HyperLogLog | UltraLogLog): Uint8Array<Array
     : new Uint8Array(registersOf(sketch.parts).bytes.subarray(0, -1));
 }
 
-/** Reads a state of 2^3 to 2^26 bytes. It has no martingale. Throws `DecodeError`. */
+/**
+ * Reads a hash4j UltraLogLog state of 2^3 to 2^26 bytes. The result has no martingale estimate. Throws `DecodeError`
+ * for an invalid state.
+ *
+ * @example
+ * ```ts
+ * import { ultraLogLogOfHash4j } from '@dsys/hll/hash4j';
+ *
+ * declare const state: Uint8Array; // from UltraLogLog.getState() in Java
+ * console.log(ultraLogLogOfHash4j(state).estimate());
+ * ```
+ */
 export function ultraLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = {}): UltraLogLog {
   const { hash = 'xxh64' } = resolveOptions('ultraLogLogOfHash4j', options, { hash: true });
   const reader = new ByteReader(state);
@@ -43,7 +64,18 @@ export function ultraLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = 
   return new UltraLogLog(registers, hash);
 }
 
-/** Reads a state of 0.75 · 2^4 to 0.75 · 2^18 bytes. It has no martingale. Throws `DecodeError`. */
+/**
+ * Reads a hash4j HyperLogLog state of 0.75 · 2^4 to 0.75 · 2^18 bytes. The result has no martingale estimate. Throws
+ * `DecodeError` for an invalid state.
+ *
+ * @example
+ * ```ts
+ * import { hyperLogLogOfHash4j } from '@dsys/hll/hash4j';
+ *
+ * declare const state: Uint8Array; // from HyperLogLog.getState() in Java
+ * console.log(hyperLogLogOfHash4j(state).estimate());
+ * ```
+ */
 export function hyperLogLogOfHash4j(state: Uint8Array, options: Hash4jOptions = {}): HyperLogLog {
   const { hash = 'xxh64' } = resolveOptions('hyperLogLogOfHash4j', options, { hash: true });
   const reader = new ByteReader(state);

@@ -1,4 +1,4 @@
-/** Whole numbers of up to 24 bits one behind the other, the highest bit first; the last byte is filled up with zeros. */
+/** Packs unsigned integers of up to 24 bits, highest bit first. The last byte is padded with zeros. */
 import type { ByteReader } from '@dsys/codec';
 
 export class BitWriter {

@@ -1,6 +1,5 @@
 /**
- * Sketches of the PostgreSQL extension `hll` (postgresql-hll, Citus): made, joined, read and written as by the database
- * itself.
+ * Sketches of the PostgreSQL extension `hll` (postgresql-hll, Citus): create, merge, read and write them like the database does.
  *
  *     const { rows } = await client.query('SELECT visitors::text FROM pages');            '\x128b7f…'
  *     const visitors = PostgresHyperLogLog.fromBytes(Buffer.from(rows[0].visitors.slice(2), 'hex'));

@@ -21,10 +21,20 @@ const POSTGRES: Dialect = {
 };
 
 /**
- * A sketch of the PostgreSQL extension `hll`, bit for bit the result of `hll_add_agg(hll_hash_text(…))`. Up to a
- * threshold it keeps whole hashes, and is exact. After that it has registers.
+ * A sketch that is bit-compatible with the PostgreSQL extension `hll`, as produced by `hll_add_agg(hll_hash_text(…))`.
+ * It keeps full hashes and is exact up to a threshold, and then switches to registers.
+ *
+ * @example
+ * ```ts
+ * import { PostgresHyperLogLog } from '@dsys/hll/postgres';
+ *
+ * const visitors = PostgresHyperLogLog.create();
+ * visitors.add('203.0.113.9');
+ * const bytes = visitors.toBytes(); // pass as $1::bytea::hll
+ * ```
  */
 export class PostgresHyperLogLog {
+  /** The parameters of the column type. */
   readonly parameters: PostgresParameters;
   #explicit: Set<bigint> | null;
   #registers: Registers | null;
@@ -37,7 +47,10 @@ export class PostgresHyperLogLog {
     this.#maxRank = Math.min(2 ** parameters.registerBits - 1, 65 - parameters.precision);
   }
 
-  /** An empty sketch; the defaults are those of `hll_empty()`. Throws `RangeError` or `TypeError` for bad parameters. */
+  /**
+   * Creates an empty sketch; the defaults are those of `hll_empty()`. Throws `RangeError` or `TypeError` for bad
+   * parameters.
+   */
   static create(options: Partial<PostgresParameters> = {}): PostgresHyperLogLog {
     const {
       precision = 11,
@@ -63,7 +76,7 @@ export class PostgresHyperLogLog {
   }
 
   /**
-   * Reads the bytes of a column of type `hll` (its text form is their hexadecimal). Throws `DecodeError` for other
+   * Reads the bytes of a column of type `hll` (its text form is their hexadecimal). Throws `DecodeError` for invalid
    * bytes.
    */
   static fromBytes(bytes: Uint8Array): PostgresHyperLogLog {
@@ -102,7 +115,7 @@ export class PostgresHyperLogLog {
     return this.#insert(lanes[0]! | 0, lanes[1]! | 0);
   }
 
-  /** Adds many keys. Returns how many there were. */
+  /** Adds many keys. Returns the batch size. */
   addMany(keys: KeyBatch): number {
     return eachKey(keys, (key) => this.add(key));
   }
@@ -142,15 +155,15 @@ export class PostgresHyperLogLog {
   }
 
   /**
-   * Estimates the number of distinct items. It is exact as long as hashes are whole. After that it is Ertl's improved
-   * estimate, which is more accurate than the extension's. O(m).
+   * Estimates the cardinality. It is exact while the sketch holds full hashes. After that it uses Ertl's improved
+   * estimator, which is more accurate than the extension's. O(m).
    */
   estimate(): number {
     if (this.#explicit !== null) return this.#explicit.size;
     return improvedEstimate(this.#registers!.histogram(), this.precision, this.maxRank - 1);
   }
 
-  /** Returns the answer of `hll_cardinality`: Flajolet's estimate of 2007, with linear counting below 2.5 m. */
+  /** Returns the result of `hll_cardinality`: Flajolet's estimate of 2007, with linear counting below 2.5 m. */
   cardinality(): number {
     if (this.#explicit !== null) return this.#explicit.size;
     const m = 2 ** this.precision;
@@ -164,12 +177,12 @@ export class PostgresHyperLogLog {
     return raw <= most / 30 ? raw : -most * Math.log(1 - raw / most);
   }
 
-  /** Standard error of `estimate()`, relative to it; 0 while hashes are whole. */
+  /** The relative standard error of `estimate()`; 0 while the sketch holds full hashes. */
   get error(): number {
     return this.#explicit !== null ? 0 : IMPROVED_ERROR / Math.sqrt(2 ** this.precision);
   }
 
-  /** The counts within `sigmas` standard errors (default 2) of the estimate. */
+  /** Returns a confidence interval of `sigmas` standard errors. The default of 2 gives about 95 %. */
   bounds(sigmas = 2): Bounds {
     return boundsAround(this.estimate(), this.error, sigmas, this.#filled());
   }
@@ -189,7 +202,7 @@ export class PostgresHyperLogLog {
       if (mine !== theirs)
         throw new HllError(
           'different-parameters',
-          `${name} is ${mine} here and ${theirs} there: hll joins sketches of one type only`,
+          `both sketches must have the same ${name}, got ${mine} and ${theirs}`,
         );
     }
     if (other.#explicit !== null) {
@@ -201,7 +214,7 @@ export class PostgresHyperLogLog {
     return this;
   }
 
-  /** Makes a separate sketch of the same items. */
+  /** Returns an independent copy. */
   copy(): PostgresHyperLogLog {
     return new PostgresHyperLogLog(this.parameters, {
       explicit: this.#explicit === null ? null : new Set(this.#explicit),
@@ -210,14 +223,14 @@ export class PostgresHyperLogLog {
   }
 
   /**
-   * Returns a copy. Only the sketch's own precision is allowed, since the extension joins only sketches with the same
+   * Returns a copy. Only the sketch's own precision is allowed, since the extension merges only sketches with the same
    * parameters.
    */
   fold(precision: number): PostgresHyperLogLog {
     if (precision === this.precision) return this.copy();
     throw new HllError(
       'different-parameters',
-      `precision is ${this.precision} here and ${String(precision)} there: hll has no way between them`,
+      `a PostgreSQL sketch cannot change its precision from ${this.precision} to ${String(precision)}`,
     );
   }
 
@@ -226,7 +239,7 @@ export class PostgresHyperLogLog {
     return registerValues(this.#registersNow());
   }
 
-  /** Forgets everything. */
+  /** Resets the sketch to empty. */
   clear(): void {
     this.#explicit = new Set();
     this.#registers = null;

@@ -1,5 +1,5 @@
 /**
- * The stored form of postgresql-hll (STORAGE.md of aggregateknowledge/hll-storage-spec, version 1), big-endian
+ * The serialized form of postgresql-hll (STORAGE.md of aggregateknowledge/hll-storage-spec, version 1), big-endian
  * throughout:
  *
  *     ┌─────────────────┬─────────────────────┬─────────────────────────────┬──────
@@ -12,26 +12,42 @@
  *          3  SPARSE     for every register above 0: its index in log2m bits, its value in `width`
  *          4  FULL       every register in `width` bits
  *
- * The threshold is the number of hashes that are kept whole: 63 stands for as many as take no more room than registers,
+ * The threshold is the number of full hashes to keep: 63 stands for as many as fit in the size of the registers,
  * 0 for none, and n for up to 2^(n−1).
  */
 import { ByteReader, readFixedBytes, readU8 } from '@dsys/codec';
 import { Registers } from '../registers.js';
 import { BitReader, BitWriter } from './bits.js';
 
-/** The parameters of all sketches in a column. Two sketches can be joined only if all four are the same. */
+/** The parameters of all sketches in a column. Two sketches can be merged only if all four are the same. */
 export interface PostgresParameters {
-  /** Bits of the index, `log2m`: 4..17. */
+  /**
+   * Base-2 logarithm of the number of registers (`log2m`), 4 to 17.
+   *
+   * @defaultValue 11
+   */
   readonly precision: number;
-  /** Bits of a register, `regwidth`: 1..7. */
+  /**
+   * Register width in bits (`regwidth`), 1 to 7.
+   *
+   * @defaultValue 5
+   */
   readonly registerBits: number;
-  /** `expthresh`: `'auto'` is −1; else 0 or a power of two up to 8192. */
+  /**
+   * Maximum number of full hashes to keep (`expthresh`): 0, a power of two up to 8192, or `'auto'` (−1 in SQL).
+   *
+   * @defaultValue `'auto'`
+   */
   readonly explicitThreshold: number | 'auto';
-  /** `sparseon`. */
+  /**
+   * Whether the sparse representation is enabled (`sparseon`).
+   *
+   * @defaultValue true
+   */
   readonly sparse: boolean;
 }
 
-/** The representations of the extension: nothing, whole hashes, the registers above 0, or all registers. */
+/** The representations of the extension: nothing, full hashes, the registers above 0, or all registers. */
 export type PostgresRepresentation = 'empty' | 'explicit' | 'sparse' | 'full';
 
 /** The state of a sketch: either hashes or registers; the other is null. An empty list of hashes is EMPTY. */
@@ -42,11 +58,11 @@ export interface PostgresState {
 
 const HEADER_BYTES = 3;
 const AUTO = 63;
-/** Most hashes that the extension's buffer of 128 kB holds. */
+/** Maximum number of hashes that the extension's buffer of 128 kB holds. */
 const MOST_EXPLICIT = 16_383;
 const TYPES: readonly PostgresRepresentation[] = ['empty', 'explicit', 'sparse', 'full'];
 
-/** Returns how many hashes are kept whole. */
+/** Returns how many hashes are kept in full. */
 export function explicitCapacity({ precision, registerBits, explicitThreshold }: PostgresParameters): number {
   if (explicitThreshold !== 'auto') return Math.min(explicitThreshold, MOST_EXPLICIT);
   return Math.min(Math.floor(fullBytes(precision, registerBits) / 8), MOST_EXPLICIT);
@@ -54,7 +70,7 @@ export function explicitCapacity({ precision, registerBits, explicitThreshold }:
 
 const fullBytes = (precision: number, registerBits: number): number => Math.ceil((registerBits * 2 ** precision) / 8);
 
-/** Reads the stored form. Throws `DecodeError` for bytes that the extension would refuse, or would never write. */
+/** Reads the serialized form. Throws `DecodeError` for bytes that the extension would reject, or would never write. */
 export function readStorage(bytes: Uint8Array): {
   parameters: PostgresParameters;
   state: PostgresState;

@@ -35,7 +35,7 @@ export type RedisEncoding = 'dense' | 'sparse';
 /** The contents of a string of Redis. */
 export interface Hyll {
   readonly encoding: RedisEncoding;
-  /** The last answer of PFCOUNT; null when an element was added since. */
+  /** The last result of PFCOUNT; null when an element was added since. */
   readonly cachedCount: bigint | null;
   readonly registers: Registers;
 }

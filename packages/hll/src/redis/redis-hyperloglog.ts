@@ -6,14 +6,19 @@ import { Registers, registerValues } from '../registers.js';
 import { type Hyll, type RedisEncoding, readHyll, SPARSE_MAX_BYTES, writeHyll } from './hyll.js';
 import { MAX_RANK, PRECISION, placeOf } from './murmur.js';
 
-/** Options of `toBytes`. */
+/** Options for `toBytes`. */
 export interface RedisBytesOptions {
   /**
-   * The form of the registers. Default: the one that Redis would choose, which is sparse for values up to 32 in at most
-   * 3,000 bytes.
+   * The register encoding.
+   *
+   * @defaultValue As in Redis: sparse if all values are at most 32 and the result fits in 3,000 bytes, otherwise dense.
    */
   readonly encoding?: RedisEncoding;
-  /** Whether to write the count, so that PFCOUNT needn't count. Default true. */
+  /**
+   * Whether to store the count, so that PFCOUNT does not have to recompute it.
+   *
+   * @defaultValue true
+   */
   readonly cacheCount?: boolean;
 }
 
@@ -23,11 +28,23 @@ const REDIS: Dialect = {
 };
 
 /**
- * A HyperLogLog of Redis: 16,384 registers, 12 kB, standard error 0.81 %. Elements are strings and bytes, as in
- * Redis; a client that is given a number sends its digits, so here it is `String(n)`.
+ * A HyperLogLog that is bit-compatible with Redis: 16,384 registers, 12 kB, and a standard error of 0.81 %. Elements
+ * are strings or bytes. Redis clients send numbers as decimal text, so pass `String(n)`.
+ *
+ * @example
+ * ```ts
+ * import { RedisHyperLogLog } from '@dsys/hll/redis';
+ *
+ * declare const stored: Uint8Array; // the reply to GET visitors
+ * const visitors = RedisHyperLogLog.fromBytes(stored);
+ * visitors.add('203.0.113.9');
+ * const updated = visitors.toBytes(); // for SET visitors
+ * ```
  */
 export class RedisHyperLogLog {
+  /** Base-2 logarithm of the number of registers, always 14. */
   readonly precision: number = PRECISION;
+  /** Highest value of a register. */
   readonly maxRank: number = MAX_RANK;
   #registers: Registers;
   readonly #read: Omit<Hyll, 'registers'> | null;
@@ -38,12 +55,12 @@ export class RedisHyperLogLog {
     this.#read = read;
   }
 
-  /** An empty sketch. */
+  /** Creates an empty sketch. */
   static create(): RedisHyperLogLog {
     return new RedisHyperLogLog(new Registers(PRECISION), null);
   }
 
-  /** Reads the string that GET returns. Throws `DecodeError` for other bytes. */
+  /** Reads the string that GET returns. Throws `DecodeError` for invalid bytes. */
   static fromBytes(bytes: Uint8Array): RedisHyperLogLog {
     const { registers, ...read } = readHyll(bytes);
     return new RedisHyperLogLog(registers, read);
@@ -59,7 +76,7 @@ export class RedisHyperLogLog {
     return this.#read?.encoding ?? null;
   }
 
-  /** The last answer of PFCOUNT when the string was read; null if it was out of date. */
+  /** The cached PFCOUNT result in the string that was read, or null if it was stale. */
   get storedCount(): bigint | null {
     return this.#read?.cachedCount ?? null;
   }
@@ -67,12 +84,16 @@ export class RedisHyperLogLog {
   /** PFADD of one element. Returns true when a register changed. */
   add(element: string | Uint8Array): boolean {
     if (typeof element === 'number' || typeof element === 'bigint')
-      throw wrongType('element', 'a string or a Uint8Array (of a number Redis gets the digits: String(n))', element);
+      throw wrongType(
+        'element',
+        'a string or a Uint8Array (pass a number as String(n), like Redis clients do)',
+        element,
+      );
     placeOf(element, this.#place);
     return this.#registers.raise(this.#place.index, this.#place.rank);
   }
 
-  /** PFADD of many elements. Returns how many there were. */
+  /** PFADD of many elements. Returns the batch size. */
   addMany(elements: Iterable<string | Uint8Array> | PackedKeys): number {
     return eachKey(elements, (element) => this.add(element as string | Uint8Array));
   }
@@ -82,17 +103,17 @@ export class RedisHyperLogLog {
     return improvedEstimate(this.#registers.histogram(), PRECISION, MAX_RANK - 1);
   }
 
-  /** Returns the answer of PFCOUNT: the same estimate, rounded, without the correction of its bias of 1.08 / m. */
+  /** Returns the result of PFCOUNT: the same estimate, rounded, without the correction of its bias of 1.08 / m. */
   pfcount(): bigint {
     return BigInt(Math.round(this.estimate() * (1 + (3 * Math.LN2 - 1) / 2 ** PRECISION)));
   }
 
-  /** Standard error of `estimate()`, relative to it: 0.0081. */
+  /** The relative standard error of `estimate()`: 0.0081. */
   get error(): number {
     return IMPROVED_ERROR / 2 ** (PRECISION / 2);
   }
 
-  /** The counts within `sigmas` standard errors (default 2) of the estimate. */
+  /** Returns a confidence interval of `sigmas` standard errors. The default of 2 gives about 95 %. */
   bounds(sigmas = 2): Bounds {
     const least = 2 ** PRECISION - this.#registers.histogram()[0]!;
     return boundsAround(this.estimate(), this.error, sigmas, least);
@@ -108,7 +129,7 @@ export class RedisHyperLogLog {
     return this;
   }
 
-  /** Makes a separate sketch of the same elements. */
+  /** Returns an independent copy. */
   copy(): RedisHyperLogLog {
     return new RedisHyperLogLog(this.#registers.copy(), this.#read);
   }
@@ -116,10 +137,7 @@ export class RedisHyperLogLog {
   /** Returns a copy. Only precision 14 is allowed, since Redis has no other. */
   fold(precision: number): RedisHyperLogLog {
     if (precision !== PRECISION)
-      throw new HllError(
-        'different-parameters',
-        `Redis has sketches of precision 14 only, not of ${String(precision)}`,
-      );
+      throw new HllError('different-parameters', `a Redis sketch must have precision 14, got ${String(precision)}`);
     return this.copy();
   }
 
@@ -128,7 +146,7 @@ export class RedisHyperLogLog {
     return registerValues(this.#registers);
   }
 
-  /** Forgets everything. */
+  /** Resets the sketch to empty. */
   clear(): void {
     this.#registers = new Registers(PRECISION);
   }
@@ -146,7 +164,7 @@ export class RedisHyperLogLog {
       if (encoding === 'sparse')
         throw new HllError(
           'different-parameters',
-          'the sparse form holds values up to 32, and a register is above: write the dense one',
+          'the sparse form holds values up to 32, but a register is higher; use the dense encoding',
         );
     }
     return writeHyll(this.#registers, 'dense', count)!;
