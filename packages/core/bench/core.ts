@@ -1,7 +1,7 @@
 /**
- * What the executor and the driver cost: steps a second over memory without a disk, bytes allocated a step, and proposals
- * a second with one: `@dsys/wal/file`, one flush for what came in one turn, beside the bare disk with as many records a
- * write. The protocol is a log of one node, whose core does next to nothing.
+ * Measures the overhead of the executor and the driver: steps per second without a disk, bytes allocated per step, and
+ * proposals per second on `@dsys/wal/file`, compared with raw writes of the same number of records. The protocol is a
+ * single-node log whose core does almost no work.
  */
 import fs, { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,11 +12,11 @@ import { Driver } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory, type Storage } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
-import { type SoloWords, soloCore, soloLog } from './solo.js';
+import { type SoloTypes, soloCore, soloLog } from './solo.js';
 
 const COMMAND_BYTES = 256;
 const FILE_BYTES = 64 << 20;
-// On the disk that the repository is on: a temporary folder may be memory.
+// Use the repository's disk, because the temporary directory may be in memory.
 const folder = mkdtempSync(join(process.argv.includes('--tmp') ? tmpdir() : process.cwd(), '.bench-core-'));
 const bench = new Bench('core', { from: import.meta.url });
 const done = new Uint8Array(0);
@@ -27,12 +27,12 @@ const sink: StateMachine = {
   async restore() {},
 };
 
-// Steps: a message that comes is counted and answered.
+// Steps: each incoming message is counted and echoed.
 const STEPS = 200_000;
 const message = { type: 'echo', hops: 1 } as const;
 let sent = 0;
 const newExecutor = () =>
-  new Executor<SoloWords>({
+  new Executor<SoloTypes>({
     protocol: soloLog,
     core: soloCore(),
     nextPosition: 1,
@@ -54,7 +54,7 @@ let now = 0;
 
 const network = memoryNetwork({ delivery: setImmediate });
 const startNode = (id: string, storage: Storage = openMemory()) =>
-  Driver.start<SoloWords>({
+  Driver.start<SoloTypes>({
     protocol: soloLog,
     options: {},
     id,
@@ -64,7 +64,7 @@ const startNode = (id: string, storage: Storage = openMemory()) =>
   });
 const [left, right] = await Promise.all([startNode('left'), startNode('right')]);
 
-/** Lets `count` messages go back and forth until `steps` have been stepped at both ends together. */
+/** Bounces `count` messages between the nodes until they have taken `steps` steps in total. */
 function volley(steps: number, count: number): Promise<void> {
   const before = stepsOf(left) + stepsOf(right);
   const hops = Math.ceil(steps / count);
@@ -75,7 +75,7 @@ function volley(steps: number, count: number): Promise<void> {
   });
 }
 
-const stepsOf = (driver: Driver<SoloWords>): number => driver.status().counts.steps.get('receive') ?? 0;
+const stepsOf = (driver: Driver<SoloTypes>): number => driver.status().counts.steps.get('receive') ?? 0;
 
 await bench.compare({
   title: 'steps over memory, no disk',
@@ -83,7 +83,7 @@ await bench.compare({
   operations: STEPS,
   contenders: [
     {
-      name: 'driver, two nodes, 64 messages under way',
+      name: 'driver, two nodes, 64 messages in flight',
       run: () => volley(STEPS, 64),
     },
     {
@@ -105,7 +105,7 @@ await bench.compare({
   baseline: 'core alone',
 });
 
-/** Bytes of heap that one step takes: the median over short runs, between which nothing is collected. */
+/** Heap bytes allocated per step: the median of short runs without garbage collection. */
 async function allocated(steps: number, run: () => unknown): Promise<number> {
   const found: number[] = [];
   for (let i = 0; i < 60; i++) {
@@ -117,12 +117,12 @@ async function allocated(steps: number, run: () => unknown): Promise<number> {
   return Math.round(found.sort((a, b) => a - b)[found.length >> 1]!);
 }
 
-if (!bench.skips('bytes allocated a step')) {
+if (!bench.skips('bytes allocated per step')) {
   const steps = 2000;
   const loop = (one: () => unknown) => () => {
     for (let i = 0; i < steps; i++) one();
   };
-  bench.table('bytes allocated a step (its input and its outputs included)', [
+  bench.table('bytes allocated per step (including its input and outputs)', [
     {
       'core alone': await allocated(
         steps,
@@ -137,14 +137,14 @@ if (!bench.skips('bytes allocated a step')) {
   ]);
 }
 
-// Proposals: so many clients, each of which waits for its answer before it proposes again.
+// Proposals from closed-loop clients: each waits for its result before it proposes again.
 const rawPath = join(folder, 'raw');
 fs.writeFileSync(rawPath, new Uint8Array(FILE_BYTES));
 const raw = fs.openSync(rawPath, 'r+');
 fs.fsyncSync(raw);
 let rawAt = 0;
 
-/** The bare disk: writes in turn, each made durable before the next. */
+/** The baseline: sequential writes, each made durable before the next. */
 function writeRaw(writes: number, bytes: Uint8Array): Promise<void> {
   return new Promise((resolve, reject) => {
     const next = (left: number): void => {
@@ -164,7 +164,7 @@ const onDisk = await startNode('on disk', log);
 const inMemory = await startNode('in memory');
 const command = new Uint8Array(COMMAND_BYTES).fill(7);
 
-async function propose(node: Driver<SoloWords>, clients: number, each: number): Promise<void> {
+async function propose(node: Driver<SoloTypes>, clients: number, each: number): Promise<void> {
   const client = async () => {
     for (let i = 0; i < each; i++) {
       const { outcome } = await node.propose(command);
@@ -188,17 +188,17 @@ for (const [clients, each] of [
     contenders: [
       { name: 'driver over @dsys/wal/file', run: () => propose(onDisk, clients, each) },
       {
-        name: `raw, ${clients} records a write`,
+        name: `raw, ${clients} records per write`,
         run: () => writeRaw(each, new Uint8Array(clients * COMMAND_BYTES).fill(7)),
       },
       { name: 'driver over memory', run: () => propose(inMemory, clients, each) },
     ],
-    baseline: `raw, ${clients} records a write`,
+    baseline: `raw, ${clients} records per write`,
   });
   if (measured === null) continue;
   const flushes = log.status().flushes - before.flushes;
   const proposals = onDisk.status().counts.appliedEntries - before.applied;
-  bench.table('proposals to a flush', [{ clients, 'proposals a flush': Number((proposals / flushes).toFixed(1)) }]);
+  bench.table('proposals per flush', [{ clients, 'proposals per flush': Number((proposals / flushes).toFixed(1)) }]);
 }
 
 await Promise.all([left, right, onDisk, inMemory].map((node) => node.close()));

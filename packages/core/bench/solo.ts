@@ -1,10 +1,10 @@
 /**
- * The least that runs: a log of one node that persists what is proposed, applies it once it is durable, and sends a
- * message back to whom it came from as long as it has hops left.
+ * A minimal protocol: a single-node log that persists each proposal and applies it once it is durable. It also echoes
+ * each message to its sender until the hop count runs out.
  */
 import type { Core, CoreOf, Input, Output, Protocol, ProtocolTypes, Ref } from '@dsys/core';
 
-export interface SoloWords extends ProtocolTypes {
+export interface SoloTypes extends ProtocolTypes {
   options: object;
   message: { readonly type: 'echo'; readonly hops: number };
   writes: readonly Uint8Array[];
@@ -18,14 +18,14 @@ interface Pending {
   readonly commands: readonly Uint8Array[];
 }
 
-class Solo implements Core<Input<SoloWords>, Output<SoloWords>> {
+class Solo implements Core<Input<SoloTypes>, Output<SoloTypes>> {
   private pending: Pending[] = [];
   private firstId = 1;
   private lastId = 0;
   private lastIndex = 0;
   private heard = 0;
 
-  step(input: Input<SoloWords>): Output<SoloWords>[] {
+  step(input: Input<SoloTypes>): Output<SoloTypes>[] {
     switch (input.type) {
       case 'receive': {
         this.heard++;
@@ -70,9 +70,9 @@ class Solo implements Core<Input<SoloWords>, Output<SoloWords>> {
   }
 }
 
-export const soloCore = (): CoreOf<SoloWords> => new Solo();
+export const soloCore = (): CoreOf<SoloTypes> => new Solo();
 
-export const soloLog: Protocol<SoloWords> = {
+export const soloLog: Protocol<SoloTypes> = {
   name: 'solo',
   recover: () => ({ core: soloCore(), outputs: [] }),
   encodeMessage: ({ hops }) => Uint8Array.of(hops & 255, (hops >> 8) & 255, (hops >> 16) & 255),

@@ -1,12 +1,12 @@
 /**
- * The queue before the state machine: decided entries, snapshots to install, and points at which to take a snapshot, in
- * order. The state machine works on one item at a time. Entries that wait are handed over in one batch.
+ * The queue in front of the state machine. It holds committed entries, snapshots to install and snapshots to take, in
+ * order. The state machine processes one item at a time, and consecutive entries are merged into one batch.
  */
 import { assert } from '@dsys/codec';
 import type { Ref } from './input.js';
 import type { Entry } from './output.js';
 
-/** One piece of work for the state machine. */
+/** One unit of work for the state machine: apply entries, install a snapshot, or take a snapshot. */
 export type ApplyWork =
   | {
       readonly type: 'entries';
@@ -19,35 +19,35 @@ export type ApplyWork =
 
 type Entries = Extract<ApplyWork, { type: 'entries' }>;
 
-/** How large a batch of entries may get; one entry alone may exceed the bytes. */
+/** Maximum size of a batch. A single entry may exceed `maxBytes`. */
 export interface BatchLimits {
   readonly maxEntries: number;
   readonly maxBytes: number;
 }
 
-/** The queued work that an install has made needless. */
+/** Queued work that an installed snapshot has made obsolete. */
 export interface Dropped {
   readonly refs: readonly Ref[];
   readonly snapshots: readonly { readonly name: string; readonly index: number }[];
-  /** Names of older snapshots that waited to be installed. */
+  /** Names of older snapshots that were waiting to be installed. */
   readonly installs: readonly string[];
 }
 
-/** See the top of `apply-queue.ts`. Plain data: work is immutable. */
+/** The queue of work for the state machine. Items are immutable, so clones share them. */
 export class ApplyQueue {
   private waiting: ApplyWork[] = [];
   private inFlight: ApplyWork | null = null;
-  /** `lastIndex` is the last index that has come in, `handedIndex` the last that went on to the state machine. */
+  /** `lastIndex` is the last index queued, and `handedIndex` is the last index passed to the state machine. */
   private lastIndex: number;
   private handedIndex: number;
   /** The index of the last snapshot that was, or will be, installed; −1 before the first. */
   installedIndex = -1;
-  /** Count and bytes of all entries that wait or are in flight. */
+  /** Number and total size of the entries that are queued or in flight. */
   private lagEntries = 0;
   private lagBytes = 0;
   private readonly limits: BatchLimits;
 
-  /** `appliedIndex` is the last index that the state machine has applied already. */
+  /** `appliedIndex` is the last index that the state machine has already applied. */
   constructor(limits: BatchLimits, appliedIndex: number) {
     this.limits = limits;
     this.lastIndex = appliedIndex;
@@ -56,23 +56,23 @@ export class ApplyQueue {
 
   push(work: Exclude<ApplyWork, { type: 'install' }>): void {
     if (work.type === 'entries') {
-      assert(work.refs.length === work.entries.length, 'each entry has its ref, or null');
-      assert(work.index > this.lastIndex, 'what is applied rises by index');
+      assert(work.refs.length === work.entries.length, 'refs must have one item, a ref or null, per entry');
+      assert(work.index > this.lastIndex, 'the index of an apply output must increase');
       assertRising(work, this.lastIndex);
       this.lastIndex = work.index;
       this.lagEntries += work.entries.length;
       this.lagBytes += byteCount(work.entries);
       this.waiting.push(...inParts(work, this.limits.maxEntries));
     } else {
-      assert(work.index === this.lastIndex, 'a snapshot is taken at the last index that was given out');
+      assert(work.index === this.lastIndex, 'a snapshot must be taken at the index of the last apply output');
       this.waiting.push(work);
     }
   }
 
-  /** Queues a snapshot to be installed, and drops all that it contains. */
+  /** Queues a snapshot for installation, and drops the queued work that it covers. */
   install(index: number, name: string): Dropped {
-    assert(index > this.installedIndex, 'a snapshot that is installed is newer than the last one');
-    assert(index >= this.handedIndex, 'a snapshot that is installed takes nothing back from the state machine');
+    assert(index > this.installedIndex, 'an installed snapshot must be newer than the previous one');
+    assert(index >= this.handedIndex, 'an installed snapshot must not roll back the state machine');
     const refs: Ref[] = [];
     const snapshots: { name: string; index: number }[] = [];
     const installs: string[] = [];
@@ -95,7 +95,7 @@ export class ApplyQueue {
     return { refs, snapshots, installs };
   }
 
-  /** Takes the next work out of the queue. Null while other work is in flight, or when none waits. */
+  /** Dequeues the next item. Returns null if another item is in flight or the queue is empty. */
   next(): ApplyWork | null {
     if (this.inFlight !== null || this.waiting.length === 0) return null;
     this.inFlight = this.waiting[0]!.type === 'entries' ? this.batch() : this.waiting.shift()!;
@@ -103,10 +103,10 @@ export class ApplyQueue {
     return this.inFlight;
   }
 
-  /** The work in flight is done. */
+  /** Completes and returns the item in flight. */
   done(): ApplyWork {
     const work = this.inFlight;
-    assert(work !== null, 'work that is done was in flight');
+    assert(work !== null, 'completed work must have been in flight');
     this.inFlight = null;
     if (work.type === 'entries') {
       this.lagEntries -= work.entries.length;
@@ -134,13 +134,13 @@ export class ApplyQueue {
     return copy;
   }
 
-  /** All of the queue, with the entries' bytes: the core may have let go of an entry that it gave out. */
+  /** Includes the entries' bytes, because the core may already have discarded a queued entry. */
   fingerprint(): string {
     const flying = this.inFlight === null ? '' : shown(this.inFlight);
     return `${flying}<${this.waiting.map(shown).join()}<${this.lastIndex},${this.handedIndex},${this.installedIndex}`;
   }
 
-  /** Takes as many entries from the head as fit into one batch. */
+  /** Dequeues as many entries as fit in one batch. */
   private batch(): Entries {
     const { maxEntries, maxBytes } = this.limits;
     const first = this.waiting[0] as Entries;
@@ -174,7 +174,9 @@ export class ApplyQueue {
   }
 }
 
-/** A restart has all of the log at once: in one piece, each batch that is taken from it would copy the rest. */
+/**
+ * Splits a large item, such as the whole log after a restart. Otherwise each batch would copy all remaining entries.
+ */
 function inParts(work: Entries, maxEntries: number): readonly Entries[] {
   const { entries, refs, index } = work;
   if (entries.length <= maxEntries) return [work];
@@ -203,10 +205,10 @@ function shown(work: ApplyWork): string {
 function assertRising({ entries, index }: Entries, above: number): void {
   let last = above;
   for (const entry of entries) {
-    assert(entry.index > last, 'entries rise by index');
+    assert(entry.index > last, 'entry indexes must increase');
     last = entry.index;
   }
-  assert(last <= index, 'entries are at or below the index that is reached with them');
+  assert(last <= index, 'entry indexes must not exceed the index of their apply output');
 }
 
 function byteCount(entries: readonly Entry[]): number {

@@ -1,17 +1,13 @@
 /**
- * Every rule of order between a core and the world, in one synchronous class of plain data. A driver and a simulated
- * world are shells round it: they lend it a host, tell it of completed work, and call `pump` when they are done
- * stepping.
+ * The ordering rules between a core and its I/O, in one synchronous class of plain data.
  *
  *                        ┌──────────── Executor ────────────┐
- *     step(input, now) ─►│ core.step ─► send, answer: at once and in order
- *                        │          ─► persists ─► one flush in flight, all that waits goes into the next
+ *     step(input, now) ─►│ core.step ─► send, answer: immediately and in order
+ *                        │          ─► persists ─► one flush in flight; queued writes share the next
  *                        │          ─► apply queue: entries, install, snapshot; one item at a time
  *                        └──────────────────────────────────┘
  *     flushed(now)      ─► persisted { id: the highest of that flush }
- *     appliedDone(now)  ─► answers to the refs, applied { index, results }
- *
- * Completions come back through its methods, never from inside a call of the host.
+ *     appliedDone(now)  ─► responses to the refs, applied { index, results }
  */
 import { assert, outOfRange, unreachable } from '@dsys/codec';
 import type { Appended, Position, SnapshotInfo } from '@dsys/wal';
@@ -25,33 +21,66 @@ import type { Protocol } from './protocol.js';
 import type { ProtocolTypes } from './protocol-types.js';
 import { SnapshotPins } from './snapshot-pins.js';
 
-/** How a node is started. */
+/** Options of {@link Executor}. */
 export interface ExecutorOptions<V extends ProtocolTypes> {
+  /** The protocol, which encodes the core's writes. */
   readonly protocol: Protocol<V>;
+  /** The recovered core. */
   readonly core: CoreOf<V>;
+  /** Performs the side effects. */
   readonly host: Host<V>;
   /** The position that the first record will get. */
   readonly nextPosition: Position;
-  /** The index up to which a durable state machine has applied entries, as in `Recovery`. Default 0. */
+  /**
+   * The last index that a durable state machine has applied, as in {@link Recovery}.
+   *
+   * @defaultValue 0
+   */
   readonly appliedIndex?: number;
+  /**
+   * Limits on the size of flushes and batches.
+   *
+   * @defaultValue see {@link ExecutorLimits}
+   */
   readonly limits?: ExecutorLimits;
 }
 
-/** See the top of `executor.ts`. */
+/**
+ * Steps a core and enforces the ordering of its sends, writes and applied entries. The driver and the simulator are
+ * both built on it, and you need it only to write another such runtime.
+ *
+ * The runtime provides a {@link Host}, calls `step` for each input, and then calls `pump` to start I/O. It reports
+ * completed work through methods such as `flushed` and `appliedDone`, but never from inside a host call.
+ *
+ * @example
+ * ```ts
+ * import { Executor, type Host, type Protocol, type ProtocolTypes, type Recovered } from '@dsys/core';
+ *
+ * declare const protocol: Protocol<ProtocolTypes>;
+ * declare const recovered: Recovered<ProtocolTypes>;
+ * declare const host: Host<ProtocolTypes>;
+ *
+ * const executor = new Executor({ protocol, core: recovered.core, host, nextPosition: 1 });
+ * executor.start(recovered.outputs, 0);
+ * executor.step({ type: 'propose', commands: [{ ref: 1, bytes: Uint8Array.of(7) }] }, 5);
+ * executor.pump(); // Calls host.flush if the core has requested a write.
+ * ```
+ */
 export class Executor<V extends ProtocolTypes> {
+  /** The core, for inspection only. */
   readonly core: CoreOf<V>;
   private readonly protocol: Protocol<V>;
   private readonly host: Host<V>;
   private persists: PersistQueue;
   private applies: ApplyQueue;
   private pins: SnapshotPins;
-  /** Inputs that tell the core of dropped work. They are stepped when the step under way is done. */
+  /** Inputs that notify the core of dropped work. They are stepped after the current step. */
   private owed: Input<V>[] = [];
   private lastNow: number = Number.MIN_SAFE_INTEGER;
   private isBusy = false;
   private dead: string | null = null;
 
-  /** Throws `RangeError` for a limit or an index that is none. */
+  /** @throws RangeError if a limit, index or position is invalid. */
   constructor({ protocol, core, host, nextPosition, appliedIndex = 0, limits = {} }: ExecutorOptions<V>) {
     const { flushBytes = 4 << 20, applyEntries = 1024, applyBytes = 1 << 20 } = limits;
     checkInteger('appliedIndex', appliedIndex, 0);
@@ -85,7 +114,8 @@ export class Executor<V extends ProtocolTypes> {
   step(input: Input<V>, now: number): void {
     this.begin(now);
     try {
-      if (input.type === 'timeout') assert(isReached(this.deadline(), now), 'a timeout is never early');
+      if (input.type === 'timeout')
+        assert(isReached(this.deadline(), now), 'a timeout must not be stepped before its deadline');
       this.perform(input, this.core.step(input, now), now);
       this.stepOwed(now);
     } catch (error) {
@@ -98,8 +128,8 @@ export class Executor<V extends ProtocolTypes> {
   /** When `timeout` is due, or null. */
   deadline(): number | null {
     const deadline = this.core.deadline();
-    // A deadline that is no number is never due, and its node would look alive and do nothing.
-    assert(deadline === null || isNumber(deadline), 'a deadline is milliseconds, or null');
+    // A non-numeric deadline would never be due, so the node would look alive and do nothing.
+    assert(deadline === null || isNumber(deadline), 'a deadline must be a number of milliseconds or null');
     return deadline;
   }
 
@@ -110,7 +140,7 @@ export class Executor<V extends ProtocolTypes> {
     return true;
   }
 
-  /** Hands the gathered work to the disk and to the state machine, where they are idle. */
+  /** Starts the next flush and the next item for the state machine, unless one is already in flight. */
   pump(): void {
     this.begin(this.lastNow);
     try {
@@ -125,7 +155,11 @@ export class Executor<V extends ProtocolTypes> {
     }
   }
 
-  /** The flush in flight is durable; its records went where `appended` says. Throws `StorageOutOfOrder` when that is not where they belong. */
+  /**
+   * Reports that the flush in flight is durable.
+   *
+   * @throws StorageOutOfOrder if `appended` does not have the expected positions.
+   */
   flushed(now: number, appended: Appended): void {
     this.begin(now);
     try {
@@ -138,12 +172,18 @@ export class Executor<V extends ProtocolTypes> {
     }
   }
 
-  /** The flush in flight found no room: nothing of it was written. It is forgotten, with all that waits behind it. */
+  /**
+   * Reports that the disk is full and nothing of the flush in flight was written. That flush and all queued writes are
+   * discarded.
+   */
   refused(now: number): void {
     this.guarded(now, () => this.stepCore({ type: 'refused', id: this.persists.refused() }, now));
   }
 
-  /** The work in flight is done. `results` has one for each entry; nothing after an install or a snapshot. */
+  /**
+   * Reports that the state machine has finished its current item. `results` has one result per entry, and is empty
+   * after an install or a snapshot.
+   */
   appliedDone(now: number, results: readonly Uint8Array[] = []): void {
     this.begin(now);
     try {
@@ -158,7 +198,7 @@ export class Executor<V extends ProtocolTypes> {
   private finish(work: ApplyWork, results: readonly Uint8Array[], now: number): void {
     switch (work.type) {
       case 'entries':
-        assert(results.length === work.entries.length, 'a state machine gives one result for each entry');
+        assert(results.length === work.entries.length, 'a state machine must return one result per entry');
         for (let i = 0; i < results.length; i++) {
           const ref = work.refs[i]!;
           if (ref === null) continue;
@@ -168,17 +208,17 @@ export class Executor<V extends ProtocolTypes> {
       case 'install':
         this.unpin(work.name);
         return this.stepCore({ type: 'applied', index: work.index }, now);
-      case 'snapshot': // Its point has been captured; `snapshotted` comes when it is written.
+      case 'snapshot': // The state is captured. `snapshotted` follows once it is written.
         return;
       default:
         unreachable(work);
     }
   }
 
-  /** A snapshot whose point was captured is durable, or has failed (`info` is null). */
+  /** Reports that a snapshot is durable, or has failed if `info` is null. */
   snapshotted(now: number, name: string, index: number, info: SnapshotInfo | null): void {
     this.guarded(now, () => {
-      // A snapshot that was received meanwhile is newer: this one must not take its place.
+      // A snapshot that was installed in the meantime is newer, so this one must not replace it.
       const isOvertaken = index <= this.applies.installedIndex;
       if (isOvertaken && info !== null) this.removeSnapshot(name);
       this.stepCore({ type: 'snapshotted', name, index, info: isOvertaken ? null : info }, now);
@@ -193,31 +233,34 @@ export class Executor<V extends ProtocolTypes> {
     });
   }
 
-  /** A `writeSnapshot` is done; `offset` is where the next chunk begins, null when writing failed. */
+  /** Reports that a `writeSnapshot` is done. `offset` is the start of the next chunk, or null if the write failed. */
   snapshotWritten(now: number, name: string, offset: number | null, info: SnapshotInfo | null): void {
     this.guarded(now, () => {
       this.stepCore({ type: 'snapshotWritten', name, offset, info }, now);
     });
   }
 
-  /** The disk or the state machine has failed for good. Nothing may be called any more but `clone` and `fingerprint`. */
+  /**
+   * Reports a permanent failure of the disk or the state machine. Afterward, only `clone` and `fingerprint` may be
+   * called.
+   */
   failed(reason: string): void {
     this.dead ??= reason;
   }
 
-  /** Entries, and their bytes, that the state machine has not finished: those in its hands, and those that the core holds back, are among them. */
+  /** Number and size of the unapplied entries, including those being applied and those that the core withholds. */
   get lag(): { readonly entries: number; readonly bytes: number } {
     const given = this.applies.lag();
     const held = (this.core.heldBack ?? this.core.applyBacklog)?.call(this.core) ?? null;
     return held === null ? given : { entries: given.entries + held.entries, bytes: given.bytes + held.bytes };
   }
 
-  /** Whether neither disk nor state machine has, or is about to get, anything to do. */
+  /** Whether no work is queued or in flight for the disk or the state machine. */
   get isIdle(): boolean {
     return this.persists.isIdle && this.applies.isIdle;
   }
 
-  /** The same node with another host. Work in flight is in flight there too. */
+  /** Returns an independent copy with another host. Work that is in flight is also in flight in the copy. */
   clone(host: Host<V>): Executor<V> {
     assert(!this.isBusy, INSIDE);
     const copy = new Executor<V>({ protocol: this.protocol, core: this.core.clone(), host, nextPosition: 1 });
@@ -230,13 +273,12 @@ export class Executor<V extends ProtocolTypes> {
   }
 
   /**
-   * The core's fingerprint, with the work that waits for the disk and the state machine. The contents of those two are
-   * left out.
+   * Returns the core's fingerprint plus the pending work. It excludes the contents of the disk and the state machine.
    */
   fingerprint(now: number, rename?: Rename): string {
     const core = this.core.fingerprint(now, rename);
     const dead = this.dead === null ? '' : 'dead';
-    // Only the core's text may contain a bar, and it comes first: so each text is made of one state's parts only.
+    // Only the core's part may contain a bar, and it comes first, so the concatenation is unambiguous.
     return `${core}|${this.persists.fingerprint()}|${this.applies.fingerprint()}|${this.pins.fingerprint()}|${dead}`;
   }
 
@@ -316,8 +358,7 @@ export class Executor<V extends ProtocolTypes> {
   }
 
   /**
-   * Runs `run` as the only call under way; an error in it ends the node. The most frequent calls repeat these lines
-   * instead, without a closure.
+   * Runs `run` with the reentrancy check, and fails the node if it throws. Hot paths inline this to avoid a closure.
    */
   private guarded(now: number, run: () => void): void {
     this.begin(now);
@@ -331,21 +372,21 @@ export class Executor<V extends ProtocolTypes> {
   }
 
   private begin(now: number): void {
-    assert(this.dead === null, 'a node that has failed is not called again');
+    assert(this.dead === null, 'a node that has failed must not be called again');
     assert(!this.isBusy, INSIDE);
-    assert(Number.isSafeInteger(now) && now >= this.lastNow, 'now is a safe integer, and never goes back');
+    assert(Number.isSafeInteger(now) && now >= this.lastNow, 'now must be a safe integer and must not decrease');
     this.lastNow = now;
     this.isBusy = true;
   }
 
-  /** Ends the node, and returns the error. */
+  /** Marks the node as failed, and returns the error. */
   private dying(error: unknown): unknown {
     this.failed(String(error));
     return error;
   }
 }
 
-const INSIDE = 'the executor is not called from inside a step or a call of its host';
+const INSIDE = 'the executor must not be called from inside a step or a host call';
 
 const isNumber = (value: unknown): boolean => typeof value === 'number' && !Number.isNaN(value);
 

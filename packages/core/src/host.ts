@@ -5,38 +5,52 @@ import type { Answer, Output, Peer, ReadSnapshot, WriteSnapshot } from './output
 import type { Flush } from './persist-queue.js';
 import type { ProtocolTypes } from './protocol-types.js';
 
-/** The executor's calls to its driver. Each begins a piece of work and returns; none calls back. */
+/**
+ * The side effects that an {@link Executor} requests from its runtime. Each method starts the work and returns. None
+ * may call back into the executor synchronously.
+ */
 export interface Host<V extends ProtocolTypes> {
-  /** Send this message to each of the nodes, encoded once. The executor never learns whether it arrives. */
+  /** Encodes the message once and sends it to each node. The executor never learns whether it arrives. */
   send(to: NodeId | readonly NodeId[], message: V['message'], lane: Lane): void;
-  /** Append these records, then call `flushed`, `refused` or `failed`. */
+  /** Starts writing these records. Call `flushed`, `refused` or `failed` when it is done. */
   flush(flush: Flush): void;
-  /** Do this to the state machine, then call `appliedDone` or `failed`. */
+  /** Passes this work to the state machine. Call `appliedDone` or `failed` when it is done. */
   apply(work: ApplyWork): void;
-  /** Give this answer to the caller of this ref. Each ref is answered once. */
+  /** Delivers the response to the caller of this ref. Each ref gets one response. */
   answer(ref: Ref, answer: Answer<V>): void;
-  /** Read this chunk, then call `snapshotRead`. */
+  /** Starts reading a chunk. Call `snapshotRead` when it is done. */
   readSnapshot(request: ReadSnapshot): void;
-  /** Write this chunk, then call `snapshotWritten`. */
+  /** Starts writing a chunk. Call `snapshotWritten` when it is done. */
   writeSnapshot(chunk: WriteSnapshot): void;
-  /** Remove this snapshot. The executor doesn't wait for it. */
+  /** Removes a snapshot. The executor does not wait for completion. */
   removeSnapshot(name: string): void;
-  /** Set the nodes that the transport must be able to reach from now on. */
+  /** Sets the nodes that the transport must be able to reach. */
   setPeers(peers: readonly Peer[]): void;
-  /** Tell users of this event. */
+  /** Emits an event to the application. */
   emit(event: V['event']): void;
   /** Called after each step, before its outputs are performed. */
   stepped?(input: Input<V> | null, outputs: readonly Output<V>[], now: number): void;
 }
 
-/** Limits of the work that gathers: integers from 1. */
+/** Limits on batching. All are positive integers. */
 export interface ExecutorLimits {
   /**
-   * Most bytes in one flush, counted as `Storage.maxAppendBytes` counts them: 32 a record, and the record. One persist
-   * alone may exceed it. Default 4 MiB.
+   * Maximum size of one flush, in bytes. As in `Storage.maxAppendBytes`, each record counts 32 extra bytes. A single
+   * `persist` may exceed the limit.
+   *
+   * @defaultValue 4 MiB
    */
   readonly flushBytes?: number;
-  /** Most entries, and bytes of them, in one batch for the state machine; one entry alone may exceed the bytes. Defaults 1,024 and 1 MiB. */
+  /**
+   * Maximum number of entries in one batch for the state machine.
+   *
+   * @defaultValue 1,024
+   */
   readonly applyEntries?: number;
+  /**
+   * Maximum size of one batch for the state machine, in bytes. A single entry may exceed it.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly applyBytes?: number;
 }

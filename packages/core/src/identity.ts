@@ -1,7 +1,7 @@
 /**
- * The identity of a disk. A disk serves one node of one cluster, and for good: a node on another node's disk would
- * break the promises of that node. A protocol writes the identity with its first record and with each compaction, and
- * compares it in `recover`.
+ * A disk belongs permanently to one node of one cluster. A node that ran on another node's disk would violate the votes
+ * and acknowledgements recorded there. A protocol writes the identity with its first record and with each compaction,
+ * and checks it in `recover`.
  */
 import {
   type ByteReader,
@@ -15,44 +15,51 @@ import {
 } from '@dsys/codec';
 import { MAX_ID_BYTES, type NodeId } from '@dsys/transport';
 
-/** Names a node's disk. */
+/** Identifies the node that owns a disk. */
 export interface Identity {
+  /** The cluster's name. */
   readonly cluster: string;
-  /** One of several logs that the same nodes keep. */
+  /** The group number, which distinguishes several logs on the same nodes. */
   readonly group: number;
+  /** The node's ID. */
   readonly id: NodeId;
-  /** Rises with each new disk of this id. */
+  /** Increases each time this node ID gets a new disk. */
   readonly incarnation: number;
 }
 
-/** The disk is of another node, cluster or incarnation. */
+/** The disk belongs to another node, cluster, group or incarnation. */
 export class WrongDisk extends Error {
   override readonly name: string = 'WrongDisk';
   readonly code: string = 'wrong-disk';
-  /** The node that has begun on this disk, and the one that was started on it. */
+  /** The identity that is stored on the disk. */
   readonly found: Identity;
+  /** The identity of the node that was started. */
   readonly expected: Identity;
 
   constructor(found: Identity, expected: Identity) {
     super(
-      `The disk belongs to ${shown(found)}, and was given to ${shown(expected)}. Give this node its own disk, or start a new member on an empty one.`,
+      `The disk belongs to ${shown(found)}, but was given to ${shown(expected)}. Give this node its own disk, or start a new member on an empty one.`,
     );
     this.found = found;
     this.expected = expected;
   }
 }
 
-/** Whether a node may go on from this disk: all four are the same. */
+/** Returns whether all four fields are equal, which a node requires in order to use a disk. */
 export const isSameIdentity = (a: Identity, b: Identity): boolean =>
   a.cluster === b.cluster && a.group === b.group && a.id === b.id && a.incarnation === b.incarnation;
 
 const shown = ({ cluster, group, id, incarnation }: Identity): string =>
   `node ${id} (incarnation ${incarnation}) of cluster ${cluster}, group ${group}`;
 
-/** Longest name of a cluster, in bytes of UTF-8. */
+/** Maximum length of a cluster name, in UTF-8 bytes. */
 const MAX_CLUSTER_BYTES = 64;
 
-/** `cluster │ group │ id │ incarnation`. Throws `EncodeError` for a text that is too long. */
+/**
+ * Writes `cluster │ group │ id │ incarnation`.
+ *
+ * @throws EncodeError if a string is too long.
+ */
 export const writeIdentity: Write<Identity> = (writer: ByteWriter, { cluster, group, id, incarnation }) => {
   writeString(writer, cluster, MAX_CLUSTER_BYTES);
   writeVarint(writer, group);
@@ -60,7 +67,11 @@ export const writeIdentity: Write<Identity> = (writer: ByteWriter, { cluster, gr
   writeVarint(writer, incarnation);
 };
 
-/** Throws `DecodeError` for all that `writeIdentity` doesn't give. */
+/**
+ * Reads an identity that {@link writeIdentity} wrote.
+ *
+ * @throws DecodeError if the bytes are malformed.
+ */
 export const readIdentity: Read<Identity> = (reader: ByteReader) => {
   const cluster = readString(reader, 'cluster', MAX_CLUSTER_BYTES);
   if (cluster === '') throw reader.invalid('cluster', 'the name of a cluster', 'nothing');

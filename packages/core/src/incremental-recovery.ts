@@ -1,31 +1,50 @@
 /**
- * A `recover` that can be done in pieces. A long log takes seconds to read, and a node that did nothing else for so long could
- * not even answer its process's other work:
+ * Recovery that yields to the event loop. Replaying a long log takes seconds, and would otherwise block the whole
+ * process.
  *
- *     recover: incrementalRecovery(function* (options, recovery, records) {
- *       for (const record of records) { … ; yield; }      ◄── a driver that has been busy for long gives way here
- *       return (now) => ({ core, outputs });              ◄── short: the clock is read now
- *     })
- *
- * A plain call of `recover` does all of it in one go. The pieces belong to the function: a protocol whose `recover` was
- * replaced by another has none, and the driver calls the other.
+ * The generator is attached to the `recover` function rather than to the protocol. If a wrapper replaces `recover`, the
+ * driver therefore calls the replacement.
  */
 import { wrongType } from '@dsys/codec';
 import type { StoredRecord } from '@dsys/wal';
 import type { Protocol, Recovered, Recovery } from './protocol.js';
 import type { ProtocolTypes } from './protocol-types.js';
 
-/** Yields after each piece; its last step takes the time of the start. */
+/**
+ * A recovery in progress. It yields after each unit of work, and returns a function that takes the start time and
+ * builds the core.
+ */
 export type Recovering<V extends ProtocolTypes> = Generator<undefined, (now: number) => Recovered<V>>;
 
-/** Begins a recovery. It does nothing until it is asked for its first piece. */
+/** A generator function that recovers a core. It does no work until its first `next()`. */
 export type RecoveryGenerator<V extends ProtocolTypes> = (
   options: V['options'],
   recovery: Recovery,
   records: readonly StoredRecord[],
 ) => Recovering<V>;
 
-/** The `recover` of a protocol whose driver may do it in pieces. Throws `TypeError` for what is no function. */
+/**
+ * Builds a protocol's `recover` from a generator function. The driver yields to the event loop at a `yield` when its
+ * time slice is used up. A direct call of the result runs the whole recovery synchronously.
+ *
+ * @throws TypeError if `begin` is not a function.
+ * @example
+ * ```ts
+ * import { type CoreOf, incrementalRecovery, type ProtocolTypes } from '@dsys/core';
+ *
+ * declare function createCore(logBytes: number, now: number): CoreOf<ProtocolTypes>;
+ *
+ * const recover = incrementalRecovery<ProtocolTypes>(function* (_options, _recovery, records) {
+ *   let logBytes = 0;
+ *   for (const record of records) {
+ *     logBytes += record.bytes.length;
+ *     yield;
+ *   }
+ *   // Keep this last step short: the driver reads the clock just before it.
+ *   return (now) => ({ core: createCore(logBytes, now), outputs: [] });
+ * });
+ * ```
+ */
 export function incrementalRecovery<V extends ProtocolTypes>(begin: RecoveryGenerator<V>): Protocol<V>['recover'] {
   if (typeof begin !== 'function') throw wrongType('begin', 'a generator function', begin);
   const recover: Protocol<V>['recover'] = (options, recovery, records, now) =>
@@ -33,7 +52,11 @@ export function incrementalRecovery<V extends ProtocolTypes>(begin: RecoveryGene
   return Object.assign(recover, { begin });
 }
 
-/** Does work that is cut into pieces without a pause, and returns its result. Throws `TypeError` for what is no generator. */
+/**
+ * Runs a generator to its end synchronously, and returns its result.
+ *
+ * @throws TypeError if `pieces` is not a generator.
+ */
 export function runToCompletion<T>(pieces: Generator<unknown, T>): T {
   if (typeof pieces?.next !== 'function') throw wrongType('pieces', 'a generator', pieces);
   for (;;) {
@@ -42,7 +65,7 @@ export function runToCompletion<T>(pieces: Generator<unknown, T>): T {
   }
 }
 
-/** The pieces of a protocol's `recover`; all in one where it has none. */
+/** Returns the generator of a protocol's `recover`, or a single-step generator if it has none. */
 export function recoveryGeneratorOf<V extends ProtocolTypes>(protocol: Protocol<V>): RecoveryGenerator<V> {
   const { begin } = protocol.recover as { readonly begin?: RecoveryGenerator<V> };
   const inOne: RecoveryGenerator<V> = function* (options, recovery, records) {

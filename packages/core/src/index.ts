@@ -1,10 +1,10 @@
 /**
- * The one idea as code: a protocol is a value and a function. Here are its contract in types (`Core`, `Input`,
- * `Output`, `Protocol`, `World`), random numbers as plain data, and the `Executor`, which holds every rule of order
- * between a core, a disk and a state machine. The code here is synchronous and runs in any runtime; `@dsys/core/driver`
- * runs a protocol over a transport, a storage and a clock.
+ * The building blocks of a protocol: the types that it implements ({@link Core}, {@link Input}, {@link Output},
+ * {@link Protocol}, {@link World}), a seeded random number generator, and the {@link Executor}, which enforces the
+ * ordering between a core, its storage and its state machine.
  *
- * Start reading at `core.ts`, then `output.ts`, then `executor.ts`.
+ * This entry point is synchronous and works in any runtime. `@dsys/core/driver` runs a protocol over a transport,
+ * storage and a clock.
  */
 export type { ApplyWork } from './apply-queue.js';
 export type { Core, CoreOf, Rename } from './core.js';

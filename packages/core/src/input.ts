@@ -4,38 +4,41 @@ import type { Entry } from './output.js';
 import type { ProtocolTypes } from './protocol-types.js';
 
 /**
- * Ties an answer to its request. The driver gives refs out, counting from 1 in each boot; a core only hands them back.
+ * A request ID, which matches a response to its request. The driver assigns refs, starting at 1 after each start. A
+ * core only echoes them.
  */
 export type Ref = number;
 
-/** A command that a caller wants decided: bytes that only the state machine understands. */
+/** A proposed command. */
 export interface Command {
+  /** The ID of the request that proposed it. */
   readonly ref: Ref;
+  /** The command, which is opaque to the protocol. */
   readonly bytes: Uint8Array;
 }
 
-/** Everything that can happen to any core. Protocols add their own (`ProtocolTypes.input`). */
+/** The inputs that every core receives. A protocol adds its own through `ProtocolTypes.input`. */
 export type CommonInput<Message> =
-  /** A message of a peer, decoded, and verified where the protocol signs. */
+  /** A decoded message from a peer. If the protocol authenticates frames, it has been verified. */
   | { readonly type: 'receive'; readonly from: NodeId; readonly message: Message }
   /** All commands that were proposed in one turn of the event loop. */
   | { readonly type: 'propose'; readonly commands: readonly Command[] }
   /** The deadline has been reached. */
   | { readonly type: 'timeout' }
   /**
-   * All persists up to this id are durable, but for refused ones. `position` is that of their last record: the core
-   * keeps a few marks (index, position), so that it can say up to where a compaction may free records. This comes once
-   * for each flush, with the highest id.
+   * All persists up to `id` are durable, except refused ones. There is one such input per flush, with the flush's
+   * highest ID. `position` is that of its last record. A core remembers a few (index, position) pairs in order to
+   * choose `compactTo`.
    */
   | { readonly type: 'persisted'; readonly id: number; readonly position: Position }
   /**
-   * The disk is full: this persist and all issued after it were *not* written, and are forgotten. Issue the writes that
-   * are still wanted anew, under new ids: `essential` ones at once, the rest after a while.
+   * The disk is full. This persist and all later ones were discarded. Reissue the writes that are still needed under
+   * new IDs: `essential` ones immediately, and the rest after a delay.
    */
   | { readonly type: 'refused'; readonly id: number }
   /**
-   * The state machine has everything up to this index. `entries` are the entries that it was just given, and `results`
-   * has its result for each: a replica that answers clients elsewhere sends them. Both are absent after an install.
+   * The state machine has applied everything up to `index`. `entries` is the latest batch and `results` has one result
+   * per entry, for a replica that replies to remote clients. Both are absent after an install.
    */
   | {
       readonly type: 'applied';
@@ -43,20 +46,21 @@ export type CommonInput<Message> =
       readonly entries?: readonly Entry[];
       readonly results?: readonly Uint8Array[];
     }
-  /** A `snapshot` that was asked for is finished and durable; `info` is null when it failed or was overtaken by an install. */
+  /** A requested `snapshot` is durable. `info` is null if it failed or an install superseded it. */
   | { readonly type: 'snapshotted'; readonly name: string; readonly index: number; readonly info: SnapshotInfo | null }
-  /** A chunk that was asked for; `bytes` is null when it can't be read any more. */
+  /** The result of `readSnapshot`. `bytes` is null if the chunk could not be read. */
   | {
       readonly type: 'snapshotRead';
       readonly name: string;
       readonly offset: number;
       readonly bytes: Uint8Array | null;
-      /** There is nothing behind this chunk. */
+      /** Whether this chunk ends the snapshot. */
       readonly isLast: boolean;
     }
   /**
-   * A chunk was taken, and the next may come at `offset`. After the last one the snapshot is durable, and `info` has its
-   * checksum. `offset` is null when writing failed: nothing of that snapshot is left, begin again at 0.
+   * The result of `writeSnapshot`. The next chunk starts at `offset`. After the last chunk, the snapshot is durable and
+   * `info` has its checksum. If the write failed, `offset` is null and the partial snapshot is discarded, so restart at
+   * offset 0.
    */
   | {
       readonly type: 'snapshotWritten';
@@ -65,5 +69,5 @@ export type CommonInput<Message> =
       readonly info: SnapshotInfo | null;
     };
 
-/** The inputs of a protocol with these words. */
+/** All inputs of a protocol with the types `V`. */
 export type Input<V extends ProtocolTypes> = CommonInput<V['message']> | V['input'];

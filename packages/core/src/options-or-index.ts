@@ -1,8 +1,8 @@
 import { type OptionNames, requireOptions, resolveOptions } from '@dsys/codec';
 
 /**
- * The options that follow an item, checked. An index in their place counts as no options, since
- * `machines.map(withSessions)` hands each index on.
+ * Validates an options argument. A number counts as no options, because `machines.map(withSessions)` passes an index
+ * there.
  */
 export function optionsOrIndex<T extends object>(options: T): T {
   return typeof options === 'number' ? ({} as T) : requireOptions(options);

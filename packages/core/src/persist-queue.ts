@@ -1,6 +1,6 @@
 /**
- * Persists on their way to the disk: first come, first written, one flush in flight, and all that waits goes into the
- * next one together. A compaction goes alone, since the log makes its records durable before it frees anything.
+ * Group commit. Persists are written in FIFO order with one flush in flight, and all queued persists share the next
+ * flush. A compaction gets its own flush, because the log must make its records durable before it deletes any.
  */
 import { assert } from '@dsys/codec';
 import type { Appended, Position } from '@dsys/wal';
@@ -9,12 +9,15 @@ import { StorageOutOfOrder } from './storage-out-of-order.js';
 
 /** One call for the storage: `append`, or `compact` where `compactTo` is set. */
 export interface Flush {
+  /** The encoded records, in order. */
   readonly records: readonly Uint8Array[];
-  /** True when all records are essential: any other record would take the space that is kept back for these. */
+  /** Whether all records are essential, and so may use the space that is reserved for a full disk. */
   readonly essential: boolean;
+  /** The position before which records are deleted, or null for a plain append. */
   readonly compactTo: Position | null;
-  /** The persists in it, `firstId..lastId`, both included. */
+  /** The ID of the first persist in the flush. */
   readonly firstId: number;
+  /** The ID of the last persist in the flush. */
   readonly lastId: number;
 }
 
@@ -26,13 +29,10 @@ interface Waiting {
   readonly compactTo: Position | null;
 }
 
-/**
- * Bytes that a storage counts for each record beside its own (`Storage.maxAppendBytes`): many tiny records must fit
- * too.
- */
+/** The overhead that storage counts per record in `Storage.maxAppendBytes`. It matters for many tiny records. */
 export const RECORD_OVERHEAD_BYTES = 32;
 
-/** See the top of `persist-queue.ts`. Plain data. */
+/** The queue of writes that are not yet durable. */
 export class PersistQueue {
   private waiting: Waiting[] = [];
   private inFlight: Flush | null = null;
@@ -46,7 +46,7 @@ export class PersistQueue {
   }
 
   push(persist: Persist<unknown>, records: readonly Uint8Array[]): void {
-    assert(persist.id === this.lastId + 1, 'persists are numbered 1, 2, 3 …');
+    assert(persist.id === this.lastId + 1, 'persist IDs must be consecutive and start at 1');
     this.lastId = persist.id;
     const { id, essential = false, compactTo = null } = persist;
     let bytes = 0;
@@ -54,12 +54,12 @@ export class PersistQueue {
     this.waiting.push({ id, records, bytes, essential, compactTo });
   }
 
-  /** Takes the next flush out of the queue. Null while another one is in flight, or when nothing waits. */
+  /** Dequeues the next flush. Returns null if another flush is in flight or the queue is empty. */
   next(): Flush | null {
     if (this.inFlight !== null || this.waiting.length === 0) return null;
     const count = this.groupSize();
     const { id: firstId, essential, compactTo } = this.waiting[0]!;
-    // The persists of one flush are all essential, or none is: the first speaks for all.
+    // Either all persists of a flush are essential or none is, so the first one's flag applies to all.
     const records = count === 1 ? this.waiting[0]!.records : this.recordsOf(count);
     const lastId = this.waiting[count - 1]!.id;
     if (count === 1) this.waiting.shift();
@@ -68,7 +68,7 @@ export class PersistQueue {
     return this.inFlight;
   }
 
-  /** The flush in flight is durable. Gives the highest id in it, and the position of its last record. */
+  /** Completes the flush in flight. Returns its highest ID and the position of its last record. */
   flushed({ first, last }: Appended): { id: number; position: Position } {
     const flush = this.take();
     const expectedLast = this.nextPosition + flush.records.length - 1;
@@ -78,7 +78,7 @@ export class PersistQueue {
     return { id: flush.lastId, position: last };
   }
 
-  /** There was no room for the flush in flight. Gives its first id: that persist and all later ones are forgotten. */
+  /** Discards the flush in flight and all queued persists, because the disk is full. Returns the first discarded ID. */
   refused(): number {
     const { firstId } = this.take();
     this.waiting = [];
@@ -98,8 +98,8 @@ export class PersistQueue {
   }
 
   /**
-   * The persists that are in flight or wait, by id. Their contents are in the core's fingerprint, since the core may
-   * not forget them yet.
+   * Lists the pending persists by ID. Their contents are in the core's fingerprint, because the core must still retain
+   * them.
    */
   fingerprint(): string {
     const shown = (first: number, last: number, { compactTo, essential }: Pick<Waiting, 'compactTo' | 'essential'>) =>
@@ -109,8 +109,8 @@ export class PersistQueue {
   }
 
   /**
-   * How many of the waiting persists go into one flush. A compaction goes alone; others go together, up to the next
-   * compaction or to the limit in bytes.
+   * Returns the number of queued persists that go into the next flush. A compaction goes alone. Other persists are
+   * grouped up to the next compaction or the byte limit.
    */
   private groupSize(): number {
     if (this.waiting[0]!.compactTo !== null) return 1;
@@ -118,7 +118,7 @@ export class PersistQueue {
     let count = 1;
     while (count < this.waiting.length) {
       const { compactTo, bytes: more, essential } = this.waiting[count]!;
-      // Essential persists share no flush with others, or a full disk would refuse both.
+      // Essential persists never share a flush with others, or a full disk would reject both.
       if (compactTo !== null || bytes + more > this.flushBytes || essential !== this.waiting[0]!.essential) break;
       bytes += more;
       count++;
@@ -135,7 +135,7 @@ export class PersistQueue {
 
   private take(): Flush {
     const flush = this.inFlight;
-    assert(flush !== null, 'a flush that completes was in flight');
+    assert(flush !== null, 'a completed flush must have been in flight');
     this.inFlight = null;
     return flush;
   }

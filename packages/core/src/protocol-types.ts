@@ -1,23 +1,25 @@
 /**
- * The words of one protocol, as types: its messages, writes, answers and so on. Code that is generic in protocols has
- * one type parameter instead of six.
+ * The types of one protocol, bundled so that generic code needs one type parameter instead of six.
  *
- *     type RaftWords = {
- *       options: RaftOptions; message: RaftMessage; writes: RaftWrites;
- *       answer: NotLeader | Superseded; event: RoleChanged; input: Read | ChangeMembers; entry: RaftEntry;
- *     }
+ * @example
+ * ```ts
+ * import type { CoreOf } from '@dsys/core';
+ *
+ * type PingTypes = { options: object; message: 'ping' | 'pong'; writes: never; answer: never; event: never; input: never };
+ * type PingCore = CoreOf<PingTypes>;
+ * ```
  */
 export interface ProtocolTypes {
-  /** The options from which a core is made: plain data. */
+  /** The core's configuration, as plain data. */
   options: object;
   /** The messages between nodes. */
   message: unknown;
   /** The contents of one `persist`. Immutable. */
   writes: unknown;
-  /** Answers to refs beside `Applied` and `Unknown`. `never` where there are none. */
+  /** Responses in addition to {@link Applied} and {@link Unknown}, or `never`. */
   answer: { readonly outcome: string };
-  /** Events for users: a change of role, a new view. `never` where there are none. */
+  /** Events for the application, such as a role change or a new view, or `never`. */
   event: { readonly type: string };
-  /** Inputs beside the common ones: a read, a change of membership. `never` where there are none. */
+  /** Inputs in addition to the common ones, such as a read or a membership change, or `never`. */
   input: { readonly type: string };
 }

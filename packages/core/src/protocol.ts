@@ -4,59 +4,69 @@ import type { CoreOf, Rename } from './core.js';
 import type { Output } from './output.js';
 import type { ProtocolTypes } from './protocol-types.js';
 
-/** The past of a node, as its core learns it beside the records. */
+/** The information that `recover` receives in addition to the log records. */
 export interface Recovery {
+  /** The node's ID. */
   readonly id: NodeId;
   /**
-   * How often this disk has been started, this time included. Numbers in messages carry it, or a delayed reply from
-   * before a restart would pass for a new one.
+   * Number of starts on this storage, including this one. Include it in request IDs, so that a delayed reply from
+   * before a restart is not mistaken for a new one.
    */
   readonly boot: number;
   /**
-   * The index up to which a durable state machine has applied entries: they need not be applied again. 0 for a state
-   * machine in memory.
+   * The last index that a durable state machine has applied. Entries up to it need not be applied again. It is 0 for an
+   * in-memory state machine.
    */
   readonly appliedIndex: number;
-  /** The position behind the last record. */
+  /** The position after the last record. */
   readonly nextPosition: Position;
-  /** Finished snapshots on this disk, by name. */
+  /** The names of the complete snapshots on this disk. */
   readonly snapshots: readonly string[];
   /**
-   * Records that were durable are lost; `records` are those before them. The node has forgotten something it said: until
-   * its peers have brought it up to date it neither votes nor counts itself. Its first persist must compact to `resumeAt`.
+   * Set if log corruption has destroyed durable records. `records` then holds only the records before the corruption.
+   * The node may have lost votes or acknowledged entries, so it must not vote or count toward a quorum until its peers
+   * have repaired it. Its first persist must compact to `resumeAt`.
    */
   readonly damage: { readonly resumeAt: Position } | null;
 }
 
-/** A core that has come back, and its first outputs: perhaps an `install` of its latest snapshot. */
+/** The result of `recover`. */
 export interface Recovered<V extends ProtocolTypes> {
+  /** The recovered core. */
   readonly core: CoreOf<V>;
+  /** The initial outputs, such as an `install` of the latest snapshot. */
   readonly outputs: Output<V>[];
 }
 
 /**
- * A protocol as its driver sees it, in a service and in the simulator alike: bytes out, bytes in, and how a core comes
- * back. All functions are pure.
+ * Everything that the driver and the simulator need to run a protocol: serialization and crash recovery. All functions
+ * must be pure.
  */
 export interface Protocol<V extends ProtocolTypes> {
   /** The protocol's name in traces and metrics, such as `raft`. */
   readonly name: string;
-  /** The core of a node with this past. On an empty disk `records` is empty. */
+  /** Builds a core from a node's durable state. On the first start, `records` is empty. */
   recover(options: V['options'], recovery: Recovery, records: readonly StoredRecord[], now: number): Recovered<V>;
   /**
-   * The input to step when the node's clock has stood still while time went on, as that of a suspended machine does: a
-   * belief that the core holds for so many milliseconds may be over. Null where the core holds none, with these
-   * options. Default: null.
+   * Returns the input to step after a system suspend, during which the monotonic clock stopped and a lease may have
+   * expired. Return null, or omit the method, if the core does not rely on elapsed time with these options.
    */
   afterStandstill?(options: V['options']): V['input'] | null;
-  /** The bytes of one frame. Always the same for equal messages. */
+  /** Encodes a message as one frame. Equal messages must produce equal bytes. */
   encodeMessage(message: V['message']): Uint8Array;
-  /** Throws `DecodeError` for all that `encodeMessage` doesn't give. Bounded in time and memory by the bytes' length. */
+  /**
+   * Decodes a frame, with time and memory bounded by its length.
+   *
+   * @throws DecodeError for any bytes that `encodeMessage` cannot produce.
+   */
   decodeMessage(bytes: Uint8Array): V['message'];
-  /** The records of one persist, in order. None where there is nothing to write. */
+  /** Encodes the writes of one persist as records, in order. The result may be empty. */
   encodeRecords(writes: V['writes']): readonly Uint8Array[];
-  /** As `Core.fingerprint`, of a message on its way. */
+  /** Like {@link Core.fingerprint}, for a message in flight. */
   fingerprintMessage(message: V['message'], rename?: Rename): string;
-  /** The state that `recover` finds in these records, and not how it came about. */
+  /**
+   * Returns a fingerprint of the state that `recover` derives from these records, independent of the history that led
+   * to it.
+   */
   fingerprintRecords(records: readonly StoredRecord[], rename?: Rename): string;
 }

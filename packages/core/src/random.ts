@@ -1,34 +1,58 @@
 /**
- * Random numbers as plain data: a generator is four 32-bit words that a state can hold, a snapshot can store and a clone
- * can copy (`{ ...random }`). The functions that draw change it in place.
+ * A pseudorandom number generator whose state is four 32-bit words, so a core can hold it, store it and copy it with `{
+ * ...random }`. Drawing changes the state in place. It is not cryptographically secure.
  *
- * The step is `sfc32` (Chris Doty-Humphrey, PractRand): additions, shifts, one rotation, and a counter because of which no
- * period is below 2^32, whatever the seed.
+ * The algorithm is `sfc32` (Chris Doty-Humphrey, PractRand). Its counter guarantees a period of at least 2^32 for every
+ * seed.
  *
  *     t = a + b + counter++;   a = b ^ b >>> 9;   b = c + (c << 3);   c = rotl(c, 21) + t;   draw t
- *
- * `split` gives a child by name *without* drawing: a simulation that splits one generator per concern can learn a new
- * fault, and all else in it stays as it was.
- *
- * Not for secrets.
  */
 import { assert, outOfRange } from '@dsys/codec';
 
-/** The state of a generator: words of 0..2^32−1. */
+/**
+ * The state of an sfc32 generator: four unsigned 32-bit words. Copy it with `{ ...random }`. It is not
+ * cryptographically secure.
+ */
 export interface Random {
+  /** The first state word. */
   a: number;
+  /** The second state word. */
   b: number;
+  /** The third state word. */
   c: number;
+  /** Increases by one with each draw. */
   counter: number;
 }
 
-/** A generator from a seed, an integer 0..2^53−1. Throws `RangeError`. */
+/**
+ * Creates a deterministic generator.
+ *
+ * @param seed - An integer from 0 to 2^53 − 1.
+ * @throws RangeError for any other seed.
+ * @example
+ * ```ts
+ * import { nextUint32, seededRandom } from '@dsys/core';
+ *
+ * console.log(nextUint32(seededRandom(42))); // → 1251167922
+ * ```
+ */
 export function seededRandom(seed: number): Random {
   if (!Number.isSafeInteger(seed) || seed < 0) throw outOfRange('seed', 'an integer 0..2^53-1', seed);
   return warm(0, seed >>> 0, Math.floor(seed / 2 ** 32));
 }
 
-/** A generator of its own for `label`, from the state of its parent, which stays as it is. The same label gives the same child. */
+/**
+ * Derives an independent generator without changing the parent. The same parent state and label produce the same child.
+ * With one child per concern, a simulation can add a new kind of fault without changing its other random choices.
+ *
+ * @example
+ * ```ts
+ * import { seededRandom, split } from '@dsys/core';
+ *
+ * const root = seededRandom(42);
+ * const [network, disk] = [split(root, 'network'), split(root, 'disk')];
+ * ```
+ */
 export function split(parent: Random, label: string): Random {
   const name = hashLabel(label);
   return warm(
@@ -38,7 +62,16 @@ export function split(parent: Random, label: string): Random {
   );
 }
 
-/** An integer 0..2^32−1. */
+/**
+ * Draws a uniform integer from 0 to 2^32 − 1.
+ *
+ * @example
+ * ```ts
+ * import { nextUint32, seededRandom } from '@dsys/core';
+ *
+ * const word = nextUint32(seededRandom(1));
+ * ```
+ */
 export function nextUint32(random: Random): number {
   const t = (random.a + random.b + random.counter) | 0;
   random.counter = (random.counter + 1) >>> 0;
@@ -48,36 +81,91 @@ export function nextUint32(random: Random): number {
   return t >>> 0;
 }
 
-/** An integer 0..limit−1, each as likely; `limit` is 1..2^32. */
+/**
+ * Draws a uniform integer from 0 to `limit` − 1. `limit` must be an integer from 1 to 2^32.
+ *
+ * @example
+ * ```ts
+ * import { below, seededRandom } from '@dsys/core';
+ *
+ * const shard = below(seededRandom(1), 16);
+ * ```
+ */
 export function below(random: Random, limit: number): number {
-  assert(Number.isInteger(limit) && limit >= 1 && limit <= 2 ** 32, 'a limit is an integer 1..2^32');
-  // Numbers above the largest multiple of the limit are drawn again, or small results would come more often. (2^32 %
-  // limit, in words: a remainder of floating-point numbers takes three times as long.)
+  assert(Number.isInteger(limit) && limit >= 1 && limit <= 2 ** 32, 'limit must be an integer 1..2^32');
+  // Rejection sampling avoids modulo bias. The expression computes 2^32 % limit in 32-bit arithmetic, because a
+  // floating-point remainder takes three times as long.
   const fair = 2 ** 32 - ((-limit >>> 0) % limit);
   let draw = nextUint32(random);
   while (draw >= fair) draw = nextUint32(random);
   return draw % limit;
 }
 
-/** An integer min..max, both included, each as likely. At most 2^32 of them. */
+/**
+ * Draws a uniform integer from `min` to `max`, inclusive. The range may contain at most 2^32 values.
+ *
+ * @example
+ * ```ts
+ * import { between, seededRandom } from '@dsys/core';
+ *
+ * const electionTimeoutMs = between(seededRandom(1), 150, 300);
+ * ```
+ */
 export const between = (random: Random, min: number, max: number): number => min + below(random, max - min + 1);
 
-/** A number in [0, 1), in steps of 2^−53. */
+/**
+ * Draws a uniform number in [0, 1), with a resolution of 2^−53.
+ *
+ * @example
+ * ```ts
+ * import { seededRandom, unit } from '@dsys/core';
+ *
+ * const jitterMs = 50 * unit(seededRandom(1));
+ * ```
+ */
 export function unit(random: Random): number {
   const high = nextUint32(random) >>> 5;
   return (high * 2 ** 26 + (nextUint32(random) >>> 6)) / 2 ** 53;
 }
 
-/** True with this probability. Draws for 0 and 1 too, so that a changed probability reshuffles nothing else. */
+/**
+ * Returns true with the given probability. It also draws for 0 and 1, so that changing a probability does not shift
+ * later draws.
+ *
+ * @example
+ * ```ts
+ * import { chance, seededRandom } from '@dsys/core';
+ *
+ * const isDropped = chance(seededRandom(1), 0.05);
+ * ```
+ */
 export const chance = (random: Random, probability: number): boolean => unit(random) < probability;
 
-/** One of the items, each as likely. */
+/**
+ * Returns a uniformly chosen item of a non-empty array.
+ *
+ * @example
+ * ```ts
+ * import { pick, seededRandom } from '@dsys/core';
+ *
+ * const peer = pick(seededRandom(1), ['n1', 'n2', 'n3']);
+ * ```
+ */
 export function pick<T>(random: Random, items: readonly T[]): T {
-  assert(items.length > 0, 'there is something to pick from');
+  assert(items.length > 0, 'items must not be empty');
   return items[below(random, items.length)]!;
 }
 
-/** Puts the items into a random order, each as likely (Fisher and Yates), in place. */
+/**
+ * Shuffles the array in place (Fisher–Yates), and returns it.
+ *
+ * @example
+ * ```ts
+ * import { seededRandom, shuffle } from '@dsys/core';
+ *
+ * const order = shuffle(seededRandom(1), ['n1', 'n2', 'n3']);
+ * ```
+ */
 export function shuffle<T>(random: Random, items: T[]): T[] {
   for (let i = items.length - 1; i > 0; i--) {
     const j = below(random, i + 1);
@@ -101,7 +189,7 @@ function hashLabel(label: string): number {
   return mix(hash);
 }
 
-/** MurmurHash3's finaliser: every bit of the input moves half of the output's. */
+/** MurmurHash3's finalizer: each input bit flips about half of the output bits. */
 function mix(word: number): number {
   let h = word;
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);

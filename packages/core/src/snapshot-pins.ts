@@ -1,10 +1,10 @@
-/** The uses of one snapshot. A removal that waits for them is done when the last one ends. */
+/** The reference count of one snapshot. A deferred removal happens when it reaches zero. */
 interface Pin {
   readonly count: number;
   readonly isDoomed: boolean;
 }
 
-/** Snapshots that are being read or installed, and so stay for now. Plain data. */
+/** Pins snapshots that are being read or installed, so that they are not removed. */
 export class SnapshotPins {
   private byName: ReadonlyMap<string, Pin> = new Map();
 
@@ -13,7 +13,7 @@ export class SnapshotPins {
     this.set(name, { count: count + 1, isDoomed });
   }
 
-  /** Whether it may be removed at once; if not, the last `unpin` says so. */
+  /** Returns whether the snapshot can be removed immediately. If not, the last `unpin` returns true. */
   maybeRemove(name: string): boolean {
     const pin = this.byName.get(name);
     if (pin === undefined) return true;
@@ -21,7 +21,7 @@ export class SnapshotPins {
     return false;
   }
 
-  /** Ends one use. Returns whether the snapshot must be removed now. */
+  /** Releases one pin. Returns whether the snapshot must be removed now. */
   unpin(name: string): boolean {
     const pin = this.byName.get(name);
     if (pin === undefined) return false;

@@ -1,25 +1,32 @@
 import type { Entry } from './output.js';
 
 /**
- * The state machine that a service puts behind a protocol. Calls come one at a time: the next one begins when the
- * promise of the one before has resolved, but for the stream of a snapshot, which is read while entries go on being
- * applied. A call that throws or rejects stops the node: nobody knows what it left half done.
+ * The application's replicated state machine. It must be deterministic, with no clock or randomness, so that all
+ * replicas reach the same state.
  *
- * Replicas apply the same entries in the same order, and must get to the same state: no clock, no randomness.
+ * Calls never overlap: each starts after the previous one's promise has resolved. The exception is a snapshot's stream,
+ * which is read while further entries are applied. If a call throws or rejects, the node stops, because the state is
+ * then unknown.
  */
 export interface StateMachine {
-  /** Takes entries in order, and gives one result for each. A promise holds back the next batch; stepping goes on. */
+  /**
+   * Applies committed entries in order, and returns one result for each. A pending promise delays the next batch, but
+   * not the protocol.
+   */
   apply(entries: readonly Entry[]): readonly Uint8Array[] | Promise<readonly Uint8Array[]>;
   /**
-   * Captures the state synchronously, in this call or in the first `next()` of its result, which follows at once; the
-   * bytes are read later and at the disk's pace, while entries are applied on top.
+   * Returns the state as a stream. It must capture the state synchronously, either in this call or in the stream's
+   * first `next()`, which follows immediately. The remaining chunks are read later, while further entries are applied.
    */
   snapshot(): AsyncIterable<Uint8Array>;
-  /** Replaces the state by that of a snapshot: built beside the old state, then switched, so that reads never see half of it. */
+  /**
+   * Replaces the state with a snapshot. Build the new state separately and then swap it in, so that reads never see a
+   * partial state.
+   */
   restore(chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /**
-   * For a state machine that is durable by itself: the index up to which its state is durable, so that nothing is
-   * applied again after a restart.
+   * Returns the last index whose effects are durable. Implement it only if the state machine persists its own state.
+   * Entries up to this index are not applied again after a restart.
    */
   appliedIndex?(): number;
 }

@@ -1,16 +1,20 @@
 import type { Position } from '@dsys/wal';
 
-/** Where the records of a flush belong, and where the storage says they went. */
+/** The expected and the reported positions of a flush's records. */
 export interface Misplaced {
+  /** The expected position of the first record. */
   readonly expectedFirst: Position;
+  /** The expected position of the last record. */
   readonly expectedLast: Position;
+  /** The reported position of the first record. */
   readonly first: Position;
+  /** The reported position of the last record. */
   readonly last: Position;
 }
 
 /**
- * A storage answered with positions other than the next ones: it has lost, repeated or reordered records, or someone else
- * writes to it. The node stops; the storage is at fault, and `@dsys/wal/testing` finds out how.
+ * The storage reported unexpected record positions, so the node stopped. Either it lost, duplicated or reordered
+ * records, or something else is writing to it. The conformance tests in `@dsys/wal/testing` help to find the bug.
  */
 export class StorageOutOfOrder extends Error {
   override readonly name: string = 'StorageOutOfOrder';
@@ -19,7 +23,7 @@ export class StorageOutOfOrder extends Error {
   constructor({ expectedFirst, expectedLast, first, last }: Misplaced) {
     super(
       `the storage put records at ${first}..${last} that belong at ${expectedFirst}..${expectedLast}: ` +
-        'it answers out of order, or something else writes to it; run the suite of @dsys/wal/testing against it',
+        'it completes appends out of order, or something else writes to it; run the tests in @dsys/wal/testing against it',
     );
   }
 }

@@ -1,34 +1,41 @@
 import type { Rename } from './core.js';
 
 /**
- * The calls that a system must have to be explored: the simulator's world has them, and so may any other system. One
- * world, three schedulers: a random one makes it a simulation, an exhaustive one a model check, a person's hand a demo.
+ * The interface of a system that can be explored. A random scheduler turns it into a simulation, an exhaustive one into
+ * a model check, and a user into an interactive demo.
  */
 
-/** Something that can happen next: JSON, with an id that is the same whenever the same thing can happen in the same state. */
+/** A possible transition. It must be JSON-serializable. */
 export interface Action {
+  /** A stable ID: the same transition in the same state always has the same ID. */
   readonly id: string;
 }
 
 /** An invariant that does not hold. */
 export interface Violation {
+  /** The invariant's name. */
   readonly invariant: string;
-  /** The finding, for people. */
+  /** A human-readable description. */
   readonly detail: string;
 }
 
-/** A system as a value. */
+/** A distributed system as a state machine that can be simulated, model-checked or stepped manually. */
 export interface World<A extends Action = Action> {
-  /** Every action that can happen now, in a fixed order. */
+  /** Returns all enabled actions, in a deterministic order. */
   enabled(): readonly A[];
-  /** Lets this action happen. Throws for an action that is not enabled. */
+  /** Performs an action. Throws if it is not enabled. */
   perform(action: A): void;
-  /** The same world, to go on apart. Worlds that can't fork (services written with promises) don't have this face: they are refused by type. */
+  /**
+   * Returns an independent copy. Systems that cannot be copied, such as services written with promises, cannot
+   * implement this interface.
+   */
   fork(): this;
-  /** Equal for states with the same future, monitors included; different otherwise. */
+  /**
+   * Returns a string that is equal exactly for states with the same future behavior, including that of the monitors.
+   */
   fingerprint(rename?: Rename): string;
-  /** The first invariant that was broken, or null. It stays. */
+  /** Returns the first violated invariant, or null. Once set, it never changes. */
   violation(): Violation | null;
-  /** How often each thing that should happen sometimes did: a green run in which nothing was committed proves nothing. */
+  /** Returns the hit counts of the coverage assertions. A passing run in which nothing was committed proves nothing. */
   sometimes(): Readonly<Record<string, number>>;
 }

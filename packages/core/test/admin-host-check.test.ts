@@ -63,7 +63,7 @@ describe('listenerFor', () => {
     [{ localAddress: '127.0.0.1', encrypted: true }, 200],
     [{ localAddress: '192.0.2.7' }, 200],
     [{ destroyed: false }, 200], // a Unix domain socket
-  ])('answers a foreign host on the socket %j with %i', async (socket, status) => {
+  ])('a foreign host on the socket %j gets status %i', async (socket, status) => {
     expect(await statusOf(listener, 'site.example', socket)).toBe(status);
   });
 

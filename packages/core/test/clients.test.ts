@@ -22,12 +22,12 @@ import { Authority } from '@dsys/machine-kit';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { bytes, text } from './puppet.js';
 
-/** Three nodes with one log between them, which always works: what is lost is lost on the way. */
+/** Three mock nodes that share one reliable log. Only requests and responses can be lost. */
 class Cluster {
   leader: string | null = 'n1';
   words: string[] = [];
   proposals = 0;
-  /** What becomes of the next answers, each once: it is held back for ever, or told as something else. */
+  /** Overrides for the next responses, each used once: lose the response, or replace it. */
   answers: ('lose' | NodeAnswer)[] = [];
   private index = 0;
   private readonly machine: SynchronousMachine;
@@ -45,7 +45,7 @@ class Cluster {
     this.machine = sessionMachine(plain as never, options);
   }
 
-  /** Gives the way back to the sessions and the index of this moment, as a restored backup has them. */
+  /** Returns a function that rolls the sessions and the index back to this moment, like restoring a backup. */
   backUp(): () => void {
     const { index } = this;
     const snapshot = this.machine.snapshot();
@@ -89,7 +89,7 @@ async function serve(cluster: Cluster, ids = ['n1', 'n2', 'n3']): Promise<Record
   return nodes;
 }
 
-/** On a real clock it is patient: a busy machine may take seconds for one answer. */
+/** Uses long timeouts on the real clock, because a busy machine may take seconds for one response. */
 const client = (options: Parameters<typeof openClient>[0]) => {
   const patient = options.clock === undefined && { timeoutMs: 300_000, attemptTimeoutMs: 300_000 };
   const made = openClient({ ...patient, ...options });
@@ -97,7 +97,7 @@ const client = (options: Parameters<typeof openClient>[0]) => {
   return made;
 };
 
-/** A client of the same nodes without a network, on a clock that runs as fast as is looked at it. */
+/** A client of the same nodes without a network, on a manual clock that the test fast-forwards. */
 function quick(cluster: Cluster, options: Partial<Parameters<typeof openClient>[0]> = {}) {
   const ids = ['n1', 'n2', 'n3'];
   const doors = new Map(
@@ -132,7 +132,7 @@ function quick(cluster: Cluster, options: Partial<Parameters<typeof openClient>[
 }
 
 describe('a client', () => {
-  test('finds the node that leads, and goes on with the next one', async () => {
+  test('finds the leader, and follows a leader change', async () => {
     const cluster = new Cluster();
     cluster.leader = 'n3';
     const one = client({ nodes: await serve(cluster) });
@@ -144,7 +144,7 @@ describe('a client', () => {
     expect(read.outcome === 'answered' && text(read.answer)).toBe('all: a,b');
   });
 
-  test('has a command applied once, though its answers get lost, and the node says that it doesn’t know', async () => {
+  test('applies a command once despite lost and unknown responses', async () => {
     const cluster = new Cluster();
     const { propose } = quick(cluster);
     await propose('first');
@@ -155,7 +155,7 @@ describe('a client', () => {
     expect(cluster.proposals).toBe(1 + 1 + 4);
   });
 
-  test('opens a new session where its own was forgotten, and asks for many things at once', async () => {
+  test('opens a new session if its session was evicted, and handles concurrent requests', async () => {
     const cluster = new Cluster();
     const nodes = await serve(cluster);
     const [one, two, three] = [0, 1, 2].map(() => client({ nodes }));
@@ -172,7 +172,7 @@ describe('a client', () => {
     ['higher', 0.75, 0.25],
     ['lower', 0.25, 0.75],
   ])(
-    'loses no command where a restored log gives its session’s number to a client that counts %s',
+    'loses no command if a restored log reuses its session ID for a client that counts %s',
     async (_, theirs, ours) => {
       const random = vi.spyOn(Math, 'random');
       opened.push({ close: () => random.mockRestore() });
@@ -191,7 +191,7 @@ describe('a client', () => {
     },
   );
 
-  test('gives up with what it knows: failed where no node took it, unknown where one may have', async () => {
+  test('returns failed if no node accepted the command, and unknown if one may have', async () => {
     const cluster = new Cluster();
     const { one, propose, read } = quick(cluster);
     await propose('a');
@@ -206,7 +206,7 @@ describe('a client', () => {
     expect(cluster.words).toEqual(['a', 'c']);
   });
 
-  test('has thousands of commands applied that are asked for at once', async () => {
+  test('applies thousands of concurrent commands', async () => {
     const cluster = new Cluster();
     const { one, during } = quick(cluster);
     const words = Array.from({ length: 3000 }, (_, i) => `${i}`);
@@ -216,7 +216,7 @@ describe('a client', () => {
     expect(cluster.words.length).toBe(3000);
   });
 
-  test('gets on with nodes that keep fewer answers than it asks for', async () => {
+  test('makes progress if the nodes cache fewer results than its window', async () => {
     const cluster = new Cluster({ maxUnanswered: 3 });
     const { one, during } = quick(cluster);
     const words = Array.from({ length: 20 }, (_, i) => `${i}`);
@@ -225,7 +225,7 @@ describe('a client', () => {
     expect(cluster.words.length).toBe(20);
   });
 
-  test('gives a request up at once when it is aborted, whatever it waits for', async () => {
+  test('ends an aborted request immediately, in every phase', async () => {
     const cluster = new Cluster();
     const { one, propose } = quick(cluster);
     const aborted = (work: (signal: AbortSignal) => Promise<unknown>) => {
@@ -236,7 +236,7 @@ describe('a client', () => {
         return done;
       });
     };
-    // The clock stands still: only the abort can end these.
+    // The clock does not advance, so only the abort can end these requests.
     cluster.answers = ['lose'];
     expect(await aborted((signal) => one.propose(bytes('opening'), { signal }))).toMatchObject({ outcome: 'failed' });
     await propose('a');
@@ -252,7 +252,7 @@ describe('a client', () => {
     expect(cluster.words).not.toContain('no room');
   });
 
-  test('answers what is under way at once when it is closed, and leaves no timer behind', async () => {
+  test('resolves requests in flight immediately on close, and leaves no timer', async () => {
     const cluster = new Cluster();
     const { one, propose, clock } = quick(cluster);
     await propose('a');
@@ -264,7 +264,7 @@ describe('a client', () => {
     expect(clock.pending.wakers).toBe(0);
   });
 
-  test('opens one session for all that waited while no node led', async () => {
+  test('opens a single session for all requests that waited for a leader', async () => {
     const cluster = new Cluster();
     cluster.leader = null;
     const { one, clock, during } = quick(cluster, { timeoutMs: 1000 });
@@ -278,19 +278,20 @@ describe('a client', () => {
     expect(cluster.proposals).toBe(1 + 20);
   });
 
-  test('works once the nodes have sessions, though they had none at first', async () => {
+  test('recovers once the nodes start supporting sessions', async () => {
     const cluster = new Cluster();
     const { propose } = quick(cluster);
     cluster.answers = [{ outcome: 'applied', answer: bytes('of another kind') }];
-    await expect(propose('a')).rejects.toThrow('put withSessions round the state machine');
+    await expect(propose('a')).rejects.toThrow('wrap the state machine in withSessions');
     expect((await propose('b')).outcome).toBe('applied');
   });
 
-  test('never says failed where something between it and the node gave the answer up', async () => {
+  test('never returns failed if a proxy lost the response', async () => {
     const cluster = new Cluster();
     const { n1 } = await serve(cluster, ['n1']);
     let passed = 0;
-    // A proxy that gives up right after the node has done its work. Then the client is refused, which ends its request.
+    // The proxy times out right after the node has applied the command. It then rejects the retry, which ends the
+    // request.
     const proxy = createServer(async (asked, response) => {
       const chunks: Buffer[] = [];
       for await (const chunk of asked) chunks.push(chunk);
@@ -311,7 +312,7 @@ describe('a client', () => {
     expect(cluster.words).toEqual(['a']);
   });
 
-  test('knows a connection that was never there from one that broke', async () => {
+  test('distinguishes a failure to connect from a broken connection', async () => {
     const answers = { connect: 'failed', read: 'unknown' };
     for (const [syscall, outcome] of Object.entries(answers)) {
       const cause = Object.assign(new Error('no route'), { code: 'EHOSTUNREACH', syscall });
@@ -327,14 +328,14 @@ describe('a client', () => {
     }
   });
 
-  test('works over any transport that has calls', async () => {
+  test('works over an RPC transport', async () => {
     const cluster = new Cluster();
     const { propose, read } = quick(cluster);
     expect((await propose('a')).outcome).toBe('applied');
     expect(await read()).toEqual({ outcome: 'answered', answer: bytes('a') });
   });
 
-  test('refuses bad options by name', () => {
+  test('names an invalid option in the error', () => {
     expect(() => openClient({ nodes: {} })).toThrow('nodes must be one node or more');
     expect(() => openClient({ nodes: { n1: 7 as never } })).toThrow('nodes.n1 must be a URL');
     expect(() => openClient({ nodes: { n1: 'x' }, timeoutMs: 0 })).toThrow('timeoutMs');
@@ -344,7 +345,7 @@ describe('a client', () => {
   });
 });
 
-describe('questions and replies', () => {
+describe('requests and replies', () => {
   const questions: WireRequest[] = [
     { type: 'propose', bytes: bytes('x') },
     { type: 'read', bytes: bytes('a longer one') },
@@ -358,11 +359,11 @@ describe('questions and replies', () => {
     { type: 'refused', reason: 'too-large' },
   ];
   for (const law of codecLaws({ encode: encodeRequest, decode: decodeRequest, samples: questions, openEnded: true }))
-    test(`questions: ${law.name}`, law.check);
+    test(`requests: ${law.name}`, law.check);
   for (const law of codecLaws({ encode: encodeReply, decode: decodeReply, samples: replies, openEnded: true }))
     test(`replies: ${law.name}`, law.check);
 
-  test('have bytes that stay', () => {
+  test('have a stable encoding', () => {
     const hex = (frame: Uint8Array): string => Buffer.from(frame).toString('hex');
     expect([
       ...questions.map((each) => hex(encodeRequest(each))),
@@ -380,7 +381,7 @@ describe('questions and replies', () => {
   });
 });
 
-describe('the door', () => {
+describe('the client listener', () => {
   const post = (url: string, headers: Record<string, string>, body: Uint8Array = bytes('')) =>
     new Promise<{ status: number; text: string }>((resolve, reject) => {
       const asked = request(url, { method: 'POST', headers }, async (response) => {
@@ -393,9 +394,9 @@ describe('the door', () => {
     });
   const octets = { 'content-type': 'application/octet-stream' };
 
-  test('is open to this machine alone, unless the service says whom to let in', async () => {
+  test('listens only on loopback unless authorize is set', async () => {
     const node = new Cluster().node('n1');
-    await expect(listenForClients({ node, listen: '0.0.0.0:0' })).rejects.toThrow('without tls or authorize');
+    await expect(listenForClients({ node, listen: '0.0.0.0:0' })).rejects.toThrow('unless tls or authorize is set');
     const asked: unknown[] = [];
     const listener = await listenForClients({
       node,
@@ -410,13 +411,13 @@ describe('the door', () => {
     expect(asked).toEqual(['127.0.0.1', '127.0.0.1']);
   });
 
-  test('takes no requests that a page of another site could send', async () => {
+  test('rejects requests that a cross-origin page could send', async () => {
     const { n1 } = await serve(new Cluster(), ['n1']);
     expect((await post(n1!, { 'content-type': 'text/plain' })).status).toBe(415);
     expect((await post(n1!, { ...octets, host: 'rebound.example' })).status).toBe(421);
   });
 
-  test('of a node without queries says so', async () => {
+  test('rejects reads if it has no query function', async () => {
     const reply = await createClientHandler(new Cluster().node('n1'))(
       encodeRequest({ type: 'read', bytes: bytes('x') }),
       {
@@ -426,7 +427,7 @@ describe('the door', () => {
     expect(decodeReply(reply)).toEqual({ type: 'refused', reason: 'this node answers no queries' });
   });
 
-  test('refuses what is too long, and what is no question', async () => {
+  test('rejects oversized and malformed requests', async () => {
     const listener = await listenForClients({ node: new Cluster().node('n1'), maxRequestBytes: 10 });
     opened.push(listener);
     expect(await post(listener.url, octets, new Uint8Array(13))).toEqual({
@@ -436,7 +437,7 @@ describe('the door', () => {
     expect((await post(listener.url, octets, Uint8Array.of(9))).text).toContain('version');
   });
 
-  test('closes though a client keeps a silent connection, and not before what is asked is answered', async () => {
+  test('closes despite an idle connection, but only after requests in flight complete', async () => {
     const cluster = new Cluster();
     const { n1 } = await serve(cluster, ['n1']);
     const listener = opened[0]!;
@@ -448,7 +449,7 @@ describe('the door', () => {
     await once(silent.resume(), 'close');
   });
 
-  test('over TLS closes though a client never says a word', async () => {
+  test('closes although a TLS client never starts the handshake', async () => {
     const authority = new Authority();
     const tls = authority.issue({ names: ['DNS:n1'] });
     authority.dispose();
@@ -456,14 +457,14 @@ describe('the door', () => {
     const silent = connect(Number(new URL(listener.url).port), '127.0.0.1');
     silent.on('error', () => undefined);
     await once(silent, 'connect');
-    // A second one behind it: once that was answered, the door has the first.
+    // Once a second connection gets a response, the listener has accepted the first.
     const plain = request({ port: new URL(listener.url).port, host: '127.0.0.1' });
     await once(plain.end(), 'error');
     await listener.close();
     await once(silent.resume(), 'close');
   });
 
-  test('closes though a client never sends the rest of its question', async () => {
+  test('closes although a client never finishes its request', async () => {
     let arrive = (): void => undefined;
     const arrived = new Promise<void>((resolve) => (arrive = resolve));
     const authorize = () => {
@@ -479,7 +480,7 @@ describe('the door', () => {
     await ended;
   });
 
-  test('refuses options that would let in more than it says', async () => {
+  test('rejects options that would weaken its access control or limits', async () => {
     const node = new Cluster().node('n1');
     const pem = { cert: 'x', key: 'x' };
     for (const ca of [undefined, '', []])
@@ -487,10 +488,10 @@ describe('the door', () => {
     for (const limit of ['maxRequestBytes', 'maxOpen'])
       await expect(listenForClients({ node, [limit]: Number.NaN })).rejects.toThrow(`${limit} must be`);
     for (const listen of ['[::]:0', '[::ffff:127.0.0.1]:0', '0:0', '127.0.0.1.example:0'])
-      await expect(listenForClients({ node, listen })).rejects.toThrow('without tls or authorize');
+      await expect(listenForClients({ node, listen })).rejects.toThrow('unless tls or authorize is set');
   });
 
-  test('tells a client to come later in words that it can’t take for those of a proxy', async () => {
+  test('signals overload with a reply that cannot be confused with a proxy error', async () => {
     const node: NodeForClients = { ...new Cluster().node('n1'), propose: () => new Promise(() => undefined) };
     const listener = await listenForClients({ node, maxOpen: 1, query: () => bytes('') });
     const ask = (type: WireRequest['type'], signal?: AbortSignal) =>
@@ -504,7 +505,7 @@ describe('the door', () => {
     const hanging = ask('propose', first.signal).catch(() => undefined);
     let reply: Reply;
     do reply = decodeReply(new Uint8Array(await (await ask('read')).arrayBuffer()));
-    while (reply.type === 'answered'); // The first question is not there yet.
+    while (reply.type === 'answered'); // The first request has not arrived yet.
     expect(reply).toEqual({ type: 'later', reason: '1 questions are being answered' });
     first.abort();
     await hanging;

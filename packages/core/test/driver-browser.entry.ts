@@ -1,4 +1,7 @@
-/** What the browser runs: two nodes that beat by their timers, over the memory network, and one that also keeps a log. */
+/**
+ * Runs in the browser: two nodes that exchange timer-driven heartbeats over the memory network, one of which also keeps
+ * a log.
+ */
 import type { CoreOf, Input, Output, Protocol, ProtocolTypes } from '@dsys/core';
 import { Driver } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
@@ -71,7 +74,7 @@ const beats: Protocol<Words> = {
   fingerprintRecords: (records) => `${records.length}`,
 };
 
-/** What came of it, for the test to look at. */
+/** Runs the nodes, and returns the results for the test to check. */
 export async function runNodes(): Promise<{
   readonly outcomes: string[];
   readonly heard: number;

@@ -14,17 +14,17 @@ describeWith([CHROMIUM], 'the driver in a browser', () => {
 
   const RAN = { outcomes: ['applied', 'applied', 'applied'], heard: expect.any(Number) as number, state: 'closed' };
 
-  test('in a page, also one that may not read its own storage', async () => {
+  test('runs in a page, even one without access to localStorage', async () => {
     const page = await browser!.newPage();
     await page.addScriptTag({ content: bundle });
     expect(await page.evaluate('runNodes()')).toEqual(RAN);
   });
 
-  test('in a worker', async () => {
+  test('runs in a worker', async () => {
     const page = await browser!.newPage();
     const ran = await page.evaluate((script) => {
       const source = `${script}; runNodes().then(postMessage, (error) => postMessage(String(error)));`;
-      // The page's own types are not those of this program.
+      // The page has different types from this program.
       const { Worker, Blob, URL } = globalThis as unknown as {
         readonly Worker: new (url: string) => { onmessage: (event: { readonly data: unknown }) => void };
         readonly Blob: new (parts: readonly string[]) => object;

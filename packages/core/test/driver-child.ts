@@ -1,14 +1,14 @@
-/** A node over files, on the runtime's own clock, that closes: nothing may keep the process. */
+/** Starts and closes a node with file storage and the system clock. Nothing may keep the process alive afterward. */
 import { Driver } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { bytes, logged, Notebook, Puppet, type PuppetWords } from './puppet.js';
+import { bytes, logged, Notebook, Puppet, type PuppetTypes } from './puppet.js';
 
 const YEAR_MS = 365 * 24 * 3600 * 1000;
 
 const puppet = new Puppet();
 puppet.play = logged();
-const driver = await Driver.start<PuppetWords>({
+const driver = await Driver.start<PuppetTypes>({
   protocol: puppet.protocol,
   options: { play: () => [] },
   id: 'a',
@@ -19,7 +19,7 @@ const driver = await Driver.start<PuppetWords>({
 puppet.wakeAt = Math.floor(performance.now()) + YEAR_MS;
 const { outcome } = await driver.propose(bytes('x'));
 console.log(outcome);
-// A runtime takes 31 bits for a timer: the year must not have become a moment.
+// Timers take 31 bits, so check that the one-year delay did not overflow and fire.
 const isFarOff = driver.status().timeoutInMs! > YEAR_MS / 2;
 console.log(`${driver.status().state}, ${isFarOff ? 'woken in a year' : 'woken'}`);
 await driver.close();

@@ -3,8 +3,8 @@ import type { SnapshotStore } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
 import { stage } from './puppet.js';
 
-describe('a node that is closed', () => {
-  test('lets go of a snapshot that was just being read', async () => {
+describe('closing a node', () => {
+  test('releases a snapshot that is being read', async () => {
     const one = await stage();
     const { snapshots } = one.storage;
     const writer = await snapshots.create('s1');
@@ -33,7 +33,7 @@ describe('a node that is closed', () => {
     expect(openCount).toBe(0);
   });
 
-  test('is closed, though its storage could not be', async () => {
+  test('ends in the closed state even if the storage cannot be closed', async () => {
     const one = await stage();
     one.storage.close = () => Promise.reject(new Error('no disk'));
     await expect(one.driver.close()).rejects.toThrow('no disk');
@@ -41,7 +41,7 @@ describe('a node that is closed', () => {
   });
 
   test.each([false, true])(
-    'gives the storage’s lock back, though the transport could not be closed (abandon: %s)',
+    'releases the storage lock even if the transport cannot be closed (abandon: %s)',
     async (abandon) => {
       const transport = memoryNetwork({ delivery: 'manual' }).join('a');
       transport.close = () => {

@@ -1,14 +1,14 @@
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { bytes, failuresOf, logged, type PuppetWords, type Stage, settled, stage, text, uncaught } from './puppet.js';
+import { bytes, failuresOf, logged, type PuppetTypes, type Stage, settled, stage, text, uncaught } from './puppet.js';
 
-const perform = async ({ driver, clock }: Stage, outputs: Extract<PuppetWords['input'], { type: 'do' }>['outputs']) => {
+const perform = async ({ driver, clock }: Stage, outputs: Extract<PuppetTypes['input'], { type: 'do' }>['outputs']) => {
   driver.tell({ type: 'do', outputs });
   await clock.settle();
 };
 
 describe('a full disk', () => {
-  test('refuses: the core is told which persist, the users that it is full, and that it has room again', async () => {
+  test('reports the rejected persist to the core, and emits disk events when it fills up and recovers', async () => {
     const one = await stage();
     const told: unknown[] = [];
     one.driver.on('disk', (event) => told.push(event.state));
@@ -29,8 +29,8 @@ describe('a full disk', () => {
   });
 });
 
-describe('a disk that fails', () => {
-  test('ends the node: all are answered unknown, nothing is acknowledged or sent, nothing is tried again', async () => {
+describe('a disk failure', () => {
+  test('stops the node: requests resolve with unknown, and nothing is acknowledged, sent or retried', async () => {
     const one = await stage({ arrange: (puppet) => (puppet.wakeAt = 9000) });
     const { puppet, clock, driver, disk, storage, network } = one;
     const b = network.join('b');
@@ -53,7 +53,7 @@ describe('a disk that fails', () => {
     const error = failures[0]!;
     expect(clock.pending).toEqual({ wakers: 0, turns: 0 });
     expect(error).toMatchObject({ code: 'node-failed', node: 'a', part: 'storage', cause: { code: 'log-failed' } });
-    expect(error.message).toMatch(/^node a has stopped, its storage failed for good: .*Start the node again/);
+    expect(error.message).toMatch(/^node a has stopped, its storage failed permanently: .*Restart the node/);
     expect(error.inputs.map(({ input }) => input.type)).toEqual(['propose', 'read']);
     await expect(driver.propose(bytes('y'))).rejects.toBe(error);
     clock.advance(10_000);
@@ -69,14 +69,14 @@ describe('a disk that fails', () => {
     expect(driver.status().state).toBe('failed');
   });
 
-  test('is thrown where nobody listens', async () => {
+  test('is thrown if there is no listener', async () => {
     const one = await stage();
     one.disk.failNextFlush();
     const thrown = await uncaught(() => perform(one, [{ type: 'persist', id: 1, writes: ['x'] }]));
     expect(thrown).toMatchObject([{ code: 'node-failed', part: 'storage' }]);
   });
 
-  test('is none where a record is larger than it said that it takes: that is a fault of the core', async () => {
+  test('is attributed to the core if a record exceeds the storage limit', async () => {
     const storage = openMemory(new MemoryDisk({ maxRecordBytes: 100 }));
     const one = await stage({ storage });
     const failures = failuresOf(one);
@@ -85,7 +85,7 @@ describe('a disk that fails', () => {
   });
 });
 
-test('a storage that was closed under the node ends it', async () => {
+test('closing the storage of a running node stops the node', async () => {
   const one = await stage();
   const failures = failuresOf(one);
   await one.storage.close();
@@ -93,7 +93,7 @@ test('a storage that was closed under the node ends it', async () => {
   expect(failures).toMatchObject([{ part: 'storage', cause: { code: 'log-closed' } }]);
 });
 
-test('a storage that has failed by itself shows before the next flush finds out', async () => {
+test('health reports failed storage before the next flush', async () => {
   const one = await stage();
   one.disk.failNextFlush();
   await expect(one.storage.append([bytes('somebody else’s')])).rejects.toMatchObject({ code: 'log-failed' });
@@ -101,7 +101,7 @@ test('a storage that has failed by itself shows before the next flush finds out'
   expect(one.driver.health()).toMatchObject({ live: false, ready: false, reasons: [{ code: 'failed' }] });
 });
 
-test('a disk that hangs shows: first not ready, then not live; stepping goes on meanwhile', async () => {
+test('a hung disk makes the node first not ready and then not live, while stepping continues', async () => {
   const one = await stage();
   one.storage.hang();
   await perform(one, [{ type: 'persist', id: 1, writes: ['x'] }]);
@@ -123,7 +123,7 @@ test('a disk that hangs shows: first not ready, then not live; stepping goes on 
   expect(one.driver.health().ready).toBe(true);
 });
 
-test('a storage that answers out of order ends the node with an error that says so', async () => {
+test('storage that reports wrong positions stops the node with a descriptive error', async () => {
   const storage = openMemory();
   const { append } = storage;
   storage.append = async (records) => {
@@ -140,7 +140,7 @@ test('a storage that answers out of order ends the node with an error that says 
   expect(error.inputs.at(-1)).toEqual({ now: 1000, input: { type: 'persisted', id: 1, position: 2 } });
 });
 
-test('one flush is in flight, and a compaction goes alone', async () => {
+test('only one flush is in flight, and a compaction gets its own flush', async () => {
   const one = await stage();
   let under = 0;
   let most = 0;
@@ -166,7 +166,7 @@ test('one flush is in flight, and a compaction goes alone', async () => {
   expect(one.disk.inspect().map((record) => text(record.bytes))).toEqual(['w3', 'w4', 'w5', 'w6']);
 });
 
-test('after damage the node comes back by compacting to where the damage ends', async () => {
+test('after log corruption, the node recovers by compacting to the end of the corrupt range', async () => {
   const first = await stage();
   for (const id of [1, 2, 3]) await perform(first, [{ type: 'persist', id, writes: [`w${id}`] }]);
   await first.driver.close();
@@ -177,7 +177,7 @@ test('after damage the node comes back by compacting to where the damage ends', 
   expect(one.driver.health().ready).toBe(true);
 });
 
-test('the last inputs have the results of the newest batch alone: those of older ones would cost time with each command', async () => {
+test('the last inputs retain only the results of the newest batch', async () => {
   const one = await stage();
   const failures = failuresOf(one);
   const entry = (index: number) => ({ index, bytes: bytes(`e${index}`) });
@@ -193,7 +193,7 @@ test('the last inputs have the results of the newest batch alone: those of older
   await one.driver.close();
 });
 
-test('a core that throws ends the node, and the error has the last inputs, the fatal one last', async () => {
+test('a core that throws stops the node, and the error lists the last inputs, ending with the fatal one', async () => {
   const one = await stage({ limits: { lastInputs: 3 } });
   const failures = failuresOf(one);
   one.puppet.play = (input) => {

@@ -2,11 +2,11 @@ import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
 import { bytes, failuresOf, logged, settled, stage } from './puppet.js';
 
-describe('what a caller may get wrong ends no node', () => {
+describe('a caller’s mistake does not stop the node', () => {
   test.each([
     ['a controller in place of its signal', new AbortController()],
     ['null', null],
-  ])('%s is refused', async (_what, wrong) => {
+  ])('%s is rejected', async (_what, wrong) => {
     const one = await stage();
     one.puppet.play = logged();
     const failures = failuresOf(one);
@@ -18,7 +18,7 @@ describe('what a caller may get wrong ends no node', () => {
     expect(one.driver.status().outstanding).toEqual({ count: 0, bytes: 0 });
   });
 
-  test('more in one turn than an append of this storage takes goes in several', async () => {
+  test('proposals that exceed one storage append are split into several', async () => {
     const storage = openMemory(new MemoryDisk({ maxRecordBytes: 500, maxAppendBytes: 1000 }));
     const one = await stage({ storage });
     one.puppet.play = logged();
@@ -32,7 +32,7 @@ describe('what a caller may get wrong ends no node', () => {
     expect(one.puppet.seen.filter((each) => each.startsWith('propose'))).toHaveLength(4);
   });
 
-  test('a command that leaves no room in a record for what a protocol puts round it is refused', async () => {
+  test('a command that leaves no space in a record for protocol headers is rejected', async () => {
     const one = await stage({ storage: openMemory(new MemoryDisk({ maxRecordBytes: 100 })) });
     const failures = failuresOf(one);
     one.puppet.play = (input) =>
@@ -55,6 +55,6 @@ test.each([
   ['log', { log: console }],
   ['trace', { trace: true }],
   ['signal', { signal: new AbortController() }],
-])('a bad %s is refused by its name', async (option, changes) => {
+])('an invalid %s is rejected by name', async (option, changes) => {
   await expect(stage(changes as never)).rejects.toMatchObject({ code: 'bad-option', option });
 });

@@ -8,19 +8,19 @@ import { Bundles } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { expect, test } from 'vitest';
-import { bytes, logged, Notebook, Puppet, type PuppetWords, text } from './puppet.js';
+import { bytes, logged, Notebook, Puppet, type PuppetTypes, text } from './puppet.js';
 
 const until = async (is: () => boolean): Promise<void> => {
   while (!is()) await new Promise((resolve) => setImmediate(resolve));
 };
 
-test('snapshots and records go through files and come back', async () => {
+test('snapshots and records survive a restart on file storage', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'driver-'));
   const start = async () => {
     const puppet = new Puppet();
     puppet.play = logged();
     const stateMachine = new Notebook();
-    const driver = await Driver.start<PuppetWords>({
+    const driver = await Driver.start<PuppetTypes>({
       protocol: puppet.protocol,
       options: { play: () => [] },
       id: 'a',
@@ -28,7 +28,7 @@ test('snapshots and records go through files and come back', async () => {
       storage: await openLog(folder, { segmentBytes: 64 * 1024 }),
       stateMachine,
     });
-    const perform = (outputs: Extract<PuppetWords['input'], { type: 'do' }>['outputs'], until: string) => {
+    const perform = (outputs: Extract<PuppetTypes['input'], { type: 'do' }>['outputs'], until: string) => {
       driver.tell({ type: 'do', outputs });
       return seen(puppet, until);
     };
@@ -53,7 +53,7 @@ test('snapshots and records go through files and come back', async () => {
   await rm(folder, { recursive: true });
 });
 
-test('a process ends by itself once its node is closed, though the core was to be woken in a year', async () => {
+test('the process exits once its node is closed, despite a deadline one year away', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'driver-'));
   const child = spawn(
     process.execPath,

@@ -9,10 +9,10 @@ import {
   PeriodicExportingMetricReader,
 } from '@opentelemetry/sdk-metrics';
 import { describe, expect, expectTypeOf, test } from 'vitest';
-import { bytes, logged, type PuppetWords, stage, uncaught } from './puppet.js';
+import { bytes, logged, type PuppetTypes, stage, uncaught } from './puppet.js';
 
 describe('metrics', () => {
-  test('go to OpenTelemetry’s own meter', async () => {
+  test('are exported through a real OpenTelemetry meter', async () => {
     expectTypeOf<OpenTelemetryMeter>().toExtend<Meter>();
     const exporter = new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE);
     const reader = new PeriodicExportingMetricReader({ exporter, exportIntervalMillis: 2 ** 30 });
@@ -63,7 +63,7 @@ describe('metrics', () => {
       return (point!.value as { buckets: { boundaries: number[] } }).buckets.boundaries;
     };
     for (const name of ['answer', 'flush', 'apply'])
-      expect(boundaries(`dsys.node.${name}.duration`), 'a quick disk and a slow one differ').toEqual([
+      expect(boundaries(`dsys.node.${name}.duration`), 'the buckets distinguish fast and slow disks').toEqual([
         0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
       ]);
     expect(boundaries('dsys.node.flush.records').slice(0, 4)).toEqual([1, 2, 4, 8]);
@@ -72,7 +72,7 @@ describe('metrics', () => {
     await provider.shutdown();
   });
 
-  test('are not read any more once the node is closed, nor of one that could not start', async () => {
+  test('are unregistered when the node closes or fails to start', async () => {
     const callbacks = new Set<unknown>();
     const observable = () => ({
       addCallback: (callback: unknown) => callbacks.add(callback),
@@ -94,7 +94,7 @@ describe('metrics', () => {
   });
 });
 
-test('the log has levels, short sentences, and what varies as fields', async () => {
+test('log lines have a level, a fixed message and structured fields', async () => {
   const { driver, lines } = await stage();
   await driver.close();
   const common = { node: 'a', protocol: 'puppet' };
@@ -104,7 +104,7 @@ test('the log has levels, short sentences, and what varies as fields', async () 
   ]);
 });
 
-test('the trace has each input with its outputs as plain data, in order, what recover wanted first', async () => {
+test('the trace has each input and its outputs in order, starting with the outputs of recover', async () => {
   const { puppet, clock, driver, trace } = await stage({
     arrange: (one) => (one.first = [{ type: 'event', event: { type: 'told', what: 'here I am' } }]),
   });
@@ -132,7 +132,7 @@ test('the trace has each input with its outputs as plain data, in order, what re
   ]);
 });
 
-test('events go to those who listen, until they stop; a name that there is not is refused', async () => {
+test('listeners receive events until they unsubscribe, and an unknown event name is rejected', async () => {
   const { clock, driver } = await stage();
   const heard: string[] = [];
   const stop = driver.on('event', ({ what }) => heard.push(what));
@@ -145,12 +145,12 @@ test('events go to those who listen, until they stop; a name that there is not i
   await say('two');
   expect(heard).toEqual(['one']);
   expect(() => driver.on('nothing' as never, () => undefined)).toThrow(
-    'name must be one of event, rejected, trouble, disk',
+    'name must be one of event, rejected, warning, trouble, disk',
   );
 });
 
-test('what recovering had to say is told to those who listen as soon as the node has started, and before all else', async () => {
-  const told = (what: string): Output<PuppetWords> => ({ type: 'event', event: { type: 'told', what } });
+test('events from recovery reach listeners added right after the start, before any other event', async () => {
+  const told = (what: string): Output<PuppetTypes> => ({ type: 'event', event: { type: 'told', what } });
   const { clock, driver } = await stage({ arrange: (one) => (one.first = [told('I am back')]) });
   const heard: string[] = [];
   driver.on('event', ({ what }) => heard.push(what));
@@ -160,12 +160,12 @@ test('what recovering had to say is told to those who listen as soon as the node
   expect(heard).toEqual(['I am back', 'and on']);
 });
 
-test('a listener that is no function is refused at once, not at the first event', async () => {
+test('a listener that is not a function is rejected on subscription', async () => {
   const { driver } = await stage();
   expect(() => driver.on('event', undefined as never)).toThrow(expect.objectContaining({ code: 'bad-option' }));
 });
 
-test('whoever looks on disturbs nobody: what they throw is thrown in a microtask of its own', async () => {
+test('an error in an observer is rethrown in a separate microtask and does not affect the node', async () => {
   const complain = (what: string) => () => {
     throw new Error(what);
   };
@@ -180,7 +180,7 @@ test('whoever looks on disturbs nobody: what they throw is thrown in a microtask
   expect(thrown.map((error) => (error as Error).message)).toEqual(['trace', 'log', 'trace', 'listener']);
 });
 
-test('nor does a meter with a fault', async () => {
+test('a meter that throws does not affect the node', async () => {
   const complain = () => {
     throw new Error('meter');
   };
@@ -202,7 +202,7 @@ test('nor does a meter with a fault', async () => {
   expect(new Set(thrown.map((error) => (error as Error).message))).toEqual(new Set(['meter']));
 });
 
-test('a transport that was closed under the node shows', async () => {
+test('health reports a transport that was closed while the node was running', async () => {
   const { network } = await stage();
   const transport = network.join('c');
   const one = await stage({ transport: Object.assign(Object.create(transport), { self: 'a' }) });
@@ -217,7 +217,7 @@ const soon: Clock['nextTurn'] = (turn) => {
   return () => undefined;
 };
 
-test('reading a long log tells how far it is, every other second', async () => {
+test('loading a long log reports progress every two seconds', async () => {
   const first = await stage();
   const writes = Array.from({ length: 3000 }, (_, i) => `${i}`);
   first.driver.tell({ type: 'do', outputs: [{ type: 'persist', id: 1, writes }] });
@@ -233,7 +233,7 @@ test('reading a long log tells how far it is, every other second', async () => {
   ]);
 });
 
-test('frames that the transport does not take fill no log: one line a second for each reason, with how many there were', async () => {
+test('rejected frames are logged at most once per second and reason, with a count', async () => {
   const network = memoryNetwork({ delivery: 'manual', maxFrameBytes: 10 });
   const { clock, driver, lines } = await stage({ transport: network.join('a') });
   network.join('b');
@@ -242,7 +242,7 @@ test('frames that the transport does not take fill no log: one line a second for
       driver.tell({ type: 'do', outputs: [{ type: 'send', to: 'b', message: 'much too long' }] });
     clock.turn();
   };
-  const told = () => lines.filter(({ message }) => message === 'the transport did not take a frame');
+  const told = () => lines.filter(({ message }) => message === 'the transport rejected a frame');
   send();
   expect(told()).toHaveLength(1);
   clock.advance(1000);

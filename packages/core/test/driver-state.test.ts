@@ -1,14 +1,14 @@
 import type { Output, StateMachine } from '@dsys/core';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { bytes, failuresOf, logged, Notebook, type PuppetWords, type Stage, settled, stage, text } from './puppet.js';
+import { bytes, failuresOf, logged, Notebook, type PuppetTypes, type Stage, settled, stage, text } from './puppet.js';
 
-const perform = async ({ driver, clock }: Stage, outputs: readonly Output<PuppetWords>[]) => {
+const perform = async ({ driver, clock }: Stage, outputs: readonly Output<PuppetTypes>[]) => {
   driver.tell({ type: 'do', outputs });
   await clock.settle();
 };
 
-const entries = (...indices: number[]): Output<PuppetWords> => ({
+const entries = (...indices: number[]): Output<PuppetTypes> => ({
   type: 'apply',
   index: indices.at(-1)!,
   entries: indices.map((index) => ({ index, bytes: bytes(`e${index}`) })),
@@ -17,8 +17,8 @@ const entries = (...indices: number[]): Output<PuppetWords> => ({
 
 const last = ({ puppet }: Stage) => puppet.steps.at(-1)!.input;
 
-describe('the state machine', () => {
-  test('that answers at once goes through many batches in few turns, and lets others have theirs', async () => {
+describe('a state machine', () => {
+  test('that is synchronous gets several batches per turn, without starving other work', async () => {
     const one = await stage({ limits: { applyEntries: 2 } });
     one.driver.tell({ type: 'do', outputs: [entries(...Array.from({ length: 40 }, (_, i) => i + 1))] });
     one.clock.turn();
@@ -26,13 +26,13 @@ describe('the state machine', () => {
     expect(one.clock.pending.turns).toBe(1);
     await one.clock.settle();
     expect(one.notebook.batches).toEqual(Array(20).fill(2));
-    // The core is told what was applied and what came of it.
+    // The core receives the applied entries and their results.
     const entriesOfLast = [39, 40].map((index) => ({ index, bytes: bytes(`e${index}`) }));
     const results = [bytes('#39'), bytes('#40')];
     expect(last(one)).toEqual({ type: 'applied', index: 40, entries: entriesOfLast, results });
   });
 
-  test('with a promise is given one batch at a time; what gathers goes into the next', async () => {
+  test('that is asynchronous gets one batch at a time, and queued entries form the next', async () => {
     const one = await stage();
     one.notebook.holds = true;
     await perform(one, [entries(1)]);
@@ -47,7 +47,7 @@ describe('the state machine', () => {
     expect(one.notebook.notes).toEqual(['e1', 'e2', 'e3', 'e4']);
   });
 
-  test('that is too far behind makes proposals busy, not asks', async () => {
+  test('that lags too far makes propose return busy, but not ask', async () => {
     const one = await stage({ limits: { lagEntries: 2 } });
     one.puppet.play = (input) =>
       input.type === 'read' ? [{ type: 'answer', ref: input.ref, answer: { outcome: 'said', what: 'hi' } }] : [];
@@ -78,7 +78,7 @@ describe('the state machine', () => {
     ],
     ['rejects', () => Promise.reject(new Error('no such account'))],
   ] as const)
-    test(`that ${how} ends the node, and nobody is told that anything was applied`, async () => {
+    test(`that ${how} stops the node, and no caller gets applied`, async () => {
       const stateMachine: StateMachine = Object.assign(new Notebook(), { apply: fault });
       const one = await stage({ stateMachine });
       one.puppet.play = logged();
@@ -86,7 +86,7 @@ describe('the state machine', () => {
       expect(await settled(one.clock, [one.driver.propose(bytes('x'))])).toEqual([{ outcome: 'unknown' }]);
       const error = failures[0]!;
       expect(error).toMatchObject({ part: 'state-machine', cause: { message: 'no such account' } });
-      expect(error.message).toContain('Mend the state machine');
+      expect(error.message).toContain('Fix the state machine');
       expect(one.puppet.seen).toEqual(['propose x', 'persisted 1']);
       await one.driver.close();
     });
@@ -95,16 +95,16 @@ describe('the state machine', () => {
     ['too few', () => []],
     ['no bytes', () => ['done']],
     ['nothing', () => undefined],
-  ])('that gives %s for results ends the node', async (_what, apply) => {
+  ])('that returns invalid results (%s) stops the node', async (_what, apply) => {
     const one = await stage({ stateMachine: Object.assign(new Notebook(), { apply }) as never });
     const failures = failuresOf(one);
     await perform(one, [entries(1)]);
-    expect(failures[0]!.message).toContain('apply must give one Uint8Array for each of its 1 entries');
+    expect(failures[0]!.message).toContain('apply must return one Uint8Array for each of its 1 entries');
   });
 });
 
 describe('snapshots', () => {
-  test('are captured between two batches and written later; the core learns when they are durable', async () => {
+  test('are captured between batches and written later, and the core is notified once they are durable', async () => {
     const one = await stage();
     await perform(one, [entries(1, 2), { type: 'snapshot', index: 2, name: 's2' }, entries(3)]);
     expect(one.notebook.notes).toEqual(['e1', 'e2', 'e3']);
@@ -117,10 +117,10 @@ describe('snapshots', () => {
     expect(text(one.disk.snapshots.read('s2', 0))).toBe('e1;e2;');
   });
 
-  test('that the disk has no place for fail, and the node goes on', async () => {
+  test('that cannot be written fail without stopping the node', async () => {
     const one = await stage();
     await perform(one, [entries(1), { type: 'snapshot', index: 1, name: 's' }]);
-    await perform(one, [{ type: 'snapshot', index: 1, name: 's' }]); // there is one already
+    await perform(one, [{ type: 'snapshot', index: 1, name: 's' }]); // This name already exists.
     expect(last(one)).toEqual({ type: 'snapshotted', name: 's', index: 1, info: null });
     for (const broken of ['write', 'finish'] as const) {
       const { create } = one.storage.snapshots;
@@ -131,14 +131,14 @@ describe('snapshots', () => {
       await perform(one, [{ type: 'snapshot', index: 1, name: broken }]);
       expect(last(one)).toEqual({ type: 'snapshotted', name: broken, index: 1, info: null });
       one.storage.snapshots.create = create;
-      await perform(one, [{ type: 'snapshot', index: 1, name: broken }]); // nothing of it is left
+      await perform(one, [{ type: 'snapshot', index: 1, name: broken }]); // No partial snapshot remains.
       expect(last(one)).toMatchObject({ type: 'snapshotted', info: { name: broken } });
     }
     expect(one.lines.filter(({ level }) => level === 'warn')).toHaveLength(3);
     expect(one.driver.status().state).toBe('running');
   });
 
-  test('that the state machine can’t give end the node, and nothing of them is left', async () => {
+  test('whose stream throws stop the node, and leave no partial file', async () => {
     for (const at of ['first', 'second']) {
       const stateMachine = Object.assign(new Notebook(), {
         async *snapshot(): AsyncGenerator<Uint8Array> {
@@ -154,7 +154,7 @@ describe('snapshots', () => {
     }
   });
 
-  test('that are being written when the node closes are given up', async () => {
+  test('that are being written are aborted when the node closes', async () => {
     let goOn = (): void => undefined;
     let wasReturned = false;
     const stateMachine = Object.assign(new Notebook(), {
@@ -178,7 +178,7 @@ describe('snapshots', () => {
     expect(again).toEqual([]);
   });
 
-  test('are installed from the storage: the state is replaced, and what they contain is not applied', async () => {
+  test('are installed from storage, which replaces the state and skips the entries that they cover', async () => {
     const one = await stage();
     await perform(one, [entries(1, 2), { type: 'snapshot', index: 2, name: 's2' }]);
     await one.driver.close();
@@ -188,14 +188,14 @@ describe('snapshots', () => {
     expect(again.puppet.seen.slice(1)).toEqual(['applied 2', 'applied 3']);
   });
 
-  test('that can’t be restored end the node', async () => {
+  test('that cannot be restored stop the node', async () => {
     const one = await stage();
     const failures = failuresOf(one);
     await perform(one, [{ type: 'install', index: 2, name: 'none' }]);
     expect(failures).toMatchObject([{ part: 'storage', cause: { code: 'snapshot-missing' } }]);
   });
 
-  test('are read in chunks of any size, by several at once, without opening them anew', async () => {
+  test('are read in chunks of any size by concurrent readers, without being reopened', async () => {
     const one = await stage();
     const writer = await one.storage.snapshots.create('big');
     const big = Uint8Array.from({ length: 200_000 }, (_, i) => i % 251);
@@ -229,7 +229,7 @@ describe('snapshots', () => {
     expect(one.driver.status().state).toBe('running');
   });
 
-  test('come from elsewhere in chunks, and begin anew at 0', async () => {
+  test('are received in chunks, and restart at offset 0', async () => {
     const one = await stage();
     const write = (offset: number, chunk: string, isLast = false) =>
       perform(one, [{ type: 'writeSnapshot', name: 'r', offset, bytes: bytes(chunk), isLast }]);
@@ -243,7 +243,7 @@ describe('snapshots', () => {
     expect(one.disk.snapshots.list()).toEqual([]);
   });
 
-  test('from elsewhere that don’t fit together fail, and leave nothing', async () => {
+  test('with non-contiguous chunks fail, and leave no partial file', async () => {
     const one = await stage();
     const write = (offset: number) =>
       perform(one, [{ type: 'writeSnapshot', name: 'r', offset, bytes: bytes('four'), isLast: false }]);
@@ -254,7 +254,7 @@ describe('snapshots', () => {
     expect(last(one)).toEqual({ type: 'snapshotWritten', name: 'r', offset: null, info: null });
     await write(0);
     expect(last(one)).toEqual({ type: 'snapshotWritten', name: 'r', offset: 4, info: null });
-    await perform(one, [{ type: 'removeSnapshot', name: 'r' }]); // half written: it is given up
+    await perform(one, [{ type: 'removeSnapshot', name: 'r' }]); // Aborts the partial snapshot.
     await write(0);
     expect(last(one)).toMatchObject({ offset: 4 });
     await one.driver.close();
@@ -262,11 +262,11 @@ describe('snapshots', () => {
   });
 });
 
-test('a snapshot that was finished once is begun anew at 0, as one that was not', async () => {
+test('a chunk at offset 0 also replaces a finished snapshot', async () => {
   const one = await stage();
   const write = (what: string): Promise<void> =>
     perform(one, [{ type: 'writeSnapshot', name: 's7', offset: 0, bytes: bytes(what), isLast: true }]);
-  await write('whole'); // and a crash: the record that was to name it is not on disk
+  await write('whole'); // Then a crash, before the record that names it is durable.
   await write('again');
   expect(last(one)).toMatchObject({ type: 'snapshotWritten', name: 's7', offset: 5, info: { bytes: 5 } });
   expect(text(one.disk.snapshots.read('s7', 0))).toBe('again');

@@ -2,9 +2,9 @@ import type { Output } from '@dsys/core';
 import { type Clock, ManualClock, systemClock } from '@dsys/core/driver';
 import { describe, expect, test, vi } from 'vitest';
 import { clockOf } from '../src/driver/clock.js';
-import { bytes, logged, Puppet, type PuppetWords, stage } from './puppet.js';
+import { bytes, logged, Puppet, type PuppetTypes, stage } from './puppet.js';
 
-describe('the core is woken', () => {
+describe('the core receives timeout', () => {
   test('at its deadline, and not before', async () => {
     const { puppet, clock, driver } = await stage({ arrange: (one) => (one.wakeAt = 1100) });
     await clock.settle();
@@ -16,7 +16,7 @@ describe('the core is woken', () => {
     expect(clock.pending.wakers).toBe(0);
   });
 
-  test('at the new one when the deadline has moved, back or forth; a timer that is early enough is kept', async () => {
+  test('at the new deadline if it moves in either direction, reusing an earlier timer', async () => {
     const { puppet, clock, driver } = await stage({ arrange: (one) => (one.wakeAt = 1100) });
     await clock.settle();
     puppet.wakeAt = 1200;
@@ -31,7 +31,7 @@ describe('the core is woken', () => {
     expect(puppet.steps.at(-1)).toEqual({ input: { type: 'timeout' }, now: 1150 });
   });
 
-  test('after the frames that waited, when the timer is late by more than half its span', async () => {
+  test('after queued frames if the timer is late by more than half its span', async () => {
     const { puppet, clock, network } = await stage({ arrange: (one) => (one.wakeAt = 1100) });
     const b = network.join('b');
     await clock.settle();
@@ -42,7 +42,7 @@ describe('the core is woken', () => {
     clock.stall(151);
     clock.fire();
     expect(puppet.seen).toEqual([]);
-    b.send('a', bytes('heartbeat')); // it was in the socket all along, and the poll phase finds it
+    b.send('a', bytes('heartbeat')); // It was waiting in the socket, and the poll phase delivers it.
     network.deliver();
     clock.turn();
     expect(puppet.seen).toEqual(['receive heartbeat']);
@@ -50,7 +50,7 @@ describe('the core is woken', () => {
     expect(puppet.seen.at(-1)).toBe('timeout');
   });
 
-  test('after one more poll phase, when a turn finds itself that late before the timer has fired', async () => {
+  test('after one more poll phase if a turn is that late before the timer has fired', async () => {
     const { puppet, clock, network, driver } = await stage({ arrange: (one) => (one.wakeAt = 1100) });
     const b = network.join('b');
     await clock.settle();
@@ -71,7 +71,7 @@ describe('the core is woken', () => {
     }
   });
 
-  test('in the same turn, when it is late by half its span or less', async () => {
+  test('in the same turn if the timer is late by at most half its span', async () => {
     const { puppet, clock, network } = await stage({ arrange: (one) => (one.wakeAt = 1100) });
     await clock.settle();
     network.join('b').send('a', bytes('first'));
@@ -81,7 +81,7 @@ describe('the core is woken', () => {
     expect(puppet.seen).toEqual(['receive first', 'timeout']);
   });
 
-  test('with times that never go back, whatever the clock does', async () => {
+  test('with monotonic times, even if the clock goes backward', async () => {
     let at = 5000.75;
     const manual = new ManualClock();
     const clock: Clock = {
@@ -99,8 +99,8 @@ describe('the core is woken', () => {
   });
 });
 
-describe('the clock of the runtime', () => {
-  test('goes by performance, and takes turns behind the poll phase', async () => {
+describe('the system clock', () => {
+  test('uses performance.now, and runs turns after the poll phase', async () => {
     const clock = systemClock();
     const order: string[] = [];
     await new Promise<void>((resolve) => {
@@ -117,7 +117,7 @@ describe('the clock of the runtime', () => {
     clock.wakeAfter(Number.MAX_SAFE_INTEGER, () => order.push('at once'))();
   });
 
-  test('without setImmediate takes a message channel, and without that a timer', () => {
+  test('falls back from setImmediate to a message channel, and then to a timer', () => {
     const ports: { onmessage: (() => void) | null; posted: number; isClosed: boolean }[] = [];
     class MessageChannel {
       readonly port1 = this.port();
@@ -158,7 +158,7 @@ describe('the clock of the runtime', () => {
     expect(turns).toEqual(['one', 'two']);
   });
 
-  test('reads no global but those that it needs: some throw, in a sandboxed page', () => {
+  test('reads only the globals that it needs, because others throw in a sandboxed page', () => {
     const surroundings = Object.defineProperty({ ...globalThis }, 'localStorage', {
       enumerable: true,
       get: () => {
@@ -168,7 +168,7 @@ describe('the clock of the runtime', () => {
     expect(() => clockOf(surroundings as never)).not.toThrow();
   });
 
-  test('runs a node without anything that only Node has', async () => {
+  test('runs a node without any Node-specific API', async () => {
     const { performance, setTimeout, clearTimeout, MessageChannel } = globalThis;
     const clock = clockOf({ performance, setTimeout, clearTimeout, MessageChannel } as never);
     const { puppet, driver } = await stage({ clock });
@@ -189,7 +189,7 @@ describe('the clock of the runtime', () => {
     clock.close!();
   });
 
-  test('sets no timer that a runtime would take for none', () => {
+  test('never sets a timer whose delay would overflow', () => {
     const delays: number[] = [];
     const clock = clockOf({
       performance: { now: () => 0 },
@@ -201,7 +201,7 @@ describe('the clock of the runtime', () => {
   });
 });
 
-test('timeouts are stepped though the deadline, long past, is another one in each turn', async () => {
+test('timeout fires even if the overdue deadline changes in every turn', async () => {
   const { puppet, clock, driver } = await stage({ limits: { applyEntries: 1 } });
   await clock.settle();
   puppet.play = (input) => {
@@ -209,7 +209,7 @@ test('timeouts are stepped though the deadline, long past, is another one in eac
     return [];
   };
   const entries = Array.from({ length: 400 }, (_, i) => ({ index: i + 1, bytes: bytes('x') }));
-  const apply: Output<PuppetWords> = { type: 'apply', index: 400, entries, refs: entries.map(() => null) };
+  const apply: Output<PuppetTypes> = { type: 'apply', index: 400, entries, refs: entries.map(() => null) };
   puppet.wakeAt = 500;
   driver.tell({ type: 'do', outputs: [apply] });
   for (let i = 0; i < 40; i++) {
@@ -219,16 +219,16 @@ test('timeouts are stepped though the deadline, long past, is another one in eac
   expect(puppet.seen).toContain('timeout');
 });
 
-describe('a core that trusts elapsed time learns that the clock stood still', () => {
-  /** A puppet whose protocol wants to be told, and the parts round it. */
+describe('a core that relies on elapsed time is notified of a system suspend', () => {
+  /** A node whose protocol asks to be notified of suspends. */
   async function leased() {
-    const standing: PuppetWords['input'] = { type: 'do', outputs: [] };
+    const standing: PuppetTypes['input'] = { type: 'do', outputs: [] };
     const puppets = new Puppet();
     const one = await stage({ protocol: { ...puppets.protocol, afterStandstill: () => standing } });
     return { ...one, puppet: puppets };
   }
 
-  test('after a suspension, before anything that waited is stepped', async () => {
+  test('before any queued input is stepped', async () => {
     const { puppet, clock, driver, network } = await leased();
     await clock.settle();
     network.join('b').send('a', bytes('heartbeat'));
@@ -240,7 +240,7 @@ describe('a core that trusts elapsed time learns that the clock stood still', ()
     expect(puppet.steps.every(({ now }) => now === 1000)).toBe(true);
   });
 
-  test('also when the wall clock was set back, and not when time passes as usual', async () => {
+  test('also if the wall clock is set back, but not when time passes normally', async () => {
     const { puppet, clock, driver } = await leased();
     await clock.settle();
     for (const [suspendedMs, passed] of [
@@ -256,7 +256,7 @@ describe('a core that trusts elapsed time learns that the clock stood still', ()
     expect(puppet.seen).toEqual(['read', 'read', 'do', 'read']);
   });
 
-  test('by the wall clock of the system, where the clock that it is given has none', async () => {
+  test('using the system wall clock if its clock has no wallNow', async () => {
     vi.useFakeTimers({ toFake: ['Date'], now: 5000 });
     const puppet = new Puppet();
     const manual = new ManualClock(1000);

@@ -1,4 +1,4 @@
-/** What the transport can't mend is told; and a peer with two addresses is tried at both. */
+/** Transport warnings are reported, and both addresses of a peer are tried. */
 import type { Transport, TransportWarning } from '@dsys/transport';
 import { expect, test } from 'vitest';
 import { type Stage, stage } from './puppet.js';
@@ -11,8 +11,8 @@ const lost = (peer: string, address: string): TransportWarning => ({
   detail: `${peer} can't be reached at ${address}: nobody listens`,
 });
 
-/** A transport that was told `new:1` for b and d, of whom the log has `old:1`; a hand says what troubles there are. */
-async function troubled(...before: readonly TransportWarning[]) {
+/** A transport that has `new:1` configured for b and d, while the log has `old:1`. The test injects the warnings. */
+async function withWarnings(...before: readonly TransportWarning[]) {
   const first = await stage();
   first.driver.tell({ type: 'do', outputs: [{ type: 'persist', id: 1, writes: ['begun'] }] });
   await first.clock.settle();
@@ -47,14 +47,14 @@ async function troubled(...before: readonly TransportWarning[]) {
   return { ...one, dialled, begin, end: () => (troubles = []) };
 }
 
-test('a trouble is an event, a line of the log and a warning, and no reason to send requests elsewhere', async () => {
+test('a transport warning is emitted, logged and listed in health, and does not affect readiness', async () => {
   const certificate: TransportWarning = { kind: 'certificate', peer: 'a', expiresAt: 5, detail: 'It runs out' };
-  const { driver, clock, lines, begin, end } = await troubled(certificate);
+  const { driver, clock, lines, begin, end } = await withWarnings(certificate);
   const heard: string[] = [];
   driver.on('trouble', ({ kind, peer }) => heard.push(`${kind} ${peer}`));
   await clock.settle();
   begin({ kind: 'claimed-twice', peer: 'c', addresses: ['x:1', 'y:1'], detail: 'Two processes say that they are c' });
-  expect(heard).toEqual(['certificate a', 'claimed-twice c']); // the first was there before anybody could listen
+  expect(heard).toEqual(['certificate a', 'claimed-twice c']); // The first one predates the listener.
   expect(lines.filter(({ level, fields }) => level === 'warn' && 'kind' in fields)).toHaveLength(2);
   expect(driver.status().troubles).toHaveLength(2);
   expect(driver.health()).toMatchObject({
@@ -69,17 +69,17 @@ test('a trouble is an event, a line of the log and a warning, and no reason to s
   await driver.close();
 });
 
-test('a peer out of reach is tried where the log has it, and again where the node was told, until it is there', async () => {
-  const { driver, clock, dialled, begin, end } = await troubled();
+test('the driver alternates between the logged and configured addresses of an unreachable peer until it connects', async () => {
+  const { driver, clock, dialled, begin, end } = await withWarnings();
   await clock.settle();
   expect(dialled).toEqual(['new:1,old:1,new:1']);
-  begin(lost('c', 'old:1')); // it has one address only
+  begin(lost('c', 'old:1')); // It has only one address.
   expect([dialled.length, clock.pending.wakers]).toEqual([1, 0]);
   begin(lost('b', 'new:1'));
   expect(dialled.at(-1)).toBe('old:1,old:1,new:1');
   begin(lost('d', 'new:1'));
   expect(dialled.at(-1)).toBe('old:1,old:1,old:1');
-  begin(lost('d', 'old:1')); // too early to judge: it has its turn
+  begin(lost('d', 'old:1')); // Ignored, because this address is still being tried.
   expect(dialled).toHaveLength(3);
   clock.advance(30_000);
   expect(dialled.at(-1)).toBe('new:1,old:1,new:1');

@@ -3,15 +3,15 @@ import type { Transport } from '@dsys/transport';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { bytes, failuresOf, logged, type PuppetWords, type Stage, stage, text } from './puppet.js';
+import { bytes, failuresOf, logged, type PuppetTypes, type Stage, stage, text } from './puppet.js';
 
-const perform = async ({ driver, clock }: Stage, outputs: Extract<PuppetWords['input'], { type: 'do' }>['outputs']) => {
+const perform = async ({ driver, clock }: Stage, outputs: Extract<PuppetTypes['input'], { type: 'do' }>['outputs']) => {
   driver.tell({ type: 'do', outputs });
   await clock.settle();
 };
 
-describe('a node starts', () => {
-  test('from what the storage remembers, and tells the core its boot, its snapshots and its next position', async () => {
+describe('starting a node', () => {
+  test('recovers from storage, and passes the boot number, snapshots and next position to the core', async () => {
     const first = await stage();
     await perform(first, [{ type: 'persist', id: 1, writes: ['term 1', 'vote b'] }]);
     const writer = await first.storage.snapshots.create('s1');
@@ -31,13 +31,13 @@ describe('a node starts', () => {
     });
   });
 
-  test('with what a durable state machine has already', async () => {
+  test('passes the applied index of a durable state machine', async () => {
     const { notebook: stateMachine } = await stage();
     const { puppet } = await stage({ stateMachine: Object.assign(stateMachine, { appliedIndex: () => 7 }) });
     expect(puppet.recovery!.appliedIndex).toBe(7);
   });
 
-  test('and first does what recover wants', async () => {
+  test('performs the outputs of recover first', async () => {
     const one = await stage({
       arrange: (puppet) => {
         puppet.first = [{ type: 'persist', id: 1, writes: ['boot'] }];
@@ -47,7 +47,7 @@ describe('a node starts', () => {
     expect(one.puppet.seen).toEqual(['persisted 1']);
   });
 
-  test('without a storage and a state machine, where its core has no use for them', async () => {
+  test('works without storage and a state machine if the core does not use them', async () => {
     const one = await stage({ storage: undefined, stateMachine: undefined });
     expect(one.puppet.recovery).toMatchObject({ boot: 1, nextPosition: 1, snapshots: [] });
     await perform(one, [{ type: 'send', to: 'a', message: 'hello' }]);
@@ -59,14 +59,14 @@ describe('a node starts', () => {
   test.each([
     [{ type: 'persist', id: 1, writes: ['term 1'] }, 'the core persists, and the node was started without a storage'],
     [{ type: 'apply', index: 1, entries: [{ index: 1, bytes: bytes('x') }], refs: [null] }, 'without a stateMachine'],
-  ] as const)('and ends when its core uses what it has not: %j', async (output, message) => {
+  ] as const)('without a component leads to a failure when the core uses it: %j', async (output, message) => {
     const one = await stage({ storage: undefined, stateMachine: undefined });
     const failures = failuresOf(one);
     await perform(one, [output]);
     expect(failures).toMatchObject([{ part: 'core', message: expect.stringContaining(message) }]);
   });
 
-  test('with damage told to the core, and in the log', async () => {
+  test('reports log corruption to the core and in a log line', async () => {
     const first = await stage();
     for (const id of [1, 2, 3]) await perform(first, [{ type: 'persist', id, writes: [`w${id}`] }]);
     await first.driver.close();
@@ -78,10 +78,10 @@ describe('a node starts', () => {
     expect(driver.health()).toMatchObject({ live: true, ready: false, reasons: [{ code: 'log-damaged' }] });
   });
 
-  test('not with bad options, each named; the parts are then still the caller’s', async () => {
+  test('rejects invalid options by name, and leaves the transport and storage open', async () => {
     const network = memoryNetwork({ delivery: 'manual' });
     const good = { transport: network.join('a'), storage: openMemory() };
-    await expect(stage({ ...good, id: 'b' })).rejects.toThrow('id must be "a", as the transport is called, got "b"');
+    await expect(stage({ ...good, id: 'b' })).rejects.toThrow('id must be "a", the ID of the transport, got "b"');
     await expect(stage({ ...good, stateMachine: {} as never })).rejects.toThrow(
       'stateMachine must be an object with apply',
     );
@@ -96,12 +96,12 @@ describe('a node starts', () => {
           puppet.first = [{ type: 'persist', id: 2, writes: [] }];
         },
       }),
-    ).rejects.toThrow('persists are numbered');
+    ).rejects.toThrow('persist IDs must be consecutive');
     const { driver } = await stage(good);
     await driver.close();
   });
 
-  test('not once the signal has aborted, before or while it reads', async () => {
+  test('rejects if the signal aborts before or during loading', async () => {
     await expect(stage({ signal: AbortSignal.abort(new Error('enough')) })).rejects.toThrow('enough');
     const first = await stage();
     await perform(first, [{ type: 'persist', id: 1, writes: ['a', 'b'] }]);
@@ -119,7 +119,7 @@ describe('a node starts', () => {
     expect(storage.status().state).toBe('open');
   });
 
-  test('not for ever from a disk that hangs: the signal gives that up too', async () => {
+  test('can be aborted while the disk hangs', async () => {
     const storage = openMemory();
     storage.load = async function* () {
       await new Promise(() => undefined);
@@ -143,7 +143,7 @@ describe('frames', () => {
     expect(puppet.seen).toEqual(['receive one', 'receive two', 'receive three']);
   });
 
-  test('that are bad are counted, told and dropped, and the node goes on', async () => {
+  test('that are invalid are counted, reported and dropped without stopping the node', async () => {
     const { puppet, clock, network, driver, lines } = await stage();
     const rejected: unknown[] = [];
     driver.on('rejected', (event) => rejected.push(event));
@@ -157,7 +157,7 @@ describe('frames', () => {
       { from: 'b', reason: 'malformed', detail: 'message at byte 0: expected better, found bad' },
       { from: 'b', reason: 'malformed', detail: 'not a DecodeError: TypeError: a decoder with a fault' },
     ]);
-    // The log has one line, however many come.
+    // The log has one line, regardless of the number of frames.
     expect(lines.filter(({ level }) => level === 'warn')).toHaveLength(1);
     clock.advance(1000);
     b.send('a', bytes('bad'));
@@ -165,7 +165,7 @@ describe('frames', () => {
     expect(lines.filter(({ level }) => level === 'warn').at(-1)!.fields).toMatchObject({ from: 'b', since: 2 });
   });
 
-  test('beyond the limit of the inbox are dropped and counted', async () => {
+  test('above the inbox limit are dropped and counted', async () => {
     const { puppet, clock, network, driver } = await stage({ limits: { inboxFrames: 2 } });
     const b = network.join('b');
     for (const message of ['one', 'two', 'three']) b.send('a', bytes(message));
@@ -179,7 +179,7 @@ describe('frames', () => {
     expect(puppet.seen).toHaveLength(3);
   });
 
-  test('beyond its bytes are dropped too, but for one that is alone', async () => {
+  test('above the byte limit are dropped, unless the inbox is empty', async () => {
     const { puppet, clock, network } = await stage({ limits: { inboxBytes: 6 } });
     const b = network.join('b');
     for (const message of ['too large', 'no']) b.send('a', bytes(message));
@@ -191,7 +191,7 @@ describe('frames', () => {
     expect(puppet.seen).toEqual(['receive too large', 'receive two', 'receive x']);
   });
 
-  test('of a peer that floods leave room for those of others', async () => {
+  test('from a flooding peer leave inbox slots for other peers', async () => {
     const { puppet, clock, network, driver } = await stage({ limits: { inboxFrames: 10 } });
     const [b, c, d] = [network.join('b'), network.join('c'), network.join('d')];
     for (let i = 0; i < 20; i++) b.send('a', bytes(`b${i}`));
@@ -205,7 +205,7 @@ describe('frames', () => {
     expect(driver.status().waitingFrames).toBe(6);
   });
 
-  test('of a peer that floods leave bytes for those of others', async () => {
+  test('from a flooding peer leave inbox bytes for other peers', async () => {
     const { puppet, clock, network } = await stage({ limits: { inboxBytes: 40 } });
     const [b, c] = [network.join('b'), network.join('c')];
     for (let i = 0; i < 20; i++) b.send('a', bytes('four'));
@@ -216,7 +216,7 @@ describe('frames', () => {
     expect(puppet.seen).toContain('receive hello');
   });
 
-  test('to many are encoded once', async () => {
+  test('to several peers are encoded once', async () => {
     const one = await stage();
     const [b, c] = [one.network.join('b'), one.network.join('c')];
     const got: string[] = [];
@@ -229,7 +229,7 @@ describe('frames', () => {
     expect(one.driver.status().counts.sent).toMatchObject({ queued: 2 });
   });
 
-  test('to the node itself go through the codec, and are heard in a later step', async () => {
+  test('to the node itself pass through the codec, and are received in a later step', async () => {
     const one = await stage();
     one.puppet.play = (input) =>
       input.type === 'receive' && input.message === 'one' ? [{ type: 'send', to: 'a', message: 'two' }] : [];
@@ -245,7 +245,7 @@ describe('frames', () => {
     expect(one.driver.status().state).toBe('running');
   });
 
-  test('to whom nobody knows, or of a transport that throws, are losses like others', async () => {
+  test('to an unknown peer or through a throwing transport count as lost', async () => {
     const { network } = await stage();
     const transport = network.join('x');
     const odd: Transport = Object.assign(Object.create(transport) as Transport, { self: 'a' });
@@ -260,14 +260,14 @@ describe('frames', () => {
   });
 });
 
-describe('a guard', () => {
+describe('a frame authenticator', () => {
   const sealed = (to: string, frame: Uint8Array) => bytes(`${to}!${text(frame)}`);
   const opened = (frame: Uint8Array) => {
     const [to, message] = text(frame).split('!');
     return to === 'a' ? bytes(message!) : null;
   };
 
-  test('seals for each receiver, and what it refuses is never decoded', async () => {
+  test('seals each receiver’s frame, and frames that it rejects are never decoded', async () => {
     const one = await stage({ guard: { open: (_from, frame) => opened(frame), seal: sealed } });
     const b = one.network.join('b');
     const got: string[] = [];
@@ -281,7 +281,7 @@ describe('a guard', () => {
     expect(one.driver.status().counts.rejected).toEqual({ full: 0, unverified: 1, malformed: 1 });
   });
 
-  test('that takes a promise keeps the frames of a peer in order, and none of another back', async () => {
+  test('that is asynchronous keeps each peer’s frames in order without delaying other peers', async () => {
     const open = new Map<string, (frame: Uint8Array | null) => void>();
     const guard = {
       seal: sealed,
@@ -320,7 +320,7 @@ describe('proposals', () => {
     );
   });
 
-  test('come after the frames that arrived with them, and before what is asked', async () => {
+  test('are stepped after the frames of their turn, and before other requests', async () => {
     const { puppet, clock, driver, network } = await stage();
     void driver.ask((ref) => ({ type: 'read', ref }));
     void driver.propose(bytes('x'));
@@ -330,7 +330,7 @@ describe('proposals', () => {
     expect(puppet.seen).toEqual(['receive hello', 'propose x', 'read']);
   });
 
-  test('while a flush is under way gather for the next one', async () => {
+  test('made during a flush share the next flush', async () => {
     const { puppet, clock, driver, storage } = await stage();
     puppet.play = logged();
     storage.hang();
@@ -348,7 +348,7 @@ describe('proposals', () => {
     expect(storage.status().flushes).toBe(2);
   });
 
-  test('that are too large, or no bytes, or for a closed node, are refused', async () => {
+  test('are rejected if they are too large, are not bytes, or the node is closed', async () => {
     const { driver } = await stage({ limits: { commandBytes: 3 } });
     await expect(driver.propose(bytes('four'))).rejects.toThrow(RangeError);
     await expect(driver.propose('x' as never)).rejects.toThrow('command must be a Uint8Array, got "x"');
@@ -357,7 +357,7 @@ describe('proposals', () => {
     await expect(driver.ask((ref) => ({ type: 'read', ref }))).rejects.toMatchObject({ code: 'node-closed' });
   });
 
-  test('that are given up are answered unknown; those not yet stepped are never stepped', async () => {
+  test('that are aborted resolve with unknown, and are skipped if not yet stepped', async () => {
     const { puppet, clock, driver } = await stage();
     puppet.play = logged();
     const controller = new AbortController();
@@ -374,7 +374,7 @@ describe('proposals', () => {
     expect(driver.status().counts.answers).toEqual(new Map([['unknown', 3]]));
   });
 
-  test('beyond the limits are answered busy at once, until there is room', async () => {
+  test('above the limits return busy immediately, until there is capacity', async () => {
     const { puppet, clock, driver, storage } = await stage({ limits: { outstanding: 2 } });
     puppet.play = logged();
     storage.hang();
@@ -393,7 +393,7 @@ describe('proposals', () => {
     expect(driver.health().ready).toBe(true);
   });
 
-  test('count the bytes that an input of the protocol keeps', async () => {
+  test('share the byte limit with protocol-specific requests', async () => {
     const { puppet, driver, storage } = await stage({ limits: { outstandingBytes: 100 } });
     puppet.play = logged();
     storage.hang();
@@ -405,7 +405,7 @@ describe('proposals', () => {
     await expect(read(-1)).rejects.toThrow(/bytes must be 0 or more/);
   });
 
-  test('find room once the protocol has some too', async () => {
+  test('have capacity only once the protocol’s own limits have capacity too', async () => {
     const { puppet, clock, driver } = await stage();
     let [isFree, hasRoom] = [false, false];
     void driver.waitForCapacity(() => isFree).then(() => (hasRoom = true));
@@ -420,7 +420,7 @@ describe('proposals', () => {
     expect(hasRoom).toBe(true);
   });
 
-  test('whose input can’t even be made wait for nothing', async () => {
+  test('leave nothing pending if building the input throws', async () => {
     const { driver } = await stage();
     const making = driver.ask(() => {
       throw new Error('no such member');
@@ -429,7 +429,7 @@ describe('proposals', () => {
     expect(driver.status().outstanding.count).toBe(0);
   });
 
-  test('wait for the core: it answers asks itself, once', async () => {
+  test('wait for the core, which must respond to each request once', async () => {
     const one = await stage();
     one.puppet.play = (input) =>
       input.type === 'read' ? [{ type: 'answer', ref: input.ref, answer: { outcome: 'said', what: 'hi' } }] : [];
@@ -438,12 +438,14 @@ describe('proposals', () => {
     expect(await answer).toEqual({ outcome: 'said', what: 'hi' });
     const failures = failuresOf(one);
     await perform(one, [{ type: 'answer', ref: 1, answer: { outcome: 'unknown' } }]);
-    expect(failures).toMatchObject([{ part: 'core', message: expect.stringContaining('answers each ref once') }]);
+    expect(failures).toMatchObject([
+      { part: 'core', message: expect.stringContaining('must respond to each ref once') },
+    ]);
   });
 });
 
-describe('the end', () => {
-  test('answers all that wait, closes both parts, and leaves no timer and no turn', async () => {
+describe('shutdown', () => {
+  test('resolves all pending requests, closes the transport and storage, and leaves no timer or turn', async () => {
     const { puppet, clock, driver, storage, network } = await stage();
     puppet.wakeAt = 5000;
     puppet.play = logged();
@@ -474,7 +476,7 @@ describe('the end', () => {
     expect(() => driver.tell({ type: 'do', outputs: [] })).toThrow('node a is closed');
   });
 
-  test('with abandon waits for no disk, also when a close that waits was first', async () => {
+  test('with abandon does not wait for the disk, even after a waiting close', async () => {
     const { puppet, clock, driver, storage, lines } = await stage();
     puppet.play = logged();
     storage.hang();
@@ -488,21 +490,21 @@ describe('the end', () => {
     expect(lines.filter(({ level }) => level === 'error')).toEqual([]);
   });
 
-  test('with a state machine that fails meanwhile is not held up; the log has it', async () => {
+  test('completes and logs the error if the state machine fails meanwhile', async () => {
     const { puppet, clock, driver, notebook, lines } = await stage();
     puppet.play = logged();
     notebook.holds = true;
     void driver.propose(bytes('x'));
     await clock.settle();
     const closing = driver.close();
-    notebook.notes = null as never; // what `apply` will trip over
+    notebook.notes = null as never; // Makes `apply` throw.
     notebook.release();
     await closing;
     expect(lines.at(-1)).toMatchObject({ level: 'error', fields: { part: 'state-machine' } });
     expect(driver.status().state).toBe('closed');
   });
 
-  test('waits for what the state machine is doing', async () => {
+  test('waits for the state machine’s work in flight', async () => {
     const { puppet, clock, driver, notebook } = await stage();
     puppet.play = logged();
     notebook.holds = true;
@@ -517,7 +519,7 @@ describe('the end', () => {
     expect(notebook.notes).toEqual(['x']);
   });
 
-  test('may come from a listener, in the middle of a step', async () => {
+  test('can be started by a listener in the middle of a step', async () => {
     const one = await stage();
     one.driver.on('event', () => void one.driver.close());
     one.driver.tell({
@@ -534,7 +536,7 @@ describe('the end', () => {
   });
 });
 
-describe('peers are the transport’s to know, but for the node itself', () => {
+describe('peers other than the node itself are passed to the transport', () => {
   const peer = (id: string, port = 1) => ({ id, address: `${id}:${port}` });
 
   async function withOdd() {
@@ -550,13 +552,13 @@ describe('peers are the transport’s to know, but for the node itself', () => {
     return { one, taken, tell };
   }
 
-  test('all in one list, where it takes them', async () => {
+  test('in a single call if it accepts them', async () => {
     const { taken, tell } = await withOdd();
     await tell(peer('a'), peer('b'));
     expect(taken).toEqual(['b:1']);
   });
 
-  test('an address that it refuses stops nothing, and keeps nobody else out', async () => {
+  test('a rejected address neither stops the node nor excludes other peers', async () => {
     const { one, taken, tell } = await withOdd();
     await tell(peer('b'), peer('c', 0), peer('d', 0), peer('e'));
     expect(taken.at(-1)).toBe('b:1 e:1');
@@ -565,7 +567,7 @@ describe('peers are the transport’s to know, but for the node itself', () => {
     expect(one.driver.status().state).toBe('running');
   });
 
-  test('nobody who stays is let go of on the way, and who has moved to no address is kept where it was', async () => {
+  test('remaining peers are never dropped temporarily, and a peer with an invalid new address keeps its old one', async () => {
     const { taken, tell } = await withOdd();
     await tell(peer('b'), peer('c'), peer('d'));
     const before = taken.length;
@@ -574,8 +576,8 @@ describe('peers are the transport’s to know, but for the node itself', () => {
     expect(taken.slice(before).every((list) => list.startsWith('b:1 c:1'))).toBe(true);
   });
 
-  describe('at a start from a disk that has begun', () => {
-    /** The log names b, c and d; the transport was opened with other addresses of b and c. */
+  describe('on a restart', () => {
+    /** The log contains b, c and d. The transport is configured with other addresses for b and c. */
     async function again(...newcomers: string[]) {
       const first = await stage();
       await perform(first, [{ type: 'persist', id: 1, writes: ['begun'] }]);
@@ -596,7 +598,7 @@ describe('peers are the transport’s to know, but for the node itself', () => {
       return { one, taken, tell: (...peers: { id: string; address: string }[]) => perform(one, outputs(...peers)) };
     }
 
-    test('the addresses that the node was told count, and the log of the node says so', async () => {
+    test('the configured addresses take precedence, with a log line', async () => {
       const { one, taken } = await again();
       expect(taken).toEqual(['b@new:1 c@new:2 d@d:1']);
       expect(one.driver.status().peers).toEqual([
@@ -611,7 +613,7 @@ describe('peers are the transport’s to know, but for the node itself', () => {
       ]);
     });
 
-    test('a peer that the log does not name is one until the log names others', async () => {
+    test('a configured peer that is not in the log remains a peer until the membership changes', async () => {
       const { taken, tell } = await again('e', 'a');
       expect(taken).toEqual(['e@e:1 b@new:1 c@new:2 d@d:1']);
       await tell(peer('b', 5), peer('c'), peer('d'));
@@ -620,13 +622,15 @@ describe('peers are the transport’s to know, but for the node itself', () => {
       expect(taken.at(-1)).toBe('b@b:5 c@new:2');
     });
 
-    test('until the log has a newer one; from then on the log decides, though it goes back', async () => {
+    test('a newer address in the log takes precedence from then on, even if it later reverts', async () => {
       const { one, taken, tell } = await again();
       await tell(peer('b', 5), peer('c'), peer('d'));
       expect(taken.at(-1)).toBe('b@b:5 c@new:2 d@d:1');
       await tell(peer('b'), peer('c'), peer('d'));
       expect(taken.at(-1)).toBe('b@b:1 c@new:2 d@d:1');
-      const said = one.lines.filter(({ message }) => message.includes('another address')).map(({ fields }) => fields);
+      const said = one.lines
+        .filter(({ message }) => message.includes('address of a peer changed'))
+        .map(({ fields }) => fields);
       expect(said).toMatchObject([
         { peer: 'b', address: 'b:5', before: 'new:1' },
         { peer: 'b', address: 'b:1', before: 'b:5' },

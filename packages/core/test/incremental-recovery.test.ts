@@ -2,9 +2,9 @@ import { incrementalRecovery, type Protocol } from '@dsys/core';
 import { type Clock, ManualClock } from '@dsys/core/driver';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { bytes, Puppet, type PuppetWords, stage } from './puppet.js';
+import { bytes, Puppet, type PuppetTypes, stage } from './puppet.js';
 
-/** A protocol that comes back in ten pieces of 4 ms each; `did` is what happened in which order. */
+/** A protocol that recovers in ten steps of 4 ms each. `did` records the order of events. */
 function slow() {
   const puppet = new Puppet();
   const did: string[] = [];
@@ -18,7 +18,7 @@ function slow() {
       return () => undefined;
     },
   };
-  const recover = incrementalRecovery<PuppetWords>(function* (options, recovery, records) {
+  const recover = incrementalRecovery<PuppetTypes>(function* (options, recovery, records) {
     for (let piece = 1; piece <= 10; piece++) {
       did.push(`${piece}`);
       at += 4;
@@ -29,18 +29,18 @@ function slow() {
       return puppet.protocol.recover(options, recovery, records, now);
     };
   });
-  const protocol: Protocol<PuppetWords> = { ...puppet.protocol, recover };
+  const protocol: Protocol<PuppetTypes> = { ...puppet.protocol, recover };
   return { protocol, clock, did };
 }
 
-test('a driver lets the event loop have its turn every 10 ms of a long recovery, and reads the clock at its end', async () => {
+test('the driver yields every 10 ms during a long recovery, and reads the clock at its end', async () => {
   const { protocol, clock, did } = slow();
   const { driver } = await stage({ protocol, clock });
   expect(did.join(' ')).toMatch(/^1 2 3 turn 4 5 6 turn 7 8 9 turn 10 at 40/);
   await driver.close();
 });
 
-test('an abort ends a long recovery between two pieces', async () => {
+test('an abort ends a long recovery between two steps', async () => {
   const { protocol, clock, did } = slow();
   const controller = new AbortController();
   const nextTurn: Clock['nextTurn'] = (turn) => {
@@ -52,14 +52,14 @@ test('an abort ends a long recovery between two pieces', async () => {
   expect(did).toEqual(['1', '2', '3', 'turn']);
 });
 
-test('called as any other `recover`, it does all in one go', () => {
+test('a direct call of `recover` runs the whole recovery synchronously', () => {
   const { protocol, did } = slow();
   const recovery = { id: 'a', boot: 1, appliedIndex: 0, nextPosition: 1, snapshots: [], damage: null };
   protocol.recover({ play: () => [] }, recovery, [], 7);
   expect(did.join(' ')).toBe('1 2 3 4 5 6 7 8 9 10 at 7');
 });
 
-test('a protocol with another `recover` put in its place comes back by that one', async () => {
+test('the driver uses a `recover` that replaces an incremental one', async () => {
   const { protocol, clock, did } = slow();
   const other = new Puppet();
   const { driver } = await stage({ protocol: { ...protocol, recover: other.protocol.recover }, clock });
@@ -68,7 +68,7 @@ test('a protocol with another `recover` put in its place comes back by that one'
   await driver.close();
 });
 
-test('a start needs no turn of a clock that a test has moved meanwhile', async () => {
+test('a start needs no extra turn if a test has advanced the clock meanwhile', async () => {
   const disk = new MemoryDisk();
   const before = openMemory(disk);
   await before.append([bytes('one'), bytes('two')]);
@@ -81,7 +81,7 @@ test('a start needs no turn of a clock that a test has moved meanwhile', async (
   await driver.close();
 });
 
-test('a long recovery ends though the caller runs the turns of its clock only after the start', async () => {
+test('a long recovery completes even if the caller runs its clock’s turns only after the start', async () => {
   const { protocol, clock, did } = slow();
   const turns = new ManualClock();
   const { driver } = await stage({ protocol, clock: { ...clock, nextTurn: (turn) => turns.nextTurn(turn) } });

@@ -1,11 +1,11 @@
 /**
- * A log on one node that takes snapshots, and lets go of what they contain: the smallest protocol for which a snapshot may
- * be missing when it is needed. What it can be told to get wrong is what such protocols get wrong.
+ * A single-node log with snapshots and compaction: the smallest protocol that can lose a snapshot that it needs. Its
+ * `fault` option injects the typical bugs of such protocols.
  */
 import type { StoredRecord } from '@dsys/wal';
 import type { CoreOf, Entry, Input, Output, Protocol, Recovered, Recovery } from '../src/index.js';
 
-export interface KeeperWords {
+export interface KeeperTypes {
   options: { readonly fault: 'none' | 'removes too soon' | 'frees too much' };
   message: never;
   writes: readonly KeeperRecord[];
@@ -16,32 +16,32 @@ export interface KeeperWords {
 type KeeperRecord =
   | { readonly index: number; readonly bytes: readonly number[] }
   | { readonly index: number; readonly name: string };
-type Outputs = Output<KeeperWords>[];
+type Outputs = Output<KeeperTypes>[];
 
 const EVERY = 8;
 
 interface KeeperState {
-  readonly options: KeeperWords['options'];
+  readonly options: KeeperTypes['options'];
   readonly boot: number;
   index: number;
   lastId: number;
   waiting: readonly (Entry & { readonly ref: number; readonly id: number })[];
-  /** The snapshot that the log names, and the one that it names as soon as this persist is durable. */
+  /** The snapshot that the log names, and the next one, which it names once its persist is durable. */
   base: { readonly index: number; readonly name: string } | null;
   next: { readonly index: number; readonly name: string; readonly id: number } | null;
-  /** Snapshots are taken one at a time, of this index. */
+  /** The index of the snapshot that is being taken. There is at most one. */
   taking: number | null;
-  /** Up to which position everything up to an index is. */
+  /** Maps log indexes to storage positions. */
   marks: readonly { readonly index: number; readonly position: number }[];
 }
 
-class Keeper implements CoreOf<KeeperWords> {
+class Keeper implements CoreOf<KeeperTypes> {
   private readonly s: KeeperState;
   constructor(state: KeeperState) {
     this.s = state;
   }
 
-  step(input: Input<KeeperWords>): Outputs {
+  step(input: Input<KeeperTypes>): Outputs {
     const { s } = this;
     switch (input.type) {
       case 'propose': {
@@ -110,7 +110,7 @@ class Keeper implements CoreOf<KeeperWords> {
 const parsed = (records: readonly StoredRecord[]): KeeperRecord[] =>
   records.map(({ bytes }) => JSON.parse(String.fromCharCode(...bytes)) as KeeperRecord);
 
-/** What counts of the records: the snapshot that is named last, and the entries above it. */
+/** The live part of the records: the last named snapshot and the entries after it. */
 function heldBy(records: readonly StoredRecord[]) {
   let base: KeeperState['base'] = null;
   for (const record of parsed(records)) if ('name' in record) base = record;
@@ -120,10 +120,10 @@ function heldBy(records: readonly StoredRecord[]) {
 }
 
 function recover(
-  options: KeeperWords['options'],
+  options: KeeperTypes['options'],
   { boot, nextPosition, snapshots }: Recovery,
   records: readonly StoredRecord[],
-): Recovered<KeeperWords> {
+): Recovered<KeeperTypes> {
   const { base, entries } = heldBy(records);
   const index = entries.at(-1)?.index ?? base?.index ?? 0;
   const marks = index === 0 ? [] : [{ index, position: nextPosition - 1 }];
@@ -139,10 +139,10 @@ function recover(
 }
 
 const never = (): never => {
-  throw new Error('one node says nothing');
+  throw new Error('a single node sends no messages');
 };
 
-export const keeper: Protocol<KeeperWords> = {
+export const keeper: Protocol<KeeperTypes> = {
   name: 'keeper',
   recover,
   encodeMessage: never,

@@ -1,4 +1,4 @@
-/** Time, re-entrancy, death, copies. */
+/** Time, reentrancy, failure and cloning. */
 import { describe, expect, test } from 'vitest';
 import { Executor } from '../src/index.js';
 import {
@@ -18,7 +18,7 @@ import {
 } from './scripted.js';
 
 describe('time', () => {
-  test('now never goes back; it may stand still and jump ahead', () => {
+  test('now may repeat or jump forward, but must not decrease', () => {
     const node = new ScriptedNode();
     node.now = 100;
     node.does();
@@ -26,14 +26,14 @@ describe('time', () => {
     node.now = 1e12;
     node.does();
     node.now = 1e12 - 1;
-    expect(() => node.does()).toThrow('now is a safe integer, and never goes back');
+    expect(() => node.does()).toThrow('now must be a safe integer and must not decrease');
   });
 
-  test('now is a safe integer', () => {
+  test('now must be a safe integer', () => {
     for (const now of [0.5, Number.NaN, 2 ** 53]) {
       const node = new ScriptedNode();
       node.now = now;
-      expect(() => node.does()).toThrow('now is a safe integer');
+      expect(() => node.does()).toThrow('now must be a safe integer');
     }
   });
 
@@ -49,17 +49,17 @@ describe('time', () => {
     expect(node.executor.timeout(1_000)).toBe(false);
   });
 
-  test('a timeout that comes early, or that nobody wants, stops the node', () => {
+  test('a timeout before the deadline, or without one, stops the node', () => {
     for (const wakeAt of [50, null]) {
       const node = new ScriptedNode();
       node.core.wakeAt = wakeAt;
       node.now = 49;
-      expect(() => node.step({ type: 'timeout' })).toThrow('a timeout is never early');
+      expect(() => node.step({ type: 'timeout' })).toThrow('a timeout must not be stepped before its deadline');
     }
   });
 });
 
-describe('one thing at a time', () => {
+describe('reentrancy', () => {
   const chunk = { type: 'writeSnapshot', name: 's', offset: 0, bytes: new Uint8Array(), isLast: true } as const;
   const calls: [string, ScriptOutput[]][] = [
     ['send', [send('n2', 'x')]],
@@ -72,7 +72,7 @@ describe('one thing at a time', () => {
     ['remove', [remove('s')]],
     ['peers', [{ type: 'peers', peers: [] }]],
   ];
-  test.each(calls)('the executor is not called from inside the host’s %s', (call, outputs) => {
+  test.each(calls)('the executor rejects calls from inside the host’s %s', (call, outputs) => {
     const node = new ScriptedNode();
     const refused: string[] = [];
     node.host.within = (line) => {
@@ -101,15 +101,15 @@ describe('one thing at a time', () => {
     node.does(...outputs);
     node.pump();
     expect(refused).toHaveLength(10);
-    expect(new Set(refused)).toEqual(new Set(['the executor is not called from inside a step or a call of its host']));
-    // What was refused has done no harm.
+    expect(new Set(refused)).toEqual(new Set(['the executor must not be called from inside a step or a host call']));
+    // The rejected calls had no effect.
     node.host.within = () => undefined;
     expect(node.does(send('n2', 'on'))).toContain('send n2 on');
   });
 });
 
-describe('death', () => {
-  const dead = 'a node that has failed is not called again';
+describe('failure', () => {
+  const dead = 'a node that has failed must not be called again';
 
   test('a core that threw is not stepped again', () => {
     const node = new ScriptedNode();
@@ -118,7 +118,7 @@ describe('death', () => {
     expect(node.core.stepCount).toBe(1);
   });
 
-  test('a host that throws, in a step or in pump, ends it too: half of the outputs may have been performed', () => {
+  test('a host that throws in a step or in pump stops the node, because outputs may be partly performed', () => {
     for (const outputs of [[send('n2', 'x')], [persist(1, 'a')], [apply(1)]]) {
       const node = new ScriptedNode();
       node.host.within = () => {
@@ -133,14 +133,14 @@ describe('death', () => {
     }
   });
 
-  test('a disk or a state machine that failed for good ends it', () => {
+  test('a permanent failure of the disk or state machine stops the node', () => {
     const node = new ScriptedNode();
     node.executor.failed('EIO');
     expect(() => node.does()).toThrow(dead);
     expect(() => node.pump()).toThrow(dead);
   });
 
-  test('what is dead can be copied and told apart, and the copy is dead', () => {
+  test('a failed executor has a distinct fingerprint, and its clone is also failed', () => {
     const node = new ScriptedNode();
     const alive = node.executor.fingerprint(0);
     node.executor.failed('EIO');
@@ -149,8 +149,8 @@ describe('death', () => {
   });
 });
 
-describe('a copy', () => {
-  /** A node with something everywhere. */
+describe('a clone', () => {
+  /** A node with work in every queue. */
   function busy(): ScriptedNode {
     const node = new ScriptedNode();
     node.does(persist(1, 'a'), apply(1), read('s0'), remove('s0'));
@@ -169,13 +169,13 @@ describe('a copy', () => {
     ...node.does(persist(4, 'c'), apply(4), install(5)),
   ];
 
-  test('has in flight what its original has in flight, and goes on as it would', () => {
+  test('has the same work in flight as its original, and behaves the same', () => {
     const node = busy();
     const copy = node.fork();
     expect(run(copy)).toEqual(run(node));
   });
 
-  test('is apart: neither notices what the other does', () => {
+  test('is independent of its original', () => {
     const node = busy();
     const copy = node.fork();
     const before = copy.executor.fingerprint(0);
@@ -192,7 +192,7 @@ describe('a copy', () => {
     const copy = node.fork();
     expect(copy.pump()).toEqual(['flush 1..1 a', 'apply 1 reaching 1']);
     copy.now = 9;
-    expect(() => copy.does()).toThrow('never goes back');
+    expect(() => copy.does()).toThrow('must not decrease');
   });
 
   test('has the fingerprint of its original', () => {
@@ -211,7 +211,7 @@ describe('a fingerprint', () => {
     return node.executor.fingerprint(0);
   };
 
-  test('differs where the future does', () => {
+  test('differs if the future behavior differs', () => {
     const texts = [
       of(),
       of([persist(1, 'a')]),
@@ -237,7 +237,7 @@ describe('a fingerprint', () => {
     expect(new Set(texts).size).toBe(texts.length);
   });
 
-  test('does not know how it came about: ids and positions are relative, what is done is forgotten', () => {
+  test('ignores history: IDs and positions are relative, and completed work is omitted', () => {
     const young = new ScriptedNode();
     const old = new ScriptedNode({ nextPosition: 77 });
     for (const id of [1, 2, 3]) {
@@ -253,7 +253,7 @@ describe('a fingerprint', () => {
     expect(old.executor.fingerprint(0)).toBe(young.executor.fingerprint(0));
   });
 
-  test('is relative to now, and in other names where the core’s is', () => {
+  test('is relative to now, and applies the renaming to the core', () => {
     const node = new ScriptedNode();
     node.core.wakeAt = 50;
     const early = node.executor.fingerprint(20);
@@ -269,7 +269,7 @@ test.each([
   ['applyBytes', { limits: { applyBytes: 1.5 } }],
   ['appliedIndex', { appliedIndex: -1 }],
   ['nextPosition', { nextPosition: 0 }],
-])('%s out of its range is a RangeError that names it', (option, options) => {
+])('%s out of range throws a RangeError that names it', (option, options) => {
   const make = () =>
     new Executor({ protocol: scripted, core: new ScriptedCore(), host: new Transcript(), nextPosition: 1, ...options });
   expect(make).toThrow(RangeError);
@@ -277,11 +277,11 @@ test.each([
 });
 
 test.each([Number.NaN, undefined as never, '7' as never])(
-  'a deadline of %s is refused: it would never be reached',
+  'a deadline of %s is rejected, because it would never be reached',
   (wakeAt) => {
     const node = new ScriptedNode();
     node.core.wakeAt = wakeAt;
-    expect(() => node.executor.deadline()).toThrow('a deadline is milliseconds, or null');
-    expect(() => node.executor.timeout(0)).toThrow('a deadline is milliseconds, or null');
+    expect(() => node.executor.deadline()).toThrow('a deadline must be a number of milliseconds or null');
+    expect(() => node.executor.timeout(0)).toThrow('a deadline must be a number of milliseconds or null');
   },
 );

@@ -1,4 +1,4 @@
-/** The face over the smallest log: one node that only remembers. `tests/fixed-leader` has a whole protocol under it. */
+/** `LogNode` over a minimal single-node log. `tests/fixed-leader` tests it with a complete protocol. */
 import {
   AlreadyInitialized,
   LogNode,
@@ -11,7 +11,7 @@ import { ClientSession, withSessions } from '@dsys/core/sessions';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { type KeeperWords, keeper } from './keeper.js';
+import { type KeeperTypes, keeper } from './keeper.js';
 import { bytes } from './puppet.js';
 
 const stateMachine = {
@@ -20,10 +20,10 @@ const stateMachine = {
   async restore() {},
 };
 
-async function begin(how: StartOptions<KeeperWords>['how'], disk: MemoryDisk, given: object = {}) {
+async function begin(how: StartOptions<KeeperTypes>['how'], disk: MemoryDisk, given: object = {}) {
   const clock = new ManualClock();
   const parts = { id: 'n1', transport: memoryNetwork().join('n1'), storage: openMemory(disk), clock, stateMachine };
-  const isInitialized: StartOptions<KeeperWords>['isInitialized'] = (core) => !core.fingerprint(0).startsWith('[0,');
+  const isInitialized: StartOptions<KeeperTypes>['isInitialized'] = (core) => !core.fingerprint(0).startsWith('[0,');
   const beginning = {
     how,
     protocol: keeper,
@@ -31,14 +31,14 @@ async function begin(how: StartOptions<KeeperWords>['how'], disk: MemoryDisk, gi
     className: 'KeeperNode',
     isInitialized,
   } as const;
-  const driver = await startLogDriver<KeeperWords>({ ...parts, ...given }, beginning).catch(async (error: unknown) => {
-    await parts.storage.close(); // a refused disk stays the caller's
+  const driver = await startLogDriver<KeeperTypes>({ ...parts, ...given }, beginning).catch(async (error: unknown) => {
+    await parts.storage.close(); // The caller still owns storage that was rejected.
     throw error;
   });
-  return { clock, node: new LogNode<KeeperWords>({ driver, events: [], stateMachine, ...given }) };
+  return { clock, node: new LogNode<KeeperTypes>({ driver, events: [], stateMachine, ...given }) };
 }
 
-test('a disk is begun on once, and only gone on from where a node has begun', async () => {
+test('storage can be initialized only once, and restart requires initialized storage', async () => {
   const disk = new MemoryDisk();
   await expect(begin('restart', disk)).rejects.toThrow(NotInitialized);
   const { node, clock } = await begin('bootstrap', disk);
@@ -54,11 +54,11 @@ test('a disk is begun on once, and only gone on from where a node has begun', as
   await (await begin('restart', disk)).node.close();
 });
 
-test('a command that is too large is answered, and one that no node could read is refused', async () => {
+test('an oversized command returns too-large, and a malformed session command throws', async () => {
   const { node } = await begin('bootstrap', new MemoryDisk(), { commandBytes: 5 });
   expect(await node.propose(bytes('123456'))).toEqual({ outcome: 'too-large', commandBytes: 5 });
   await expect(node.openSession()).rejects.toThrow(/withSessions/);
-  expect(() => node.on('role' as never, () => undefined)).toThrow(/failed, closing, disk, rejected, trouble/);
+  expect(() => node.on('role' as never, () => undefined)).toThrow(/failed, closing, disk, rejected, warning, trouble/);
   expect(() => node.on('failed', 'log it' as never)).toThrow(/listener must be a function/);
   await node.close();
   const sessions = await begin('bootstrap', new MemoryDisk(), { stateMachine: withSessions(stateMachine) });
@@ -69,7 +69,7 @@ test('a command that is too large is answered, and one that no node could read i
   await sessions.node.close();
 });
 
-test('a session whose number another client uses too has expired; an answered command is acknowledged, also in a resumed session', async () => {
+test('a session that another client also uses is expired, and a finished command is acknowledged even in a resumed session', async () => {
   const timed = withSessions(stateMachine);
   const apply = (entries) => timed.apply(entries.map((entry) => ({ ...entry, timeMs: 0 })));
   const { node, clock } = await begin('bootstrap', new MemoryDisk(), { stateMachine: { ...timed, apply } });
@@ -91,6 +91,6 @@ test('a session whose number another client uses too has expired; an answered co
   await node.close();
 });
 
-test.each([0, 1.5, 2 ** 52 + 1, '7'])('a session refuses %s as the number of its first command', (firstSequence) => {
+test.each([0, 1.5, 2 ** 52 + 1, '7'])('a session rejects %s as its first sequence number', (firstSequence) => {
   expect(() => new ClientSession(1, { firstSequence })).toThrow(/firstSequence/);
 });

@@ -4,9 +4,9 @@ const FRAMES = ['test/driver.test.ts'];
 const TIME = ['test/driver-time.test.ts'];
 const DISK = ['test/driver-disk.test.ts'];
 const STATE = ['test/driver-state.test.ts'];
-const FACE = ['test/log-node.test.ts'];
+const LOG_NODE = ['test/log-node.test.ts'];
 
-/** Faults that drivers have, put back into ours. D numbers are this package's own. */
+/** Typical driver bugs, injected into the driver. The D numbers are specific to this package. */
 export const driverMutants: readonly Mutant[] = [
   {
     id: 'D1',
@@ -27,7 +27,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D5',
-    sentence: 'A frame is decoded when the core looks at it: bad bytes stop the node.',
+    sentence: 'Frames are decoded lazily in the core, so malformed bytes stop the node.',
     file: 'src/driver/frames.ts',
     find: "return this.options.onFault(from, 'malformed', error);",
     replace: 'throw error;',
@@ -35,7 +35,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D9',
-    sentence: 'A late timer fires before the frames that waited in the sockets.',
+    sentence: 'A late timer fires before the frames that were waiting in the sockets.',
     file: 'src/driver/wake.ts',
     find: "if (!isLate || this.hasWaited) return 'timeout';",
     replace: "if (isLate || !isLate || this.hasWaited) return 'timeout';",
@@ -43,7 +43,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D14',
-    sentence: 'Each proposal is a step and a flush of its own.',
+    sentence: 'Each proposal gets its own step and flush.',
     file: 'src/driver/loop.ts',
     find: "this.step(executor, { type: 'propose', commands: commands.slice(from, to) });",
     replace:
@@ -52,7 +52,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D16',
-    sentence: 'Refs are left unanswered when the node stops.',
+    sentence: 'Pending requests never resolve when the node stops.',
     file: 'src/driver/driver.ts',
     find: 'this.outstanding.answerAll();',
     replace: '',
@@ -60,7 +60,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D20',
-    sentence: 'A throw in the state machine is logged, and the node goes on.',
+    sentence: 'An error in the state machine is only logged, and the node keeps running.',
     file: 'src/driver/driver.ts',
     find: "onFailed: (error) => this.fail(partAtFault(error, isOfSnapshot(error) ? 'storage' : 'state-machine'), error),",
     replace: "onFailed: (error) => observer.snapshotFailed('', error),",
@@ -68,7 +68,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D26',
-    sentence: 'However far the state machine is behind, proposals are let in.',
+    sentence: 'Proposals are admitted regardless of the state machine’s lag.',
     file: 'src/driver/driver.ts',
     find: 'if (this.admission.isOverloaded || this.admission.isLagging) return Promise.resolve(BUSY);',
     replace: 'if (this.admission.isOverloaded) return Promise.resolve(BUSY);',
@@ -76,7 +76,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D2',
-    sentence: 'A failed flush is tried again, and the second one is believed.',
+    sentence: 'A failed flush is retried, and the retry is trusted.',
     file: 'src/driver/flushes.ts',
     find: "if (codeOf(error) !== 'log-full') return onFailed(error);",
     replace:
@@ -85,7 +85,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D3',
-    sentence: 'A full disk ends the node.',
+    sentence: 'A full disk stops the node.',
     file: 'src/driver/flushes.ts',
     find: "if (codeOf(error) !== 'log-full') return onFailed(error);",
     replace: 'return onFailed(error);',
@@ -93,7 +93,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D6',
-    sentence: 'Frames that were verified quickly overtake those of the same peer that were not.',
+    sentence: 'Frames that verify quickly overtake earlier frames from the same peer.',
     file: 'src/driver/frames.ts',
     find: 'while (line[0]?.isSettled) {',
     replace: 'line.sort((a, b) => Number(b.isSettled) - Number(a.isSettled));\n    while (line[0]?.isSettled) {',
@@ -101,7 +101,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D7',
-    sentence: 'A frame that nobody could verify is decoded all the same.',
+    sentence: 'A frame that fails verification is decoded anyway.',
     file: 'src/driver/frames.ts',
     find: "if (bytes === null) this.options.onFault(from, 'unverified', error);",
     replace: 'if (bytes === null) this.decode(from, new Uint8Array(size), size);',
@@ -109,7 +109,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D8',
-    sentence: 'The inbox has no bound.',
+    sentence: 'The inbox is unbounded.',
     file: 'src/driver/frames.ts',
     find: "if (!this.hasRoom(from, frame.length)) return onFault(from, 'full', null);",
     replace: '',
@@ -117,7 +117,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D35',
-    sentence: 'One peer that floods takes all the room there is for frames.',
+    sentence: 'One flooding peer can fill the whole inbox.',
     file: 'src/driver/frames.ts',
     find: 'framesOf(mine) > freeFrames',
     replace: 'framesOf(mine) > maxFrames',
@@ -125,7 +125,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D10',
-    sentence: 'What a poll phase was let pass for holds for every later deadline.',
+    sentence: 'After one late deadline has waited for a poll phase, no later deadline does.',
     file: 'src/driver/wake.ts',
     find: 'if (deadline === null || deadline > now) this.hasWaited = false;',
     replace: '',
@@ -133,7 +133,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D11',
-    sentence: 'A timer that is set is kept, though the deadline has come nearer.',
+    sentence: 'The timer is not rearmed when the deadline moves earlier.',
     file: 'src/driver/wake.ts',
     find: 'this.armedFor <= deadline) return;',
     replace: 'this.armedFor < Number.POSITIVE_INFINITY) return;',
@@ -141,7 +141,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D12',
-    sentence: 'Time goes back with the clock.',
+    sentence: 'Time decreases when the clock goes backward.',
     file: 'src/driver/loop.ts',
     find: 'if (now > this.lastNow) this.lastNow = now;',
     replace: 'this.lastNow = now;',
@@ -149,7 +149,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D13',
-    sentence: 'A timer above 31 bits fires at once.',
+    sentence: 'A timer delay above 31 bits fires immediately.',
     file: 'src/driver/clock.ts',
     find: 'Math.min(delayMs, LONGEST_TIMER_MS)',
     replace: 'delayMs',
@@ -157,7 +157,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D15',
-    sentence: 'What was given up before it was stepped is stepped all the same.',
+    sentence: 'A request that was aborted before its turn is stepped anyway.',
     file: 'src/driver/loop.ts',
     find: 'const commands = this.commands.filter(({ ref }) => !this.options.isWithdrawn(ref));',
     replace: 'const { commands } = this;',
@@ -165,7 +165,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D17',
-    sentence: 'A node that has failed goes on with its turns.',
+    sentence: 'A failed node keeps running turns.',
     file: 'src/driver/driver.ts',
     find: 'this.loop.stop();',
     replace: '',
@@ -173,7 +173,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D18',
-    sentence: 'A node that has failed keeps its sockets.',
+    sentence: 'A failed node keeps its sockets open.',
     file: 'src/driver/driver.ts',
     find: 'void this.ending.begin(true);',
     replace: '',
@@ -181,7 +181,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D19',
-    sentence: 'A node fails in silence where nobody listens.',
+    sentence: 'A node fails silently if there is no listener.',
     file: 'src/driver/driver.ts',
     find: "if (this.observer.listening.tell('failed', failure)) return;",
     replace: "if (this.observer.listening.tell('failed', failure) || failure) return;",
@@ -189,7 +189,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D21',
-    sentence: 'Missing results are taken for empty ones.',
+    sentence: 'Missing results are treated as empty ones.',
     file: 'src/driver/apply-worker.ts',
     find: 'checkResults(results, entries);',
     replace: '',
@@ -197,7 +197,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D22',
-    sentence: 'A snapshot is captured when the disk is ready for it, with what was applied meanwhile.',
+    sentence: 'A snapshot is captured only when the disk is ready, so it includes later entries.',
     file: 'src/driver/apply-worker.ts',
     find: 'const first = chunks.next();',
     replace: 'const first = Promise.resolve().then(() => chunks.next());',
@@ -205,7 +205,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D23',
-    sentence: 'Half a snapshot is left when its writing fails.',
+    sentence: 'A partial snapshot remains after a failed write.',
     file: 'src/driver/apply-worker.ts',
     find: 'const fault = faultOfDisk;\n      await onDisk(async () => writer?.abort());',
     replace: 'const fault = faultOfDisk;',
@@ -213,7 +213,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D24',
-    sentence: 'A chunk that leaves a gap is written behind it.',
+    sentence: 'A chunk is written although it leaves a gap.',
     file: 'src/driver/snapshot-chunks.ts',
     find: 'if (writer.bytes !== offset)',
     replace: 'if (writer.bytes > offset)',
@@ -221,7 +221,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D25',
-    sentence: 'The last full chunk of a snapshot does not say that it is the last.',
+    sentence: 'A full-size final chunk of a snapshot is not marked as the last.',
     file: 'src/driver/snapshot-chunks.ts',
     find: 'while (length <= maxBytes) {',
     replace: 'while (length < maxBytes) {',
@@ -237,7 +237,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D28',
-    sentence: 'A close that waits for a hung disk can’t be given up.',
+    sentence: 'A close that is waiting for a hung disk cannot be abandoned.',
     file: 'src/driver/shutdown.ts',
     find: 'if (abandon && !this.isAbandoned) {',
     replace: 'if (abandon && !this.isAbandoned && !this.isBegun) {',
@@ -246,7 +246,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D29',
-    sentence: 'A damaged log is taken for a short one.',
+    sentence: 'A corrupt log is treated as a short one.',
     file: 'src/driver/load.ts',
     find: 'damage: damage === null ? null : { resumeAt: damage.resumeAt },',
     replace: 'damage: null,',
@@ -254,7 +254,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D30',
-    sentence: 'What hung disks hold up is not seen: a node stays ready.',
+    sentence: 'A node with a hung disk stays ready.',
     file: 'src/driver/flushes.ts',
     find: 'this.since = this.options.now();',
     replace: '',
@@ -262,7 +262,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D31',
-    sentence: 'A meter that throws takes the flush with it, and the node hangs.',
+    sentence: 'A meter that throws loses the flush completion, and the node hangs.',
     file: 'src/driver/metrics.ts',
     find: 'callSafely(() => this.records[name].record(value, attributes));',
     replace: 'this.records[name].record(value, attributes);',
@@ -271,7 +271,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D32',
-    sentence: 'A transport that can’t be closed keeps the storage’s lock.',
+    sentence: 'The storage lock is not released if the transport cannot be closed.',
     file: 'src/driver/shutdown.ts',
     find: 'await attempt(end).catch((fault: unknown) => faults.push(fault));',
     replace: 'await attempt(end);',
@@ -287,7 +287,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D34',
-    sentence: 'However much is proposed in a turn is one input, and one persist too large for the storage.',
+    sentence: 'All proposals of a turn form one input, whose persist exceeds the storage limit.',
     file: 'src/driver/loop.ts',
     find: 'if (bytes > maxBytes && at > from) return at;',
     replace: '',
@@ -295,7 +295,7 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D36',
-    sentence: 'What recovering has to say is said before anybody can listen.',
+    sentence: 'Events from recovery are emitted before the caller can subscribe.',
     file: 'src/driver/observer.ts',
     find: 'if (this.early === null)',
     replace: 'if (this.early !== undefined)',
@@ -303,47 +303,47 @@ export const driverMutants: readonly Mutant[] = [
   },
   {
     id: 'D37',
-    sentence: 'What waited during a suspension is stepped before the core learns that its clock stood still.',
+    sentence: 'Inputs queued during a suspend are stepped before the core is notified of it.',
     file: 'src/driver/loop.ts',
-    find: '    if (inbox.length === 0) return;\n    this.stepStandstill(executor);\n',
+    find: '    if (inbox.length === 0) return;\n    this.stepIfSuspended(executor);\n',
     replace: '    if (inbox.length === 0) return;\n',
     killedBy: TIME,
   },
   {
     id: 'D38',
-    sentence: 'A core asks whether it may answer by elapsed time, and nobody looks whether the clock stood still.',
+    sentence: 'A lease read is stepped without checking for a suspend.',
     file: 'src/driver/loop.ts',
-    find: '    if (asks.length === 0) return;\n    this.stepStandstill(executor);\n',
+    find: '    if (asks.length === 0) return;\n    this.stepIfSuspended(executor);\n',
     replace: '    if (asks.length === 0) return;\n',
     killedBy: TIME,
   },
   {
     id: 'D39',
-    sentence: 'A node that has lost its disk begins anew by itself, and may vote a second time.',
+    sentence: 'A node that has lost its disk reinitializes itself, and may vote twice.',
     file: 'src/driver/startup.ts',
     find: "    if (how === 'restart' && !isThere)",
     replace: '    if (how !== how && !isThere)',
-    killedBy: FACE,
+    killedBy: LOG_NODE,
   },
   {
     id: 'D40',
-    sentence: 'A cluster begins on a disk that belongs to one already.',
+    sentence: 'A cluster is bootstrapped on storage that is already initialized.',
     file: 'src/driver/startup.ts',
     find: "    if (how !== 'restart' && isThere)",
     replace: '    if (how !== how && isThere)',
-    killedBy: FACE,
+    killedBy: LOG_NODE,
   },
   {
     id: 'D41',
-    sentence: 'A command that begins as one of sessions and is none goes into the log, where no node can read it.',
+    sentence: 'A malformed session command enters the log, where no node can decode it.',
     file: 'src/driver/log-node.ts',
     find: '    else if (this.takesSessions) refuseUnreadable(command);\n',
     replace: '',
-    killedBy: FACE,
+    killedBy: LOG_NODE,
   },
   {
     id: 'D42',
-    sentence: 'A page that a browser shows on the machine of a node changes its members: text is taken for JSON.',
+    sentence: 'Plain text is accepted as JSON, so a web page on the node’s machine can change the membership.',
     file: 'src/operator/routes.ts',
     find: "  if (!/^application\\/json\\s*(?:;|$)/i.test(contentType ?? ''))",
     replace: '  if (contentType === undefined)',

@@ -10,14 +10,14 @@ const LIFE = ['test/lifecycle.test.ts'];
 const RANDOM = ['test/random.test.ts'];
 
 /**
- * Faults that cores and their drivers shipped, put back into the worked protocol and into the executor. R numbers are the
- * museum's; C numbers are this package's own. Blind seeds must find what loses votes and counts wholesale; the narrow
- * ones have a script each.
+ * Known bugs of cores and drivers, injected into the ping counter and the executor. R numbers refer to the Raft
+ * mutants, and C numbers are specific to this package. Randomized simulation must detect the bugs that lose votes or
+ * counts broadly. Each narrow bug has a scripted test.
  */
 export const mutants: readonly Mutant[] = [
   {
     id: 'R3',
-    sentence: 'A core says its vote in the step that persists it.',
+    sentence: 'A core sends its vote in the step that persists it.',
     file: WORKED,
     find: "return [{ type: 'persist', id: s.lastId, writes: saved, essential: true, ...compaction }];",
     replace:
@@ -26,7 +26,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R5',
-    sentence: 'A vote is forgotten by a restart.',
+    sentence: 'A vote is lost on restart.',
     file: '../../examples/ping-counter/protocol.ts',
     find: 'const saved = latest(records);',
     replace: 'const saved = { ...latest(records), votedFor: null };',
@@ -51,7 +51,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C2',
-    sentence: 'What a full disk refused counts as durable.',
+    sentence: 'A write that a full disk rejected counts as durable.',
     file: 'src/executor.ts',
     find: "this.stepCore({ type: 'refused', id: this.persists.refused() }, now)",
     replace: "this.stepCore({ type: 'persisted', id: this.persists.refused(), position: 0 }, now)",
@@ -67,7 +67,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C4',
-    sentence: 'Refs that an install drops are never answered.',
+    sentence: 'Refs that an install drops never get a response.',
     file: 'src/executor.ts',
     find: 'for (const ref of dropped.refs)',
     replace: 'for (const ref of [] as number[])',
@@ -75,7 +75,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R21',
-    sentence: 'A batch that was cut is said to reach what lies behind it.',
+    sentence: 'A split batch reports an index beyond its last entry.',
     file: 'src/apply-queue.ts',
     find: 'index: Math.max(index, entries.at(-1)!.index), entries, refs',
     replace: 'index: work.index, entries, refs',
@@ -83,7 +83,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C5',
-    sentence: 'Votes are asked for before the own vote is durable: one node is elected twice in a term.',
+    sentence: 'A node requests votes before its own vote is durable, and is elected twice in one term.',
     file: WORKED,
     find: 'return this.save({ ...s.saved, votedFor: s.id }, now);',
     replace: "return [...this.save({ ...s.saved, votedFor: s.id }, now), ...this.toOthers('ask')];",
@@ -91,7 +91,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R20',
-    sentence: 'A node counts its own share before its disk has it.',
+    sentence: 'A node counts itself toward the quorum before its write is durable.',
     file: WORKED,
     find: "return [...this.save({ ...s.saved, count: count + commands.length }, now), ...this.toOthers('ping')];",
     replace:
@@ -100,7 +100,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C6',
-    sentence: 'An essential write shares a flush with what is not, and is refused with it.',
+    sentence: 'An essential write shares a flush with other writes, and is rejected with them.',
     file: 'src/persist-queue.ts',
     find: ' || essential !== this.waiting[0]!.essential',
     replace: '',
@@ -108,9 +108,9 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C7',
-    sentence: 'An install takes the state machine back.',
+    sentence: 'An install rolls back the state machine.',
     file: 'src/apply-queue.ts',
-    find: "assert(index >= this.handedIndex, 'a snapshot that is installed takes nothing back from the state machine');",
+    find: "assert(index >= this.handedIndex, 'an installed snapshot must not roll back the state machine');",
     replace: '',
     killedBy: APPLY,
   },
@@ -132,10 +132,10 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R4',
-    sentence: 'A step begins inside another.',
+    sentence: 'A step starts inside another step.',
     file: 'src/executor.ts',
-    find: "assert(this.dead === null, 'a node that has failed is not called again');\n    assert(!this.isBusy, INSIDE);",
-    replace: "assert(this.dead === null, 'a node that has failed is not called again');",
+    find: "assert(this.dead === null, 'a node that has failed must not be called again');\n    assert(!this.isBusy, INSIDE);",
+    replace: "assert(this.dead === null, 'a node that has failed must not be called again');",
     killedBy: LIFE,
   },
   {
@@ -148,7 +148,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C11',
-    sentence: 'The elected one does not learn from the votes what was counted before.',
+    sentence: 'The new leader ignores the counts in the votes that it received.',
     file: WORKED,
     find: 's.saved = { ...s.saved, count: Math.max(s.saved.count, ...s.heard.values()) };',
     replace: '',
@@ -164,7 +164,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C12',
-    sentence: 'A node whose disk hangs goes on pinging, and nobody else is elected (R28).',
+    sentence: 'A leader whose disk hangs keeps sending pings, so no other node is elected (R28).',
     file: WORKED,
     find: 'if (s.inFlight.length > 0 && now - s.inFlight[0]!.since >= s.options.timeoutMs) return this.stepDown(now);',
     replace: '',
@@ -172,7 +172,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C13',
-    sentence: 'What came last is written first.',
+    sentence: 'Persists are written in LIFO order.',
     file: 'src/persist-queue.ts',
     find: 'for (let i = 0; i < count; i++) for (const record',
     replace: 'for (let i = count - 1; i >= 0; i--) for (const record',
@@ -180,7 +180,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C14',
-    sentence: 'What waits behind a refused flush is written after all.',
+    sentence: 'Persists queued after a rejected flush are written anyway.',
     file: 'src/persist-queue.ts',
     find: '    this.waiting = [];\n    return firstId;',
     replace: '    return firstId;',
@@ -188,7 +188,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C15',
-    sentence: 'A compaction takes others along.',
+    sentence: 'A compaction shares its flush with other persists.',
     file: 'src/persist-queue.ts',
     find: 'if (this.waiting[0]!.compactTo !== null) return 1;',
     replace: '',
@@ -196,7 +196,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C16',
-    sentence: '`persisted` speaks for the first id of a flush, and the rest is never said.',
+    sentence: '`persisted` reports the first ID of a flush, and never the others.',
     file: 'src/persist-queue.ts',
     find: 'return { id: flush.lastId, position: last };',
     replace: 'return { id: flush.firstId, position: last };',
@@ -212,7 +212,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C18',
-    sentence: 'A storage that answers out of order is believed.',
+    sentence: 'Wrong positions from the storage are accepted.',
     file: 'src/persist-queue.ts',
     find: 'if (first !== this.nextPosition || last !== expectedLast)',
     replace: 'if (first > last + 1)',
@@ -220,7 +220,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C19',
-    sentence: 'Many tiny records make a flush that the storage refuses.',
+    sentence: 'Many tiny records form a flush that exceeds the storage limit.',
     file: 'src/persist-queue.ts',
     find: 'bytes += RECORD_OVERHEAD_BYTES + record.length;',
     replace: 'bytes += record.length;',
@@ -236,7 +236,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C21',
-    sentence: 'Two batches are with the state machine at once.',
+    sentence: 'Two batches are in flight in the state machine.',
     file: 'src/apply-queue.ts',
     find: 'if (this.inFlight !== null || this.waiting.length === 0) return null;',
     replace: 'if (this.waiting.length === 0) return null;',
@@ -252,7 +252,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C23',
-    sentence: 'A snapshot that was to be removed is kept for ever by who read it.',
+    sentence: 'A deferred snapshot removal never happens after the last read.',
     file: 'src/snapshot-pins.ts',
     find: 'return pin.count === 1 && pin.isDoomed;',
     replace: 'return false;',
@@ -268,7 +268,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C25',
-    sentence: 'Time goes back.',
+    sentence: 'Time is allowed to decrease.',
     file: 'src/executor.ts',
     find: 'Number.isSafeInteger(now) && now >= this.lastNow',
     replace: 'Number.isSafeInteger(now)',
@@ -284,7 +284,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C27',
-    sentence: 'A copy shares the queue of persists with its original.',
+    sentence: 'A clone shares the persist queue with its original.',
     file: 'src/persist-queue.ts',
     find: 'copy.waiting = [...this.waiting];',
     replace: 'copy.waiting = this.waiting;',
@@ -292,7 +292,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C28',
-    sentence: 'A copy shares the queue of the state machine with its original.',
+    sentence: 'A clone shares the apply queue with its original.',
     file: 'src/apply-queue.ts',
     find: 'copy.waiting = [...this.waiting];',
     replace: 'copy.waiting = this.waiting;',
@@ -300,7 +300,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C29',
-    sentence: 'A copy has forgotten what is in flight.',
+    sentence: 'A clone loses the work in flight.',
     file: 'src/persist-queue.ts',
     find: 'copy.inFlight = this.inFlight;',
     replace: '',
@@ -308,7 +308,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C30',
-    sentence: 'A fingerprint does not show what is on its way to the disk.',
+    sentence: 'The fingerprint omits pending writes.',
     file: 'src/persist-queue.ts',
     find: 'const flying = this.inFlight === null ?',
     replace: 'const flying = true ?',
@@ -316,7 +316,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C31',
-    sentence: 'A fingerprint knows how often was written before.',
+    sentence: 'The fingerprint depends on the number of earlier writes.',
     file: 'src/persist-queue.ts',
     find: 'first - this.lastId}..',
     replace: 'first}..',
@@ -324,7 +324,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C32',
-    sentence: 'A split moves its parent on, and one label more reshuffles all that follows.',
+    sentence: '`split` advances its parent, so adding a label changes all later draws.',
     file: 'src/random.ts',
     find: 'const name = hashLabel(label);',
     replace: 'const name = hashLabel(label) ^ (nextUint32(parent) & 0);',
@@ -332,7 +332,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C33',
-    sentence: 'A shuffle favours some orders.',
+    sentence: '`shuffle` is biased toward some permutations.',
     file: 'src/random.ts',
     find: 'const j = below(random, i + 1);',
     replace: 'const j = below(random, items.length);',

@@ -25,17 +25,17 @@ async function ask(path: string, body?: string, type = 'application/json') {
 }
 
 describe('a request', () => {
-  test('finds its route by the last part of its path, and by its method', async () => {
+  test('is routed by its last path segment and its method', async () => {
     expect(await ask('live?now')).toMatchObject([200, { live: true }]);
     expect(await ask('ready')).toMatchObject([503, { reasons: ['no-leader'] }]);
     expect(await ask('toString')).toMatchObject([
       404,
-      { message: 'there is live, ready, name, ended; not "toString"' },
+      { message: 'unknown route "toString"; the routes are live, ready, name, ended' },
     ]);
-    expect(await ask('live', '{}')).toMatchObject([405, { message: 'live takes GET' }]);
+    expect(await ask('live', '{}')).toMatchObject([405, { message: 'live requires the method GET' }]);
   });
 
-  test('has a body that is JSON, says so, and is bounded', async () => {
+  test('needs a JSON body with the JSON content type, within the size limit', async () => {
     expect(await ask('name', '{"name":"named"}')).toEqual([200, { outcome: 'named' }]);
     expect(await ask('name', '{"name":"named"}', 'text/plain')).toMatchObject([415, { outcome: 'bad-request' }]);
     expect(await ask('name', 'named')).toMatchObject([400, { outcome: 'bad-request' }]);
@@ -43,14 +43,14 @@ describe('a request', () => {
     expect(await ask('name', '{}')).toEqual([422, { outcome: 'bad-request', message: 'name must be text' }]);
   });
 
-  test('gets a status that tells a program whether to ask again', async () => {
+  test('gets a status that indicates whether to retry', async () => {
     for (const [outcome, status] of Object.entries({ busy: 503, unknown: 504, 'not-leader': 409 }))
       expect(await ask('name', JSON.stringify({ name: outcome }))).toEqual([status, { outcome }]);
     expect(await ask('ended')).toMatchObject([503, { message: 'node n1 is closed' }]);
   });
 });
 
-test('a reply that fails half way ends the connection, and never looks whole', async () => {
+test('a response that fails midway aborts the connection, and never looks complete', async () => {
   const calls: string[] = [];
   const body = (async function* () {
     yield new Uint8Array(3);

@@ -1,10 +1,13 @@
-/** What leaves when: sends, answers and events at once, persists in order and together, `persisted` after the disk. */
+/**
+ * Output ordering: sends, responses and events are immediate, persists are ordered and batched, and `persisted` follows
+ * the flush.
+ */
 import { describe, expect, test } from 'vitest';
 import { StorageOutOfOrder } from '../src/index.js';
 import { apply, compaction, essential, persist, ScriptedNode, send } from './scripted.js';
 
 describe('outputs of a step', () => {
-  test('sends, answers, events and peers are performed at once and in the order in which the core gave them', () => {
+  test('sends, responses, events and peers are performed immediately and in order', () => {
     const node = new ScriptedNode();
     const lines = node.does(
       send('n2', 'first'),
@@ -24,14 +27,14 @@ describe('outputs of a step', () => {
     ]);
   });
 
-  test('they are performed before the next step, while the disk works', () => {
+  test('are performed before the next step, even during a flush', () => {
     const node = new ScriptedNode();
     expect(node.does(persist(1, 'a'), send('n2', 'beside the write'))).toEqual(['send n2 beside the write']);
     node.pump();
     expect(node.does(send('n2', 'during the flush'))).toEqual(['send n2 during the flush']);
   });
 
-  test('a send without a lane goes by control', () => {
+  test('a send without a lane uses the control lane', () => {
     const node = new ScriptedNode();
     const lanes: string[] = [];
     node.host.send = (_to, _message, lane?: string) => void lanes.push(lane!);
@@ -47,7 +50,7 @@ describe('outputs of a step', () => {
     expect(node.flushed()).toEqual(['→ persisted 1 at 1', 'send n2 it is durable']);
   });
 
-  test('what recover gave is performed by start, without a step', () => {
+  test('start performs the outputs of recover without a step', () => {
     const node = new ScriptedNode();
     expect(node.run(() => node.executor.start([send('n2', 'I am back'), persist(1, 'a')], 0))).toEqual([
       'send n2 I am back',
@@ -58,13 +61,13 @@ describe('outputs of a step', () => {
 });
 
 describe('persists', () => {
-  test('nothing goes to disk or state machine before pump', () => {
+  test('nothing reaches the disk or the state machine before pump', () => {
     const node = new ScriptedNode();
     expect(node.does(persist(1, 'a'), apply(1))).toEqual([]);
     expect(node.pump()).toEqual(['flush 1..1 a', 'apply 1 reaching 1']);
   });
 
-  test('one flush is in flight; all that gathered meanwhile goes into the next one together (group commit)', () => {
+  test('one flush is in flight, and queued persists share the next one (group commit)', () => {
     const node = new ScriptedNode();
     node.does(persist(1, 'a'), persist(2, 'b', 'c'));
     expect(node.pump()).toEqual(['flush 1..2 a b c']);
@@ -85,7 +88,7 @@ describe('persists', () => {
     expect(node.flushed()).toEqual(['→ persisted 3 at 3']);
   });
 
-  test('records reach the disk in the order of their ids (R18), whatever asks for them', () => {
+  test('records reach the disk in ID order (R18), whichever step requests them', () => {
     const node = new ScriptedNode();
     node.on('persisted', persist(4, 'd'));
     node.does(persist(1, 'a'), persist(2, 'b'));
@@ -95,15 +98,15 @@ describe('persists', () => {
     expect(lines).toEqual(['flush 1..2 a b', '→ persisted 2 at 2', 'flush 3..4 c d', '→ persisted 4 at 4']);
   });
 
-  test('a core that skips or repeats an id is dead at once', () => {
+  test('a core that skips or repeats an ID fails immediately', () => {
     for (const id of [0, 2, 3]) {
       const node = new ScriptedNode();
-      expect(() => node.does(persist(id, 'a'))).toThrow('persists are numbered 1, 2, 3');
-      expect(() => node.pump()).toThrow('a node that has failed is not called again');
+      expect(() => node.does(persist(id, 'a'))).toThrow('persist IDs must be consecutive');
+      expect(() => node.pump()).toThrow('a node that has failed must not be called again');
     }
   });
 
-  test('a flush takes no more than its limit, counted as a storage counts; one persist alone may exceed it', () => {
+  test('a flush stays within flushBytes including record overhead, unless it is a single persist', () => {
     const node = new ScriptedNode({ limits: { flushBytes: 70 } });
     node.does(persist(1, 'a'), persist(2, 'b'), persist(3, 'c'), persist(4, 'x'.repeat(100)), persist(5, 'e'));
     // A record of one byte counts as 33: two fit.
@@ -116,14 +119,14 @@ describe('persists', () => {
     expect(node.pump()).toEqual(['flush 5..5 e']);
   });
 
-  test('a persist without records is durable when all before it is', () => {
+  test('a persist without records is durable once all earlier ones are', () => {
     const node = new ScriptedNode({ nextPosition: 8 });
     node.does(persist(1));
     expect(node.pump()).toEqual(['flush 1..1 ']);
     expect(node.flushed()).toEqual(['→ persisted 1 at 7']);
   });
 
-  test('a compaction goes alone, in its place in the order', () => {
+  test('a compaction gets its own flush, in order', () => {
     const node = new ScriptedNode();
     node.does(persist(1, 'a'), compaction(2, 2, 'carried'), persist(3, 'b'), persist(4, 'c'));
     const lines: string[] = [];
@@ -138,7 +141,7 @@ describe('persists', () => {
     ]);
   });
 
-  test('what is essential does not share a flush with what is not, and does not overtake it', () => {
+  test('essential persists neither share a flush with other persists nor overtake them', () => {
     const node = new ScriptedNode();
     node.does(persist(1, 'a'), essential(2, 'vote'), essential(3, 'term'), persist(4, 'b'));
     const lines: string[] = [];
@@ -151,7 +154,7 @@ describe('persists', () => {
 });
 
 describe('a full disk', () => {
-  test('a refused flush is forgotten with all that waits behind it, and the core is told the first id of them', () => {
+  test('a rejected flush and all queued persists are discarded, and the core receives their first ID', () => {
     const node = new ScriptedNode();
     node.does(persist(1, 'a'), persist(2, 'b'));
     node.pump();
@@ -161,7 +164,7 @@ describe('a full disk', () => {
     expect(node.executor.isIdle).toBe(true);
   });
 
-  test('what the core issues anew goes on in ids and positions as if what was refused had never been written', () => {
+  test('reissued persists continue the IDs, and reuse the positions of the rejected records', () => {
     const node = new ScriptedNode();
     node.does(persist(1, 'a'));
     node.pump();
@@ -176,7 +179,7 @@ describe('a full disk', () => {
 });
 
 describe('positions', () => {
-  test('persisted says where the last record of its flush is, from the position that the log began at', () => {
+  test('persisted reports the position of the flush’s last record, counted from the initial position', () => {
     const node = new ScriptedNode({ nextPosition: 41 });
     node.does(persist(1, 'a', 'b'), persist(2, 'c'));
     node.pump();
@@ -184,28 +187,28 @@ describe('positions', () => {
   });
 
   test.each([
-    ['a gap before them', { first: 3, last: 4 }],
-    ['a place that is taken', { first: 0, last: 1 }],
-    ['fewer than there were', { first: 1, last: 1 }],
-    ['more than there were', { first: 1, last: 3 }],
-  ])('a storage that answers with %s stops the node', (_what, appended) => {
+    ['a gap before the records', { first: 3, last: 4 }],
+    ['a position that is already used', { first: 0, last: 1 }],
+    ['too few positions', { first: 1, last: 1 }],
+    ['too many positions', { first: 1, last: 3 }],
+  ])('storage that reports %s stops the node', (_what, appended) => {
     const node = new ScriptedNode();
     node.does(persist(1, 'a', 'b'));
     node.pump();
     node.host.take();
     expect(() => node.executor.flushed(0, appended)).toThrow(StorageOutOfOrder);
-    expect(node.host.take(), 'nothing is said to be durable').toEqual([]);
-    expect(() => node.does()).toThrow('a node that has failed is not called again');
+    expect(node.host.take(), 'nothing is reported as durable').toEqual([]);
+    expect(() => node.does()).toThrow('a node that has failed must not be called again');
   });
 
-  test('the error says which records belong where, and has a code', () => {
+  test('the error has a code, and the expected and actual positions', () => {
     const error = new StorageOutOfOrder({ expectedFirst: 5, expectedLast: 6, first: 7, last: 8 });
     expect(error.code).toBe('storage-out-of-order');
     expect(error.message).toContain('put records at 7..8 that belong at 5..6');
   });
 
-  test('a flush that completes without having been asked for is refused', () => {
+  test('a completion without a flush in flight is rejected', () => {
     const node = new ScriptedNode();
-    expect(() => node.executor.flushed(0, { first: 1, last: 0 })).toThrow('a flush that completes was in flight');
+    expect(() => node.executor.flushed(0, { first: 1, last: 0 })).toThrow('a completed flush must have been in flight');
   });
 });

@@ -5,7 +5,7 @@ const FORMAT = { kind: 'test', version: 1, wrong: (what) => new Error(what) };
 
 afterEach(() => vi.restoreAllMocks());
 
-test('a backup that comes in one chunk is copied a few times, and not once for each of its pieces', async () => {
+test('a backup that arrives in one chunk is not copied once per envelope', async () => {
   const pieces = [];
   const records = Array.from({ length: 100 }, (_, i) => new Uint8Array(50_000).fill(i));
   for await (const piece of encodeBackupPart(FORMAT, records)) pieces.push(piece);
@@ -19,7 +19,7 @@ test('a backup that comes in one chunk is copied a few times, and not once for e
   const read = [];
   async function* chunks() {
     yield all;
-    all.fill(0); // The chunk is its caller's to use again.
+    all.fill(0); // The caller may reuse the chunk.
   }
   await readParts(chunks(), FORMAT, (record) => read.push(record));
   expect(copied).toBeLessThan(4 * all.length);

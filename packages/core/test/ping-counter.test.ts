@@ -24,7 +24,7 @@ describe('records', () => {
   for (const { name, check } of codecLaws({ encode: encodeSaved, decode: decodeSaved, samples })) test(name, check);
 });
 
-test('who times out asks for votes once its own is durable, and not before', () => {
+test('a node that times out requests votes only once its own vote is durable', () => {
   const n1 = begin('n1');
   expect(n1.deadline()).toBe(100);
   const writes = { term: 1, votedFor: 'n1', count: 0 };
@@ -34,7 +34,7 @@ test('who times out asks for votes once its own is durable, and not before', () 
   ]);
 });
 
-test('a vote is said once it is durable, and not before; it is given once a term', () => {
+test('a node sends its vote only once it is durable, and votes once per term', () => {
   const n2 = begin('n2');
   const ask: PingMessage = { type: 'ask', term: 1, count: 0 };
   const asked = n2.step({ type: 'receive', from: 'n1', message: ask }, 5);
@@ -42,11 +42,11 @@ test('a vote is said once it is durable, and not before; it is given once a term
   expect(n2.step({ type: 'receive', from: 'n3', message: ask }, 6)).toEqual([]);
   const vote = { type: 'send', to: 'n1', message: { type: 'vote', term: 1, count: 0 } };
   expect(n2.step({ type: 'persisted', id: 1, position: 1 }, 7)).toEqual([vote]);
-  // Asked again, it says again what is on its disk.
+  // A repeated request gets the vote that is on disk.
   expect(n2.step({ type: 'receive', from: 'n1', message: ask }, 8)).toEqual([vote]);
 });
 
-test('the elected one counts pings once a majority has their number on disk, its own disk among them', () => {
+test('the leader commits a ping once it is durable on a majority that includes the leader', () => {
   const n1 = begin('n1');
   n1.step({ type: 'timeout' }, 100);
   n1.step({ type: 'persisted', id: 1, position: 1 }, 101);
@@ -60,13 +60,13 @@ test('the elected one counts pings once a majority has their number on disk, its
     { type: 'send', to: ['n2', 'n3'], message: { type: 'ping', term: 1, count: 9 } },
   ]);
   const pong = { type: 'receive', message: { type: 'pong', term: 1, count: 9 } } as const;
-  expect(n1.step({ ...pong, from: 'n2' }, 104), 'not without its own disk').toEqual([]);
+  expect(n1.step({ ...pong, from: 'n2' }, 104), 'not before the leader’s own write is durable').toEqual([]);
   expect(n1.step({ ...pong, from: 'n3' }, 105)).toEqual([]);
   const [applied] = n1.step({ type: 'persisted', id: 2, position: 2 }, 106);
   expect(applied).toMatchObject({ type: 'apply', index: 9, entries: [{ index: 8 }, { index: 9 }], refs: [1, 2] });
 });
 
-/** An elected n1 with a ping on its way, at 110. */
+/** Returns n1 as leader with one ping in flight, at time 110. */
 function counting() {
   const n1 = begin('n1');
   n1.step({ type: 'timeout' }, 100);
@@ -77,12 +77,12 @@ function counting() {
 }
 const unknown = { type: 'answer', ref: 5, answer: { outcome: 'unknown' } };
 
-test('whoever hears of a higher term steps down, and what it has not counted is unknown', () => {
+test('a leader that sees a higher term steps down, and its uncommitted pings resolve with unknown', () => {
   const [first] = counting().step({ type: 'receive', from: 'n3', message: { type: 'ping', term: 2, count: 4 } }, 120);
   expect(first).toEqual(unknown);
 });
 
-test('an elected one whose disk hangs steps down, so that another can be elected (R28)', () => {
+test('a leader whose disk hangs steps down, so that another can be elected (R28)', () => {
   const n1 = counting();
   let [now, outputs] = [110, [] as unknown[]];
   while (now < 210 && !outputs.some((output) => (output as { type: string }).type === 'answer')) {
@@ -90,8 +90,8 @@ test('an elected one whose disk hangs steps down, so that another can be elected
     outputs = n1.step({ type: 'timeout' }, now);
   }
   expect(outputs).toEqual([unknown]);
-  expect(now, 'no sooner than the patience of the others').toBeGreaterThanOrEqual(210);
-  // Its disk gets no more to do meanwhile, and when it is back a new term begins.
+  expect(now, 'not before the followers’ election timeout').toBeGreaterThanOrEqual(210);
+  // It issues no further writes meanwhile, and starts a new term once the disk recovers.
   expect(n1.step({ type: 'timeout' }, n1.deadline()!)).toEqual([]);
   n1.step({ type: 'persisted', id: 2, position: 2 }, 400);
   expect(n1.step({ type: 'timeout' }, n1.deadline()! + 400)).toMatchObject([
@@ -99,14 +99,14 @@ test('an elected one whose disk hangs steps down, so that another can be elected
   ]);
 });
 
-test('the first write of a term, and of a thousand, lets go of all before', () => {
+test('the first write of each term, and of each thousand counts, compacts the log', () => {
   const n1 = counting();
   n1.step({ type: 'persisted', id: 2, position: 2 }, 111);
   const commands = Array.from({ length: 999 }, (_, ref) => ({ ref, bytes: new Uint8Array() }));
   expect(n1.step({ type: 'propose', commands }, 112)[0]).toMatchObject({ type: 'persist', id: 3, compactTo: 2 });
 });
 
-test('who is not elected says who is', () => {
+test('a follower responds with the leader’s ID', () => {
   const n2 = begin('n2');
   n2.step({ type: 'receive', from: 'n1', message: { type: 'ping', term: 1, count: 0 } }, 5);
   expect(n2.step({ type: 'propose', commands: [{ ref: 1, bytes: new Uint8Array() }] }, 6)).toEqual([
@@ -114,11 +114,11 @@ test('who is not elected says who is', () => {
   ]);
 });
 
-test('nobody from outside is heard', () => {
+test('messages from non-members are ignored', () => {
   expect(begin('n2').step({ type: 'receive', from: 'n9', message: { type: 'ask', term: 1, count: 0 } }, 5)).toEqual([]);
 });
 
-test('a node that is none of the nodes, and a log that forgot, are refused', () => {
+test('recovery rejects a non-member and a corrupt log', () => {
   expect(() => begin('n9')).toThrow('id must be one of the nodes: n1, n2, n3');
   const damaged = { ...recovery, id: 'n1', damage: { resumeAt: 3 } };
   expect(() => pingCounter.recover(options, damaged, [], 0)).toThrow('it may have forgotten a vote');

@@ -1,4 +1,4 @@
-/** The laws on the worked protocol; and protocols that each break one, as people write them, and what notices. */
+/** The ping counter passes the conformance tests, and each test detects protocols with typical bugs. */
 import { describe, expect, test } from 'vitest';
 import { PingCounter } from '../../../examples/ping-counter/core.js';
 import {
@@ -15,19 +15,19 @@ import {
   type ProtocolUnderTest,
   protocolCases,
 } from '../src/testing/index.js';
-import { type KeeperWords, keeper } from './keeper.js';
+import { type KeeperTypes, keeper } from './keeper.js';
 
 const subject: ProtocolUnderTest<PingWords> = {
   protocol: pingCounter,
   options: (nodes) => ({ nodes, timeoutMs: 30, spreadMs: 20, seed: 1 }),
 };
 
-describe('the ping counter keeps this law', () => {
+describe('the ping counter satisfies the property', () => {
   for (const { name, run } of protocolCases(subject)) test(name, run);
   for (const { name, run } of protocolCases({ ...subject, nodeCount: 1 }, { seeds: 1 })) test(`${name} (alone)`, run);
 });
 
-/** The ping counter with something in the way. */
+/** The ping counter with intercepted methods. */
 const bent = (by: Interception<PingWords, PingCounter>): Partial<ProtocolUnderTest<PingWords>> => ({
   protocol: intercept(pingCounter, by),
 });
@@ -35,7 +35,7 @@ const speaking = (protocol: Partial<Protocol<PingWords>>) => ({ protocol: { ...p
 
 let drawn = 0;
 const given: Output<PingWords>[] = [];
-/** Law → how it is broken → the protocol. */
+/** Property → bug → the buggy protocol. */
 const BROKEN: Record<string, Record<string, Partial<ProtocolUnderTest<PingWords>>>> = {
   'the executor has nothing to refuse, and nothing is thrown': {
     'numbers its persists from 0': bent({
@@ -50,7 +50,7 @@ const BROKEN: Record<string, Record<string, Partial<ProtocolUnderTest<PingWords>
     }),
   },
   'the same state and input give the same outputs and the same next state': {
-    'counts in a variable of the module': bent({
+    'counts in a module-level variable': bent({
       step(core, input, now) {
         const outputs = core.step(input, now);
         return ++drawn % 7 === 0 ? outputs.slice(1) : outputs;
@@ -62,19 +62,19 @@ const BROKEN: Record<string, Record<string, Partial<ProtocolUnderTest<PingWords>
     'is its own clone': bent({ clone: (core) => core }),
   },
   'what a core was given, and what it gave out, it never changes': {
-    'changes the message that it was given': bent({
+    'modifies its input message': bent({
       step(core, input, now) {
         if (input.type === 'receive') (input.message as { count: number }).count++;
         return core.step(input, now);
       },
     }),
-    'changes the bytes that it was given': bent({
+    'modifies its input bytes': bent({
       step(core, input, now) {
         if (input.type === 'propose') input.commands[0]!.bytes.fill(0);
         return core.step(input, now);
       },
     }),
-    'uses an output again': bent({
+    'reuses an output object': bent({
       step(core, input, now) {
         for (const output of given.splice(0)) if (output.type === 'send') (output as { to: unknown }).to = [];
         const outputs = core.step(input, now);
@@ -84,15 +84,15 @@ const BROKEN: Record<string, Record<string, Partial<ProtocolUnderTest<PingWords>
     }),
   },
   'a fingerprint is the same each time, and in other names where it is asked to': {
-    'knows its own name only': bent({ fingerprint: (core, now) => core.fingerprint(now) }),
-    'has a time of day in it': bent({
+    'ignores the renaming': bent({ fingerprint: (core, now) => core.fingerprint(now) }),
+    'has a changing value in its fingerprint': bent({
       fingerprint: (core, now, rename) => `${core.fingerprint(now, rename)} ${drawn++}`,
     }),
   },
   'a core asks no clock, sets no timer, and draws from no generator but its own': {
-    'looks at the clock': bent({ step: (core, input, now) => core.step(input, now + Math.min(0, Date.now())) }),
-    'makes a date': bent({ step: (core, input, now) => (`${new Date()}` !== '' ? core.step(input, now) : []) }),
-    'draws by Math.random': bent({ step: (core, input, now) => (Math.random() < 2 ? core.step(input, now) : []) }),
+    'reads the clock': bent({ step: (core, input, now) => core.step(input, now + Math.min(0, Date.now())) }),
+    'creates a Date': bent({ step: (core, input, now) => (`${new Date()}` !== '' ? core.step(input, now) : []) }),
+    'calls Math.random': bent({ step: (core, input, now) => (Math.random() < 2 ? core.step(input, now) : []) }),
     'sets a timer when it recovers': speaking({
       recover(...recovering) {
         clearTimeout(setTimeout(() => undefined, 0));
@@ -101,16 +101,16 @@ const BROKEN: Record<string, Record<string, Partial<ProtocolUnderTest<PingWords>
     }),
   },
   'a timeout moves the deadline on': {
-    'is never content': bent({ deadline: ({ state }) => state.wakeAt - 100 }),
+    'never advances its deadline': bent({ deadline: ({ state }) => state.wakeAt - 100 }),
   },
   'each ref is answered once at most, and none that nobody gave': {
-    'answers twice': bent({
+    'responds twice': bent({
       step: (core, input, now) => {
         const outputs = core.step(input, now);
         return [...outputs, ...outputs.filter(({ type }) => type === 'answer')];
       },
     }),
-    'answers those who never asked': bent({
+    'responds to unknown refs': bent({
       step: (core, input, now) => [
         ...core.step(input, now),
         ...(input.type === 'timeout' ? [{ type: 'answer', ref: 0, answer: { outcome: 'unknown' } } as const] : []),
@@ -118,13 +118,13 @@ const BROKEN: Record<string, Record<string, Partial<ProtocolUnderTest<PingWords>
     }),
   },
   'an index means the same entry on every node, whoever crashed': {
-    'does not learn from votes what was counted': bent({
+    'ignores the counts in the votes that it receives': bent({
       step(core, input, now) {
         if (input.type !== 'receive' || input.message.type !== 'vote') return core.step(input, now);
         return core.step({ ...input, message: { ...input.message, count: 0 } }, now);
       },
     }),
-    'says its vote in the step that persists it': bent({
+    'sends its vote in the step that persists it': bent({
       step(core, input, now) {
         const outputs = core.step(input, now);
         const asked = outputs.find((output) => output.type === 'persist');
@@ -134,26 +134,26 @@ const BROKEN: Record<string, Record<string, Partial<ProtocolUnderTest<PingWords>
     }),
   },
   'recover is a function: of equal records, by `fingerprintRecords`, it makes equal cores': {
-    'remembers more than its records say': speaking({ fingerprintRecords: () => 'something' }),
-    'comes back differently each time': speaking({
+    'recovers state that its record fingerprint omits': speaking({ fingerprintRecords: () => 'something' }),
+    'recovers differently each time': speaking({
       recover(options: PingOptions, ...more) {
         return pingCounter.recover({ ...options, timeoutMs: 30 + (drawn++ % 5) }, ...more);
       },
     }),
   },
   'what a compaction leaves says what all records said': {
-    'has records that add up, and carries the last of them only': speaking({
+    'has cumulative records, but keeps only the last one on compaction': speaking({
       fingerprintRecords: (records) => `${records.length}`,
     }),
   },
   'messages come back from bytes, and bad bytes are refused': {
-    'takes messages with something behind them': speaking({
+    'accepts messages with trailing bytes': speaking({
       decodeMessage: (bytes) => pingCounter.decodeMessage(bytes.subarray(0, 4)),
     }),
-    'loses the count on the way': speaking({
+    'loses the count in encoding': speaking({
       encodeMessage: (message) => pingCounter.encodeMessage({ ...message, count: 0 }),
     }),
-    'throws something else at bad bytes': speaking({
+    'throws another error type for malformed bytes': speaking({
       decodeMessage(bytes): PingMessage {
         try {
           return pingCounter.decodeMessage(bytes);
@@ -164,7 +164,7 @@ const BROKEN: Record<string, Record<string, Partial<ProtocolUnderTest<PingWords>
     }),
   },
   'a run repeats, and at another time it is the same run': {
-    'goes by the time of day': bent({
+    'depends on absolute time': bent({
       step: (core, input, now) =>
         now % 2 === 0 && input.type === 'timeout'
           ? [...core.step(input, now), ...core.step(input, now + 1)]
@@ -177,19 +177,19 @@ const BROKEN: Record<string, Record<string, Partial<ProtocolUnderTest<PingWords>
     },
   },
   'once all is well, what is proposed is applied': {
-    'elects nobody': bent({
+    'never elects a leader': bent({
       step: (core, input, now) =>
         core.step(input, now).filter((output) => output.type !== 'send' || output.message.type !== 'vote'),
     }),
   },
 };
 
-describe('the law', () => {
+describe('conformance tests', () => {
   const laws = protocolCases(subject).map(({ name }) => name);
-  test('has a protocol that breaks it, each of them', () => expect(Object.keys(BROKEN).sort()).toEqual(laws.sort()));
+  test('each has a protocol that fails it', () => expect(Object.keys(BROKEN).sort()).toEqual(laws.sort()));
 
   for (const [law, protocols] of Object.entries(BROKEN))
-    describe(`"${law}" notices a protocol that`, () => {
+    describe(`"${law}" detects a protocol that`, () => {
       test.each(Object.entries(protocols))('%s', (_how, broken) => {
         const { run } = protocolCases({ ...subject, ...broken }, { seeds: law.startsWith('an index') ? 100 : 10 }).find(
           ({ name }) => name === law,
@@ -200,25 +200,25 @@ describe('the law', () => {
 });
 
 describe('a log that takes snapshots', () => {
-  const keeping = (fault: KeeperWords['options']['fault']): ProtocolUnderTest<KeeperWords> => ({
+  const keeping = (fault: KeeperTypes['options']['fault']): ProtocolUnderTest<KeeperTypes> => ({
     protocol: keeper,
     options: () => ({ fault }),
     nodeCount: 1,
   });
-  const caseOf = (law: string, fault: KeeperWords['options']['fault']) =>
+  const caseOf = (law: string, fault: KeeperTypes['options']['fault']) =>
     protocolCases(keeping(fault)).find(({ name }) => name.startsWith(law))!;
 
-  for (const { name, run } of protocolCases(keeping('none'))) test(`keeps this law: ${name}`, run);
+  for (const { name, run } of protocolCases(keeping('none'))) test(`satisfies the property: ${name}`, run);
 
-  test('and removes the old one before the record that names the new one is durable is noticed', () => {
+  test('fails if it removes the old snapshot before the record that names the new one is durable', () => {
     expect(caseOf('the executor has nothing', 'removes too soon').run).toThrow('there is no such snapshot');
   });
-  test('and frees what the snapshot does not contain is noticed', () => {
+  test('fails if it compacts entries that the snapshot does not contain', () => {
     expect(caseOf('what a compaction leaves', 'frees too much').run).toThrow(ProtocolLawBroken);
   });
 });
 
-test('a failure says the law, what was seen, and how to see it again', () => {
+test('a failure reports the property, the violation and how to replay it', () => {
   const [first] = protocolCases(
     { ...subject, ...BROKEN['options are plain data']!['has a function among its options'] },
     { seed: 7 },
@@ -228,12 +228,12 @@ test('a failure says the law, what was seen, and how to see it again', () => {
   );
 });
 
-test('bad options are refused', () => {
+test('invalid options are rejected', () => {
   expect(() => protocolCases({ ...subject, nodeCount: 8 })).toThrow('nodeCount must be an integer 1..7');
   expect(() => protocolCases(subject, { seeds: 0 })).toThrow('seeds must be an integer from 1');
 });
 
-test('a seed that is none is refused: it would run nothing, and pass', () => {
+test('an invalid seed is rejected, because it would run nothing and pass', () => {
   for (const seed of [Number.NaN, -1, 1.5, 2 ** 53 - 1])
     expect(() => protocolCases(subject, { seed })).toThrow('seed must be an integer 0..');
 });

@@ -12,37 +12,37 @@ import {
 import { type MemoryNetwork, memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, type MemoryStorage, openMemory, type StoredRecord } from '@dsys/wal';
 
-/** The words of a core that a test plays: messages and writes are text. */
-export interface PuppetWords extends ProtocolTypes {
+/** The types of a core that a test controls. Messages and writes are strings. */
+export interface PuppetTypes extends ProtocolTypes {
   options: { readonly play: Play };
   message: string;
   writes: readonly string[];
   answer: { readonly outcome: 'said'; readonly what: string };
   event: { readonly type: 'told'; readonly what: string };
   input:
-    | { readonly type: 'do'; readonly outputs: readonly Output<PuppetWords>[] }
+    | { readonly type: 'do'; readonly outputs: readonly Output<PuppetTypes>[] }
     | { readonly type: 'read'; readonly ref: Ref };
 }
 
-/** What the core does with an input, its state being what the test holds. */
-export type Play = (input: Input<PuppetWords>, now: number) => readonly Output<PuppetWords>[];
+/** The core's step function, which the test supplies. */
+export type Play = (input: Input<PuppetTypes>, now: number) => readonly Output<PuppetTypes>[];
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 export const bytes = (text: string): Uint8Array => encoder.encode(text);
 export const text = (of: Uint8Array): string => decoder.decode(of);
 
-/** `recovery` and records as `recover` got them, and every input that was stepped. */
-export class Puppet implements CoreOf<PuppetWords> {
-  readonly steps: { readonly input: Input<PuppetWords>; readonly now: number }[] = [];
+/** A mock core. It records the arguments of `recover` and every input. */
+export class Puppet implements CoreOf<PuppetTypes> {
+  readonly steps: { readonly input: Input<PuppetTypes>; readonly now: number }[] = [];
   recovery: Recovery | null = null;
   records: readonly StoredRecord[] = [];
   wakeAt: number | null = null;
-  first: Output<PuppetWords>[] = [];
+  first: Output<PuppetTypes>[] = [];
   play: Play = () => [];
   encodes = 0;
 
-  step(input: Input<PuppetWords>, now: number): Output<PuppetWords>[] {
+  step(input: Input<PuppetTypes>, now: number): Output<PuppetTypes>[] {
     this.steps.push({ input, now });
     if (input.type === 'do') return [...input.outputs];
     if (input.type === 'timeout') this.wakeAt = null;
@@ -54,14 +54,14 @@ export class Puppet implements CoreOf<PuppetWords> {
   }
 
   clone(): this {
-    throw new Error('a puppet has one hand');
+    throw new Error('a puppet cannot be cloned');
   }
 
   fingerprint(): string {
     return '';
   }
 
-  /** Types of the inputs, in order, with what tells them apart. */
+  /** The inputs in order, each as its type and distinguishing details. */
   get seen(): string[] {
     return this.steps.map(({ input }) => {
       if (input.type === 'receive') return `receive ${input.message}`;
@@ -72,8 +72,8 @@ export class Puppet implements CoreOf<PuppetWords> {
     });
   }
 
-  /** A protocol whose every core is this one. */
-  get protocol(): Protocol<PuppetWords> {
+  /** A protocol whose `recover` always returns this core. */
+  get protocol(): Protocol<PuppetTypes> {
     return {
       name: 'puppet',
       recover: (_options, recovery, records) => {
@@ -104,7 +104,7 @@ export class Puppet implements CoreOf<PuppetWords> {
   }
 }
 
-/** Keeps what it is given; a hand may hold an `apply` back, or make it throw. */
+/** A state machine that records its entries. A test can delay `apply` or make it throw. */
 export class Notebook implements StateMachine {
   notes: string[] = [];
   batches: number[] = [];
@@ -146,16 +146,16 @@ export interface Stage {
   readonly storage: MemoryStorage;
   readonly notebook: Notebook;
   readonly lines: { readonly level: LogLevel; readonly message: string; readonly fields: Record<string, LogField> }[];
-  readonly trace: TraceStep<PuppetWords>[];
-  readonly driver: Driver<PuppetWords>;
+  readonly trace: TraceStep<PuppetTypes>[];
+  readonly driver: Driver<PuppetTypes>;
 }
 
-type Changes = { [K in keyof DriverOptions<PuppetWords>]?: DriverOptions<PuppetWords>[K] | undefined } & {
+type Changes = { [K in keyof DriverOptions<PuppetTypes>]?: DriverOptions<PuppetTypes>[K] | undefined } & {
   readonly disk?: MemoryDisk;
   readonly arrange?: (puppet: Puppet) => void;
 };
 
-/** A driver `a` with a puppet for a core, on a clock, a network and a disk that are moved by hand. */
+/** Starts the driver `a` with a mock core and a manually controlled clock, network and disk. */
 export async function stage({ disk = new MemoryDisk(), arrange, ...changes }: Changes = {}): Promise<Stage> {
   const puppet = new Puppet();
   arrange?.(puppet);
@@ -164,8 +164,8 @@ export async function stage({ disk = new MemoryDisk(), arrange, ...changes }: Ch
   const storage = openMemory(disk);
   const notebook = new Notebook();
   const lines: Stage['lines'] = [];
-  const trace: TraceStep<PuppetWords>[] = [];
-  const driver = await Driver.start<PuppetWords>({
+  const trace: TraceStep<PuppetTypes>[] = [];
+  const driver = await Driver.start<PuppetTypes>({
     protocol: puppet.protocol,
     options: { play: () => [] },
     id: 'a',
@@ -180,14 +180,14 @@ export async function stage({ disk = new MemoryDisk(), arrange, ...changes }: Ch
   return { puppet, clock, network, disk, storage, notebook, lines, trace, driver };
 }
 
-/** The errors that a node stops with, as it stops: they are told to listeners, so that none is thrown. */
+/** Collects the node's failures. The listener also keeps them from being thrown. */
 export function failuresOf({ driver }: Stage): NodeFailed[] {
   const failures: NodeFailed[] = [];
   driver.on('failed', (failure) => failures.push(failure));
   return failures;
 }
 
-/** What the promises have come to once nothing goes on any more: a test of an answer that never comes must not wait for it. */
+/** Returns the promises' states once the node is idle, so that a test never waits for a response that does not come. */
 export async function settled(clock: ManualClock, promises: readonly Promise<unknown>[]): Promise<unknown[]> {
   const values: unknown[] = promises.map(() => 'pending');
   for (const [i, promise] of promises.entries())
@@ -199,7 +199,7 @@ export async function settled(clock: ManualClock, promises: readonly Promise<unk
   return values;
 }
 
-/** What is thrown where nobody catches it, while `run` runs and in the turns behind it. */
+/** Collects the uncaught exceptions during `run` and the turns that follow it. */
 export async function uncaught(run: () => Promise<void>): Promise<unknown[]> {
   const thrown: unknown[] = [];
   const listeners = process.listeners('uncaughtException');
@@ -212,7 +212,7 @@ export async function uncaught(run: () => Promise<void>): Promise<unknown[]> {
   return thrown;
 }
 
-/** A core that persists each `propose` as one, applies it once it is durable, and answers nothing itself. */
+/** A core that persists each `propose` input as one write and applies it once it is durable. It emits no `answer`. */
 export function logged(): Play {
   let lastId = 0;
   let lastIndex = 0;
@@ -225,7 +225,7 @@ export function logged(): Play {
       return [{ type: 'persist', id: lastId, writes: commands.map(text) }];
     }
     if (input.type !== 'persisted') return [];
-    const outputs: Output<PuppetWords>[] = [];
+    const outputs: Output<PuppetTypes>[] = [];
     while (done < input.id) {
       const { refs, commands } = waiting.get(++done)!;
       const entries = commands.map((command) => ({ index: ++lastIndex, bytes: command }));

@@ -1,6 +1,6 @@
 /**
- * The two queues against plain models, over random sequences of calls. The models know nothing of groups or batches: one
- * is a list of persists, the other a state machine that is a list of indices.
+ * Model-based tests of the two queues, with random call sequences. The models have no batching: one is a list of
+ * persists, and the other is a list of applied indexes.
  */
 import { expect, test } from 'vitest';
 import { ApplyQueue, type ApplyWork } from '../src/apply-queue.js';
@@ -10,7 +10,7 @@ import { type Flush, PersistQueue } from '../src/persist-queue.js';
 
 const SEEDS = Array.from({ length: 150 }, (_, i) => i + 1);
 
-/** Runs it for every seed; a failure names the seed that it was found with. */
+/** Runs the function for every seed. A failure names its seed. */
 function forEachSeed(run: (random: Random) => void): void {
   const only = process.env['DSYS_SEED'];
   for (const seed of only === undefined ? SEEDS : [Number(only)]) {
@@ -22,7 +22,7 @@ function forEachSeed(run: (random: Random) => void): void {
   }
 }
 
-test('persists: whatever is pushed, completes or is refused, the disk gets what was pushed, in order, in the largest flushes that are allowed', () => {
+test('persist queue: under random pushes, completions and rejections, records are written in order in maximal flushes', () => {
   const LIMIT = 200;
   forEachSeed((random) => {
     let queue = new PersistQueue(1, LIMIT);
@@ -54,19 +54,19 @@ test('persists: whatever is pushed, completes or is refused, the disk gets what 
         expect(flying.firstId).toBe(pushed[0]!.persist.id);
         expect(flying.records).toEqual(group.flatMap(({ bytes }) => bytes));
         const isEssential = group.map(({ persist }) => persist.essential ?? false);
-        expect(new Set(isEssential).size, 'what is essential is not mixed with what is not').toBe(1);
+        expect(new Set(isEssential).size, 'essential persists are not mixed with others').toBe(1);
         expect(flying.essential).toBe(isEssential[0]);
         expect(flying.compactTo).toBe(group[0]!.persist.compactTo ?? null);
         const compacts = group.some(({ persist }) => persist.compactTo !== undefined);
-        if (compacts) expect(group, 'a compaction goes alone').toHaveLength(1);
+        if (compacts) expect(group, 'a compaction gets its own flush').toHaveLength(1);
         if (group.length > 1) expect(cost(flying.records)).toBeLessThanOrEqual(LIMIT);
-        // The next one stayed behind for a reason.
+        // There must be a reason why the next persist was left out.
         const next = pushed[group.length];
         if (next !== undefined) {
           const fits = cost([...flying.records, ...next.bytes]) <= LIMIT;
           const isAlike = (next.persist.essential ?? false) === flying.essential;
           const mayFollow = fits && isAlike && !compacts && next.persist.compactTo === undefined;
-          expect(mayFollow, 'all that may go together does').toBe(false);
+          expect(mayFollow, 'the flush is maximal').toBe(false);
         }
       } else if (chance(random, 0.8)) {
         const last = position + flying.records.length - 1;
@@ -84,12 +84,12 @@ test('persists: whatever is pushed, completes or is refused, the disk gets what 
   });
 });
 
-test('applies: whatever is installed over it, the state machine misses nothing and gets nothing twice, and each ref is answered once', () => {
+test('apply queue: under random installs, no entry is skipped or repeated, and each ref gets one response', () => {
   const LIMITS = { maxEntries: 4, maxBytes: 40 };
   forEachSeed((random) => {
     const start = below(random, 3);
     let queue = new ApplyQueue(LIMITS, start);
-    /** What was decided, by index; what is not here is no business of the state machine. */
+    /** The committed entries by index. Missing indexes are internal to the protocol. */
     const decided = new Map<number, Entry>();
     const refs = new Set<number>();
     const answered: number[] = [];
@@ -98,10 +98,10 @@ test('applies: whatever is installed over it, the state machine misses nothing a
 
     function complete(work: ApplyWork): void {
       if (work.type === 'snapshot') {
-        expect(work.index, 'a snapshot is taken where everything up to its index is applied').toBe(reached);
+        expect(work.index, 'a snapshot is taken when everything up to its index is applied').toBe(reached);
         return;
       }
-      expect(work.index, 'it never goes back').toBeGreaterThanOrEqual(reached);
+      expect(work.index, 'the index never decreases').toBeGreaterThanOrEqual(reached);
       if (work.type === 'entries') {
         const missed = [...decided.keys()].filter((index) => index > reached && index <= work.index);
         expect(work.entries.map(({ index }) => index)).toEqual(missed.sort((a, b) => a - b));

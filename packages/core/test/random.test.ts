@@ -14,7 +14,7 @@ import {
 
 const take = (random: Random, count: number) => Array.from({ length: count }, () => nextUint32(random));
 
-/** The same generator over again, from the formulas in the README: integers without a size, cut to 32 bits at the end. */
+/** An independent implementation of the README's formulas, with BigInt arithmetic that is truncated to 32 bits. */
 const word = (x: bigint) => x & 0xffff_ffffn;
 const byTheFormulas = (seed: bigint) => drawsFrom(0n, word(seed), seed >> 32n);
 function* drawsFrom(...start: [bigint, bigint, bigint]): Generator<number> {
@@ -49,30 +49,30 @@ describe('a seed', () => {
     [42, [1251167922, 656401615, 478193053, 3278332503]],
     [2 ** 32, [1047107358, 1857996408, 3863704218, 4155912429]],
     [2 ** 53 - 1, [182731693, 1903088272, 1586958750, 1240279877]],
-  ])('%d draws these', (seed, draws) => {
+  ])('%d produces the reference values', (seed, draws) => {
     expect(take(seededRandom(seed), 4)).toEqual(draws);
   });
 
   test.each([0, 1, 2 ** 32 - 1, 2 ** 32, 123_456_789_012_345, Number.MAX_SAFE_INTEGER])(
-    '%d draws what the formulas say, a thousand times',
+    '%d matches the formulas for a thousand draws',
     (seed) => {
       const formulas = byTheFormulas(BigInt(seed));
       expect(take(seededRandom(seed), 1_000)).toEqual(Array.from({ length: 1_000 }, () => formulas.next().value));
     },
   );
 
-  test('is an integer 0..2^53-1', () => {
+  test('must be an integer 0..2^53-1', () => {
     for (const seed of [-1, 0.5, 2 ** 53, Number.NaN, Infinity])
       expect(() => seededRandom(seed)).toThrow('seed must be an integer 0..2^53-1');
   });
 
-  test('counts in its high half too', () => {
+  test('affects the draws through its high word too', () => {
     expect(take(seededRandom(7), 4)).not.toEqual(take(seededRandom(7 + 2 ** 40), 4));
   });
 });
 
 describe('the state', () => {
-  test('is plain data: four words that JSON and a spread keep', () => {
+  test('is plain data: four words that survive JSON and spreading', () => {
     const random = seededRandom(3);
     take(random, 10);
     for (const copy of [{ ...random }, JSON.parse(JSON.stringify(random)), structuredClone(random)] as Random[])
@@ -80,7 +80,7 @@ describe('the state', () => {
     for (const word of Object.values(random)) expect(word === word >>> 0).toBe(true);
   });
 
-  test('a copy draws apart', () => {
+  test('a copy draws independently', () => {
     const random = seededRandom(3);
     const copy = { ...random };
     take(copy, 5);
@@ -89,14 +89,14 @@ describe('the state', () => {
 });
 
 describe('split', () => {
-  test('gives the same child for the same label, and leaves the parent as it is', () => {
+  test('returns the same child for the same label, and does not change the parent', () => {
     const parent = seededRandom(9);
     const before = { ...parent };
     expect(split(parent, 'network')).toEqual(split(parent, 'network'));
     expect(parent).toEqual(before);
   });
 
-  test('a label more reshuffles nothing: what others draw does not depend on who else was split off', () => {
+  test('adding a label does not change the draws of other children', () => {
     const alone = take(split(seededRandom(9), 'network'), 50);
     const parent = seededRandom(9);
     take(split(parent, 'a new fault'), 7);
@@ -105,7 +105,7 @@ describe('split', () => {
     expect(take(child, 50)).toEqual(alone);
   });
 
-  test('children of other labels, other parents, and of a parent that has drawn are others', () => {
+  test('children differ by label, by parent and by the parent’s state', () => {
     const parent = seededRandom(9);
     const drawn = seededRandom(9);
     nextUint32(drawn);
@@ -120,18 +120,18 @@ describe('split', () => {
     expect(new Set(children.map((child) => take({ ...child }, 2).join())).size).toBe(children.length);
   });
 
-  test('children are independent: of ten thousand by number, first draws are spread like chance', () => {
+  test('the first draws of ten thousand numbered children are uniformly distributed', () => {
     const parent = seededRandom(1);
     const counts = new Array<number>(100).fill(0);
     for (let i = 0; i < 10_000; i++) counts[below(split(parent, `node ${i}`), 100)]!++;
     expect(chiSquared(counts)).toBeLessThan(CHI_SQUARED_99);
   });
 
-  // A run that was stored names its children by label: their draws are a promise like the root's.
+  // Saved runs depend on the children's draws, so these must be as stable as the root's.
   test.each([
     ['network', [1379588215, 2598145294, 4155338341]],
     ['', [2587320778, 1441168302, 2517003456]],
-  ])('the child "%s" of seed 42 draws these, and what the formulas say', (label, draws) => {
+  ])('the child "%s" of seed 42 matches the reference values and the formulas', (label, draws) => {
     const parent = seededRandom(42);
     expect(take(split(parent, label), 3)).toEqual(draws);
     const formulas = childByTheFormulas(parent, label);
@@ -158,14 +158,14 @@ describe('below', () => {
     },
   );
 
-  test('is even over 100', () => {
+  test('is uniform over 100 values', () => {
     const random = seededRandom(11);
     const counts = new Array<number>(100).fill(0);
     for (let i = 0; i < 100_000; i++) counts[below(random, 100)]!++;
     expect(chiSquared(counts)).toBeLessThan(CHI_SQUARED_99);
   });
 
-  test('is unbiased where a remainder alone is not: thirds of 3 · 2^30', () => {
+  test('has no modulo bias: thirds of 3 · 2^30', () => {
     // 2^32 modulo 3 · 2^30 would give the lowest third twice as often as each of the others: a half, a quarter, a quarter.
     const random = seededRandom(12);
     const counts = [0, 0, 0];
@@ -173,9 +173,9 @@ describe('below', () => {
     expect(chiSquared(counts), 'with 2 degrees of freedom').toBeLessThan(18.4);
   });
 
-  test('refuses a limit that leaves nothing to draw', () => {
+  test('rejects an invalid limit', () => {
     for (const limit of [0, -1, 1.5, 2 ** 32 + 1, Number.NaN])
-      expect(() => below(seededRandom(1), limit)).toThrow('a limit is an integer 1..2^32');
+      expect(() => below(seededRandom(1), limit)).toThrow('limit must be an integer 1..2^32');
   });
 });
 
@@ -186,16 +186,16 @@ test('between includes both ends, also below zero', () => {
   expect(between(random, 4, 4)).toBe(4);
 });
 
-test('unit is in [0, 1), uses all 53 bits, and is a half on average', () => {
+test('unit is in [0, 1), uses all 53 bits, and has a mean of 0.5', () => {
   const random = seededRandom(5);
   const drawn = Array.from({ length: 20_000 }, () => unit(random));
   expect(drawn.every((value) => value >= 0 && value < 1)).toBe(true);
   expect(drawn.some((value) => (value * 2 ** 53) % 2 === 1)).toBe(true);
-  // Its standard deviation is 1/√12; four of the mean's are 0.0082.
+  // The standard deviation is 1/√12, so four standard errors of the mean are 0.0082.
   expect(Math.abs(drawn.reduce((sum, value) => sum + value) / drawn.length - 0.5)).toBeLessThan(0.0082);
 });
 
-test('chance draws as much for never and for always as for sometimes', () => {
+test('chance consumes the same draws for 0 and 1 as for other probabilities', () => {
   const [never, always, sometimes] = [seededRandom(5), seededRandom(5), seededRandom(5)];
   for (let i = 0; i < 100; i++) {
     expect(chance(never, 0)).toBe(false);
@@ -206,16 +206,16 @@ test('chance draws as much for never and for always as for sometimes', () => {
   expect(always).toEqual(sometimes);
 });
 
-test('pick gives each item as often, and refuses to pick from nothing', () => {
+test('pick is uniform, and rejects an empty array', () => {
   const random = seededRandom(5);
   const items = Array.from({ length: 100 }, (_, i) => i);
   const counts = new Array<number>(100).fill(0);
   for (let i = 0; i < 100_000; i++) counts[pick(random, items)]!++;
   expect(chiSquared(counts)).toBeLessThan(CHI_SQUARED_99);
-  expect(() => pick(random, [])).toThrow('there is something to pick from');
+  expect(() => pick(random, [])).toThrow('items must not be empty');
 });
 
-test('shuffle gives every order as often (Fisher and Yates), in place', () => {
+test('shuffle is uniform over permutations (Fisher–Yates), and works in place', () => {
   const random = seededRandom(5);
   const counts = new Map<string, number>();
   for (let i = 0; i < 24_000; i++) {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 
-test('the lines that the README shows of the ping counter are its own', () => {
+test('the README’s excerpt of the ping counter matches its source', () => {
   const worked = read('../../../examples/ping-counter/core.ts');
   const fragments = [...read('../README.md').matchAll(/^```ts fragment: .* in core\.ts\n([\s\S]*?)^```/gm)];
   expect(fragments.length).toBe(1);

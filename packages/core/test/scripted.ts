@@ -1,6 +1,5 @@
 /**
- * A node whose core does as it is told, and whose host writes down what it is asked for: tests of the executor alone read
- * like transcripts.
+ * A node with a scripted core and a host that records its calls, so that executor tests read like transcripts.
  *
  *     const node = new ScriptedNode();
  *     node.does(persist(1, 'a'), send('n2', 'hello'));   // ['send n2 hello']
@@ -26,7 +25,7 @@ import type {
 } from '../src/index.js';
 import { Executor } from '../src/index.js';
 
-export interface ScriptWords {
+export interface ScriptTypes {
   options: object;
   message: string;
   /** One record each. */
@@ -35,8 +34,8 @@ export interface ScriptWords {
   event: { readonly type: 'noted'; readonly what: string };
   input: { readonly type: 'do'; readonly outputs: readonly ScriptOutput[] } | { readonly type: 'explode' };
 }
-export type ScriptOutput = Output<ScriptWords>;
-export type ScriptInput = Input<ScriptWords>;
+export type ScriptOutput = Output<ScriptTypes>;
+export type ScriptInput = Input<ScriptTypes>;
 type InputType = ScriptInput['type'];
 
 const latin1 = (text: string): Uint8Array => Uint8Array.from(text, (letter) => letter.charCodeAt(0));
@@ -69,9 +68,9 @@ export const snapshot = (index: number, name = `s${index}`): ScriptOutput => ({ 
 export const remove = (name: string): ScriptOutput => ({ type: 'removeSnapshot', name });
 export const read = (name: string, offset = 0): ScriptOutput => ({ type: 'readSnapshot', name, offset, maxBytes: 10 });
 
-/** Gives the outputs that come with a `do`, and for all other inputs what was arranged. */
-export class ScriptedCore implements CoreOf<ScriptWords> {
-  /** Each is given once. */
+/** Returns the outputs inside a `do` input, and the prearranged outputs for any other input. */
+export class ScriptedCore implements CoreOf<ScriptTypes> {
+  /** Each reaction is used once. */
   readonly reactions = new Map<InputType, readonly ScriptOutput[]>();
   wakeAt: number | null = null;
   stepCount = 0;
@@ -102,7 +101,7 @@ export class ScriptedCore implements CoreOf<ScriptWords> {
   }
 }
 
-export const scripted: Protocol<ScriptWords> = {
+export const scripted: Protocol<ScriptTypes> = {
   name: 'scripted',
   recover: () => ({ core: new ScriptedCore(), outputs: [] }),
   encodeMessage: latin1,
@@ -112,12 +111,12 @@ export const scripted: Protocol<ScriptWords> = {
   fingerprintRecords: (records: readonly StoredRecord[]) => records.map(({ bytes }) => text(bytes)).join(),
 };
 
-/** Writes down what it is asked for. */
-export class Transcript implements Host<ScriptWords> {
+/** A host that records its calls. */
+export class Transcript implements Host<ScriptTypes> {
   lines: string[] = [];
   flushing: Flush | null = null;
   work: ApplyWork | null = null;
-  /** Is called within each of the host's calls, with its line. */
+  /** Called inside each host call, with its transcript line. */
   within: (line: string) => void = () => undefined;
 
   send(to: string | readonly string[], message: string): void {
@@ -189,14 +188,14 @@ function shownInput(input: ScriptInput): string {
   }
 }
 
-/** Each call gives the lines that it led to. */
+/** Each method returns the transcript lines that it produced. */
 export class ScriptedNode {
   readonly host: Transcript;
-  readonly executor: Executor<ScriptWords>;
+  readonly executor: Executor<ScriptTypes>;
   now = 0;
   nextPosition: number;
 
-  constructor(options: Partial<ExecutorOptions<ScriptWords>> = {}, host: Transcript = new Transcript()) {
+  constructor(options: Partial<ExecutorOptions<ScriptTypes>> = {}, host: Transcript = new Transcript()) {
     this.host = host;
     this.nextPosition = options.nextPosition ?? 1;
     this.executor = new Executor({
@@ -212,7 +211,7 @@ export class ScriptedNode {
     return this.executor.core as ScriptedCore;
   }
 
-  /** The next input of this type gives these. */
+  /** Arranges the outputs for the next input of this type. */
   on(type: InputType, ...outputs: ScriptOutput[]): void {
     this.core.reactions.set(type, outputs);
   }
@@ -228,7 +227,7 @@ export class ScriptedNode {
   pump(): string[] {
     return this.run(() => this.executor.pump());
   }
-  /** The flush in flight completes, with the positions that are next. */
+  /** Completes the flush in flight at the expected positions. */
   flushed(): string[] {
     const first = this.nextPosition;
     this.nextPosition += this.host.flushing!.records.length;
@@ -237,7 +236,7 @@ export class ScriptedNode {
   refused(): string[] {
     return this.run(() => this.executor.refused(this.now));
   }
-  /** The work in flight is done; the result of an entry is its index. */
+  /** Completes the work in flight. The result of each entry is its index. */
   done(): string[] {
     const { work } = this.host;
     const results = work?.type === 'entries' ? work.entries.map(({ index }) => latin1(`=${index}`)) : [];
@@ -247,7 +246,7 @@ export class ScriptedNode {
     act();
     return this.host.take();
   }
-  /** The same node, to go on apart, with a transcript of its own. */
+  /** Returns an independent copy with a separate transcript. */
   fork(): ScriptedNode {
     const host = new Transcript();
     host.flushing = this.host.flushing;

@@ -3,7 +3,7 @@ import { range, trySeeds } from './seeds.js';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 
-// Others than the short run's: ten lots, so that one sees how far it is.
-test.each(Array.from({ length: 10 }, (_, lot) => lot))('two thousand more seeds: lot %i', (lot) => {
+// Different seeds from the short run, in ten batches so that progress is visible.
+test.each(Array.from({ length: 10 }, (_, lot) => lot))('two thousand more seeds: batch %i', (lot) => {
   trySeeds(range(1_001 + lot * 200 * scale, 200 * scale));
 });

@@ -1,4 +1,4 @@
-/** The ping counter in a small world, seed after seed. */
+/** Randomized simulation of the ping counter. */
 import { expect, test } from 'vitest';
 import { range, trySeeds } from './seeds.js';
 import { PingWorld } from './world.js';
@@ -6,20 +6,20 @@ import { PingWorld } from './world.js';
 const isOne = process.env['DSYS_SEED'] !== undefined;
 const sums: Record<string, number> = {};
 
-// In lots, none of which takes long on a machine that has other things to do.
+// In batches, so that no single test takes long on a busy machine.
 test.each([1, 51, 101, 151, 201])(
-  'one is elected a term, each count is told once, none that was told is lost, and all is well again after the faults: seeds from %i',
+  'one leader per term, counts are unique and never lost, and the cluster recovers after faults: seeds from %i',
   (first) => {
     for (const [what, count] of Object.entries(trySeeds(range(first, 50)))) sums[what] = (sums[what] ?? 0) + count;
   },
 );
 
-test.skipIf(isOne)('each thing that should happen sometimes did', () => {
+test.skipIf(isOne)('every coverage assertion is hit', () => {
   const wanted = 'elected applied unknown not-elected timeout lost repeated crash full hung refused compacted';
   for (const what of wanted.split(' ')) expect(sums[what], what).toBeGreaterThan(100);
 });
 
-test('a seed is a run: the same again, step for step', () => {
+test('the same seed reproduces the same run', () => {
   const traces = [1, 1, 2].map((seed) => {
     const world = new PingWorld(seed);
     world.run(1_000);

@@ -1,6 +1,6 @@
 import { PingWorld } from './world.js';
 
-/** Lets a world happen for each seed. Throws for the first that breaks, with a line that runs it again and prints its trace. */
+/** Simulates each seed. Throws for the first failure, with a command that replays it and prints its trace. */
 export function trySeeds(seeds: Iterable<number>): Record<string, number> {
   const only = process.env['DSYS_SEED'];
   const sums: Record<string, number> = {};

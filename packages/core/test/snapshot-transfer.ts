@@ -1,4 +1,4 @@
-/** A node that has a snapshot, one that lacks it, and their disks: what a protocol does with `@dsys/core/snapshots`, and no more. */
+/** A sender, a receiver and their disks: the minimal use of `@dsys/core/snapshots` by a protocol. */
 import { MemorySnapshots } from '@dsys/wal';
 import * as chunks from '../src/snapshots/index.js';
 
@@ -7,9 +7,9 @@ const OPTIONS = { chunkBytes: 64, retryMs: RETRY_MS };
 
 type Message = chunks.Chunk | { readonly index: number; readonly term: number; readonly offset: number | null };
 
-export class Feeding {
+export class SnapshotTransfer {
   now = 0;
-  /** Messages on their way, and what may happen to each: null loses it. */
+  /** Messages in flight. A test can alter each one, or drop it by returning null. */
   wire: Message[] = [];
   harm: (message: Message) => Message | null = (message) => message;
   readonly digest: (() => chunks.Digest) | undefined;
@@ -18,7 +18,7 @@ export class Feeding {
   readonly peer: chunks.PeerProgress = { sending: null, matchIndex: 0 };
   readonly receiver: chunks.Receiver = { receiving: null };
   readonly disk: MemorySnapshots = new MemorySnapshots();
-  /** What the receiver has come to have, and how many chunks it took. */
+  /** The snapshot that the receiver has completed, and the number of chunks that it took. */
   received: chunks.SnapshotHead | null = null;
   written = 0;
   private names = 0;
@@ -34,7 +34,7 @@ export class Feeding {
     };
   }
 
-  /** The sender reads its own snapshot, and knows its digest then. */
+  /** Makes the sender compute the digest of its snapshot. */
   seal(): void {
     const { sender } = this;
     this.perform((out) => chunks.startDigesting(sender, sender.snapshot, this.digest!, 64, out));
@@ -46,7 +46,7 @@ export class Feeding {
     this.settle();
   }
 
-  /** So much later, the sender's heartbeat. */
+  /** Advances time, and runs the sender's heartbeat. */
   wait(ms: number): void {
     this.now += ms;
     const { sender, peer } = this;
@@ -58,7 +58,7 @@ export class Feeding {
     return this.disk.read(name, 0, 1 << 20);
   }
 
-  /** A snapshot that is refused is begun anew at once, and so on: hence the limit. */
+  /** The loop is bounded, because a rejected snapshot restarts immediately and could repeat forever. */
   private settle(): void {
     for (let left = 100; left > 0 && this.wire.length > 0; left--) {
       const harmed = this.harm(this.wire.shift()!);

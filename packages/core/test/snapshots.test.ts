@@ -1,23 +1,24 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test, vi } from 'vitest';
 import { removeOutdated, type SnapshotState, sha256, snapshotTaken, takeSnapshot } from '../src/snapshots/index.js';
-import { Feeding, RETRY_MS } from './snapshot-transfer.js';
+import { SnapshotTransfer, RETRY_MS } from './snapshot-transfer.js';
 
 const BYTES = Uint8Array.from({ length: 1_000 }, (_, i) => i * 7);
 const isChunk = (message: object): message is { readonly offset: number; readonly bytes: Uint8Array } =>
   'bytes' in message;
 
-/** Sends these bytes in the place of those that the sender has. */
+/** Sends these bytes instead of the sender's. */
 const insteadOf =
-  (bytes: Uint8Array): Feeding['harm'] =>
+  (bytes: Uint8Array): SnapshotTransfer['harm'] =>
   (message) =>
     isChunk(message)
       ? { ...message, bytes: bytes.subarray(message.offset, message.offset + message.bytes.length) }
       : message;
 
 /**
- * The same length and XXH64, and other bytes: the first eight are `word`. XXH64 takes 32 bytes a round into four sums, the first of
- * which has seen nothing but bytes 0 to 7 when it meets bytes 32 to 39. So those can make up for any difference.
+ * Returns different bytes with the same length and XXH64, whose first eight bytes are `word`. XXH64 feeds 32 bytes per
+ * round into four accumulators. The first one has seen only bytes 0 to 7 when it reaches bytes 32 to 39, so those can
+ * cancel any difference.
  */
 function forge(bytes: Uint8Array, word: bigint): Uint8Array {
   const [p1, p2] = [0x9e3779b185ebca87n, 0xc2b2ae3d27d4eb4fn];
@@ -36,9 +37,9 @@ function forge(bytes: Uint8Array, word: bigint): Uint8Array {
   return forged;
 }
 
-describe('a snapshot on its way', () => {
-  test('arrives, whatever gets lost: a chunk that nobody answers is sent again', () => {
-    const feeding = new Feeding(BYTES);
+describe('a snapshot transfer', () => {
+  test('completes despite message loss, because unacknowledged chunks are resent', () => {
+    const feeding = new SnapshotTransfer(BYTES);
     let count = 0;
     feeding.harm = (message) => (++count % 3 === 0 ? null : message);
     feeding.start();
@@ -47,8 +48,8 @@ describe('a snapshot on its way', () => {
     expect(feeding.written).toBe(Math.ceil(BYTES.length / 64));
   });
 
-  test('is refused at the end where a byte is wrong, and begun anew (R38)', () => {
-    const feeding = new Feeding(BYTES);
+  test('is rejected at the end and restarted if a byte is wrong (R38)', () => {
+    const feeding = new SnapshotTransfer(BYTES);
     feeding.harm = insteadOf(BYTES.with(500, 1));
     feeding.start();
     expect(feeding.received).toBeNull();
@@ -57,8 +58,8 @@ describe('a snapshot on its way', () => {
     expect(feeding.bytesOf(feeding.received!)).toEqual(BYTES);
   });
 
-  test('takes no more room than was announced', () => {
-    const feeding = new Feeding(BYTES);
+  test('never writes more than the announced size', () => {
+    const feeding = new SnapshotTransfer(BYTES);
     const snapshot = { ...feeding.sender.snapshot, bytes: 100 };
     for (let offset = 0; offset < 1_000; offset += 50)
       feeding.deliver({ term: 2, snapshot, offset, bytes: new Uint8Array(50), isLast: false });
@@ -66,16 +67,16 @@ describe('a snapshot on its way', () => {
   });
 });
 
-describe('a snapshot of a liar', () => {
+describe('a snapshot from a Byzantine sender', () => {
   const forged = forge(BYTES, 999_999n);
 
-  test('passes for another with the same XXH64, and not where SHA-256 is asked for', () => {
-    const trusting = new Feeding(BYTES);
+  test('passes the XXH64 check with forged bytes, but not the SHA-256 check', () => {
+    const trusting = new SnapshotTransfer(BYTES);
     trusting.harm = insteadOf(forged);
     trusting.start();
     expect(trusting.bytesOf(trusting.received!)).toEqual(forged);
 
-    const feeding = new Feeding(BYTES, sha256);
+    const feeding = new SnapshotTransfer(BYTES, sha256);
     feeding.seal();
     feeding.harm = insteadOf(forged);
     feeding.start();
@@ -86,19 +87,19 @@ describe('a snapshot of a liar', () => {
     expect(feeding.bytesOf(feeding.received!)).toEqual(BYTES);
   });
 
-  test('is not begun where it says no digest', () => {
-    const feeding = new Feeding(BYTES, sha256);
+  test('is not started without a digest', () => {
+    const feeding = new SnapshotTransfer(BYTES, sha256);
     feeding.start();
     expect(feeding.written).toBe(0);
   });
 
-  test('is known by the digest that other programs give', () => {
-    const feeding = new Feeding(BYTES, sha256);
+  test('has the standard SHA-256 digest', () => {
+    const feeding = new SnapshotTransfer(BYTES, sha256);
     feeding.seal();
     expect(feeding.sender.snapshot.digest).toBe(createHash('sha256').update(BYTES).digest('hex'));
   });
 
-  test.each(['Node', 'a browser'])('has a digest in %s that never changes', async (runtime) => {
+  test.each(['Node', 'a browser'])('has an immutable digest in %s', async (runtime) => {
     vi.resetModules();
     if (runtime !== 'Node') vi.stubGlobal('process', { ...process, getBuiltinModule: undefined });
     const { sha256: digest } = await import('../src/snapshots/index.js');
@@ -112,7 +113,7 @@ describe('a snapshot of a liar', () => {
   });
 });
 
-test('a snapshot that was taken gives way to a newer one, and stays while a peer is fed from it (R37)', () => {
+test('a superseded snapshot is kept while a peer is receiving it (R37)', () => {
   const outputs: unknown[] = [];
   const keeper: SnapshotState = { snapshot: null, outdated: [], taking: null };
   const take = (name: string, index: number): string => {
@@ -121,7 +122,7 @@ test('a snapshot that was taken gives way to a newer one, and stays while a peer
   };
   expect([take('a', 5), take('b', 9), take('c', 7)]).toEqual(['taken', 'taken', 'overtaken']);
   expect(keeper).toMatchObject({ snapshot: { name: 'b' }, outdated: ['a'] });
-  const feeding = new Feeding(BYTES);
+  const feeding = new SnapshotTransfer(BYTES);
   feeding.peer.sending = {
     point: { ...feeding.sender.snapshot, name: 'a' },
     offset: 0,

@@ -1,7 +1,7 @@
 /**
- * A small world for the ping counter: real executors, disks in memory, a network that is a list of what will arrive when,
- * and a seed that decides how long everything takes and what goes wrong. It loses, repeats and reorders messages, crashes
- * nodes in the middle of a flush, fills disks and lets them hang. (`@dsys/sim` is this in earnest.)
+ * A small seeded simulation of the ping counter, with real executors, in-memory disks and an event queue as the
+ * network. It loses, duplicates and reorders messages, crashes nodes during a flush, and makes disks fill up or hang.
+ * `@dsys/sim` is the full simulator.
  */
 import { MemoryDisk } from '@dsys/wal';
 import {
@@ -14,8 +14,8 @@ import type { Answer, ApplyWork, Flush, Host, Random } from '../src/index.js';
 import { below, between, chance, Executor, pick, seededRandom, split } from '../src/index.js';
 
 /**
- * How long things take at most, in milliseconds, and how often they go wrong. Where timeouts, disks, messages and crashes
- * have one pace, faults meet: half of all seeds are so, the others have them apart.
+ * Maximum latencies in milliseconds, and fault rates. Faults overlap most often when timeouts, disks, messages and
+ * crashes have the same time scale, so half of all seeds use a single scale.
  */
 interface Pace {
   readonly message: number;
@@ -37,17 +37,17 @@ const paceOf = (random: Random): Pace => ({
   repeated: pick(random, [0, 0.2, 0.4]),
 });
 
-/** One node's disk, and the process on it while one runs. */
+/** One node's disk, and its process while it is running. */
 class WorldNode implements Host<PingWords> {
   readonly id: string;
   readonly disk = new MemoryDisk();
-  /** How many times slower than the others'. */
+  /** The disk's slowdown factor relative to the other nodes. */
   readonly slowness: number;
   readonly world: PingWorld;
   executor: Executor<PingWords> | null = null;
   isFull = false;
   isHung = false;
-  /** Counted up by each crash: what was begun before it comes to nothing. */
+  /** Incremented by each crash, which cancels the work that was started before. */
   private life = 0;
   private pings = new Map<number, number>();
   private lastRef = 0;
@@ -78,7 +78,7 @@ class WorldNode implements Host<PingWords> {
     this.lastRef = 0;
   }
 
-  /** Asks for counts. None of them may be one that anybody has been told of by now. */
+  /** Submits pings. Each must get a count above every count that has been returned so far. */
   ping(count: number): void {
     const commands = Array.from({ length: count }, () => ({ ref: ++this.lastRef, bytes: new Uint8Array(1) }));
     for (const { ref } of commands) this.pings.set(ref, this.world.highest);
@@ -120,7 +120,7 @@ class WorldNode implements Host<PingWords> {
 
   answer(ref: number, answer: Answer<PingWords>): void {
     const above = this.pings.get(ref);
-    if (above === undefined) return this.world.fail(`${this.id} answers ref ${ref}, and nobody waits for that`);
+    if (above === undefined) return this.world.fail(`${this.id} responds to ref ${ref}, which is not pending`);
     this.pings.delete(ref);
     this.world.onAnswer(above, answer);
   }
@@ -142,12 +142,12 @@ class WorldNode implements Host<PingWords> {
   }
 }
 
-/** See the top of `world.ts`. */
+/** The simulated cluster. */
 export class PingWorld {
   readonly options: PingOptions;
   readonly nodes: readonly WorldNode[];
   now = 0;
-  /** The highest count that anybody has been told of. */
+  /** The highest count that any client has received. */
   highest = 0;
   broken: string | null = null;
   readonly trace: string[] = [];
@@ -171,7 +171,7 @@ export class PingWorld {
     this.againAndAgain('crash', () => this.spoilSomething());
   }
 
-  /** Lets so many milliseconds pass, or fewer if something that must not happen does. */
+  /** Runs for this many milliseconds, or until an invariant is violated. */
   run(ms: number): void {
     for (const end = this.now + ms; this.broken === null; ) {
       const wake = Math.min(...this.nodes.map(({ executor }) => executor?.deadline() ?? Infinity));
@@ -185,7 +185,7 @@ export class PingWorld {
     }
   }
 
-  /** Nothing fails any more: whoever asks is told a count before long. */
+  /** Runs the fault-free phase, in which a ping must be committed. */
   heal(): void {
     const { applied = 0 } = this.sometimes;
     this.isHealed = true;
@@ -195,10 +195,10 @@ export class PingWorld {
       if (node.executor === null) node.start();
     }
     this.run(1_000);
-    if ((this.sometimes['applied'] ?? 0) === applied) this.fail('nobody is told a count, though all is well');
+    if ((this.sometimes['applied'] ?? 0) === applied) this.fail('no ping was committed in the fault-free phase');
   }
 
-  /** In so many milliseconds; of two at one time the one that was asked for first. */
+  /** Schedules an action. Actions with the same time run in the order in which they were scheduled. */
   at(ms: number, act: () => void): void {
     const at = this.now + ms;
     const behind = this.coming.findIndex((other) => other.at > at);
@@ -228,7 +228,7 @@ export class PingWorld {
     const who = `${id}, boot ${boot}`;
     this.note(`${who} is elected in term ${term}`);
     const before = this.electedIn.get(term);
-    if (before !== undefined) this.fail(`two are elected in term ${term}: ${before}; ${who}`);
+    if (before !== undefined) this.fail(`two leaders in term ${term}: ${before}; ${who}`);
     this.electedIn.set(term, who);
     this.lastElected = this.nodes.find((node) => node.id === id)!;
   }
@@ -238,8 +238,9 @@ export class PingWorld {
     if (answer.outcome !== 'applied') return;
     const { index } = answer;
     this.note(`told: ${index}`);
-    if (this.told.has(index)) this.fail(`count ${index} is told to two pings`);
-    if (index <= above) this.fail(`a ping gets count ${index} after somebody was told ${above}: that one is lost`);
+    if (this.told.has(index)) this.fail(`two pings received the count ${index}`);
+    if (index <= above)
+      this.fail(`a ping received the count ${index} after another received ${above}, so a committed count was lost`);
     this.told.add(index);
     this.highest = Math.max(this.highest, index);
   }

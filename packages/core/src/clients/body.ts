@@ -1,6 +1,6 @@
 import { joinBytes } from '@dsys/codec';
 
-/** All of a body as one piece; null when it is longer than `most`, and then its connection is of no use any more. */
+/** Reads a whole HTTP body. Returns null if it exceeds `most` bytes; the connection cannot be reused after that. */
 export async function readAtMost(chunks: AsyncIterable<Uint8Array>, most: number): Promise<Uint8Array | null> {
   const parts: Uint8Array[] = [];
   let length = 0;

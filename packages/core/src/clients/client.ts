@@ -1,10 +1,10 @@
 /**
- * A client of a cluster. It finds the node that leads, and repeats requests that got no answer. Commands go under a
- * session, so each is applied once, however often it was sent.
+ * A cluster client. It finds the leader and retries requests that get no response. Commands belong to a session, so
+ * each is applied at most once, however often it is sent.
  *
- *     propose ──► session's next command ──► the node that led last ──► answered
- *                          ▲                          │ elsewhere, later, lost, silent
- *                          └──── the same bytes ◄──── pause, next node
+ *     propose ──► next command of the session ──► last known leader ──► result
+ *                          ▲                          │ redirect, retry later, lost, timeout
+ *                          └──── the same bytes ◄──── back off, next node
  */
 import { isDecodeError, type OptionNames, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 import { checkSignal } from '../driver/admission.js';
@@ -18,19 +18,39 @@ import { Nodes } from './nodes.js';
 import { type AttemptResult, type ClientTransport, customTransport, type Line } from './transport.js';
 import { decodeReply, encodeRequest, type Reply, type WireRequest } from './wire-format.js';
 
-/** How a client is opened. */
+/** Options of {@link openClient}. */
 export interface ClientOptions {
-  /** Where clients reach each node: id to URL. Over `line` the URLs are not looked at. */
+  /** Maps each node ID to the URL of its client listener. With a custom `transport`, the URLs are not validated. */
   readonly nodes: Readonly<Record<string, string>>;
-  /** The client's certificate, for nodes that serve clients over mutual TLS. */
+  /**
+   * Client certificate, for nodes that require mutual TLS.
+   *
+   * @defaultValue none
+   */
   readonly tls?: ClientCredentials;
-  /** Another way to the nodes: `rpcTransport(requestReply(…))`. Default: HTTP to their URLs. */
+  /**
+   * Custom transport, such as the result of {@link rpcTransport}.
+   *
+   * @defaultValue HTTP to the URLs in `nodes`
+   */
   readonly transport?: ClientTransport | Line;
-  /** How long the client tries a request, in milliseconds. Default 10,000. */
+  /**
+   * Timeout for a request, including all retries, in milliseconds.
+   *
+   * @defaultValue 10,000
+   */
   readonly timeoutMs?: number;
-  /** How long the client waits for one node before it asks another, in milliseconds. Default 2,000. */
+  /**
+   * Timeout for one attempt, in milliseconds. After it, the client tries another node.
+   *
+   * @defaultValue 2,000
+   */
   readonly attemptTimeoutMs?: number;
-  /** Default: the runtime's. */
+  /**
+   * Source of timers.
+   *
+   * @defaultValue the system clock
+   */
   readonly clock?: Clock;
   /** @deprecated Use `transport`. */
   readonly line?: Line;
@@ -46,30 +66,34 @@ export type ProposeResult =
   | { readonly outcome: 'applied'; readonly answer: Uint8Array }
   /** The command was not applied, and never will be. */
   | { readonly outcome: 'failed'; readonly reason: string }
-  /** The client has no sure answer: the command was applied once, or will be, or never. */
+  /** The outcome is indeterminate: the command may have been applied, or may be applied later, but at most once. */
   | { readonly outcome: 'unknown'; readonly reason: string };
 
-/** The outcome of a query. A query changes nothing, so it can be asked again. */
+/** The outcome of a query. Queries have no side effects, so it is safe to retry a failed one. */
 export type QueryResult =
   | { readonly outcome: 'answered'; readonly answer: Uint8Array }
   | { readonly outcome: 'failed'; readonly reason: string };
 
-/** How one request goes. */
+/** Options of a single request. */
 export interface RequestOptions {
-  /** Gives the request up before its time. */
+  /**
+   * Aborts the request.
+   *
+   * @defaultValue none
+   */
   readonly signal?: AbortSignal;
 }
 
-/** A session of this client, and the last number that it gave. */
+/** An open session and its last assigned sequence number. */
 interface Opened {
   readonly session: ClientSession;
   lastSequence: number;
 }
 
-/** Null: no node has opened a session in time. */
+/** Resolves to null if no node opened a session before the timeout. */
 type Opening = Promise<Opened | Failed | null>;
 
-/** A command with its place in a session. */
+/** A command with its session and sequence number. */
 interface Command {
   readonly opening: Opening;
   readonly session: ClientSession;
@@ -79,21 +103,21 @@ interface Command {
 
 type Failed = Extract<ProposeResult, { outcome: 'failed' }>;
 
-/** The nodes have not applied the command, and another number or another session may help. */
+/** The command was not applied, and may succeed with a new sequence number or a new session. */
 interface Renumber {
   readonly outcome: 'renumber';
   readonly reason: 'session-expired' | 'too-many-unanswered';
 }
 
-/** A node's reply to one attempt, or why there was none. */
+/** A node's reply to one attempt, or the reason why there was none. */
 type Attempt = Reply | Exclude<AttemptResult, { type: 'reply' }>;
 
-/** Most commands of a session that wait for an answer. By default the nodes remember a few more answers than this. */
+/** Maximum number of unanswered commands per session. By default, nodes cache slightly more results than this. */
 const WINDOW = 1000;
 
 /**
- * A session's first command gets one of so many numbers, which take 7 bytes. After a restore two clients may have one
- * session; their windows then overlap once in 2^37 times.
+ * The first sequence number of a session is drawn from this many values, which fit in 7 bytes. After a restore, two
+ * clients may share a session ID. Their windows then overlap with probability 2^-37.
  */
 const FIRST_SEQUENCES = 2 ** 48;
 
@@ -109,12 +133,26 @@ const OPTION_NAMES: OptionNames<ClientOptions> = {
   patienceMs: 'attemptTimeoutMs',
 };
 
-/** Opens a client. Nothing is sent before the first request. Throws `TypeError` or `RangeError` naming a bad option. */
+/**
+ * Creates a client that finds the leader, retries, and deduplicates its commands through a session. It sends nothing
+ * until the first request.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { openClient } from '@dsys/core/clients';
+ *
+ * const client = openClient({ nodes: { n1: 'http://127.0.0.1:8001/', n2: 'http://127.0.0.1:8002/' } });
+ * const result = await client.propose(new TextEncoder().encode('x = 1'));
+ * if (result.outcome !== 'applied') console.error(result.reason);
+ * client.close();
+ * ```
+ */
 export function openClient(options: ClientOptions): Client {
   return new Client(requireOptions(options));
 }
 
-/** Use `openClient`. */
+/** A cluster client. Create one with {@link openClient}. */
 export class Client {
   private readonly nodes: Nodes;
   private readonly transport: ClientTransport;
@@ -124,9 +162,9 @@ export class Client {
   private session: Opening | null = null;
   /** Why the last attempt to open a session failed. */
   private openFailure = '';
-  /** Requests that wait for room in the session. */
+  /** Requests that are waiting for a free slot in the session's window. */
   private readonly waiting = new Set<() => void>();
-  /** Ends each request that is under way. */
+  /** One abort function for each request in flight. */
   private readonly requests = new Set<() => void>();
   private isClosed = false;
 
@@ -154,7 +192,10 @@ export class Client {
     this.clock = clock;
   }
 
-  /** Has this command applied once. Needs `withSessions` round the nodes' state machines. */
+  /**
+   * Submits a command, and retries until it is applied or the request times out. The command is applied at most once.
+   * Every node's state machine must be wrapped in `withSessions`.
+   */
   async propose(payload: Uint8Array, options: RequestOptions = {}): Promise<ProposeResult> {
     if (!(payload instanceof Uint8Array)) throw wrongType('payload', 'a Uint8Array', payload);
     const { signal } = optionsOrIndex(options);
@@ -165,17 +206,17 @@ export class Client {
         const command = await this.nextCommand(payload, over);
         if ('outcome' in command) return command;
         const result = await this.repeat(command.bytes, over);
-        // Answered or given up, the command is not sent again, and the nodes may forget its answer.
+        // The command is never resent from here on, so the nodes may discard its cached result.
         command.session.answered(command.sequence);
         this.wakeNext();
         if (result.outcome !== 'renumber') return result;
         if (result.reason === 'session-expired' && this.session === command.opening) this.session = null;
-        if (!(await this.maybeAgain(tries, over))) return { outcome: 'failed', reason: result.reason };
+        if (!(await this.backOff(tries, over))) return { outcome: 'failed', reason: result.reason };
       }
     });
   }
 
-  /** Asks the state machine a query. The answer reflects every command that was applied before. */
+  /** Runs a query on the state machine. The result reflects every command that was applied before the call. */
   async read(query: Uint8Array, options: RequestOptions = {}): Promise<QueryResult> {
     if (!(query instanceof Uint8Array)) throw wrongType('query', 'a Uint8Array', query);
     const { signal } = optionsOrIndex(options);
@@ -185,23 +226,23 @@ export class Client {
       for (let tries = 0; ; tries++) {
         const attempt = await this.attempt({ type: 'read', bytes: query }, over);
         if (attempt.type === 'answered') return { outcome: 'answered', answer: attempt.bytes };
-        if (attempt.type === 'refused' || !(await this.maybeAgain(tries, over)))
+        if (attempt.type === 'refused' || !(await this.backOff(tries, over)))
           return { outcome: 'failed', reason: reasonOf(attempt) };
       }
     });
   }
 
-  /** Closes the client. Requests that are under way resolve at once, with `unknown` or `failed`. */
+  /** Closes the client. Requests in flight resolve immediately with `unknown` or `failed`. */
   close(): void {
     this.isClosed = true;
     for (const end of this.requests) end();
     this.transport.close?.();
   }
 
-  /** Runs one request. `over` aborts with the caller's signal, when the client is closed, and after `timeoutMs`. */
+  /** Runs one request. `over` aborts when the caller's signal does, when the client closes, or after `timeoutMs`. */
   private async request<T>(signal: AbortSignal | undefined, run: (over: AbortSignal) => Promise<T>): Promise<T> {
     const ending = new AbortController();
-    // The caller's own reason may be anything, and lines expect an error.
+    // The caller's abort reason can be any value, but transports expect an Error.
     const end = (): void => ending.abort(new Error(GIVEN_UP));
     const cancel = this.clock.wakeAfter(this.timeoutMs, () => ending.abort(new Error('no node answered in time')));
     this.requests.add(end);
@@ -216,7 +257,7 @@ export class Client {
     }
   }
 
-  /** Proposes the same bytes until their outcome is known, or time is up. */
+  /** Resends the same bytes until their outcome is known or the request times out. */
   private async repeat(command: Uint8Array, over: AbortSignal): Promise<ProposeResult | Renumber> {
     let mayHaveHappened = false;
     for (let tries = 0; ; tries++) {
@@ -225,19 +266,20 @@ export class Client {
       if (attempt.type === 'answered') {
         const result = resultIn(attempt.bytes);
         if (result.outcome === 'applied') return { outcome: 'applied', answer: result.result };
-        // This client acknowledges no command that it still repeats: another one has taken its session over.
+        // This client never acknowledges a command that it is still retrying, so another client has taken over the
+        // session.
         reason = result.outcome === 'acknowledged' ? 'session-expired' : result.outcome;
         if (!mayHaveHappened && (reason === 'session-expired' || reason === 'too-many-unanswered'))
           return { outcome: 'renumber', reason };
         if (reason !== 'too-many-unanswered') return { outcome: 'unknown', reason };
       }
       mayHaveHappened ||= attempt.type === 'unknown' || attempt.type === 'lost';
-      if (attempt.type === 'refused' || !(await this.maybeAgain(tries, over)))
+      if (attempt.type === 'refused' || !(await this.backOff(tries, over)))
         return { outcome: mayHaveHappened ? 'unknown' : 'failed', reason };
     }
   }
 
-  /** Numbers the command in the session that all requests share, once that has room. */
+  /** Waits for a free slot in the shared session's window, and assigns the command its sequence number. */
   private async nextCommand(payload: Uint8Array, over: AbortSignal): Promise<Command | Failed> {
     try {
       while (!over.aborted) {
@@ -247,8 +289,7 @@ export class Client {
         if ('outcome' in opened) return opened;
         const { session, lastSequence } = opened;
         if (lastSequence - session.firstUnanswered < WINDOW) {
-          // The command gets its number in the turn in which the window was checked, so each waiting request counts
-          // those before it.
+          // Assign the number synchronously after the window check, so that the next waiting request sees it.
           const command = session.command(payload);
           opened.lastSequence = command.sequence;
           return { opening, session, ...command };
@@ -264,15 +305,15 @@ export class Client {
   }
 
   /**
-   * Opens a session for all requests; no request ends it for the others. A failed opening is forgotten, and the next
-   * request tries anew.
+   * Opens the session that all requests share. Aborting one request does not abort this. After a failure, the next
+   * request tries again.
    */
   private openSession(): Opening {
     const opening = this.request(undefined, (over) => this.openNew(over));
     const forget = (): void => {
       if (this.session === opening) this.session = null;
     };
-    // This callback comes first, so it runs before the requests that wait for the session look again.
+    // Registered first, so it runs before the waiting requests read `this.session` again.
     opening.then((opened) => (opened === null || 'outcome' in opened) && forget(), forget);
     return opening;
   }
@@ -284,18 +325,18 @@ export class Client {
       if (attempt.type === 'answered') {
         const result = resultIn(attempt.bytes);
         if (result.outcome !== 'opened')
-          throw new Error(`a session was to be opened, and the answer was ${result.outcome}`);
+          throw new Error(`expected the outcome "opened" when opening a session, got "${result.outcome}"`);
         this.openFailure = '';
         const firstSequence = 1 + Math.floor(Math.random() * FIRST_SEQUENCES);
         return { session: new ClientSession(result.session, { firstSequence }), lastSequence: firstSequence - 1 };
       }
       this.openFailure = reasonOf(attempt);
       if (attempt.type === 'refused') return { outcome: 'failed', reason: attempt.reason };
-      if (!(await this.maybeAgain(tries, over))) return null;
+      if (!(await this.backOff(tries, over))) return null;
     }
   }
 
-  /** Asks the node that led last, once, and learns from its answer which is next. */
+  /** Sends one attempt to the presumed leader, and uses the reply to choose the next node. */
   private async attempt(question: WireRequest, over: AbortSignal): Promise<Attempt> {
     const { id, url } = this.nodes.next();
     const heard = await this.ask(id, url, encodeRequest(question), over);
@@ -332,12 +373,12 @@ export class Client {
   }
 
   /**
-   * Waits before the next attempt, longer each time, and not at all where a node has named the leader. False when time
-   * is up.
+   * Backs off exponentially before the next attempt, except after a leader hint. Returns false if the request has timed
+   * out or was aborted.
    */
-  private async maybeAgain(tries: number, over: AbortSignal): Promise<boolean> {
+  private async backOff(tries: number, over: AbortSignal): Promise<boolean> {
     if (!over.aborted && !this.nodes.takeHint()) {
-      // Half of the pause is random, so that clients that failed together don't come back together.
+      // Jitter keeps clients that failed together from retrying together.
       const pauseMs = 20 * 2 ** Math.min(tries, 5) * (0.5 + Math.random() / 2);
       let cancel = (): void => undefined;
       await unless(over, new Promise<void>((resolve) => (cancel = this.clock.wakeAfter(pauseMs, resolve))));
@@ -346,7 +387,10 @@ export class Client {
     return !over.aborted;
   }
 
-  /** Each request that gets its number wakes the next one, until there is no room: to wake all at each answer is quadratic. */
+  /**
+   * Wakes one waiting request, which wakes the next until the window is full. Waking all of them on each result would
+   * be quadratic.
+   */
   private wakeNext(): void {
     for (const wake of this.waiting) {
       this.waiting.delete(wake);
@@ -373,19 +417,19 @@ function checkUrls(nodes: ClientOptions['nodes'], pattern: RegExp): void {
       throw outOfRange(`nodes.${id}`, `a URL such as http${pattern.test('http://x') ? '' : 's'}://host:8001/`, url);
 }
 
-/** Whether the runtime can read the URL. An older browser does not tell before the first request. */
+/** Whether the URL parses. In a browser without `URL.canParse`, a bad URL fails on the first request instead. */
 function isUrl(url: string): boolean {
   const { URL } = globalThis as unknown as { readonly URL: { canParse?(url: string): boolean } };
   return URL.canParse?.(url) ?? true;
 }
 
-/** Throws where a node's state machine is not `withSessions`: its answers are bytes of another kind. */
+/** Decodes a session result. Throws if the node's state machine is not wrapped in `withSessions`. */
 function resultIn(bytes: Uint8Array): SessionResult {
   try {
     return decodeResult(bytes);
   } catch (error) {
     if (!isDecodeError(error)) throw error;
-    throw new Error('the answer is none of a session: put withSessions round the state machine on all nodes');
+    throw new Error('the response is not a session result: wrap the state machine in withSessions on all nodes');
   }
 }
 

@@ -1,38 +1,48 @@
 /**
- * A node's door for clients: a question in bytes comes in, a reply in bytes goes out. Any carrier will do:
- * `listenForClients` brings them over HTTP, `requestReply` of `@dsys/transport` over WebSockets and message ports.
+ * The server side of the client protocol, independent of the transport. `listenForClients` serves it over HTTP, and
+ * `requestReply` from `@dsys/transport` serves it over WebSockets and message ports.
  */
 import { isDecodeError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { optionsOrIndex } from '../options-or-index.js';
 import { decodeRequest, encodeReply, HEAD_BYTES, type Reply, type WireRequest } from './wire-format.js';
 
-/** The part of a node that serves clients. `RaftNode` has it, and so has every other node that keeps a log. */
+/** The methods that a node needs in order to serve clients. `RaftNode` and every other `LogNode` have them. */
 export interface NodeForClients {
-  /** Has a command applied, or says why not. */
+  /** Proposes a command, and resolves with its outcome. */
   propose(command: Uint8Array, options: { readonly signal: AbortSignal }): Promise<NodeAnswer>;
-  /** `readable` says that the state machine of this node may be read now. */
+  /** Resolves with the outcome `readable` when it is safe to read this node's state machine. */
   read(options: { readonly signal: AbortSignal }): Promise<NodeAnswer>;
 }
 
-/** The part of a node's answer that clients need. */
+/** The fields of a node's result that the handler uses. */
 export interface NodeAnswer {
+  /** The outcome, such as `applied`, `readable`, `not-leader` or `busy`. */
   readonly outcome: string;
-  /** The state machine's result, where the outcome is `applied`. */
+  /** The state machine's result, if the outcome is `applied`. */
   readonly answer?: Uint8Array;
-  /** The id of the node that leads, where the outcome is `not-leader` and this node knows it. */
+  /** The leader's ID, if the outcome is `not-leader` and the leader is known. */
   readonly hint?: string | null;
 }
 
-/** How a door answers questions, and how large they may be. */
+/** Options of {@link createClientHandler}. */
 export interface ClientHandlerOptions {
-  /** Answers a query from the node's own state machine, at once: with an `await` in it the answer may be older than the read. */
+  /**
+   * Runs a query on the local state machine. It must be synchronous, so that it sees the state that `read` confirmed.
+   *
+   * @defaultValue none: the node rejects queries
+   */
   readonly query?: (query: Uint8Array) => Uint8Array;
   /**
-   * The URL at which clients reach another node, for a client that has asked the wrong one. Default: clients only learn
-   * the other node's id.
+   * Returns the client URL of another node, for redirects to the leader.
+   *
+   * @defaultValue none: redirects contain only the leader's ID
    */
   readonly urlOf?: (id: string) => string | null;
-  /** Largest command or query, in bytes. Default 1 MiB. */
+  /**
+   * Maximum size of a command or query, in bytes.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly maxRequestBytes?: number;
   /** @deprecated Use `maxRequestBytes`. */
   readonly questionBytes?: number;
@@ -46,10 +56,23 @@ export const HANDLER_OPTION_NAMES = {
   questionBytes: 'maxRequestBytes',
 } as const;
 
-/** Answers one question. Never rejects, unless `query` or `urlOf` throws. */
+/** Handles one encoded request and resolves with the encoded reply. It rejects only if `query` or `urlOf` throws. */
 export type ClientHandler = (question: Uint8Array, context: { readonly signal: AbortSignal }) => Promise<Uint8Array>;
 
-/** Makes the door of this node. */
+/**
+ * Creates a handler that decodes a client request, runs it on the node and returns the encoded reply. Use it to serve
+ * clients over a transport other than HTTP.
+ *
+ * @example
+ * ```ts
+ * import { createClientHandler, encodeRequest, type NodeForClients } from '@dsys/core/clients';
+ *
+ * declare const node: NodeForClients;
+ * const handler = createClientHandler(node, { query: (bytes) => bytes });
+ * const request = encodeRequest({ type: 'read', bytes: Uint8Array.of(1) });
+ * const reply = await handler(request, { signal: AbortSignal.timeout(1000) });
+ * ```
+ */
 export function createClientHandler(node: NodeForClients, options: ClientHandlerOptions = {}): ClientHandler {
   const given = optionsOrIndex(options);
   return handlerOf(node, resolveOptions('createClientHandler', given, HANDLER_OPTION_NAMES), given);
@@ -95,14 +118,14 @@ async function answer(
   try {
     result = type === 'propose' ? await node.propose(bytes, { signal }) : await node.read({ signal });
   } catch (error) {
-    // This node has ended, and another one may still answer.
+    // This node has stopped, so redirect the client to any other node.
     if (ENDED.has((error as { code?: unknown }).code)) return { type: 'elsewhere', leader: null, url: null };
     return refused(error instanceof Error ? error.message : String(error));
   }
   switch (result.outcome) {
     case 'applied':
       return { type: 'answered', bytes: result.answer ?? new Uint8Array(0) };
-    case 'readable': // The query runs at once: no `await` may come between.
+    case 'readable': // Run the query synchronously, with no `await` after the read.
       return { type: 'answered', bytes: query!(bytes) };
     case 'not-leader': {
       const leader = result.hint ?? null;
@@ -110,7 +133,7 @@ async function answer(
     }
     case 'busy':
     case 'transferring':
-    case 'superseded': // Nothing happened, and the client may ask the same again.
+    case 'superseded': // The request had no effect, so the client may resend it.
       return { type: 'later', reason: result.outcome };
     case 'unknown':
       return { type: 'unknown' };

@@ -1,8 +1,8 @@
 /**
- * A node's door over HTTP. On this machine anybody may ask; from elsewhere only clients that show a certificate, or that the
- * service itself lets in:
+ * Serves clients over HTTP. A loopback listener accepts any local client. Any other listener requires a client
+ * certificate or an `authorize` function.
  *
- *     connection ──► certificate, or authorize(request) ──► POST, octet-stream, bounded ──► door ──► 200 and the reply
+ *     connection ──► certificate, or authorize(request) ──► POST, octet-stream, size limit ──► handler ──► 200 and the reply
  */
 import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { readAtMost } from './body.js';
@@ -10,48 +10,73 @@ import { type ClientHandlerOptions, HANDLER_OPTION_NAMES, handlerOf, type NodeFo
 import { type ClientCredentials, CONTENT_TYPE, checkCredentials, nodeModule } from './http.js';
 import { encodeReply, HEAD_BYTES } from './wire-format.js';
 
-/** A request that asks to be let in. */
+/** The HTTP request that `authorize` receives. */
 export interface ClientRequest {
+  /** The HTTP headers, with lowercase names. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
-  /** The address that it comes from. */
+  /** The client's IP address. */
   readonly address: string;
 }
 
-/** How a node listens for clients. */
+/** Options of {@link listenForClients}. */
 export interface ListenOptions extends ClientHandlerOptions {
+  /** The node that runs the requests. */
   readonly node: NodeForClients;
-  /** `host:port`; port 0 takes a free one. Default `127.0.0.1:0`. */
+  /**
+   * Address to listen on, as `host:port`. Port 0 picks a free port.
+   *
+   * @defaultValue `'127.0.0.1:0'`
+   */
   readonly listen?: string;
   /**
-   * The node's certificate, and the authorities that sign clients' certificates. A client without such a certificate is
-   * refused.
+   * The node's certificate and the CAs that sign client certificates. Clients without such a certificate are rejected.
+   *
+   * @defaultValue none: plain HTTP
    */
   readonly tls?: ClientCredentials;
   /**
-   * Whether to answer this request. In plain HTTP, tokens can be read on the way.
+   * Decides whether to serve a request. Without TLS, an eavesdropper can read any token in its headers.
    *
    * This function replaces the listener's check of the `Host` header. Do not accept a request by its `address` alone,
    * because a web page can send requests from a loopback address through DNS rebinding.
+   *
+   * @defaultValue none
    */
   readonly authorize?: (request: ClientRequest) => boolean | Promise<boolean>;
-  /** Most questions that are answered at a time. Further clients are told to ask later. Default 1,024. */
+  /**
+   * Maximum number of concurrent requests. Further requests get a reply that makes the client retry.
+   *
+   * @defaultValue 1,024
+   */
   readonly maxOpen?: number;
 }
 
-/** A door that is open. */
+/** A running HTTP listener for clients. */
 export interface ClientListener {
-  /** `host:port`. */
+  /** The bound address, as `host:port`. */
   readonly address: string;
+  /** The URL for the `nodes` option of {@link openClient}. */
   readonly url: string;
-  /** Takes no new questions, and resolves once those under way are answered. Silent connections are ended. */
+  /** Stops accepting requests, and resolves once those in flight are complete. Idle connections are closed. */
   close(): Promise<void>;
 }
 
 const TEXT = { 'content-type': 'text/plain; charset=utf-8' };
 
 /**
- * Listens for clients. Rejects with a `RangeError` for an address that others reach without `tls` or `authorize`, and with
- * Node's error where the address can't be had. Needs Node.
+ * Starts an HTTP server for clients created by {@link openClient}. Requires Node.js.
+ *
+ * @throws RangeError if `listen` is not a loopback address and neither `tls` nor `authorize` is set.
+ * @throws Error from Node.js if the address cannot be bound.
+ * @example
+ * ```ts
+ * import { listenForClients, type NodeForClients } from '@dsys/core/clients';
+ *
+ * declare const node: NodeForClients;
+ * const listener = await listenForClients({ node, listen: '127.0.0.1:8001' });
+ * console.log(listener.url);
+ * await listener.close();
+ * ```
  */
 export async function listenForClients(options: ListenOptions): Promise<ClientListener> {
   const names = {
@@ -67,23 +92,19 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   const { host, port } = parse(listen);
   const isOpenToOthers = tls === undefined && authorize === undefined;
   if (isOpenToOthers && !isLoopback(host))
-    throw outOfRange(
-      'listen',
-      'an address of this machine alone, such as 127.0.0.1:8001, without tls or authorize',
-      listen,
-    );
+    throw outOfRange('listen', 'a loopback address, such as 127.0.0.1:8001, unless tls or authorize is set', listen);
   if (authorize !== undefined && typeof authorize !== 'function') throw wrongType('authorize', 'a function', authorize);
   if (tls !== undefined) checkCredentials(tls);
   if (!Number.isSafeInteger(maxOpen) || maxOpen < 1) throw outOfRange('maxOpen', 'an integer from 1', maxOpen);
   const handler = handlerOf(node, given, options);
-  /** TCP connections. Under TLS some of them never get so far as to ask. */
+  /** All TCP connections, including those that have not finished the TLS handshake. */
   const sockets = new Set<Socket>();
   let open = 0;
-  /** Whole questions whose replies are not sent yet. */
+  /** Number of fully received requests whose replies have not been sent. */
   let answering = 0;
   let isClosing = false;
 
-  /** Closing waits for answers alone: half a question may never become a whole one. */
+  /** Closing waits only for fully received requests, because a partial one may never complete. */
   const maybeEndAll = (): void => {
     if (isClosing && answering === 0) for (const socket of sockets) socket.destroy();
   };
@@ -110,8 +131,8 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
     if (Number(headers['content-length'] ?? 0) > most) return say(413, tooLong);
     const reply = (bytes: Uint8Array): void =>
       void response.writeHead(200, { 'content-type': CONTENT_TYPE, 'content-length': `${bytes.length}` }).end(bytes);
-    // These refusals are ordinary replies: a client can't tell a status of 5xx from that of a proxy which had handed
-    // the question on.
+    // These rejections use status 200. A client cannot distinguish a 5xx from the node from a 5xx from a proxy that had
+    // already forwarded the request.
     if (isClosing) return reply(encodeReply({ type: 'elsewhere', leader: null, url: null }));
     if (open >= maxOpen)
       return reply(encodeReply({ type: 'later', reason: `${maxOpen} questions are being answered` }));
@@ -129,7 +150,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   };
 
   const onRequest = (request: Incoming, response: Outgoing): void => {
-    // A reply that fails half way must not look like an answer.
+    // Destroy the socket, so that a partial reply cannot look complete.
     serve(request, response).catch(() => request.socket.destroy());
   };
   const server =
@@ -161,7 +182,7 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   };
 }
 
-/** Without `ca` Node trusts every public authority, and anybody can have a certificate by one of those. */
+/** Parses `host:port`. An IPv6 host is in brackets. */
 function parse(listen: string): { readonly host: string; readonly port: number } {
   const [, host = '', port = ''] = /^(.+):(\d{1,5})$/.exec(String(listen)) ?? [];
   if (host === '' || Number(port) > 65_535) throw outOfRange('listen', 'host:port', listen);

@@ -1,26 +1,25 @@
 /**
- * Questions over HTTP: a `POST` whose body is the question. `fetch` sends it in every runtime. Where nodes ask for a
- * certificate, Node's own client sends it, since `fetch` can't show one.
+ * The HTTP client transport: each request is the body of a `POST`. It uses `fetch`, except for mutual TLS, which needs
+ * `node:https` because `fetch` cannot present a client certificate.
  */
 import { wrongType } from '@dsys/codec';
 import { readAtMost } from './body.js';
 import type { AttemptResult, ClientTransport } from './transport.js';
 import { encodeReply } from './wire-format.js';
 
-/** A certificate with its key, and the authorities that its owner trusts: PEM, as text or bytes. */
+/** Credentials for mutual TLS, in PEM format, as text or bytes. */
 export interface ClientCredentials {
+  /** The certificate. */
   readonly cert: string | Uint8Array;
+  /** The certificate's private key. */
   readonly key: string | Uint8Array;
-  /** The authorities that sign the nodes' certificates, each of which names its node's id. */
+  /** The CAs that sign the other side's certificates. A node's certificate must name the node's ID. */
   readonly ca: string | Uint8Array | readonly (string | Uint8Array)[];
 }
 
-/**
- * The content type of every question and reply. A browser sends it for a page of another site only if the node has
- * allowed that.
- */
+/** The content type of every request and reply. A browser sends it across origins only after a CORS preflight. */
 export const CONTENT_TYPE = 'application/octet-stream';
-/** Larger replies are given up. */
+/** Larger replies are aborted. */
 const MAX_REPLY_BYTES = 64 << 20;
 
 /** The part of `fetch` that is used here. */
@@ -36,8 +35,10 @@ type Fetch = (
 ) => Promise<{ readonly status: number; readonly body: ReadableStream<Uint8Array> | null }>;
 
 /**
- * A line over HTTP, for a client of another kind than `openClient` makes. With `tls` it shows a certificate, which needs Node.
- * Throws `TypeError` for credentials that are none.
+ * Returns the HTTP transport that {@link openClient} uses, for building another kind of client.
+ *
+ * @param tls - Credentials for mutual TLS, which requires Node.js.
+ * @throws TypeError if the credentials are incomplete.
  */
 export function httpTransport(tls?: ClientCredentials): ClientTransport {
   if (tls === undefined) return fetchTransport();
@@ -45,12 +46,16 @@ export function httpTransport(tls?: ClientCredentials): ClientTransport {
   return tlsTransport(tls);
 }
 
+/**
+ * Requires all three fields. Without `ca`, Node.js would trust every public CA, from which anyone can get a
+ * certificate.
+ */
 export function checkCredentials(tls: ClientCredentials): void {
   for (const name of ['cert', 'key', 'ca'] as const)
     if (!tls?.[name]?.length) throw wrongType(`tls.${name}`, 'PEM, as text or bytes', tls?.[name]);
 }
 
-/** A line over `fetch`. */
+/** A transport that uses `fetch`. */
 export function fetchTransport(): ClientTransport {
   const { fetch } = globalThis as unknown as { readonly fetch: Fetch };
   return {
@@ -67,7 +72,7 @@ export function fetchTransport(): ClientTransport {
   };
 }
 
-/** A line over TLS that shows the client's certificate. Needs Node, or a runtime that has its `node:https`. */
+/** A transport that presents a client certificate. Requires `node:https`. */
 export function tlsTransport({ cert, key, ca }: ClientCredentials): ClientTransport {
   const { Agent, request } = nodeModule<Https>('node:https');
   const agent = new Agent({ keepAlive: true, cert, key, ca, minVersion: 'TLSv1.3' });
@@ -77,7 +82,7 @@ export function tlsTransport({ cert, key, ca }: ClientCredentials): ClientTransp
       new Promise((resolve) => {
         const fail = (error: unknown): void => resolve(missed(error));
         const headers = { 'content-type': CONTENT_TYPE, 'content-length': `${body.length}` };
-        // The certificate names the node, wherever the node is reached.
+        // Verify the certificate against the node's ID, not against the URL's host.
         const asked = request(url, { method: 'POST', agent, headers, signal, servername: id }, (response) => {
           readAll(response).then((bytes) => resolve(heard(response.statusCode, bytes)), fail);
         });
@@ -91,20 +96,20 @@ export function tlsTransport({ cert, key, ca }: ClientCredentials): ClientTransp
 function heard(status: number, bytes: Uint8Array): AttemptResult {
   if (status === 200) return { type: 'reply', bytes };
   const reason = `HTTP ${status} ${new TextDecoder().decode(bytes.subarray(0, 200)).trim()}`;
-  // A question that is too long is so for every node, and however often it is sent.
+  // An oversized request would fail on every node and every retry.
   if (status === 413) return { type: 'reply', bytes: encodeReply({ type: 'refused', reason }) };
-  // With 4xx the question was turned away. With 502 or 504 a proxy may have handed it on before it gave up.
+  // A 4xx means that the request was not executed. With 502 or 504, a proxy may already have forwarded it.
   return { type: status >= 400 && status < 500 ? 'unsent' : 'lost', reason };
 }
 
-/** Only a connection that was never opened proves that the node has not seen the question. */
+/** Classifies a network error. Only a failure to connect proves that the node did not receive the request. */
 function missed(error: unknown): AttemptResult {
   const { cause } = error as { readonly cause?: unknown };
   const { code, syscall = '' } = { ...(cause as Failure | undefined), ...(error as Failure) };
   const reason = [error, cause].flatMap((each) => (each instanceof Error ? [each.message] : [])).join(': ');
-  // A connection that breaks later can give the same codes, from `read` or `write`.
+  // An established connection can fail with the same codes, but from `read` or `write`.
   const wasThere = syscall === 'read' || syscall === 'write';
-  return { type: NEVER_THERE.has(code) && !wasThere ? 'unsent' : 'lost', reason: reason || String(error) };
+  return { type: CONNECT_ERRORS.has(code) && !wasThere ? 'unsent' : 'lost', reason: reason || String(error) };
 }
 
 /** The fields of Node's network errors. */
@@ -113,7 +118,7 @@ interface Failure {
   readonly syscall?: string;
 }
 
-const NEVER_THERE: ReadonlySet<unknown> = /* @__PURE__ */ new Set(['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH']);
+const CONNECT_ERRORS: ReadonlySet<unknown> = /* @__PURE__ */ new Set(['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH']);
 
 async function readAll(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const bytes = await readAtMost(chunks, MAX_REPLY_BYTES);
@@ -142,12 +147,12 @@ interface Https {
 }
 
 /**
- * Loads a module of Node's when it is needed, so that browsers can load this file (`process.getBuiltinModule`, Node
- * 20.16).
+ * Loads a Node.js module lazily with `process.getBuiltinModule` (Node.js 20.16), so that browsers can import this file.
  */
 export function nodeModule<M>(name: string): M {
   const { process } = globalThis as { readonly process?: { getBuiltinModule?(name: string): unknown } };
   const found = process?.getBuiltinModule?.(name);
-  if (found === undefined) throw new Error(`this runtime has no ${name}: TLS with certificates needs Node`);
+  if (found === undefined)
+    throw new Error(`this runtime has no ${name}: the client listener and client certificates require Node.js`);
   return found as M;
 }

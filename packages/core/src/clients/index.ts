@@ -1,8 +1,6 @@
 /**
- * Clients of a cluster, and the door through which a node lets them in. `openClient` finds the node that leads and has each
- * command applied once; `listenForClients` serves it over HTTP. Both work for any node that keeps a log.
- *
- * Start reading at `client.ts`, then `handler.ts`.
+ * A cluster client and its server side. {@link openClient} finds the leader, retries, and deduplicates commands.
+ * {@link listenForClients} serves such clients over HTTP. Both work with any replicated-log node.
  *
  * @module
  */

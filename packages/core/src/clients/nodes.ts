@@ -1,61 +1,63 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import type { Reply } from './wire-format.js';
 
-/** Most nodes that a client learns of from other nodes. */
+/** Maximum number of nodes that a client discovers through redirects. */
 const MAX_LEARNED = 100;
-/** Most hints in a row that a client follows at once: two nodes that name each other must not make it spin. */
+/**
+ * Maximum number of consecutive redirects without backoff, so that two nodes that name each other cause no busy loop.
+ */
 const MAX_HINTS = 3;
 
 /**
- * The nodes of a cluster, and which of them to ask next: the node that answered last, or that it named, then the others
- * in turn.
+ * Chooses the node for the next attempt: the one that last responded or was named as leader, then the others
+ * round-robin.
  */
 export class Nodes {
   private readonly urls: Map<string, string>;
   private readonly given: number;
   private readonly mayLearn: boolean;
-  private favourite: string;
+  private preferred: string;
   private isHinted = false;
   private hints = 0;
 
   constructor(nodes: Readonly<Record<string, string>>, mayLearn: boolean) {
-    if (typeof nodes !== 'object' || nodes === null) throw wrongType('nodes', 'an object of ids and URLs', nodes);
+    if (typeof nodes !== 'object' || nodes === null)
+      throw wrongType('nodes', 'an object that maps node IDs to URLs', nodes);
     this.urls = new Map(Object.entries(nodes));
     for (const [id, url] of this.urls) if (typeof url !== 'string') throw wrongType(`nodes.${id}`, 'a URL', url);
     const [first] = this.urls.keys();
     if (first === undefined) throw outOfRange('nodes', 'one node or more', 0);
-    this.favourite = first;
+    this.preferred = first;
     this.given = this.urls.size;
     this.mayLearn = mayLearn;
   }
 
-  /** The node to ask now. */
+  /** The node for the next attempt. */
   next(): { readonly id: string; readonly url: string } {
-    return { id: this.favourite, url: this.urls.get(this.favourite)! };
+    return { id: this.preferred, url: this.urls.get(this.preferred)! };
   }
 
-  /** This node gave no answer. When many requests fail together, only the first moves on to the next node. */
+  /** Records a failed attempt. If many requests fail together, only the first advances to the next node. */
   failed(id: string): void {
-    if (id !== this.favourite) return;
+    if (id !== this.preferred) return;
     const ids = [...this.urls.keys()];
-    this.favourite = ids[(ids.indexOf(id) + 1) % ids.length]!;
+    this.preferred = ids[(ids.indexOf(id) + 1) % ids.length]!;
   }
 
   /**
-   * This node does not lead. A hint to a node that the client was not given is followed only where the hinting node has
-   * proved its identity.
+   * Handles a redirect. The client follows one to an unknown node only if the transport has authenticated the sender.
    */
   sentTo(from: string, { leader, url }: Extract<Reply, { type: 'elsewhere' }>): void {
-    if (from !== this.favourite) return;
+    if (from !== this.preferred) return;
     if (leader !== null && url !== null && this.mayLearn && !this.urls.has(leader) && /^https:/i.test(url)) {
       if (this.urls.size < this.given + MAX_LEARNED) this.urls.set(leader, url);
     }
     if (leader === null || leader === from || !this.urls.has(leader)) return this.failed(from);
-    this.favourite = leader;
+    this.preferred = leader;
     this.isHinted = this.hints++ < MAX_HINTS;
   }
 
-  /** Whether the next node was named by another, and may be asked at once. */
+  /** Returns whether the next node comes from a leader hint, and so needs no backoff. */
   takeHint(): boolean {
     const { isHinted } = this;
     this.isHinted = false;

@@ -1,20 +1,20 @@
 import { wrongType } from '@dsys/codec';
 
-/** The result of one attempt to ask a node. */
+/** The result of sending one request to one node. */
 export type AttemptResult =
   | { readonly type: 'reply'; readonly bytes: Uint8Array }
-  /** The node never saw the question. */
+  /** The node definitely did not execute the request. */
   | { readonly type: 'unsent'; readonly reason: string }
-  /** Nobody knows whether the node saw the question. */
+  /** The node may or may not have received the request. */
   | { readonly type: 'lost'; readonly reason: string };
 
-/** A client's way to the nodes, whatever carries its questions. */
+/** Carries a client's requests to the nodes. */
 export interface ClientTransport {
-  /** Asks this node once. Never rejects; an abort of the signal is `lost`. */
+  /** Sends one request to one node. It never rejects, and an abort resolves with `lost`. */
   request(id: string, url: string, request: Uint8Array, signal: AbortSignal): Promise<AttemptResult>;
-  /** Whether nodes prove who they are, so that a URL which one of them names may be followed. */
+  /** Whether the transport authenticates nodes. Only then does the client follow a redirect to an unknown URL. */
   readonly isAuthenticated: boolean;
-  /** Closes connections that are still open. */
+  /** Closes any open connections. */
   close?(): void;
 }
 
@@ -53,13 +53,23 @@ const adapt = (line: Line): ClientTransport => ({
   close: () => line.close?.(),
 });
 
-/** RpcClient to nodes by id, as `requestReply` of `@dsys/transport` makes them. */
+/** Makes RPCs to nodes by ID. The result of `requestReply` from `@dsys/transport` implements it. */
 export interface RpcClient {
-  /** Asks this node, and resolves to its reply. Rejects with an error that has a `code` where there is no reply. */
+  /** Sends a request and resolves with the reply. If there is no reply, it rejects with an error that has a `code`. */
   request(to: string, body: Uint8Array, options: { readonly signal: AbortSignal }): Promise<Uint8Array>;
 }
 
-/** A line over a transport that knows the nodes by id: a WebSocket that a token lets in, or a message port. */
+/**
+ * Adapts an RPC client to a client transport, for example to reach nodes over a WebSocket or a message port.
+ *
+ * @example
+ * ```ts
+ * import { openClient, type RpcClient, rpcTransport } from '@dsys/core/clients';
+ *
+ * declare const rpc: RpcClient;
+ * const client = openClient({ nodes: { n1: '', n2: '', n3: '' }, transport: rpcTransport(rpc) });
+ * ```
+ */
 export function rpcTransport(calls: RpcClient): ClientTransport {
   if (typeof calls?.request !== 'function') throw wrongType('calls', 'an object with request', calls);
   return {
@@ -75,7 +85,7 @@ export function rpcTransport(calls: RpcClient): ClientTransport {
   };
 }
 
-/** Codes of `CallError` that say that the request was not carried out. */
+/** The `CallError` codes that prove that the request was not executed. */
 const UNSENT: ReadonlySet<unknown> = /* @__PURE__ */ new Set([
   'unknown-peer',
   'too-large',

@@ -1,16 +1,15 @@
 /**
- * The messages between clients and nodes, in version 1 of their bytes. A client sends a question to one node, which
- * replies:
+ * Version 1 of the wire format between clients and nodes:
  *
- *     question   1 │ kind u8 │ bytes to the end               1 propose: a command │ 2 read: a query
+ *     request    1 │ kind u8 │ remaining bytes                1 propose: a command │ 2 read: a query
  *     reply      1 │ kind u8 │ …
- *                      1 answered   bytes to the end: what the state machine gave
- *                      2 elsewhere  leader?, url?             nothing happened here: ask that node
- *                      3 later      reason                    nothing happened: ask again in a moment
- *                      4 unknown                              it may have happened, or may yet
- *                      5 refused    reason                    nothing happened, and never will this way
+ *                      1 answered   remaining bytes           the state machine's result
+ *                      2 elsewhere  leader?, url?             not executed: redirect
+ *                      3 later      reason                    not executed: retry after a backoff
+ *                      4 unknown                              may have been executed, or may be later
+ *                      5 refused    reason                    not executed: do not retry
  *
- * Text is a length and UTF-8; `?` is `00`, or `01` and the value.
+ * A string is length-prefixed UTF-8. An optional field (`?`) is `00`, or `01` followed by the value.
  */
 import {
   ByteReader,
@@ -21,51 +20,59 @@ import {
   unreachable,
   writeFixedBytes,
   writeNullable,
-  writers,
+  writerPool,
   writeString,
   writeU8,
 } from '@dsys/codec';
 
-/** A client's question to one node. */
+/** A client's request to one node. */
 export interface WireRequest {
-  /** `read` changes nothing; its bytes are a query that the node's service understands. */
+  /** Whether `bytes` is a command (`propose`) or a read-only query (`read`). */
   readonly type: 'propose' | 'read';
+  /** The command or query, in the application's own format. */
   readonly bytes: Uint8Array;
 }
 
-/** The node's reply to a question. */
+/**
+ * A node's reply: a result (`answered`), a redirect (`elsewhere`), a temporary rejection (`later`), an indeterminate
+ * outcome (`unknown`) or a permanent rejection (`refused`).
+ */
 export type Reply =
   | { readonly type: 'answered'; readonly bytes: Uint8Array }
-  /** Another node leads: its id, and where clients reach it, as far as this node knows. */
+  /** A redirect, with the leader's ID and URL if this node knows them. */
   | { readonly type: 'elsewhere'; readonly leader: string | null; readonly url: string | null }
   | { readonly type: 'later'; readonly reason: string }
   | { readonly type: 'unknown' }
   | { readonly type: 'refused'; readonly reason: string };
 
 const VERSION = 1;
-const QUESTIONS = ['propose', 'read'] as const;
+const REQUESTS = ['propose', 'read'] as const;
 const REPLIES = ['answered', 'elsewhere', 'later', 'unknown', 'refused'] as const;
-/** Longest id, URL or reason, in UTF-8. */
+/** Maximum length of an ID, URL or reason, in UTF-8 bytes. */
 const MAX_TEXT_BYTES = 1000;
-/** Bytes before the content of a question or a reply: its version and its kind. */
+/** Size of the header of a request or reply: the version and the kind. */
 export const HEAD_BYTES = 2;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
-/** A client's question as the payload of its frame. */
+/** Encodes a client request. */
 export function encodeRequest({ type, bytes }: WireRequest): Uint8Array {
-  return encodeBytes(QUESTIONS.indexOf(type) + 1, bytes);
+  return encodeBytes(REQUESTS.indexOf(type) + 1, bytes);
 }
 
-/** Throws `DecodeError` for all that `encodeRequest` doesn't give. */
+/**
+ * Decodes a client request.
+ *
+ * @throws DecodeError if the bytes are malformed.
+ */
 export function decodeRequest(frame: Uint8Array): WireRequest {
   const reader = open(frame);
-  const type = QUESTIONS[readU8(reader, 'kind') - 1];
+  const type = REQUESTS[readU8(reader, 'kind') - 1];
   if (type === undefined) throw reader.invalid('kind', '1..2', frame[1]);
   return { type, bytes: rest(reader, frame) };
 }
 
-/** A node's reply as the payload of its frame. */
+/** Encodes a node's reply. */
 export function encodeReply(reply: Reply): Uint8Array {
   const kind = REPLIES.indexOf(reply.type) + 1;
   if (reply.type === 'answered') return encodeBytes(kind, reply.bytes);
@@ -79,8 +86,7 @@ export function encodeReply(reply: Reply): Uint8Array {
       break;
     case 'later':
     case 'refused':
-      // A reason may quote the question, so it is cut to fit. The cut may leave half a surrogate pair, which is no
-      // text.
+      // A reason may quote the request, so truncate it. Truncation can split a surrogate pair, so replace surrogates.
       writeText(writer, reply.reason.slice(0, MAX_TEXT_BYTES / 4).replace(/[\ud800-\udfff]/g, '?'));
       break;
     case 'unknown':
@@ -91,7 +97,11 @@ export function encodeReply(reply: Reply): Uint8Array {
   return writer.finish();
 }
 
-/** Throws `DecodeError` for all that `encodeReply` doesn't give. */
+/**
+ * Decodes a node's reply.
+ *
+ * @throws DecodeError if the bytes are malformed.
+ */
 export function decodeReply(frame: Uint8Array): Reply {
   const reader = open(frame);
   const type = REPLIES[readU8(reader, 'kind') - 1];

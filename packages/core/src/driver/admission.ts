@@ -3,8 +3,8 @@ import type { CheckedLimits } from './limits.js';
 import type { Outstanding } from './outstanding.js';
 
 /**
- * The node is at its limits: too many requests wait, or the state machine is too far behind. Nothing was proposed. Try
- * again later, or wait for `waitForCapacity()`.
+ * Backpressure: too many requests are pending, or the state machine is too far behind. Nothing was proposed. Retry
+ * later, for example after `waitForCapacity()`.
  */
 export interface Busy {
   readonly outcome: 'busy';
@@ -13,40 +13,47 @@ export interface Busy {
 /** The only value of `Busy`. */
 export const BUSY: Busy = { outcome: 'busy' };
 
-/** How something is asked. */
+/** Options of a single call on a node. */
 export interface CallOptions {
-  /** An abort answers `unknown`: the request may take effect all the same. */
+  /**
+   * Aborts the wait. The call then resolves with `unknown`, because the request may still take effect.
+   *
+   * @defaultValue none
+   */
   readonly signal?: AbortSignal;
 }
 
-/** How an input of the protocol is asked. */
+/** Options of {@link Driver.ask}. */
 export interface InputOptions extends CallOptions {
-  /** The size of what it holds in memory until it is answered: it counts towards `limits.outstandingBytes`. Default 0. */
+  /**
+   * Memory that the request holds until it completes, in bytes. It counts toward `limits.outstandingBytes`.
+   *
+   * @defaultValue 0
+   */
   readonly bytes?: number;
 }
 
-/** Refuses a value that is no signal: an `AbortController` in its place is an easy slip. */
+/** Rejects a value that is not an `AbortSignal`. Passing the `AbortController` instead is a common mistake. */
 export function checkSignal(signal: AbortSignal | undefined): void {
   if (signal !== undefined && typeof signal?.addEventListener !== 'function')
     throw wrongType('signal', 'an AbortSignal', signal);
 }
 
-/** An input for the core, checked: the core would throw at another value, and the node would end. */
+/** Validates an input before it reaches the core, where an invalid value would stop the node. */
 export function checkedInput<I extends { readonly type: string }>(argument: string, input: I): I {
   if (input?.type === undefined) throw wrongType(argument, 'an input with a type', input);
   return input;
 }
 
-/** How far a state machine is behind. */
+/** The backlog of a state machine. */
 export interface Lag {
+  /** Number of committed entries that have not been applied. */
   readonly entries: number;
+  /** Total size of those entries, in bytes. */
   readonly bytes: number;
 }
 
-/**
- * Decides whether a request is let in. A node bounds its memory by refusing, at the door, requests that it can't serve
- * soon.
- */
+/** Admission control. A node bounds its memory by rejecting requests that it cannot serve soon. */
 export class Admission {
   /** The state machine's lag at the end of the last turn. */
   lag: Lag = { entries: 0, bytes: 0 };
@@ -59,30 +66,32 @@ export class Admission {
     this.limits = limits;
   }
 
-  /** As many requests wait for an answer as the limits allow. */
+  /** Whether the pending requests have reached a limit. */
   get isOverloaded(): boolean {
     const { count, bytes } = this.outstanding;
     return count >= this.limits.outstanding || bytes >= this.limits.outstandingBytes;
   }
 
-  /** The state machine is further behind than it may be. */
+  /** Whether the state machine's backlog exceeds a limit. */
   get isLagging(): boolean {
     return this.lag.entries > this.limits.lagEntries || this.lag.bytes > this.limits.lagBytes;
   }
 
-  /** Resolves once half of each limit is free, and `isFree` says the same of the protocol's own limits. */
+  /**
+   * Resolves once at least half of each limit is free and `isFree`, which covers the protocol's limits, returns true.
+   */
   waitForCapacity(isFree: () => boolean): Promise<void> {
     if (this.hasRoom && isFree()) return Promise.resolve();
     return new Promise((resolve) => this.waiters.push({ resolve, isFree }));
   }
 
-  /** A turn has ended. */
+  /** Updates the lag after a turn, and wakes the waiters if there is capacity. */
   afterTurn(lag: Lag): void {
     this.lag = lag;
     if (this.waiters.length > 0 && this.hasRoom) this.wake(({ isFree }) => isFree());
   }
 
-  /** The node has ended: all calls of `waitForCapacity` resolve. */
+  /** Resolves every pending `waitForCapacity`, because the node has stopped. */
   wakeAll(): void {
     this.wake(() => true);
   }

@@ -1,4 +1,4 @@
-/** The work of the state machine, one piece at a time: entries, a snapshot to restore, a point to capture. */
+/** Runs the state machine's work, one item at a time: applying entries, restoring a snapshot or taking one. */
 import type { SnapshotInfo, SnapshotStore } from '@dsys/wal';
 import type { ApplyWork } from '../apply-queue.js';
 import type { Entry } from '../output.js';
@@ -7,31 +7,31 @@ import type { StateMachine } from '../state-machine.js';
 import { type Completion, completion } from './loop.js';
 
 /** The state machine, and the callbacks for its results. */
-export interface StateWorkOptions<V extends ProtocolTypes> {
+export interface ApplyWorkerOptions<V extends ProtocolTypes> {
   readonly stateMachine: StateMachine;
   readonly snapshots: SnapshotStore;
   readonly post: (completion: Completion<V>) => void;
-  /** The state machine threw or gave nonsense: the node stops. */
+  /** Called if the state machine throws or returns invalid results. The node stops. */
   readonly onFailed: (error: unknown) => void;
-  /** The disk had no place for a snapshot, or lost it: the node goes on. */
+  /** Called if a snapshot could not be written. The node keeps running. */
   readonly onSnapshotFailed: (name: string, error: unknown) => void;
-  /** A batch was applied. `entries` is its size. */
+  /** Called after a batch of `entries` entries was applied. */
   readonly onApplied: (entries: number, tookMs: number) => void;
   readonly now: () => number;
 }
 
-/** See the top of `apply-worker.ts`. */
-export class StateWork<V extends ProtocolTypes> {
-  private readonly options: StateWorkOptions<V>;
+/** Calls the state machine, and streams its snapshots to storage. */
+export class ApplyWorker<V extends ProtocolTypes> {
+  private readonly options: ApplyWorkerOptions<V>;
   private readonly streams = new Set<Promise<void>>();
   private working: Promise<unknown> = Promise.resolve();
   private isStopped = false;
 
-  constructor(options: StateWorkOptions<V>) {
+  constructor(options: ApplyWorkerOptions<V>) {
     this.options = options;
   }
 
-  /** Begins a piece of work; its result is posted. */
+  /** Starts one item, and posts its completion. */
   begin(work: ApplyWork): void {
     try {
       if (work.type === 'entries') this.apply(work.index, work.entries);
@@ -42,12 +42,12 @@ export class StateWork<V extends ProtocolTypes> {
     }
   }
 
-  /** Begins nothing any more; snapshots that are being written are given up. */
+  /** Aborts the snapshots that are being written. */
   stop(): void {
     this.isStopped = true;
   }
 
-  /** Resolves once nothing is under way. */
+  /** Resolves once no work is in flight. */
   async idle(): Promise<void> {
     await Promise.allSettled([this.working, ...this.streams]);
   }
@@ -76,13 +76,12 @@ export class StateWork<V extends ProtocolTypes> {
     this.follow(Promise.resolve(restored).then(done));
   }
 
-  /** The point is captured now; the bytes follow on their own. */
+  /** Captures the state synchronously, and writes the snapshot in the background. */
   private capture(index: number, name: string): void {
     const chunks = this.options.stateMachine.snapshot()[Symbol.asyncIterator]();
-    // A generator runs up to its first chunk in here, so a generator that captures the state at its head does so in
-    // time.
+    // This runs a generator up to its first chunk, so it captures its state before any further entry is applied.
     const first = chunks.next();
-    first.catch(() => undefined); // The result is looked at once the disk has made room.
+    first.catch(() => undefined); // Awaited once the snapshot file has been created.
     this.options.post(completion(null, (executor, at) => executor.appliedDone(at)));
     const stream = this.stream(index, name, chunks, first).finally(() => this.streams.delete(stream));
     this.streams.add(stream);
@@ -121,7 +120,7 @@ export class StateWork<V extends ProtocolTypes> {
       }
       if (!chunk.done) await chunks.return?.();
     } catch (error) {
-      // Reading the state failed, so the state itself may be damaged.
+      // Reading the state failed, so the state itself may be corrupt.
       await onDisk(async () => writer?.abort());
       return onFailed(error);
     }
@@ -143,7 +142,7 @@ export class StateWork<V extends ProtocolTypes> {
 function checkResults(results: readonly Uint8Array[], entries: readonly Entry[]): void {
   if (Array.isArray(results) && results.length === entries.length && results.every(isBytes)) return;
   const got = Array.isArray(results) ? `${results.length} results` : typeof results;
-  throw new TypeError(`apply must give one Uint8Array for each of its ${entries.length} entries, got ${got}`);
+  throw new TypeError(`apply must return one Uint8Array for each of its ${entries.length} entries, got ${got}`);
 }
 
 const isBytes = (value: unknown): boolean => value instanceof Uint8Array;

@@ -1,6 +1,6 @@
 /**
- * A backup is a snapshot with everything that was decided when it was asked for. So it comes from the same machinery as any other
- * snapshot, and costs as much. Any node that answers reads can make it, which spares the leader.
+ * A backup is an ordinary snapshot that contains everything committed before the backup was requested, so it costs as
+ * much as a snapshot. Any node that serves reads can make one, which offloads the leader.
  */
 import { requireOptions, wrongType } from '@dsys/codec';
 import type { SnapshotStore } from '@dsys/wal';
@@ -8,42 +8,58 @@ import type { SnapshotHead } from '../snapshots/snapshot-head.js';
 import type { CallOptions } from './admission.js';
 import type { ReadResult } from './log-node.js';
 
-/** The parts of a node that a backup needs. */
+/** The parts of a node that {@link backUpLog} uses. */
 export interface BackupParts<S extends SnapshotHead> {
+  /** The running node. */
   readonly node: {
-    /** Resolves once the state machine has applied all that was chosen when this was asked. */
+    /** Resolves once the state machine has applied everything that was committed before the call. */
     read(options: CallOptions): Promise<ReadResult>;
-    /** Asks for a snapshot of what is applied. An event says what came of it. */
+    /** Requests a snapshot of the applied state. A `snapshot` event reports the result. */
     takeSnapshot(): void;
-    /** Hears of snapshots. The function that it returns ends that. */
+    /** Subscribes to snapshot events, and returns a function that unsubscribes. */
     on(
       name: 'snapshot',
       listener: (event: { readonly what: 'taken' | 'failed' | 'installed' | 'sent' }) => void,
     ): () => void;
   };
-  /** The newest snapshot on this disk. */
+  /** Returns the node's newest snapshot. */
   readonly newest: () => S | null;
+  /** The store from which the snapshot is read. */
   readonly snapshots: Pick<SnapshotStore, 'read'>;
-  /** The bytes in front of the snapshot's. */
+  /** Returns the header that precedes the snapshot in the backup file. */
   readonly headOf: (snapshot: S) => Uint8Array;
-  /** Resolves when the node steps nothing any more. */
+  /** Resolves when the node has stopped. */
   readonly ended: Promise<void>;
 }
 
-/** A backup that can be read now, or why there is none. */
+/** A backup that is ready to read, or the reason why there is none. */
 export type LogBackup<S extends SnapshotHead> =
   | {
       readonly outcome: 'backed-up';
       readonly snapshot: S;
       readonly byteLength: number;
-      /** The file. An error while it is read is thrown, so a stream that ends is whole. */
+      /** The backup file. Read errors are thrown, so a stream that ends normally is complete. */
       readonly bytes: AsyncIterable<Uint8Array>;
     }
-  /** The disk took no snapshot: it is full, or fails. Ask another node. */
+  /** No snapshot could be taken, because nothing is committed or the disk is full or failing. Try another node. */
   | { readonly outcome: 'no-snapshot' }
   | Exclude<ReadResult, { outcome: 'readable' }>;
 
-/** Asks for everything that is decided now, and for a snapshot that has it. */
+/**
+ * Makes an online backup that contains everything committed before the call. It takes a new snapshot if the newest one
+ * is too old.
+ *
+ * @example
+ * ```ts
+ * import { writeFile } from 'node:fs/promises';
+ * import { type BackupParts, backUpLog } from '@dsys/core/driver';
+ * import type { SnapshotHead } from '@dsys/core/snapshots';
+ *
+ * declare const parts: BackupParts<SnapshotHead>;
+ * const backup = await backUpLog(parts, {});
+ * if (backup.outcome === 'backed-up') await writeFile('cluster.backup', backup.bytes);
+ * ```
+ */
 export async function backUpLog<S extends SnapshotHead>(
   parts: BackupParts<S>,
   options: CallOptions,
@@ -56,7 +72,7 @@ export async function backUpLog<S extends SnapshotHead>(
   const found = await snapshotFrom(read.index);
   if (found === 'failed') return { outcome: 'no-snapshot' };
   if (found === 'ended') return { outcome: 'unknown' };
-  // Reading begins at once, so the snapshot is read to its end even if the next one takes its place meanwhile.
+  // Start reading immediately, so that the snapshot stays readable even if a newer one replaces it.
   const chunks = snapshots.read(found.name)[Symbol.asyncIterator]();
   const first = await chunks.next();
   const head = headOf(found);
@@ -67,7 +83,7 @@ export async function backUpLog<S extends SnapshotHead>(
     for (;;) {
       const snapshot = newest();
       if (snapshot !== null && snapshot.index >= index) return snapshot;
-      if (index === 0) return 'failed'; // Nothing was decided yet.
+      if (index === 0) return 'failed'; // Nothing is committed yet.
       if (signal?.aborted) return 'ended';
       let stop: () => void = () => undefined;
       const told = new Promise<'failed' | 'taken' | 'ended'>((resolve) => {
@@ -88,7 +104,10 @@ export async function backUpLog<S extends SnapshotHead>(
   }
 }
 
-/** The head, and the chunks behind it. A generator alone would not let go of the snapshot where its reader leaves before the first chunk. */
+/**
+ * Yields the header, then the chunks. A plain generator would not release the snapshot if its reader left before the
+ * first chunk.
+ */
 function fileOf(
   head: Uint8Array,
   first: IteratorResult<Uint8Array>,

@@ -1,35 +1,36 @@
 /**
- * Time and turns, as a driver knows them. The system's clock is found by capability, not by the runtime's name:
+ * The driver's source of time and event-loop turns. The system clock uses feature detection:
  *
  *     next turn    setImmediate (Node, Bun, Deno), else a MessageChannel (browsers, workers), else a timer of 0 ms
  *     timers       setTimeout
- *     now          performance.now(), which no change of the wall clock moves
+ *     now          performance.now(), which is monotonic
  *
- * `setImmediate` runs behind the poll phase: finished work of the sockets and the disk is handed over first, so one
- * turn takes all of it. A browser promises no such order between a message port and a socket; it usually keeps it.
+ * `setImmediate` runs after the poll phase, so one turn sees all completed socket and disk I/O. Browsers do not
+ * guarantee this order between a message port and a socket, but usually keep it.
  */
 
-/** Time and turns. Hand in a `ManualClock` in tests. */
+/** A source of time, timers and event-loop turns. Use {@link ManualClock} in tests. */
 export interface Clock {
-  /** Milliseconds since some moment, with fractions where it has them. The driver never lets it go back. */
+  /** Returns milliseconds since an arbitrary origin, possibly with a fraction. The driver ignores any decrease. */
   now(): number;
   /**
-   * Milliseconds by the wall clock, which goes on while the machine is suspended, as `now` may not. A core that trusts
-   * elapsed time, such as a leader with a lease, is told when the two clocks go apart. Default: `Date.now()`.
+   * Returns the wall-clock time in milliseconds. Unlike `now`, it keeps running while the machine is suspended. The
+   * driver notifies a core that relies on elapsed time, such as a leader with a lease, when the two clocks diverge.
+   *
+   * @defaultValue `Date.now()`
    */
   wallNow?(): number;
   /** Calls `wake` once, after this delay or somewhat later. Returns a function that cancels the call. */
   wakeAfter(delayMs: number, wake: () => void): () => void;
   /**
-   * Calls `turn` once, after everything that has arrived by now was handed over. Returns a function that cancels the
-   * call.
+   * Calls `turn` once, after all I/O that has already completed is delivered. Returns a function that cancels the call.
    */
   nextTurn(turn: () => void): () => void;
-  /** Releases the clock's resources. A driver closes only a clock that it made itself. */
+  /** Releases the clock's resources. A driver closes only a clock that it created. */
   close?(): void;
 }
 
-/** The globals of a runtime from which a clock is made. */
+/** The runtime globals that a clock uses. */
 export interface Surroundings {
   readonly performance: { now(): number };
   readonly setTimeout: (run: () => void, delayMs: number) => unknown;
@@ -45,13 +46,13 @@ interface Port {
   close(): void;
 }
 
-/** Timers take 31 bits; a longer one would fire at once. `Wake` sets its timer again when it fires early. */
+/** A longer delay overflows 31 bits and would fire immediately. `Wake` rearms a timer that fires early. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
-/** The clock of the runtime that this runs in. */
+/** Creates a clock from the current runtime's timers. */
 export const systemClock = (): Clock => clockOf(globalThis as unknown as Surroundings);
 
-/** The clock of a runtime that has these. */
+/** Creates a clock from these globals. */
 export function clockOf(surroundings: Surroundings): Clock {
   // Only these globals are read: a page may not be allowed to read all of them (`localStorage` throws in a sandbox).
   const { performance, setTimeout, clearTimeout, setImmediate, clearImmediate, MessageChannel } = surroundings;

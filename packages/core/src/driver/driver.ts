@@ -18,7 +18,7 @@ import {
   checkSignal,
   type InputOptions,
 } from './admission.js';
-import { StateWork } from './apply-worker.js';
+import { ApplyWorker } from './apply-worker.js';
 import { type Clock, systemClock } from './clock.js';
 import type { DriverEvents } from './events.js';
 import { type FailedPart, NodeClosed, NodeFailed, type TimedInput } from './failure.js';
@@ -36,24 +36,37 @@ import { checkOptions, type DriverOptions } from './options.js';
 import { Outstanding, UNKNOWN } from './outstanding.js';
 import { Peers } from './peers.js';
 import { Sender } from './sender.js';
-import { Ending } from './shutdown.js';
+import { Shutdown } from './shutdown.js';
 import { SnapshotChunks } from './snapshot-chunks.js';
 import type { DriverStatus } from './status.js';
 import { WarningWatcher } from './transport-warnings.js';
-import { GivingWay } from './yield.js';
+import { TimeSlicer } from './yield.js';
 
 /**
- * Runs one node of any protocol: a core, with a transport, a storage, a state machine and a clock round it.
+ * Runs one node of any protocol. It connects a core to a transport, storage, a state machine and a clock.
  *
  *     frames ──► verify, decode ──┐                     ┌──► encode ──► transport
  *     propose, ask ───────────────┼──► turn: step … ────┼──► one flush ──► storage ──► turn
  *     timer ──────────────────────┘                     └──► one batch ──► state machine ──► turn
  *
- * The `Executor` holds all rules of order; the driver decides when to call it. `Driver.start` gives a running driver.
+ * The `Executor` enforces the ordering rules, and the driver decides when to call it.
+ *
+ * @example
+ * ```ts
+ * import type { Protocol, ProtocolTypes } from '@dsys/core';
+ * import { Driver } from '@dsys/core/driver';
+ * import { memoryNetwork } from '@dsys/transport';
+ *
+ * declare const protocol: Protocol<ProtocolTypes>;
+ * const driver = await Driver.start({ protocol, options: {}, id: 'n1', transport: memoryNetwork().join('n1') });
+ * console.log(driver.health().ready);
+ * await driver.close();
+ * ```
  */
 export class Driver<V extends ProtocolTypes> {
+  /** The node's ID. */
   readonly id: NodeId;
-  /** Resolves when the node steps nothing any more: it was closed, or a part of it failed. */
+  /** Resolves when the node has stopped processing inputs, because it was closed or has failed. */
   readonly ended: Promise<void>;
   private resolveEnded: () => void = () => undefined;
   private readonly storage: Storage;
@@ -64,8 +77,8 @@ export class Driver<V extends ProtocolTypes> {
   private readonly loop: Loop<V>;
   private readonly gate: FrameGate<V['message']>;
   private readonly flushes: Flushes<V>;
-  private readonly work: StateWork<V>;
-  private readonly ending: Ending;
+  private readonly work: ApplyWorker<V>;
+  private readonly ending: Shutdown;
   private readonly peers: Peers;
   private readonly warnings: WarningWatcher;
   private readonly host: Host<V>;
@@ -76,9 +89,12 @@ export class Driver<V extends ProtocolTypes> {
   private isTransportClosed = false;
 
   /**
-   * Reads the storage, brings the core back and begins. Rejects with `RangeError` or `TypeError` for bad options, with
-   * the error of the storage or of `recover`, or with the signal's reason. Transport and storage are then as they were
-   * handed in, and the caller must close them.
+   * Loads the storage, recovers the core and starts the node.
+   *
+   * It also rejects with an error from the storage or from `recover`, or with the signal's reason. After any rejection,
+   * the caller still owns the transport and the storage, and must close them.
+   *
+   * @throws TypeError or RangeError if an option is invalid.
    */
   static async start<V extends ProtocolTypes>(given: DriverOptions<V>): Promise<Driver<V>> {
     checkOptions(given);
@@ -86,7 +102,7 @@ export class Driver<V extends ProtocolTypes> {
     const clock = given.clock ?? systemClock();
     const driver = new Driver<V>(given, clock);
     try {
-      await driver.recover(given, new GivingWay(clock, given.signal));
+      await driver.recover(given, new TimeSlicer(clock, given.signal));
     } catch (error) {
       driver.halt();
       if (given.clock === undefined) clock.close?.();
@@ -114,7 +130,7 @@ export class Driver<V extends ProtocolTypes> {
       proposalBytes: Math.min(this.limits.flushBytes, Math.ceil(storage.maxAppendBytes / 2)),
       isWithdrawn: (ref) => this.outstanding.withdrawn(ref),
       onTaken: () => this.gate.taken(),
-      beforeTurn: () => observer.tellEarly(),
+      beforeTurn: () => observer.emitBuffered(),
       afterTurn: ({ lag }) => this.admission.afterTurn(lag),
       onThrow: (error) => this.fail(codeOf(error) === 'storage-out-of-order' ? 'storage' : 'core', error),
     });
@@ -137,7 +153,7 @@ export class Driver<V extends ProtocolTypes> {
     });
     const { snapshots } = storage;
     const onSnapshotFailed = (name: string, error: unknown) => observer.snapshotFailed(name, error);
-    this.work = new StateWork<V>({
+    this.work = new ApplyWorker<V>({
       stateMachine,
       snapshots,
       now,
@@ -164,7 +180,7 @@ export class Driver<V extends ProtocolTypes> {
     this.warnings = new WarningWatcher({ transport, clock, peers: this.peers, onWarning });
     const { flushes, work, outstanding, peers } = this;
     this.host = hostOf({ id, peers, sender, flushes, work, chunks, outstanding, observer });
-    this.ending = new Ending({
+    this.ending = new Shutdown({
       transport,
       storage,
       busy: [() => work.idle(), () => chunks.stop()],
@@ -176,21 +192,23 @@ export class Driver<V extends ProtocolTypes> {
   }
 
   /**
-   * Proposes a command; the bytes must not change any more. Resolves with the protocol's answer, `applied` with the state
-   * machine's result where all went well, or at once with `busy`: nothing waits here, so that a slow disk is felt where
-   * load can be shed. Rejects with a `RangeError` for a command above `limits.commandBytes`, with `NodeClosed` or
-   * `NodeFailed` when the node has ended before.
+   * Proposes a command. Do not modify its bytes afterward.
+   *
+   * @returns The protocol's response, which on success is `applied` with the state machine's result. An overloaded node
+   * returns `busy` immediately instead of queueing, so that the caller can shed load.
+   * @throws RangeError if the command exceeds `limits.commandBytes`.
+   * @throws NodeClosed or NodeFailed if the node has already stopped.
    */
   propose(command: Uint8Array, options: CallOptions = {}): Promise<Answer<V> | Busy> {
-    // An `async` function would cost each command a second promise, and its answer two microtasks.
+    // Not `async`, which would cost an extra promise and two microtasks per command.
     try {
-      return this.letIn(command, options);
+      return this.admit(command, options);
     } catch (error) {
       return Promise.reject(error);
     }
   }
 
-  private letIn(command: Uint8Array, options: CallOptions): Promise<Answer<V> | Busy> {
+  private admit(command: Uint8Array, options: CallOptions): Promise<Answer<V> | Busy> {
     this.refuseUnlessRunning();
     if (!(command instanceof Uint8Array)) throw wrongType('command', 'a Uint8Array', command);
     const { commandBytes } = this.limits;
@@ -204,12 +222,17 @@ export class Driver<V extends ProtocolTypes> {
     return answer;
   }
 
-  /** The largest command that `propose` takes, in bytes. */
+  /** Maximum size of a command for `propose`, in bytes. */
   get commandBytes(): number {
     return this.limits.commandBytes;
   }
 
-  /** Steps an input of the protocol that is answered under `ref`: a read, a change of members. As `propose` in all else. */
+  /**
+   * Submits a protocol-specific request, such as a read or a membership change. It resolves and rejects like
+   * {@link Driver.propose}.
+   *
+   * @param make - Builds the input from the ref under which the core must respond.
+   */
   async ask(make: (ref: Ref) => V['input'], options: InputOptions = {}): Promise<Answer<V> | Busy> {
     this.refuseUnlessRunning();
     if (typeof make !== 'function') throw wrongType('make', 'a function', make);
@@ -228,15 +251,17 @@ export class Driver<V extends ProtocolTypes> {
     return await answer;
   }
 
-  /** Steps an input of the protocol that has no answer. */
+  /** Submits a protocol-specific input that has no response. */
   tell(input: V['input']): void {
     this.refuseUnlessRunning();
     this.loop.post(checkedInput('input', input));
   }
 
   /**
-   * Resolves once half of every limit that makes `propose` busy is free, or when the node has ended. A protocol with
-   * limits of its own says by `isFree` whether half of them is free; it is asked at the end of each turn.
+   * Resolves once at least half of every limit that makes `propose` return `busy` is free, or when the node has
+   * stopped.
+   *
+   * @param isFree - Returns whether half of the protocol's own limits is free. It is called at the end of each turn.
    */
   waitForCapacity(isFree: () => boolean = () => true): Promise<void> {
     if (typeof isFree !== 'function') throw wrongType('isFree', 'a function', isFree);
@@ -249,19 +274,19 @@ export class Driver<V extends ProtocolTypes> {
   }
 
   /**
-   * Calls `listener` at each event of this name, and returns the way to stop. An error in it is thrown again in a
-   * microtask of its own.
+   * Subscribes to an event, and returns a function that unsubscribes. If the listener throws, the error is rethrown in
+   * a separate microtask.
    */
   on<K extends keyof DriverEvents<V>>(name: K, listener: (event: DriverEvents<V>[K]) => void): () => void {
     return this.observer.listening.on(name, listener);
   }
 
-  /** The core, to be looked at: its state as of now. Never step it. */
+  /** The running core, for inspection only. Never step it. */
   get core(): CoreOf<V> {
     return this.executor!.core;
   }
 
-  /** Figures as of now. */
+  /** Returns the node's current state and statistics. */
   status(): DriverStatus {
     const deadline = this.state === 'running' ? this.executor!.deadline() : null;
     const warnings = this.warnings.list();
@@ -282,7 +307,7 @@ export class Driver<V extends ProtocolTypes> {
     };
   }
 
-  /** Whether the node is of use, and if not, why. */
+  /** Returns whether the node is live and ready, with the reasons if it is not. */
   health(): Health {
     return healthOf({
       state: this.state,
@@ -299,13 +324,15 @@ export class Driver<V extends ProtocolTypes> {
   }
 
   /**
-   * Ends the node: outstanding requests are answered `unknown`, transport and storage are closed, no timer is left.
-   * Waits until the disk and the state machine have finished their work; `abandon` doesn't, for a disk that hangs. May
-   * be called again, and `abandon` may follow a call that waits. Rejects when transport or storage could not be closed;
-   * the rest of the node has ended all the same.
+   * Stops the node. Pending requests resolve with `unknown`, timers are canceled, and the transport and storage are
+   * closed.
+   *
+   * It waits for the disk and the state machine to finish their work, unless `abandon` is set, which is meant for a
+   * hung disk. You can call it repeatedly, and can follow a waiting call with an `abandon` call. It rejects if the
+   * transport or the storage cannot be closed, but the rest of the node still stops.
    */
   close(options: CloseOptions = {}): Promise<void> {
-    // A listener is handed an event or a signal's name, and `close` may be one: the node closes all the same.
+    // `close` may be used as a listener and receive an event or a signal name, so the options are not validated.
     const abandon = options?.abandon ?? false;
     if (this.state === 'running') {
       this.state = 'closing';
@@ -321,23 +348,27 @@ export class Driver<V extends ProtocolTypes> {
     return this.close();
   }
 
-  private async recover(given: DriverOptions<V>, givingWay: GivingWay): Promise<void> {
+  private async recover(given: DriverOptions<V>, slicer: TimeSlicer): Promise<void> {
     const { protocol, options, id, stateMachine = NO_STATE_MACHINE, transport, signal } = given;
     const { observer, loop, limits, host, storage } = this;
     const onProgress = (records: number) => observer.log('info', 'reading the log', { records });
-    const loaded = await loadStorage(storage, { signal, now: () => loop.now(), givingWay, onProgress });
+    const loaded = await loadStorage(storage, { signal, now: () => loop.now(), slicer, onProgress });
     const { damage } = loaded;
     if (damage !== null) {
       const { first, last, reason } = damage;
-      observer.log('error', 'durable records are lost, and peers have to fill them in', { first, last, reason });
+      observer.log('error', 'the log is corrupt; the node must recover the lost records from its peers', {
+        first,
+        last,
+        reason,
+      });
     }
     const recovery = recoveryOf(id, storage, stateMachine, loaded);
-    const recovered = await givingWay.finish(recoveryGeneratorOf(protocol)(options, recovery, loaded.records));
+    const recovered = await slicer.finish(recoveryGeneratorOf(protocol)(options, recovery, loaded.records));
     const now = loop.now();
     const { core, outputs } = recovered(now);
-    // On an empty disk the protocol has its peers from the options, which are as new as the transport's.
+    // On empty storage, the protocol's peers come from its options, which are as recent as the transport's.
     const isNew = loaded.records.length === 0 && outputs.some(({ type }) => type === 'peers');
-    if (!isNew) this.peers.believeTransport();
+    if (!isNew) this.peers.preferConfigured();
     const { nextPosition, appliedIndex } = recovery;
     this.executor = new Executor<V>({ protocol, core, host, nextPosition, appliedIndex, limits });
     this.stopReceiving = transport.receive((from, frame) => {
@@ -351,9 +382,9 @@ export class Driver<V extends ProtocolTypes> {
 
   private fail(part: FailedPart, cause: unknown): void {
     if (this.state !== 'running') {
-      // An abandoned storage rejects its calls with `log-closed`: that is no news.
+      // Abandoned storage rejects its pending calls with `log-closed`, which is expected.
       if (codeOf(cause) !== 'log-closed')
-        this.observer.log('error', 'a part failed after the end', { part, error: String(cause) });
+        this.observer.log('error', 'a component failed after the node stopped', { part, error: String(cause) });
       return;
     }
     this.state = 'failed';
@@ -370,9 +401,9 @@ export class Driver<V extends ProtocolTypes> {
     });
   }
 
-  /** Nothing is stepped, sent or acknowledged from here on. */
+  /** After this, nothing is stepped, sent or acknowledged. */
   private halt(): void {
-    this.observer.tellEarly();
+    this.observer.emitBuffered();
     this.stopReceiving();
     this.warnings.stop();
     this.gate.close();
@@ -396,16 +427,13 @@ export class Driver<V extends ProtocolTypes> {
 }
 
 /**
- * The part at fault. It is the core when it wrote a record that is too large, or used a part that its node was started
- * without.
+ * Attributes an error to a component. An oversized record, or the use of missing storage or a missing state machine, is
+ * a bug in the core.
  */
 function partAtFault(error: unknown, otherwise: FailedPart): FailedPart {
   const code = codeOf(error);
   return code === 'record-too-large' || code === 'missing-part' ? 'core' : otherwise;
 }
 
-/**
- * Whether a snapshot could not be read. That is a fault of the storage, not of the state machine that was to restore
- * it.
- */
+/** An unreadable snapshot is a failure of the storage, not of the state machine that was restoring it. */
 const isOfSnapshot = (error: unknown): boolean => String(codeOf(error)).startsWith('snapshot-');

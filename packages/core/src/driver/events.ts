@@ -7,20 +7,20 @@ import { callSafely } from './observe.js';
 
 /** The events of a driver, by name. */
 export interface DriverEvents<V extends ProtocolTypes> {
-  /** An event of the protocol. Events from its recovery are told at the beginning of the first turn. */
+  /** A protocol event. Events from recovery are emitted at the start of the first turn. */
   readonly event: V['event'];
-  /** A frame was dropped: `full` when too many wait, `unverified` or `malformed` when it was bad. */
+  /** A frame was dropped, because the inbox was `full`, or because it was `unverified` or `malformed`. */
   readonly rejected: { readonly from: NodeId; readonly reason: FrameFault; readonly detail: string };
   /**
-   * The transport has found a fault that an operator should mend, or another reason for a known one. `health()` lists
-   * the faults that last.
+   * The transport found a problem that needs operator attention, or the cause of a known problem changed. `health()`
+   * lists the active warnings.
    */
   readonly warning: TransportWarning;
   /** @deprecated Use `warning`. */
   readonly trouble: TransportWarning;
-  /** The disk had no room for a flush, or has room again. */
+  /** The disk became full, or accepts writes again. */
   readonly disk: { readonly state: 'full' | 'ok' };
-  /** The node has stopped. With no listener the error is thrown, so that nobody overlooks it. */
+  /** The node stopped because of a failure. If there is no listener, the error is thrown as an uncaught exception. */
   readonly failed: NodeFailed;
   /** `close` was called. */
   readonly closing: { readonly abandon: boolean };
@@ -31,7 +31,7 @@ type Listeners<V extends ProtocolTypes> = {
 };
 
 /** The listeners of each event. */
-export class Listening<V extends ProtocolTypes> {
+export class EventListeners<V extends ProtocolTypes> {
   private readonly listeners: Listeners<V> = {
     event: new Set(),
     rejected: new Set(),
@@ -42,7 +42,7 @@ export class Listening<V extends ProtocolTypes> {
     closing: new Set(),
   };
 
-  /** As `Driver.on`. */
+  /** See `Driver.on`. */
   on<K extends keyof DriverEvents<V>>(name: K, listener: (event: DriverEvents<V>[K]) => void): () => void {
     const those = this.listeners[name];
     if (those === undefined) throw wrongType('name', `one of ${Object.keys(this.listeners).join(', ')}`, name);

@@ -2,47 +2,55 @@ import type { NodeId } from '@dsys/transport';
 import type { Input } from '../input.js';
 import type { ProtocolTypes } from '../protocol-types.js';
 
-/** The part of a node that failed. */
+/** The component of a node that failed. */
 export type FailedPart = 'core' | 'state-machine' | 'storage' | 'transport';
 
 /** An input and the time at which it was stepped. */
 export interface TimedInput<V extends ProtocolTypes> {
+  /** The time of the step, in milliseconds. */
   readonly now: number;
+  /** The input. */
   readonly input: Input<V>;
 }
 
-/** The facts that `NodeFailed` carries. */
+/** The details of a {@link NodeFailed} error. */
 export interface Failure {
+  /** The node's ID. */
   readonly node: NodeId;
+  /** The component that failed. */
   readonly part: FailedPart;
+  /** The component's error. */
   readonly cause: unknown;
+  /** The last inputs that were stepped, oldest first. */
   readonly inputs: readonly TimedInput<ProtocolTypes>[];
 }
 
 const WHAT_TO_DO: Record<FailedPart, string> = {
-  core: 'This is a fault of the protocol, or of the process: report it with error.inputs, then start the node again',
-  'state-machine': 'Mend the state machine, then start the node again: what it left half done is not known',
-  storage: 'Start the node again: only then is it known what is on the disk',
-  transport: 'Start the node again with a new transport',
+  core: 'This is a bug in the protocol or the process: report it with error.inputs, then restart the node',
+  'state-machine': 'Fix the state machine, then restart the node: its last operation may be incomplete',
+  storage: 'Restart the node, which recovers the state that is on disk',
+  transport: 'Restart the node with a new transport',
 };
 
 const WHO: Record<FailedPart, string> = {
   core: 'its core threw',
   'state-machine': 'its state machine failed',
-  storage: 'its storage failed for good',
+  storage: 'its storage failed permanently',
   transport: 'its transport failed',
 };
 
 /**
- * A node that has stopped because a part of it failed. Everything outstanding was answered `unknown`, and nothing is
- * acknowledged any more. `inputs` are the last inputs that were stepped, oldest first, as plain data. A core that threw
- * did so at the last of them. `cause` is the error of the part.
+ * The node stopped because one of its components failed. All pending requests resolved with `unknown`, and the node
+ * acknowledges nothing further. `cause` is the component's error.
  */
 export class NodeFailed extends Error {
   override readonly name: string = 'NodeFailed';
   readonly code = 'node-failed';
+  /** The node's ID. */
   readonly node: NodeId;
+  /** The component that failed. */
   readonly part: FailedPart;
+  /** The last inputs that were stepped, oldest first, as plain data. If the core threw, it did so on the last one. */
   readonly inputs: readonly TimedInput<ProtocolTypes>[];
 
   constructor({ node, part, cause, inputs }: Failure) {
@@ -54,7 +62,7 @@ export class NodeFailed extends Error {
   }
 }
 
-/** Something was asked of a node that is closed. */
+/** A method was called on a closed node. */
 export class NodeClosed extends Error {
   override readonly name: string = 'NodeClosed';
   readonly code = 'node-closed';
@@ -67,8 +75,8 @@ export class NodeClosed extends Error {
 type Applied = Extract<Input<ProtocolTypes>, { readonly type: 'applied' }>;
 
 /**
- * The last inputs of a node. Costs two writes an input. Only the newest `applied` keeps its results: the results of 64
- * batches would outlive the collector's young generation, and a replicated log makes them all the time.
+ * A ring buffer of a node's last inputs. Only the newest `applied` input keeps its results, because retaining many
+ * batches of results would promote them out of the garbage collector's young generation.
  */
 export class LastInputs<V extends ProtocolTypes> {
   private readonly inputs: (Input<V> | undefined)[];

@@ -10,13 +10,13 @@ export interface FlushesOptions<V extends ProtocolTypes> {
   readonly now: () => number;
   readonly post: (completion: Completion<V>) => void;
   readonly onFlushed: (records: number, tookMs: number) => void;
-  /** The disk had no room. */
+  /** Called if the disk is full. */
   readonly onFull: () => void;
-  /** The disk has failed for good: there is no second try. */
+  /** Called if the disk has failed. A failed flush is never retried. */
   readonly onFailed: (error: unknown) => void;
 }
 
-/** Carries flushes to the storage, one at a time, as the executor asks for them. */
+/** Writes the executor's flushes to the storage, one at a time. */
 export class Flushes<V extends ProtocolTypes> {
   private readonly options: FlushesOptions<V>;
   private since: number | null = null;
@@ -25,7 +25,7 @@ export class Flushes<V extends ProtocolTypes> {
     this.options = options;
   }
 
-  /** How long the flush under way has taken so far; 0 when there is none. This is how a hung disk looks. */
+  /** Age of the flush in flight, or 0 if there is none. It reveals a hung disk. */
   get flushingMs(): number {
     return this.since === null ? 0 : this.options.now() - this.since;
   }
@@ -40,7 +40,7 @@ export class Flushes<V extends ProtocolTypes> {
 
   private async write({ records, essential, compactTo }: Flush): Promise<Appended> {
     const { storage } = this.options;
-    // The frames of this turn leave first: the way over a follower's disk is longer than that over this one.
+    // Let this turn's frames go out first, because replicating to a follower's disk takes longer than the local write.
     await null;
     return await (compactTo === null ? storage.append(records, { essential }) : storage.compact(compactTo, records));
   }

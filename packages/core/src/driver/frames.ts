@@ -1,22 +1,23 @@
 /**
- * From bytes to inputs. A frame is verified and decoded before it can have any effect; a bad frame is counted and
- * dropped, and never stops the node. Frames of one peer stay in order, also where verifying takes a promise.
+ * Turns incoming frames into inputs. A frame is verified and decoded before it can have any effect. A bad frame is
+ * counted and dropped, and never stops the node. Frames from one peer stay in order, even if verification is
+ * asynchronous.
  *
  *     transport ──► bounded ──► guard.open ──► decodeMessage ──► inbox
  *                      └── full     └── unverified  └── malformed: dropped, counted
  *
- * A peer may have as much waiting as is still free for all. So one peer that floods gets half of the room, two get a
- * third each, and a peer that sends little always finds some (Choudhury, Hahne: Dynamic Queue Length Thresholds, 1998,
- * with alpha = 1).
+ * A peer may queue only as much as remains free. One flooding peer thus gets half of the capacity, two get a third
+ * each, and a quiet peer always finds space (Choudhury and Hahne, Dynamic Queue Length Thresholds, 1998, with alpha =
+ * 1).
  */
 import { isDecodeError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { FrameAuthenticator } from './authenticator.js';
 
-/** Why a frame that arrived was dropped. */
+/** The reason why an incoming frame was dropped. */
 export type FrameFault = 'full' | 'unverified' | 'malformed';
 
-/** The decoder, the limits and the callbacks of a gate. */
+/** The decoder, limits and callbacks of a `FrameGate`. */
 export interface FrameGateOptions<Message> {
   readonly decode: (bytes: Uint8Array) => Message;
   readonly guard: FrameAuthenticator | null;
@@ -26,7 +27,7 @@ export interface FrameGateOptions<Message> {
   readonly onFault: (from: NodeId, fault: FrameFault, error: unknown) => void;
 }
 
-/** A frame that is being verified, or waits behind one that is. `bytes` is null when it was refused. */
+/** A frame that is being verified, or is queued after one that is. `bytes` is null if verification failed. */
 interface Held {
   readonly size: number;
   bytes: Uint8Array | null;
@@ -44,10 +45,10 @@ interface Waiting {
 
 const nothingWaits = (): Waiting => ({ heldFrames: 0, heldBytes: 0, inboxFrames: 0, inboxBytes: 0 });
 
-/** See the top of `frames.ts`. */
+/** Limits, verifies and decodes incoming frames. */
 export class FrameGate<Message> {
   private readonly options: FrameGateOptions<Message>;
-  /** Frames by peer, in order of arrival. Only peers with a frame that is being verified have a line. */
+  /** Frames by peer, in order of arrival. A peer has a queue only while one of its frames is being verified. */
   private readonly lines = new Map<NodeId, Held[]>();
   /** The counts of all peers together. */
   private readonly all = nothingWaits();
@@ -77,7 +78,7 @@ export class FrameGate<Message> {
     else this.release(from, frame.length, opened, null);
   }
 
-  /** The inbox has been stepped. */
+  /** Resets the counts after the inbox has been drained. */
   taken(): void {
     this.all.inboxFrames = 0;
     this.all.inboxBytes = 0;
@@ -88,7 +89,7 @@ export class FrameGate<Message> {
     }
   }
 
-  /** Nothing is handed on any more. */
+  /** Drops all queued and future frames. */
   close(): void {
     this.isClosed = true;
     this.lines.clear();
@@ -105,7 +106,7 @@ export class FrameGate<Message> {
     const freeFrames = maxFrames - framesOf(this.all);
     if (freeFrames <= 0 || (mine !== undefined && framesOf(mine) > freeFrames)) return false;
     const bytes = bytesOf(this.all);
-    // A frame that is alone may exceed the bytes, or it could never be taken.
+    // If nothing is queued, accept a frame above the byte limit. Otherwise it could never be received.
     return bytes === 0 || (size <= maxBytes - bytes && (mine === undefined || bytesOf(mine) <= maxBytes - bytes));
   }
 
@@ -137,7 +138,7 @@ export class FrameGate<Message> {
     return { size, bytes, error: null, isSettled };
   }
 
-  /** Hands on the frames at the head of a peer's line that are verified. */
+  /** Delivers the verified frames at the head of a peer's queue. */
   private advance(from: NodeId): void {
     const line = this.lines.get(from);
     if (line === undefined) return;
@@ -180,7 +181,8 @@ const framesOf = ({ heldFrames, inboxFrames }: Waiting): number => heldFrames + 
 const bytesOf = ({ heldBytes, inboxBytes }: Waiting): number => heldBytes + inboxBytes;
 
 /**
- * The log's words for a bad frame: the decoder's finding, or a fault of the decoder itself, which is worth a report.
+ * Describes a bad frame for the log. Anything other than a `DecodeError` is flagged, because it suggests a bug in the
+ * decoder.
  */
 export function faultDetail(error: unknown): string {
   if (error === null) return '';

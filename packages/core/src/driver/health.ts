@@ -3,49 +3,62 @@ import type { StorageStatus } from '@dsys/wal';
 import type { Lag } from './admission.js';
 import type { CheckedLimits } from './limits.js';
 
-/** Why a node is not ready, or not live. Stable words. */
+/** A stable code for the reason why a node is not ready or not live. */
 export type HealthCode =
   | 'closed'
-  /** Stopped by itself, or about to: the disk has failed. */
+  /** The node has failed, or is about to because its storage has failed. */
   | 'failed'
-  /** `disk-slow`: a flush takes long. `disk-hangs`: it takes so long that the node counts as not live. */
+  /**
+   * `disk-slow`: a flush has reached `slowFlushMs`. `disk-hangs`: it has reached `hungFlushMs`, and the node is not
+   * live.
+   */
   | 'disk-slow'
   | 'disk-hangs'
-  /** There is room only for essential records. */
+  /** The disk has space only for essential records. */
   | 'disk-full'
-  /** Durable records are lost, and the peers have not yet brought this node up to date. */
+  /** The log is corrupt, and the node has not yet recovered the lost records from its peers. */
   | 'log-damaged'
   /** The state machine is behind by more than the limits allow. */
   | 'lagging'
-  /** So many requests wait for an answer that no more are let in. */
+  /** The pending requests have reached their limit. */
   | 'overloaded'
-  /** The transport was closed under the node. */
+  /** The transport was closed while the node was running. */
   | 'transport-closed';
 
-/** One reason, with details for people. */
+/** One reason why a node is not ready or not live. */
 export interface HealthReason {
+  /** A stable code for programs. */
   readonly code: HealthCode;
+  /** A human-readable description. */
   readonly detail: string;
 }
 
-/** Something that the transport knows and can't mend. The node works all the same, so it is no reason to send requests elsewhere. */
+/** A transport problem that needs operator attention. It does not affect readiness. */
 export interface HealthWarning {
+  /** The kind of the transport warning. */
   readonly code: TransportWarning['kind'];
+  /** A human-readable description. */
   readonly detail: string;
 }
 
-/** For the probes of an orchestrator. A protocol may add to it: whether it knows a leader, say. */
+/**
+ * The result of a health check, for liveness and readiness probes. A protocol may add fields, such as whether a leader
+ * is known.
+ */
 export interface Health {
   /** False when only a restart helps. */
   readonly live: boolean;
-  /** False when requests had better go elsewhere for now. */
+  /** False when requests should go to another node for now. */
   readonly ready: boolean;
+  /** The reasons why the node is not ready. Empty if it is ready. */
   readonly reasons: readonly HealthReason[];
-  /** Faults for an operator to mend: a peer out of reach, an id claimed by two processes, a certificate that runs out. */
+  /**
+   * Problems that need operator attention, such as an unreachable peer, a duplicate node ID or an expiring certificate.
+   */
   readonly warnings: readonly HealthWarning[];
 }
 
-/** The figures from which a node's health follows. */
+/** The measurements from which a node's health is derived. */
 export interface Vitals {
   readonly state: 'running' | 'closing' | 'closed' | 'failed';
   readonly failure: string | null;
@@ -59,7 +72,7 @@ export interface Vitals {
   readonly limits: CheckedLimits;
 }
 
-const DEADLY: readonly HealthCode[] = ['closed', 'failed', 'disk-hangs', 'transport-closed'];
+const FATAL: readonly HealthCode[] = ['closed', 'failed', 'disk-hangs', 'transport-closed'];
 
 export function healthOf(vitals: Vitals): Health {
   const { state, failure, storage, flushingMs, lag, limits } = vitals;
@@ -67,17 +80,18 @@ export function healthOf(vitals: Vitals): Health {
   const add = (code: HealthCode, detail: string) => reasons.push({ code, detail });
   if (state === 'failed') add('failed', failure ?? '');
   else if (state !== 'running') add('closed', `the node is ${state}`);
-  // A storage can fail by itself, between two flushes. The next flush will end the node.
-  else if (storage.state === 'failed') add('failed', 'the storage has failed for good');
+  // Storage can fail between two flushes. The next flush will stop the node.
+  else if (storage.state === 'failed') add('failed', 'the storage has failed permanently');
   if (flushingMs >= limits.hungFlushMs) add('disk-hangs', `a flush has taken ${Math.round(flushingMs)} ms so far`);
   else if (flushingMs >= limits.slowFlushMs) add('disk-slow', `a flush has taken ${Math.round(flushingMs)} ms so far`);
-  if (storage.full) add('disk-full', 'there is room only for what is essential');
-  if (storage.state === 'damaged') add('log-damaged', 'durable records are lost, peers have to fill them in');
+  if (storage.full) add('disk-full', 'the disk has space only for essential records');
+  if (storage.state === 'damaged')
+    add('log-damaged', 'the log is corrupt; the lost records must be recovered from peers');
   if (vitals.isLagging) add('lagging', `the state machine is ${lag.entries} entries, ${lag.bytes} bytes behind`);
-  if (vitals.isOverloaded) add('overloaded', 'as many wait for an answer as the limits allow');
-  if (vitals.isTransportClosed) add('transport-closed', 'the transport was closed under the node');
+  if (vitals.isOverloaded) add('overloaded', 'the limit on pending requests has been reached');
+  if (vitals.isTransportClosed) add('transport-closed', 'the transport was closed while the node was running');
   return {
-    live: !reasons.some(({ code }) => DEADLY.includes(code)),
+    live: !reasons.some(({ code }) => FATAL.includes(code)),
     ready: reasons.length === 0,
     reasons,
     warnings: vitals.warnings.map(({ kind, detail: found }) => ({ code: kind, detail: found })),

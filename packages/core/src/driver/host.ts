@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { Host } from '../host.js';
 import type { ProtocolTypes } from '../protocol-types.js';
-import type { StateWork } from './apply-worker.js';
+import type { ApplyWorker } from './apply-worker.js';
 import type { Flushes } from './flushes.js';
 import type { Observer } from './observer.js';
 import type { Outstanding } from './outstanding.js';
@@ -9,19 +9,19 @@ import type { Peers } from './peers.js';
 import type { Sender } from './sender.js';
 import type { SnapshotChunks } from './snapshot-chunks.js';
 
-/** The parts that carry out an executor's calls. */
+/** The components that perform an executor's side effects. */
 export interface HostParts<V extends ProtocolTypes> {
   readonly id: NodeId;
   readonly peers: Peers;
   readonly sender: Sender<V['message']>;
   readonly flushes: Flushes<V>;
-  readonly work: StateWork<V>;
+  readonly work: ApplyWorker<V>;
   readonly chunks: SnapshotChunks<V>;
   readonly outstanding: Outstanding<V>;
   readonly observer: Observer<V>;
 }
 
-/** The world, as the executor sees it. */
+/** Combines the driver's components into the executor's `Host`. */
 export function hostOf<V extends ProtocolTypes>(parts: HostParts<V>): Host<V> {
   const { id, peers, sender, flushes, work, chunks, outstanding, observer } = parts;
   return {

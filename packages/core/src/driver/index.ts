@@ -1,10 +1,7 @@
 /**
- * Runs a node of any protocol in a service, a browser or a worker: `Driver.start` takes a protocol, a transport, a
- * storage and a state machine, and gives a running node. It holds no rule of order (those are the `Executor`'s) and
- * knows no protocol. `LogNode` is the face that nodes with a log share: `RaftNode` and its like add little to it.
- *
- * Start reading at `driver.ts`, then `loop.ts` for the steps of a turn, then `wake.ts` for the reason why a late timer
- * waits.
+ * Runs a node of any protocol in a service, a browser or a worker. {@link Driver.start} takes a protocol, a transport,
+ * storage and a state machine, and returns a running node. {@link LogNode} is the base class of replicated-log nodes
+ * such as `RaftNode`.
  *
  * @module
  */

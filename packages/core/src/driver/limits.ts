@@ -3,36 +3,74 @@ import type { Transport } from '@dsys/transport';
 import type { ExecutorLimits } from '../host.js';
 import { warnOfUnknownOptions } from '../options-or-index.js';
 
-/** Limits of a node's memory and patience. */
+/** Limits on a node's memory use and flush duration. All are positive integers. */
 export interface DriverLimits extends ExecutorLimits {
   /**
-   * Largest command of `propose`, in bytes; at most the largest record of the storage, and the largest frame of the
-   * transport. Default 1 MiB, or half of either where that is less: protocols put something round it. A record that is
-   * too large ends the node. A frame that is too large is never sent, and may hold back the frames behind it.
+   * Maximum size of a command, in bytes. It cannot exceed the storage's record limit or the transport's frame limit.
+   * Leave space for the protocol's headers: an oversized record stops the node, and an oversized frame is never sent
+   * and may block the frames after it.
+   *
+   * @defaultValue 1 MiB, or half of the record or frame limit if that is less
    */
   readonly commandBytes?: number;
-  /** Most refs that wait for their answer, and bytes of their commands; beyond, `propose` and `ask` are `busy`. Defaults 65,536 and 64 MiB. */
+  /**
+   * Maximum number of pending requests. At this limit, `propose` and `ask` return `busy`.
+   *
+   * @defaultValue 65,536
+   */
   readonly outstanding?: number;
+  /**
+   * Maximum total size of pending requests, in bytes. At this limit, `propose` and `ask` return `busy`.
+   *
+   * @defaultValue 64 MiB
+   */
   readonly outstandingBytes?: number;
-  /** How far the state machine may fall behind, in entries and bytes, before `propose` is `busy`. Defaults 65,536 and 64 MiB. */
+  /**
+   * Maximum number of unapplied entries. Above it, `propose` returns `busy`.
+   *
+   * @defaultValue 65,536
+   */
   readonly lagEntries?: number;
+  /**
+   * Maximum total size of unapplied entries, in bytes. Above it, `propose` returns `busy`.
+   *
+   * @defaultValue 64 MiB
+   */
   readonly lagBytes?: number;
   /**
-   * Most frames, and bytes of them, that wait to be verified and stepped. Frames beyond that are dropped and counted,
-   * except one that is alone. A peer gets at most as much as is still free, so a single peer can fill half. Defaults
-   * 65,536 and 64 MiB.
+   * Maximum number of incoming frames that are waiting to be verified or stepped. Further frames are dropped and
+   * counted. A peer may queue only as much as remains free, so a single peer can fill half.
+   *
+   * @defaultValue 65,536
    */
   readonly inboxFrames?: number;
+  /**
+   * Maximum total size of waiting incoming frames, in bytes. A single frame may exceed it if no other is waiting.
+   *
+   * @defaultValue 64 MiB
+   */
   readonly inboxBytes?: number;
-  /** A flush that takes this long makes the node not ready. Default 1,000. */
+  /**
+   * Flush duration at which the node reports that it is not ready, in milliseconds.
+   *
+   * @defaultValue 1,000
+   */
   readonly slowFlushMs?: number;
-  /** A flush that takes this long makes it not live: the disk hangs. Default 30,000. */
+  /**
+   * Flush duration at which the disk counts as hung and the node reports that it is not live, in milliseconds.
+   *
+   * @defaultValue 30,000
+   */
   readonly hungFlushMs?: number;
-  /** How many of the last inputs an error carries, at most 65,536. Default 64. */
+  /**
+   * Number of recent inputs that a {@link NodeFailed} error contains, at most 65,536.
+   *
+   * @defaultValue 64
+   */
   readonly lastInputs?: number;
 }
 
-/** The same, checked and complete. */
+/** Validated limits, with all defaults filled in. */
 export type CheckedLimits = Required<DriverLimits>;
 
 const DEFAULTS: CheckedLimits = {

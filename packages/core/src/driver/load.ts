@@ -2,9 +2,9 @@ import type { NodeId } from '@dsys/transport';
 import type { DamagedLog, Storage, StoredRecord } from '@dsys/wal';
 import type { Recovery } from '../protocol.js';
 import type { StateMachine } from '../state-machine.js';
-import type { GivingWay } from './yield.js';
+import type { TimeSlicer } from './yield.js';
 
-/** A node's past, as its disk has it. */
+/** The contents of a node's storage. */
 export interface Loaded {
   readonly records: readonly StoredRecord[];
   readonly damage: (Recovery['damage'] & Pick<DamagedLog, 'first' | 'last' | 'reason'>) | null;
@@ -15,7 +15,7 @@ export interface Loaded {
 export interface LoadOptions {
   readonly signal: AbortSignal | undefined;
   readonly now: () => number;
-  readonly givingWay: GivingWay;
+  readonly slicer: TimeSlicer;
   /** Called every other second with the number of records so far. */
   readonly onProgress: (records: number) => void;
 }
@@ -23,8 +23,8 @@ export interface LoadOptions {
 const PROGRESS_MS = 2000;
 
 /**
- * Reads all records, and the names of the snapshots. Damage is no error here: the core is told, and takes no part until
- * its peers have helped it. An abort ends the load at once: a disk that hangs may never give another record.
+ * Reads all records and the snapshot names. Corruption is returned rather than thrown, because the core can recover
+ * from its peers. An abort rejects immediately, because a hung disk may never return another record.
  */
 export function loadStorage(storage: Storage, options: LoadOptions): Promise<Loaded> {
   const { signal } = options;
@@ -37,7 +37,7 @@ export function loadStorage(storage: Storage, options: LoadOptions): Promise<Loa
   });
 }
 
-async function readAll(storage: Storage, { signal, now, givingWay, onProgress }: LoadOptions): Promise<Loaded> {
+async function readAll(storage: Storage, { signal, now, slicer, onProgress }: LoadOptions): Promise<Loaded> {
   const records: StoredRecord[] = [];
   let damage: Loaded['damage'] = null;
   let toldAt = now();
@@ -45,7 +45,7 @@ async function readAll(storage: Storage, { signal, now, givingWay, onProgress }:
     for await (const record of storage.load()) {
       signal?.throwIfAborted();
       records.push(record);
-      if (givingWay.isDue) await givingWay.turn();
+      if (slicer.isDue) await slicer.turn();
       if (records.length % 1024 !== 0 || now() - toldAt < PROGRESS_MS) continue;
       toldAt = now();
       onProgress(records.length);
@@ -77,10 +77,10 @@ export function recoveryOf(
   };
 }
 
-/** By code: two installed copies break `instanceof`. */
+/** Compares the code, because `instanceof` fails across two installed copies of a package. */
 const isDamagedLog = (error: unknown): error is DamagedLog => codeOf(error) === 'log-damaged';
 
-/** The stable code of an error, as all of ours have one. */
+/** Returns an error's `code`, if it has one. */
 export function codeOf(error: unknown): unknown {
   return (error as { code?: unknown } | null | undefined)?.code;
 }

@@ -1,27 +1,7 @@
 /**
- * The face of a node that keeps a log, whatever protocol keeps it.
+ * The API that all replicated-log nodes share.
  *
- *     propose ──► the node that leads ──► log of enough nodes ──► state machine of each ──► answer
- *
- * A protocol extends `LogNode` by how its nodes begin, by its figures, and by calls of its own:
- *
- *     export class PaxosNode extends LogNode<PaxosWords> {
- *       static async restart(options: PaxosNodeOptions): Promise<PaxosNode> {
- *         const driver = await startLogDriver(options, {
- *           how: 'restart', className: 'PaxosNode', protocol: multiPaxos(options), options,
- *           isInitialized: (core) => (core as PaxosCore).state.identity !== null,
- *         });
- *         return new PaxosNode({ driver, stateMachine: options.stateMachine, events: ['role', 'snapshot'] });
- *       }
- *       status(): PaxosStatus { … }
- *     }
- *
- * Its core owes the face this much:
- *
- * - The input `{ type: 'read', ref }` is answered by `readable` once the state machine here has all that was decided before; by
- *   `not-leader` with a `hint`, where only another node can say.
- * - The input `{ type: 'takeSnapshot' }` takes one, if anything was applied since the last.
- * - Entries carry a `timeMs` that never falls, if clients are to have sessions.
+ *     propose ──► leader ──► log of a quorum ──► state machine of each node ──► result
  */
 import { requireOptions, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
@@ -40,47 +20,54 @@ import type { Driver } from './driver.js';
 import type { DriverEvents } from './events.js';
 import { CALL_OPTION_NAMES } from './option-names.js';
 
-/** How something is proposed. */
+/** Options of {@link LogNode.propose}. */
 export interface ProposeOptions extends CallOptions {
   /**
-   * Under a session a command is applied once, however often it is proposed. `command` is then the `bytes` that
-   * `session.command(payload)` gave, the same at each attempt and on each node. The session is told when they are
-   * answered.
+   * Session that deduplicates retries, so that the command is applied at most once. The command must be the `bytes`
+   * from `session.command(payload)`, and must be the same for every attempt on every node. The node marks the command
+   * as answered in the session.
+   *
+   * @defaultValue none
    */
   readonly session?: ClientSession;
 }
 
 /**
- * The outcome of a proposal; `No` are the refusals of the protocol, such as `not-leader`. All but `applied` and `unknown` say
- * that the command was not applied by this attempt, and never will be.
+ * The outcome of a proposal. Every outcome except `applied` and `unknown` means that this attempt did not and will not
+ * apply the command.
+ *
+ * @typeParam No - The protocol's own rejections, such as `not-leader`.
  */
 export type ProposeResult<No> =
-  /** The command was decided, and applied here; `answer` is the state machine's result. */
+  /** The command was committed, and applied on this node. `answer` is the state machine's result. */
   | { readonly outcome: 'applied'; readonly index: number; readonly answer: Uint8Array }
-  /** The command may have been applied, may be yet, or never. Only under a session is it safe to ask again. */
+  /** The command may have been applied, or may be applied later. Retrying is safe only with a session. */
   | { readonly outcome: 'unknown' }
-  /** Too much waits. Ask again later, or wait for `waitForCapacity()`. */
+  /** The node is overloaded. Retry later, for example after `waitForCapacity()`. */
   | Busy
-  /** The command is larger than some node can take. */
+  /** The command exceeds the size limit. */
   | { readonly outcome: 'too-large'; readonly commandBytes: number }
   | No
-  /** The nodes don't know the session any more. Whether an earlier attempt was applied, nobody knows. */
+  /** The session has expired. An earlier attempt may or may not have been applied. */
   | { readonly outcome: 'session-expired' }
-  /** Under a session: the command was answered before, and the session was told so. */
+  /** The command is a duplicate of a finished command, whose result the session has already acknowledged. */
   | { readonly outcome: 'acknowledged' }
-  /** Under a session: too many of its commands wait to be acknowledged. Finish those, then ask again. */
+  /** The session has too many unacknowledged commands. Finish those, then retry. */
   | { readonly outcome: 'too-many-unanswered' };
 
-/** Whether, and from which index on, the state machine of this node may be read now. */
+/**
+ * The outcome of {@link LogNode.read}. `readable` means that it is safe to read the local state machine, which has
+ * reached `index`.
+ */
 export type ReadResult =
   | { readonly outcome: 'readable'; readonly index: number }
-  /** No leader is known. Ask again, or elsewhere. */
+  /** This node cannot serve the read. Retry, on the node in `hint` if a leader is known. */
   | { readonly outcome: 'not-leader'; readonly hint: NodeId | null }
   | Busy
-  /** The question got lost, or was aborted. A read changes nothing: ask again. */
+  /** The request was lost or aborted. Reads have no side effects, so it is safe to retry. */
   | { readonly outcome: 'unknown' };
 
-/** A session, or why there is none. After `unknown` a session may be open that nobody uses; it expires. */
+/** A new session, or the reason why there is none. After `unknown`, an unused session may exist until it expires. */
 export type OpenResult<No> =
   | { readonly outcome: 'opened'; readonly session: ClientSession }
   | Exclude<
@@ -88,7 +75,7 @@ export type OpenResult<No> =
       { readonly outcome: 'applied' | 'session-expired' | 'acknowledged' | 'too-many-unanswered' }
     >;
 
-/** The events of a node: the protocol's by their types, and those of the driver. */
+/** The events of a node: the protocol's events by type, and the driver's events. */
 export type LogNodeEvents<V extends ProtocolTypes> = Omit<
   DriverEvents<V>,
   'event' | Extract<V['event']['type'], 'warning'>
@@ -96,29 +83,59 @@ export type LogNodeEvents<V extends ProtocolTypes> = Omit<
   readonly [Type in V['event']['type']]: Extract<V['event'], { readonly type: Type }>;
 };
 
-/** The parts of a node's face. */
+/** The constructor argument of {@link LogNode}. */
 export interface LogNodeParts<V extends ProtocolTypes> {
-  /** A running driver, from `startLogDriver`. */
+  /** A running driver, from {@link startLogDriver}. */
   readonly driver: Driver<V>;
   /** The driver's state machine. */
   readonly stateMachine: StateMachine;
   /** The types of the protocol's events, for `on`. */
   readonly events: readonly V['event']['type'][];
-  /** Whether half of each of the protocol's own limits is free. Default: it has none. */
+  /**
+   * Returns whether at least half of each protocol-specific limit is free.
+   *
+   * @defaultValue always true
+   */
   readonly hasRoom?: () => boolean;
 }
 
-/** Base of `RaftNode` and its like: use those. `No` are the protocol's refusals of a proposal, `Events` the names and values of `on`. */
+/**
+ * The base class of replicated-log nodes such as `RaftNode`. Extend it only to implement a new protocol, whose core
+ * must support the following:
+ *
+ * - The input `{ type: 'read', ref }`. The core responds with `readable` once the local state machine has everything
+ *   that was committed before, or with `not-leader` and a `hint` if only another node can serve the read.
+ * - The input `{ type: 'takeSnapshot' }`, which takes a snapshot if anything was applied since the last one.
+ * - For sessions, a `timeMs` on each entry that never decreases.
+ *
+ * @typeParam No - The protocol's own rejections of a proposal.
+ * @typeParam Events - The event names and payloads of `on`.
+ * @example
+ * ```ts
+ * import type { ProtocolTypes } from '@dsys/core';
+ * import { type Driver, LogNode, type StateMachine } from '@dsys/core/driver';
+ *
+ * declare const driver: Driver<ProtocolTypes>; // From startLogDriver.
+ * declare const stateMachine: StateMachine;
+ *
+ * class MyNode extends LogNode<ProtocolTypes> {
+ *   status() {
+ *     return this.driver.status();
+ *   }
+ * }
+ * const node = new MyNode({ driver, stateMachine, events: ['role', 'snapshot'] });
+ * ```
+ */
 export class LogNode<V extends ProtocolTypes, No = V['answer'], Events extends object = LogNodeEvents<V>> {
+  /** The driver that runs this node. */
   protected readonly driver: Driver<V>;
   private readonly takesSessions: boolean;
   private readonly events: readonly string[];
   private readonly hasRoom: () => boolean;
 
-  /** Throws `TypeError` where the driver is missing. */
+  /** @throws TypeError if the driver is missing. */
   constructor(parts: LogNodeParts<V>) {
     const { driver, stateMachine, events, hasRoom = () => true } = requireOptions(parts);
-    warnOfUnknownOptions('LogNode', parts, { driver: true, stateMachine: true, events: true, hasRoom: true });
     if (typeof driver?.propose !== 'function') throw wrongType('driver', 'a Driver', driver);
     this.driver = driver;
     this.takesSessions = hasSessions(stateMachine);
@@ -126,23 +143,26 @@ export class LogNode<V extends ProtocolTypes, No = V['answer'], Events extends o
     this.hasRoom = hasRoom;
   }
 
-  /** The id under which the transport and the members know this node. */
+  /** The node's ID in the transport and in the membership. */
   get id(): NodeId {
     return this.driver.id;
   }
 
   /**
-   * Proposes a command, and resolves once it is applied here, or with why it is not; the bytes must not change any more.
-   * Rejects only on misuse, and with `NodeClosed` or `NodeFailed` when the node has ended before. An abort is `unknown`.
+   * Proposes a command, and resolves once it is applied on this node or with the reason why it was not. Do not modify
+   * its bytes afterward. An abort resolves with `unknown`.
+   *
+   * @throws TypeError if an argument is invalid.
+   * @throws NodeClosed or NodeFailed if the node has already stopped.
    */
   async propose(command: Uint8Array, options: ProposeOptions = {}): Promise<ProposeResult<No>> {
     warnOfUnknownOptions('propose', options, { signal: true, session: true });
-    const session = options?.session; // the driver refuses null
+    const session = options?.session; // The driver rejects null options.
     if (session !== undefined) this.refuseWithoutSessions();
     else if (this.takesSessions) refuseUnreadable(command);
     const { sequence, bytes } = session === undefined ? { sequence: 0, bytes: command } : commandOf(command, session);
     if (this.isTooLarge(command)) return { outcome: 'too-large', commandBytes: this.driver.commandBytes };
-    // With a later number the bytes may be a few more, and then too many.
+    // An updated `firstUnanswered` can add a few bytes. If that exceeds the limit, propose the original.
     const answer = await this.driver.propose(this.isTooLarge(bytes) ? command : bytes, options);
     if (answer.outcome !== 'applied') return answer as ProposeResult<No>;
     const { index, result } = answer as Applied;
@@ -152,15 +172,19 @@ export class LogNode<V extends ProtocolTypes, No = V['answer'], Events extends o
   }
 
   /**
-   * Resolves with `readable` once the state machine of this node has everything that was decided before the call. A
-   * read from it then, without an `await` between, is linearizable.
+   * Resolves with `readable` once the local state machine has applied everything that was committed before the call.
+   * Reading the state machine then, with no `await` in between, is linearizable.
    */
   async read(options: CallOptions = {}): Promise<ReadResult> {
     warnOfUnknownOptions('read', options, CALL_OPTION_NAMES);
     return (await this.driver.ask((ref: Ref) => ({ type: 'read', ref }), options)) as ReadResult;
   }
 
-  /** Opens a session for one client, by an entry of the log. Throws `TypeError` where the state machine is not `withSessions`. */
+  /**
+   * Opens a session for one client by committing a log entry.
+   *
+   * @throws TypeError if the state machine is not wrapped in `withSessions`.
+   */
   async openSession(options: CallOptions = {}): Promise<OpenResult<No>> {
     warnOfUnknownOptions('openSession', options, CALL_OPTION_NAMES);
     this.refuseWithoutSessions();
@@ -175,7 +199,10 @@ export class LogNode<V extends ProtocolTypes, No = V['answer'], Events extends o
     this.driver.tell({ type: 'takeSnapshot' });
   }
 
-  /** Resolves once half of every limit that makes `propose` busy is free, or when the node has ended. */
+  /**
+   * Resolves once at least half of every limit that makes `propose` return `busy` is free, or when the node has
+   * stopped.
+   */
   waitForCapacity(): Promise<void> {
     return this.driver.waitForCapacity(this.hasRoom);
   }
@@ -186,7 +213,9 @@ export class LogNode<V extends ProtocolTypes, No = V['answer'], Events extends o
   }
 
   /**
-   * Calls `listener` at each event of this name, and returns the way to stop. Throws `TypeError` for an unknown name.
+   * Subscribes to an event, and returns a function that unsubscribes.
+   *
+   * @throws TypeError if the event name is unknown.
    */
   on<K extends keyof Events>(name: K, listener: (event: Events[K]) => void): () => void {
     if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
@@ -200,20 +229,21 @@ export class LogNode<V extends ProtocolTypes, No = V['answer'], Events extends o
   }
 
   /**
-   * Ends the node, with its transport and storage. Calls that wait are answered `unknown`. `abandon` waits for no disk.
+   * Stops the node, and closes its transport and storage. Pending calls resolve with `unknown`. With `abandon`, it does
+   * not wait for the disk.
    */
   close(options: CloseOptions = {}): Promise<void> {
     return this.driver.close(options);
   }
 
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
   /**
-   * Whether the command is above the driver's limit. The driver throws for it; here that is an answer, as from the core. A
-   * node that has ended rejects every call.
+   * Whether the command exceeds the driver's limit. The driver would throw, but this class returns `too-large`, as the
+   * core does. A stopped node must still reject the call.
    */
   private isTooLarge(command: Uint8Array): boolean {
     const isAbove = command instanceof Uint8Array && command.length > this.driver.commandBytes;
@@ -222,7 +252,7 @@ export class LogNode<V extends ProtocolTypes, No = V['answer'], Events extends o
 
   private refuseWithoutSessions(): void {
     if (this.takesSessions) return;
-    throw new TypeError('stateMachine must be withSessions(…) on all nodes for sessions; this one is not');
+    throw new TypeError('sessions require a stateMachine that is wrapped in withSessions(…) on all nodes');
   }
 }
 

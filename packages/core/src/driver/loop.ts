@@ -1,11 +1,11 @@
 /**
- * Turns. Events between two turns (frames, completions of disk and state machine, proposals) wait in the inbox. A turn
- * steps them all, and only then starts the disk and the state machine:
+ * The driver's event loop. Frames, proposals and completions from the disk and the state machine queue up between
+ * turns. A turn steps all of them, and only then starts the disk and the state machine:
  *
- *     what arrived, in order ──► all proposals as one input ──► asks ──► timeout, if due ──► pump
+ *     inbox, in order ──► all proposals as one input ──► other requests ──► timeout, if due ──► pump
  *
- * So the inputs of one poll phase share one flush, and none of them waits for a timer. Proposals that exceed one append
- * of the storage are split into several inputs.
+ * The inputs of one poll phase thus share one flush (group commit) without waiting for a timer. Proposals that exceed
+ * one storage append are split into several inputs.
  */
 import { assert } from '@dsys/codec';
 import type { Executor } from '../executor.js';
@@ -15,18 +15,18 @@ import { RECORD_OVERHEAD_BYTES } from '../persist-queue.js';
 import type { ProtocolTypes } from '../protocol-types.js';
 import type { Clock } from './clock.js';
 import { LastInputs, type TimedInput } from './failure.js';
-import { Standstill } from './suspend-detector.js';
+import { SuspendDetector } from './suspend-detector.js';
 import { Wake } from './wake.js';
 
-/** A completed piece of work: the input that the core will get, and the call that tells the executor. */
+/** Completed work: the input that the core will receive, and the call that notifies the executor. */
 export interface Completion<V extends ProtocolTypes> {
   readonly completes: Input<V> | null;
   readonly tell: (executor: Executor<V>, now: number) => void;
 }
 
 /**
- * A completion. `tell` is handed over and not written into the object: `tsx` and bundlers that keep names define one for
- * each function in an object, at each flush (1 % of a busy node's time, measured).
+ * Creates a completion. `tell` is an argument rather than an inline property, because `tsx` and name-preserving
+ * bundlers would define its name on every flush, which measured 1% of a busy node's time.
  */
 export const completion = <V extends ProtocolTypes>(
   completes: Completion<V>['completes'],
@@ -37,31 +37,31 @@ export const completion = <V extends ProtocolTypes>(
 export interface LoopOptions<V extends ProtocolTypes> {
   readonly clock: Clock;
   readonly lastInputs: number;
-  /** Most bytes of one `propose`, counted as a flush is: a core may ask for all of it in one persist, which has to fit an append. */
+  /**
+   * Maximum bytes per `propose` input, counted like a flush. A core may persist them all at once, which must fit in one
+   * append.
+   */
   readonly proposalBytes: number;
-  /** Whether nobody waits for this ref any more. */
+  /** Whether the caller of this ref has aborted. */
   readonly isWithdrawn: (ref: number) => boolean;
-  /** Called when the inbox is about to be stepped: its frames don't count as waiting any more. */
+  /** Called before the inbox is stepped, when its frames stop counting as queued. */
   readonly onTaken: () => void;
   readonly beforeTurn: () => void;
   readonly afterTurn: (executor: Executor<V>) => void;
   readonly onThrow: (error: unknown) => void;
 }
 
-/**
- * Most rounds in one turn. A state machine that answers at once is pumped again in the same turn; after these rounds,
- * other work gets its turn.
- */
+/** Maximum rounds per turn. A synchronous state machine gets further batches in the same turn, up to this limit. */
 const ROUNDS = 8;
 
-/** See the top of `loop.ts`. */
+/** Schedules turns, and steps the queued inputs in each. */
 export class Loop<V extends ProtocolTypes> {
   private readonly options: LoopOptions<V>;
   private readonly wake: Wake;
   private readonly last: LastInputs<V>;
   private executor: Executor<V> | null = null;
-  /** For a core that trusts elapsed time: finds a standstill of the clock, and has the input to step then. */
-  private standstill: { readonly clocks: Standstill; readonly input: Input<V> } | null = null;
+  /** For a core that relies on elapsed time: the suspend detector, and the input to step after a suspend. */
+  private standstill: { readonly clocks: SuspendDetector; readonly input: Input<V> } | null = null;
   private inbox: (Input<V> | Completion<V>)[] = [];
   private commands: Command[] = [];
   private asks: { readonly ref: number; readonly input: Input<V> }[] = [];
@@ -76,7 +76,7 @@ export class Loop<V extends ProtocolTypes> {
     this.last = new LastInputs(options.lastInputs);
   }
 
-  /** Whole milliseconds that never go back. */
+  /** Monotonic time in whole milliseconds. */
   now(): number {
     const now = Math.floor(this.options.clock.now());
     if (now > this.lastNow) this.lastNow = now;
@@ -84,8 +84,8 @@ export class Loop<V extends ProtocolTypes> {
   }
 
   /**
-   * Performs the outputs of `recover`. Disk and state machine start in the first turn. `afterStandstill` is stepped
-   * when the clock has stood still; null: never.
+   * Performs the outputs of `recover`. The disk and the state machine start in the first turn. `afterStandstill`,
+   * unless null, is stepped after each system suspend.
    */
   begin(
     executor: Executor<V>,
@@ -94,13 +94,13 @@ export class Loop<V extends ProtocolTypes> {
     afterStandstill: Input<V> | null = null,
   ): void {
     if (afterStandstill !== null)
-      this.standstill = { clocks: new Standstill(this.options.clock), input: afterStandstill };
+      this.standstill = { clocks: new SuspendDetector(this.options.clock), input: afterStandstill };
     executor.start(outputs, now);
     this.executor = executor;
     this.schedule();
   }
 
-  /** Something arrived. It is stepped in the next turn, or in this one if it is under way. */
+  /** Queues an input or completion for the next turn, or for the current turn if one is running. */
   post(item: Input<V> | Completion<V>): void {
     if (this.isStopped) return;
     this.inbox.push(item);
@@ -117,7 +117,7 @@ export class Loop<V extends ProtocolTypes> {
     this.schedule();
   }
 
-  /** No turn and no timer is left, and none comes. Waiting inputs are forgotten. */
+  /** Cancels the next turn and the timer, and discards queued inputs. */
   stop(): void {
     this.isStopped = true;
     this.cancelTurn?.();
@@ -141,7 +141,7 @@ export class Loop<V extends ProtocolTypes> {
   private turn(): void {
     this.cancelTurn = null;
     const { executor } = this;
-    assert(executor !== null && !this.isInTurn, 'a turn begins when none is under way');
+    assert(executor !== null && !this.isInTurn, 'turns must not overlap');
     this.isInTurn = true;
     try {
       this.options.beforeTurn();
@@ -178,7 +178,7 @@ export class Loop<V extends ProtocolTypes> {
     return isAgain;
   }
 
-  /** Steps `timeout` where it is due. Returns whether a poll phase must pass first. */
+  /** Steps `timeout` if it is due. Returns true if a poll phase must run first. */
   private stepTimeout(executor: Executor<V>): boolean {
     const now = this.now();
     const verdict = this.wake.verdict(executor.deadline(), now);
@@ -191,7 +191,7 @@ export class Loop<V extends ProtocolTypes> {
   private stepInbox(executor: Executor<V>): void {
     const { inbox } = this;
     if (inbox.length === 0) return;
-    this.stepStandstill(executor);
+    this.stepIfSuspended(executor);
     this.inbox = [];
     this.options.onTaken();
     for (const item of inbox) {
@@ -220,7 +220,7 @@ export class Loop<V extends ProtocolTypes> {
   private stepAsks(executor: Executor<V>): void {
     const { asks } = this;
     if (asks.length === 0) return;
-    this.stepStandstill(executor);
+    this.stepIfSuspended(executor);
     this.asks = [];
     for (const { ref, input } of asks) {
       if (this.isStopped) return;
@@ -229,10 +229,10 @@ export class Loop<V extends ProtocolTypes> {
   }
 
   /**
-   * The clocks are compared after the waiting inputs came in and before they are stepped. So the clocks agree at a
-   * moment between the two, and at that moment the answer was right.
+   * Compares the clocks after the queued inputs arrived and before they are stepped. If the clocks agree, a lease was
+   * valid at that instant, which is then the linearization point of a read.
    */
-  private stepStandstill(executor: Executor<V>): void {
+  private stepIfSuspended(executor: Executor<V>): void {
     if (this.standstill?.clocks.hasHappened()) this.step(executor, this.standstill.input);
   }
 

@@ -6,22 +6,30 @@ interface Waker {
   readonly wake: () => void;
 }
 
-/** Promises settle in chains. `settle` waits for chains of this many links. */
+/** The longest chain of microtasks that `settle` waits for. */
 const LINKS = 40;
 
 /**
- * A clock that a test moves: no test sleeps, and a run repeats.
+ * A fake clock for deterministic tests. Time passes only when the test advances it.
  *
- *     clock.advance(150);     // timers fire at their times, turns run between
- *     await clock.settle();   // promises have settled, and the turns that they asked for have run
+ * @example
+ * ```ts
+ * import { ManualClock } from '@dsys/core/driver';
+ *
+ * const clock = new ManualClock();
+ * clock.wakeAfter(100, () => console.log('fired'));
+ * clock.advance(150); // Fires due timers, and runs turns between them.
+ * await clock.settle(); // Runs pending promises and the turns that they schedule.
+ * ```
  */
 export class ManualClock implements Clock {
   private time: number;
-  /** For how long the machine was suspended so far. */
+  /** Total time for which the machine has been suspended. */
   private suspendedMs = 0;
   private wakers: Waker[] = [];
   private turns: (() => void)[] = [];
 
+  /** @param startMs - The initial value of `now()`. */
   constructor(startMs = 0) {
     checkMs('startMs', startMs);
     this.time = startMs;
@@ -53,24 +61,24 @@ export class ManualClock implements Clock {
     };
   }
 
-  /** Counts of the timers and turns that wait. Both are 0 after everything has been closed. */
+  /** Numbers of pending timers and turns. Both are 0 after everything has been closed. */
   get pending(): { readonly wakers: number; readonly turns: number } {
     return { wakers: this.wakers.length, turns: this.turns.length };
   }
 
-  /** Time passes and nothing runs, as when the process was stopped or something blocked it. */
+  /** Advances time without running anything, like a process pause or a blocked event loop. */
   stall(ms: number): void {
     checkMs('ms', ms);
     this.time += ms;
   }
 
-  /** The machine is suspended: nothing runs, the wall clock goes on, and `now` stands still, as on Linux. */
+  /** Simulates a system suspend on Linux: the wall clock advances, `now` does not, and nothing runs. */
   suspend(ms: number): void {
     checkMs('ms', ms);
     this.suspendedMs += ms;
   }
 
-  /** Fires the timers that are due, without turns. Returns how many. */
+  /** Fires the timers that are due, without running turns. Returns their number. */
   fire(): number {
     const due = this.wakers.filter(({ atMs }) => atMs <= this.time).sort((a, b) => a.atMs - b.atMs);
     this.wakers = this.wakers.filter(({ atMs }) => atMs > this.time);
@@ -78,7 +86,7 @@ export class ManualClock implements Clock {
     return due.length;
   }
 
-  /** Runs the turns that wait now; turns that these ask for come later. Returns how many. */
+  /** Runs the pending turns, but not the turns that they schedule. Returns their number. */
   turn(): number {
     const turns = this.turns;
     this.turns = [];
@@ -86,10 +94,10 @@ export class ManualClock implements Clock {
     return turns.length;
   }
 
-  /** Time passes: timers fire at their times, each followed by the turns that wait. */
+  /** Advances time. Each timer fires at its due time, followed by the pending turns. */
   advance(ms: number): void {
     checkMs('ms', ms);
-    assert(ms >= 0, 'time passes forward');
+    assert(ms >= 0, 'ms must not be negative');
     const end = this.time + ms;
     for (;;) {
       const nextMs = Math.min(...this.wakers.map(({ atMs }) => atMs));
@@ -102,7 +110,7 @@ export class ManualClock implements Clock {
     this.turn();
   }
 
-  /** Lets promises and turns run until none of them has anything left to do now. */
+  /** Runs promises and turns until none is pending, without advancing time. */
   async settle(): Promise<void> {
     do for (let i = 0; i < LINKS; i++) await null;
     while (this.turn() > 0);

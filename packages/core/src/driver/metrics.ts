@@ -1,7 +1,7 @@
 /**
- * Metrics in OpenTelemetry's shape. `Meter` has the part of `@opentelemetry/api`'s that is used here, by structure:
- * theirs fits, a stub of ten lines does too, and nothing is imported. Totals are plain numbers, read when somebody
- * collects; only durations and sizes are recorded as they happen.
+ * OpenTelemetry metrics. `Meter` is a structural subset of the type in `@opentelemetry/api`, so that package is never
+ * imported and a small stub also works. Counters are plain numbers that are read on collection. Only durations and
+ * sizes are recorded as they occur.
  */
 import type { NodeId, SendResult } from '@dsys/transport';
 import type { FrameFault } from './frames.js';
@@ -10,24 +10,26 @@ import { callSafely } from './observe.js';
 /** Labels of a measurement. */
 export type Attributes = Record<string, string>;
 
-/** The description of an instrument. */
+/** Metadata of an instrument. */
 export interface InstrumentOptions {
+  /** A human-readable description. */
   readonly description?: string;
+  /** The unit, such as `s`. */
   readonly unit?: string;
   /**
-   * The upper bounds of a histogram's buckets, as in `MetricOptions.advice` of `@opentelemetry/api` from 1.7 on. A view of the SDK
-   * has the last word.
+   * Upper bounds of a histogram's buckets, as in `MetricOptions.advice` from `@opentelemetry/api` 1.7. An SDK view
+   * overrides them.
    */
   readonly advice?: { readonly explicitBucketBoundaries?: number[] };
 }
 
-/** Takes values when they are collected. */
+/** Receives values during collection. */
 export interface ObservableResult {
   /** Reports one value. */
   observe(value: number, attributes?: Attributes): void;
 }
 
-/** An instrument whose values are read when somebody collects. */
+/** An instrument whose values are read on collection. */
 export interface Observable {
   /** Adds a callback that reports the values. */
   addCallback(callback: (result: ObservableResult) => void): void;
@@ -43,26 +45,31 @@ export interface Histogram {
 
 /** The part of an OpenTelemetry `Meter` that a driver uses. */
 export interface Meter {
-  /** Distributions: durations, sizes. */
+  /** Creates a histogram, for durations and sizes. */
   createHistogram(name: string, options?: InstrumentOptions): Histogram;
-  /** Totals that only grow, read when somebody collects. */
+  /** Creates a monotonic counter that is read on collection. */
   createObservableCounter(name: string, options?: InstrumentOptions): Observable;
-  /** Figures as of now, read when somebody collects. */
+  /** Creates a gauge that is read on collection. */
   createObservableGauge(name: string, options?: InstrumentOptions): Observable;
 }
 
-/** Totals since the start. */
+/** Counters since the node started. */
 export class Counts {
   /** Steps by the type of their input. */
   readonly steps: Map<string, number> = new Map();
-  /** Frames by the transport's result. */
+  /** Outgoing frames, by the transport's result. */
   readonly sent: Record<SendResult, number> = { queued: 0, full: 0, 'unknown-peer': 0, 'too-large': 0, closed: 0 };
   /** Frames that arrived and were dropped, by reason. */
   readonly rejected: Record<FrameFault, number> = { full: 0, unverified: 0, malformed: 0 };
+  /** Completed requests, by outcome. */
   readonly answers: Map<string, number> = new Map();
+  /** Incoming frames. */
   framesReceived = 0;
+  /** Successful flushes. */
   flushes = 0;
+  /** Flushes that were rejected because the disk was full. */
   refusedFlushes = 0;
+  /** Entries that the state machine has applied. */
   appliedEntries = 0;
 }
 
@@ -71,7 +78,7 @@ export function countOne(counts: Map<string, number>, name: string): void {
   counts.set(name, (counts.get(name) ?? 0) + 1);
 }
 
-/** Figures that are read when somebody collects. */
+/** Current values that are read on collection. */
 export interface Gauges {
   readonly outstanding: number;
   readonly lagEntries: number;
@@ -85,8 +92,8 @@ export interface MetricsOptions {
 }
 
 /**
- * OpenTelemetry's own buckets begin with 5 and 10, which are meant as milliseconds. These bounds are seconds: a quick disk
- * answers within 0.0001, and a disk that needs 10 is about to be given up.
+ * Bucket bounds in seconds. OpenTelemetry's defaults (5, 10, …) assume milliseconds. These range from a fast disk to
+ * one that is nearly hung.
  */
 const SECONDS: readonly number[] = [
   1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
@@ -94,7 +101,7 @@ const SECONDS: readonly number[] = [
 /** Records that share a flush, by powers of two. */
 const RECORDS: readonly number[] = Array.from({ length: 13 }, (_, i) => 2 ** i);
 
-/** The instruments of one node. Without a meter none is made, and nothing is recorded. */
+/** The instruments of one node. They exist only if the node has a meter. */
 export class Metrics {
   private readonly common: Attributes;
   private readonly records: Record<'answer' | 'flush' | 'flushRecords' | 'apply', ReturnType<Meter['createHistogram']>>;
@@ -108,14 +115,14 @@ export class Metrics {
       advice: { explicitBucketBoundaries: [...SECONDS] },
     });
     this.records = {
-      answer: meter.createHistogram('dsys.node.answer.duration', seconds('From the asking to the answer, by outcome.')),
-      flush: meter.createHistogram('dsys.node.flush.duration', seconds('How long the disk took for a flush.')),
+      answer: meter.createHistogram('dsys.node.answer.duration', seconds('Request latency, by outcome.')),
+      flush: meter.createHistogram('dsys.node.flush.duration', seconds('Duration of a flush.')),
       flushRecords: meter.createHistogram('dsys.node.flush.records', {
         unit: '{record}',
-        description: 'How many records shared a flush.',
+        description: 'Records per flush.',
         advice: { explicitBucketBoundaries: [...RECORDS] },
       }),
-      apply: meter.createHistogram('dsys.node.apply.duration', seconds('How long the state machine took for a batch.')),
+      apply: meter.createHistogram('dsys.node.apply.duration', seconds('Time to apply a batch of entries.')),
     };
     const counter = (name: string, unit: string, description: string, read: Read) =>
       this.observe(meter.createObservableCounter(`dsys.node.${name}`, { unit: `{${unit}}`, description }), read);
@@ -130,28 +137,30 @@ export class Metrics {
     counter(
       'frames.sent',
       'frame',
-      'Frames, by what the transport said.',
+      'Outgoing frames, by send result.',
       by('result', () => counts.sent),
     );
-    counter('frames.received', 'frame', 'Frames that arrived.', (put) => put(counts.framesReceived));
+    counter('frames.received', 'frame', 'Incoming frames.', (put) => put(counts.framesReceived));
     counter(
       'frames.rejected',
       'frame',
-      'Frames that were dropped here.',
+      'Incoming frames that were dropped, by reason.',
       by('reason', () => counts.rejected),
     );
     counter(
       'answers',
       'answer',
-      'Answers, by outcome.',
+      'Completed requests, by outcome.',
       by('outcome', () => counts.answers),
     );
-    counter('flushes', 'flush', 'Flushes that are durable.', (put) => put(counts.flushes));
-    counter('flushes.refused', 'flush', 'Flushes that found no room.', (put) => put(counts.refusedFlushes));
-    counter('applied', 'entry', 'Entries that the state machine has.', (put) => put(counts.appliedEntries));
-    gauge('outstanding', '{request}', 'Who waits for an answer.', (put) => put(gauges().outstanding));
-    gauge('apply.lag', '{entry}', 'Entries that wait for the state machine.', (put) => put(gauges().lagEntries));
-    gauge('flush.age', 's', 'How long the flush under way has taken.', (put) => put(gauges().flushingMs / 1000));
+    counter('flushes', 'flush', 'Successful flushes.', (put) => put(counts.flushes));
+    counter('flushes.refused', 'flush', 'Flushes rejected because the disk was full.', (put) =>
+      put(counts.refusedFlushes),
+    );
+    counter('applied', 'entry', 'Entries applied to the state machine.', (put) => put(counts.appliedEntries));
+    gauge('outstanding', '{request}', 'Pending requests.', (put) => put(gauges().outstanding));
+    gauge('apply.lag', '{entry}', 'Committed entries that have not been applied.', (put) => put(gauges().lagEntries));
+    gauge('flush.age', 's', 'Age of the flush in flight.', (put) => put(gauges().flushingMs / 1000));
   }
 
   answered(outcome: string, tookMs: number): void {

@@ -1,11 +1,11 @@
 /**
- * Stand-ins for a storage and a state machine, for a core that has no use for them. A core that uses one all the same
- * is at fault, and its node ends with `MissingPart`: nothing may look durable that is not.
+ * Placeholders for a node without storage or a state machine. If the core uses one anyway, the node stops with
+ * `MissingPart`, so that a write can never appear durable when it is not.
  */
 import type { Storage, StorageStatus } from '@dsys/wal';
 import type { StateMachine } from '../state-machine.js';
 
-/** A core has asked for a part that its node was started without. */
+/** The core used storage or a state machine, but the node was started without one. */
 export class MissingPart extends Error {
   override readonly name: string = 'MissingPart';
   readonly code = 'missing-part';
@@ -35,7 +35,7 @@ const STATUS: StorageStatus = {
   failure: null,
 };
 
-/** A storage that remembers nothing, so that every start is the first. */
+/** Storage that is always empty, so every start is a first start. */
 export const NO_STORAGE: Storage = {
   maxRecordBytes: Number.MAX_SAFE_INTEGER,
   maxAppendBytes: Number.MAX_SAFE_INTEGER,
@@ -49,7 +49,7 @@ export const NO_STORAGE: Storage = {
     remove: reject('removes a snapshot'),
   },
   async *load() {
-    // There is nothing.
+    // There are no records.
   },
   append: reject('persists'),
   compact: reject('persists'),
@@ -62,7 +62,7 @@ const refuse = (asked: string) => (): never => {
   throw new MissingPart('stateMachine', asked);
 };
 
-/** A state machine that applies nothing. */
+/** A state machine that throws on every call. */
 export const NO_STATE_MACHINE: StateMachine = {
   apply: refuse('applies entries'),
   snapshot: refuse('takes a snapshot'),

@@ -3,36 +3,37 @@ import type { Input } from '../input.js';
 import type { Output } from '../output.js';
 import type { ProtocolTypes } from '../protocol-types.js';
 
-/** How much a line of the log matters: `warn` deserves a look, `error` one now. */
+/** Severity of a log line. `error` needs immediate attention. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
-/** One value of a line of the log. */
+/** The value of a structured log field. */
 export type LogField = string | number | boolean | null;
 
 /**
- * Takes lines of the log: a short fixed sentence, and its varying parts as fields. `node` and `protocol` are among
- * them. For pino: `(level, message, fields) => logger[level](fields, message)`. An error in it is thrown again in a
- * microtask of its own.
+ * Receives structured log lines: a fixed message, and fields that always include `node` and `protocol`. For pino, use
+ * `(level, message, fields) => logger[level](fields, message)`. If it throws, the error is rethrown in a separate
+ * microtask.
  */
 export type Log = (level: LogLevel, message: string, fields: Readonly<Record<string, LogField>>) => void;
 
-/** One step of the core, as plain data that may be kept: nothing in it changes any more. */
+/** One step of the core. It is immutable, so it is safe to retain. */
 export interface TraceStep<V extends ProtocolTypes> {
+  /** The node's ID. */
   readonly node: NodeId;
-  /** Counts the node's starts. */
+  /** Number of times that the node has started. */
   readonly boot: number;
+  /** The time of the step, in milliseconds. */
   readonly now: number;
-  /** `null` for the first outputs, which `recover` gave. */
+  /** The input, or `null` for the initial outputs from `recover`. */
   readonly input: Input<V> | null;
+  /** The outputs of the step. */
   readonly outputs: readonly Output<V>[];
 }
 
-/** Takes each step before its outputs are performed. */
+/** Receives each step before its outputs are performed. */
 export type Trace<V extends ProtocolTypes> = (step: TraceStep<V>) => void;
 
-/**
- * Calls a function of the user's. An error in it disturbs nothing here, and is thrown again in a microtask of its own.
- */
+/** Calls a user callback. An error is rethrown in a separate microtask, so that it cannot disrupt the driver. */
 export function callSafely(call: () => void): void {
   try {
     call();

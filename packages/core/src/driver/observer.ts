@@ -2,7 +2,7 @@ import type { NodeId, SendResult, TransportWarning } from '@dsys/transport';
 import type { Input } from '../input.js';
 import type { Output } from '../output.js';
 import type { ProtocolTypes } from '../protocol-types.js';
-import { Listening } from './events.js';
+import { EventListeners } from './events.js';
 import { type FrameFault, faultDetail } from './frames.js';
 import { Counts, countOne, type Gauges, Metrics } from './metrics.js';
 import { callSafely, type LogField, type LogLevel } from './observe.js';
@@ -10,21 +10,21 @@ import type { DriverOptions } from './options.js';
 import type { PeersHooks } from './peers.js';
 
 /**
- * Least time between two lines of one kind: a peer that sends rubbish, or takes nothing, must not fill the log. Each
- * line says how many there were.
+ * Minimum interval between two log lines of one kind, so that a misbehaving peer cannot flood the log. Each line
+ * includes the number of occurrences.
  */
 const LINE_MS = 1000;
 
-/** Reports on a node: events, log, metrics, trace. None of them has an effect on the node. */
+/** Reports events, log lines, metrics and traces. None of them affects the node. */
 export class Observer<V extends ProtocolTypes> {
   readonly counts: Counts = new Counts();
-  readonly listening: Listening<V> = new Listening();
+  readonly listening: EventListeners<V> = new EventListeners();
   private readonly given: DriverOptions<V>;
   private readonly metrics: Metrics | null;
   private readonly now: () => number;
   private readonly boot: number;
   private isFull = false;
-  /** Events from before anybody could listen; null once they have been told. */
+  /** Events buffered until the caller can subscribe. Null once they have been emitted. */
   private early: (() => void)[] | null = [];
   private readonly repeated = new Map<SendResult | 'rejected', { at: number; count: number }>();
 
@@ -51,8 +51,8 @@ export class Observer<V extends ProtocolTypes> {
     this.tell(() => this.listening.tell('event', event));
   }
 
-  /** Tells the events of the start: by now the caller has had time to listen. */
-  tellEarly(): void {
+  /** Emits the events that were buffered during startup. */
+  emitBuffered(): void {
     const { early } = this;
     if (early === null) return;
     this.early = null;
@@ -75,10 +75,10 @@ export class Observer<V extends ProtocolTypes> {
   sendRefused(to: NodeId, result: SendResult, detail: string): void {
     const level = result === 'unknown-peer' || result === 'closed' ? 'debug' : 'error';
     const since = this.countSince(result);
-    if (since > 0) this.log(level, 'the transport did not take a frame', { to, result, detail, since });
+    if (since > 0) this.log(level, 'the transport rejected a frame', { to, result, detail, since });
   }
 
-  /** How many there were since the last line; 0 where it is too early for another. */
+  /** Returns the number of occurrences since the last log line, or 0 if it is too early for another line. */
   private countSince(what: SendResult | 'rejected'): number {
     const { at, count } = this.repeated.get(what) ?? { at: Number.NEGATIVE_INFINITY, count: 0 };
     const isDue = this.now() - at >= LINE_MS;
@@ -109,7 +109,7 @@ export class Observer<V extends ProtocolTypes> {
 
   warning(warning: TransportWarning): void {
     const { kind, peer, detail } = warning;
-    this.log('warn', 'the transport has a trouble that it can not mend', { kind, peer, detail });
+    this.log('warn', 'transport problem needs operator attention', { kind, peer, detail });
     this.tell(() => {
       this.listening.tell('warning', warning);
       this.listening.tell('trouble', warning);
@@ -120,23 +120,22 @@ export class Observer<V extends ProtocolTypes> {
     this.log('warn', 'a snapshot could not be read or written', { name, error: String(error) });
   }
 
-  /** Logs where this node dials its peers. */
+  /** Logs changes of peer addresses. */
   readonly ofPeers: PeersHooks = {
     onRefused: (error) =>
-      this.log('error', 'the transport did not take a peer, which is not reached until its address is another', {
+      this.log('error', 'the transport rejected a peer address; the peer is unreachable until its address changes', {
         error: String(error),
       }),
-    onTold: (peer, address, logged) =>
-      this.log('warn', 'a peer is dialled where this start says it is, and the log has an older address', {
+    onConfigured: (peer, address, logged) =>
+      this.log('warn', 'using the configured address of a peer instead of the older address in the log', {
         peer,
         address,
         logged,
       }),
-    onMoved: (peer, address, before) =>
-      this.log('info', 'a peer is dialled at another address', { peer, address, before }),
+    onMoved: (peer, address, before) => this.log('info', 'the address of a peer changed', { peer, address, before }),
   };
 
-  /** Metrics are not read any more. */
+  /** Unregisters the metric callbacks. */
   close(): void {
     this.metrics?.close();
   }
@@ -144,7 +143,7 @@ export class Observer<V extends ProtocolTypes> {
   private diskIs(state: 'full' | 'ok'): void {
     if (this.isFull === (state === 'full')) return;
     this.isFull = state === 'full';
-    this.log(this.isFull ? 'error' : 'info', this.isFull ? 'the disk is full' : 'the disk has room again');
+    this.log(this.isFull ? 'error' : 'info', this.isFull ? 'the disk is full' : 'the disk is no longer full');
     this.listening.tell('disk', { state });
   }
 }

@@ -13,32 +13,77 @@ import type { Meter } from './metrics.js';
 import type { Log, Trace } from './observe.js';
 import { NODE_OPTION_NAMES } from './option-names.js';
 
-/** The parts of a node, and its options. Transport and storage belong to the driver from `start` on: it closes them. */
+/**
+ * Options of {@link Driver.start}. Once the node has started, the driver owns the transport and the storage, and closes
+ * them.
+ */
 export interface DriverOptions<V extends ProtocolTypes> {
+  /** The protocol to run. */
   readonly protocol: Protocol<V>;
   /** The protocol's own options. */
   readonly options: V['options'];
-  /** The id under which the transport knows this node. */
+  /** The node's ID. It must equal `transport.self`. */
   readonly id: NodeId;
+  /** The connection to the other nodes. */
   readonly transport: Transport;
-  /** A core that persists needs one; its node ends otherwise. Default: none, and every start is the first. */
+  /**
+   * The write-ahead log and snapshot store. Without it, every start is a first start, and the node fails if its core
+   * persists anything.
+   *
+   * @defaultValue none
+   */
   readonly storage?: Storage;
-  /** A core that applies entries needs one; its node ends otherwise. Default: none. */
+  /**
+   * The state machine that receives committed entries. Without it, the node fails if its core applies entries.
+   *
+   * @defaultValue none
+   */
   readonly stateMachine?: StateMachine;
-  /** Signs and verifies frames, for a protocol that needs it. Default: none. */
+  /**
+   * Signs and verifies frames.
+   *
+   * @defaultValue none
+   */
   readonly guard?: FrameAuthenticator;
-  /** Default: the runtime's. */
+  /**
+   * Source of time and timers.
+   *
+   * @defaultValue the system clock
+   */
   readonly clock?: Clock;
+  /**
+   * Callback for structured log lines.
+   *
+   * @defaultValue none
+   */
   readonly log?: Log;
-  /** OpenTelemetry's meter, or one like it. */
+  /**
+   * An OpenTelemetry meter, or a compatible object.
+   *
+   * @defaultValue none
+   */
   readonly metrics?: Meter;
+  /**
+   * Callback for every step of the core.
+   *
+   * @defaultValue none
+   */
   readonly trace?: Trace<V>;
+  /**
+   * Limits on memory use and flush duration.
+   *
+   * @defaultValue see {@link DriverLimits}
+   */
   readonly limits?: DriverLimits;
-  /** Gives up the start. A node that has started is ended by `close`. */
+  /**
+   * Aborts the start. It has no effect on a running node: use `close` for that.
+   *
+   * @defaultValue none
+   */
   readonly signal?: AbortSignal;
 }
 
-/** Refuses options that can't work. Throws `TypeError` or `RangeError` naming the option. */
+/** Validates the options. Throws a `TypeError` or `RangeError` that names the invalid option. */
 export function checkOptions<V extends ProtocolTypes>(given: DriverOptions<V>): void {
   const { id, transport, storage, stateMachine, protocol, guard, clock, metrics, log, trace } = requireOptions(given);
   warnOfUnknownOptions('Driver.start', given, {
@@ -71,5 +116,5 @@ export function checkOptions<V extends ProtocolTypes>(given: DriverOptions<V>): 
   for (const [option, hook] of Object.entries({ log, trace }))
     if (hook !== undefined && typeof hook !== 'function') throw wrongType(option, 'a function', hook);
   checkSignal(given.signal);
-  if (transport.self !== id) throw outOfRange('id', `"${transport.self}", as the transport is called`, id);
+  if (transport.self !== id) throw outOfRange('id', `"${transport.self}", the ID of the transport`, id);
 }

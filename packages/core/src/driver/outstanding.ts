@@ -3,11 +3,11 @@ import type { Ref } from '../input.js';
 import type { Answer, Unknown } from '../output.js';
 import type { ProtocolTypes } from '../protocol-types.js';
 
-/** The request may have taken effect, may do so yet, or never. */
+/** The request may have taken effect, or may take effect later. */
 export const UNKNOWN: Unknown = { outcome: 'unknown' };
 
 interface Waiter<V extends ProtocolTypes> {
-  /** `null` once the caller has given up; the core still owes an answer. */
+  /** `null` once the caller has aborted. The core must still respond. */
   resolve: ((answer: Answer<V>) => void) | null;
   readonly bytes: number;
   readonly since: number;
@@ -17,7 +17,7 @@ interface Waiter<V extends ProtocolTypes> {
 /** Called with the outcome of each ref, for metrics. */
 export type OnAnswered = (outcome: string, tookMs: number) => void;
 
-/** The callers that wait for an answer, by ref. Each is answered once, whatever becomes of the node. */
+/** Pending requests, by ref. Each one resolves exactly once, even if the node stops. */
 export class Outstanding<V extends ProtocolTypes> {
   private readonly waiters = new Map<Ref, Waiter<V>>();
   private readonly now: () => number;
@@ -25,7 +25,9 @@ export class Outstanding<V extends ProtocolTypes> {
   private lastRef: Ref = 0;
   private waitingBytes = 0;
   private isEnded = false;
-  /** The `resolve` of the latest promise. One function hands them all over: a closure for each request would cost more. */
+  /**
+   * The `resolve` of the latest promise. One shared executor function captures it, which avoids a closure per request.
+   */
   private latest: (answer: Answer<V>) => void = () => undefined;
   private readonly keepResolve = (resolve: (answer: Answer<V>) => void): void => {
     this.latest = resolve;
@@ -44,7 +46,7 @@ export class Outstanding<V extends ProtocolTypes> {
     return this.waitingBytes;
   }
 
-  /** A new ref, and the promise of its answer. A `signal` that aborts is an answer too: `unknown`. */
+  /** Allocates a ref and the promise of its response. If `signal` aborts, the promise resolves with `unknown`. */
   open(bytes: number, signal: AbortSignal | undefined): { readonly ref: Ref; readonly answer: Promise<Answer<V>> } {
     const ref = ++this.lastRef;
     const answer = new Promise<Answer<V>>(this.keepResolve);
@@ -54,16 +56,16 @@ export class Outstanding<V extends ProtocolTypes> {
     return { ref, answer };
   }
 
-  /** The answer of the core. A second one to the same ref is a fault of the core. */
+  /** Delivers the core's response. A second response to the same ref is a bug in the core. */
   answer(ref: Ref, answer: Answer<V>): void {
     if (this.isEnded) return;
     const waiter = this.waiters.get(ref);
-    assert(waiter !== undefined, 'a core answers each ref once, and only refs that it was given');
+    assert(waiter !== undefined, 'a core must respond to each ref once, and only to refs that it received');
     this.close(ref, waiter);
     this.settle(waiter, answer);
   }
 
-  /** Whether the caller has given up. The ref is then forgotten, and its input need not be stepped at all. */
+  /** Returns whether the caller has aborted. If so, the ref is released and its input can be skipped. */
   withdrawn(ref: Ref): boolean {
     const waiter = this.waiters.get(ref);
     if (waiter === undefined || waiter.resolve !== null) return false;
@@ -71,7 +73,7 @@ export class Outstanding<V extends ProtocolTypes> {
     return true;
   }
 
-  /** The node has stopped: all callers that wait are answered `unknown`. */
+  /** Resolves all pending requests with `unknown`, because the node has stopped. */
   answerAll(): void {
     this.isEnded = true;
     for (const [ref, waiter] of [...this.waiters]) {

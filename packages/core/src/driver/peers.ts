@@ -1,44 +1,43 @@
 import type { NodeId, Transport } from '@dsys/transport';
 import type { Peer } from '../output.js';
 
-/** Called when the address of a peer is refused, or another one than before is dialled. */
+/** Callbacks for rejected and changed peer addresses. */
 export interface PeersHooks {
-  /** The transport refuses an address. */
+  /** The transport rejected an address. */
   readonly onRefused: (error: unknown) => void;
-  /** The node was told another address at this start than its log has. */
-  readonly onTold: (peer: NodeId, told: string, logged: string) => void;
-  /** A peer is dialled at another address than so far: the log has a newer one, or nobody was reached at the other. */
+  /** The configured address differs from the one in the log. */
+  readonly onConfigured: (peer: NodeId, told: string, logged: string) => void;
+  /** A peer's address changed, because the log has a newer one or the previous one was unreachable. */
   readonly onMoved: (peer: NodeId, address: string, before: string) => void;
 }
 
 /**
- * Hands the peers of a protocol to the transport. Two sources say where a peer is: the log, and the peers that the transport was
- * opened with at this start. Machines get new addresses while a cluster is down, so the newer word counts:
+ * Passes the protocol's peers to the transport. A peer's address has two sources: the log, and the transport's
+ * configuration at startup. Machines can get new addresses while a cluster is down, so the more recent source wins:
  *
  *     log        n2 is at A ─────────────────────────── n2 is at C
- *     start                  told: n2 is at B
- *     dialled                B ──────────────────────── C
+ *     start                  configured: n2 is at B
+ *     dialed                 B ──────────────────────── C
  *
- * A start may also name peers of which the log has yet to hear. They are peers until it does.
+ * Configured peers that the log does not contain remain peers until the membership in the log changes.
  *
- * A start may be told old addresses too, by a settings file that nobody has changed. So the other address of a peer
- * that is out of reach gets its turn.
+ * The configuration can also be stale, so the driver alternates between both addresses of an unreachable peer.
  *
- * The log decides an address, and every node has it. So an address that the transport refuses must not stop a node: it would stop
- * each of them, at each start. Nor may it keep the other peers out.
+ * An address in the log is replicated to every node. If the transport rejects it, the node must keep running and keep
+ * its other peers. Otherwise one bad address would stop every node on every start.
  */
 export class Peers {
   private readonly transport: Transport;
   private readonly hooks: PeersHooks;
-  /** The addresses in force. */
+  /** The addresses that the transport is using. */
   private taken: ReadonlyMap<NodeId, string> = new Map();
-  /** The addresses that this node was told at its start, as far as the log has nothing newer. */
+  /** The addresses configured at startup, unless the log has a newer one. */
   private readonly told = new Map<NodeId, string>();
-  /** The log's address of each peer in `told`, as it was at the start; null until the log has named its peers. */
+  /** The addresses in the log at startup. Null until the protocol has reported its peers. */
   private outdated: ReadonlyMap<NodeId, string> | null = null;
-  /** Peers in `told` that are dialled where the log has them, since they were not reached where the node was told. */
+  /** Peers that are dialed at the log's address, because their configured address was unreachable. */
   private readonly asLogged = new Set<NodeId>();
-  /** The peers as the protocol has named them last. */
+  /** The peers that the protocol last reported. */
   private named: readonly Peer[] = [];
 
   constructor(transport: Transport, hooks: PeersHooks) {
@@ -46,8 +45,8 @@ export class Peers {
     this.hooks = hooks;
   }
 
-  /** From now on the addresses that the transport was opened with are newer than those in the log. */
-  believeTransport(): void {
+  /** Gives the transport's configured addresses precedence over those that are currently in the log. */
+  preferConfigured(): void {
     for (const [id, address] of this.transport.peerAddresses?.() ?? [])
       if (address !== '' && id !== this.transport.self) this.told.set(id, address);
   }
@@ -64,7 +63,7 @@ export class Peers {
     }
   }
 
-  /** Dials the other address of each of these peers that has two, and returns their ids. */
+  /** Switches each of these peers to its other address, if it has two. Returns the IDs of those that were switched. */
   tryOthers(unreachable: readonly NodeId[]): readonly NodeId[] {
     const some = this.named.filter(
       ({ id, address }) =>
@@ -75,23 +74,23 @@ export class Peers {
     return some.map(({ id }) => id);
   }
 
-  /** The peers that the transport has from this node, and where it dials them. */
+  /** The peers and addresses that were passed to the transport. */
   list(): Peer[] {
     return Array.from(this.taken, ([id, address]) => ({ id, address }));
   }
 
-  /** The first peers that the log names, with the addresses that it had when the node was told others. */
+  /** Returns the log's addresses at startup, and reports those that differ from the configuration. */
   private compare(peers: readonly Peer[]): ReadonlyMap<NodeId, string> {
     for (const { id, address } of peers) {
       const told = this.told.get(id);
-      if (told !== undefined && told !== address) this.hooks.onTold(id, told, address);
+      if (told !== undefined && told !== address) this.hooks.onConfigured(id, told, address);
     }
     return new Map(peers.map(({ id, address }) => [id, address]));
   }
 
   /**
-   * The peers that this node was told of and its log doesn't have, until the log names others than at the start. They may have become
-   * members while the node was away, and nobody else may be left to tell it so.
+   * Returns the configured peers that are not in the log, until the log's membership changes. They may have joined
+   * while this node was down, and may be the only nodes left that can inform it.
    */
   private newcomers(peers: readonly Peer[]): readonly (readonly [NodeId, string])[] {
     const logged = this.outdated!;
@@ -107,7 +106,7 @@ export class Peers {
     return address;
   }
 
-  /** Takes the new addresses one by one, beside the peers that stay, so that none of these is dropped on the way. */
+  /** Adds the new addresses one at a time, so that a rejected address does not drop any other peer. */
   private takeUsable(wanted: ReadonlyMap<NodeId, string>): void {
     let usable = new Map([...this.taken].filter(([id]) => wanted.has(id)));
     for (const [id, address] of wanted) {
@@ -120,7 +119,7 @@ export class Peers {
     this.tryAll(usable);
   }
 
-  /** Hands these peers to the transport. Returns its error when it refuses them; it has then changed nothing. */
+  /** Passes these peers to the transport. Returns the error if it rejects them, in which case nothing has changed. */
   private tryAll(peers: ReadonlyMap<NodeId, string>): unknown {
     try {
       this.transport.setPeers?.(peers);

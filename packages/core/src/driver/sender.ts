@@ -6,14 +6,14 @@ import type { Counts } from './metrics.js';
 export interface SenderOptions<Message> {
   readonly id: NodeId;
   readonly transport: Transport;
-  /** Takes a frame that this node sends to itself, which no transport carries. */
+  /** Receives a frame that this node sends to itself, which bypasses the transport. */
   readonly toSelf: (frame: Uint8Array) => void;
   readonly encode: (message: Message) => Uint8Array;
   readonly guard: FrameAuthenticator | null;
   readonly counts: Counts;
   /**
-   * Called when the transport refuses a frame for a reason that time does not mend. A full queue is a drop like any
-   * other, and only counted.
+   * Called if the transport rejects a frame for a reason that is not transient. A full queue is ordinary message loss,
+   * and is only counted.
    */
   readonly onRefused: (to: NodeId, result: SendResult, detail: string) => void;
 }

@@ -1,48 +1,45 @@
 import type { Transport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
 
-/** The parts that end with a node. */
-export interface EndingOptions {
+/** The components to close when a node stops. */
+export interface ShutdownOptions {
   readonly transport: Transport;
   readonly storage: Storage;
-  /**
-   * Work that goes on beside the turns: the state machine's, and that on snapshots. Each function resolves once its
-   * work is idle.
-   */
+  /** Background work of the state machine and on snapshots. Each function resolves once its work is idle. */
   readonly busy: readonly (() => Promise<void>)[];
   readonly onEnded: () => void;
 }
 
 /**
- * Closes the parts of a node, either tidily or without waiting for a part that hangs. The node has ended as soon as one
- * way is done.
+ * Closes a node's components, either gracefully or without waiting for a hung one. Shutdown completes as soon as either
+ * way does.
  */
-export class Ending {
-  private readonly options: EndingOptions;
+export class Shutdown {
+  private readonly options: ShutdownOptions;
   private readonly promise: Promise<void>;
   private resolve: () => void = () => undefined;
   private reject: (error: unknown) => void = () => undefined;
   private isBegun = false;
   private isAbandoned = false;
 
-  constructor(options: EndingOptions) {
+  constructor(options: ShutdownOptions) {
     this.options = options;
     this.promise = new Promise<void>((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
     });
-    // When a node ends by itself, perhaps no caller waits for this promise. Its rejection must not count as unhandled.
+    // If the node fails, there may be no caller to await this promise, so avoid an unhandled rejection.
     this.promise.catch(() => undefined);
   }
 
-  /** May be called again, and with `abandon` after a call without. */
+  /** Starts the shutdown. It is idempotent, and an `abandon` call may follow a graceful one. */
   begin(abandon: boolean): Promise<void> {
     if (abandon && !this.isAbandoned) {
       this.isAbandoned = true;
       this.follow(this.abandon());
     } else if (!abandon && !this.isBegun && !this.isAbandoned) {
       this.isBegun = true;
-      this.follow(this.closeTidily());
+      this.follow(this.closeGracefully());
     }
     return this.promise;
   }
@@ -51,10 +48,10 @@ export class Ending {
     work.finally(this.options.onEnded).then(this.resolve, this.reject);
   }
 
-  private async closeTidily(): Promise<void> {
+  private async closeGracefully(): Promise<void> {
     const { transport, storage, busy } = this.options;
     const faults: unknown[] = [];
-    // A part that can't be closed must not keep the others open: a storage has a lock to give back.
+    // Continue after a failure, because the storage must still release its lock.
     for (const end of [() => transport.close(), ...busy, () => storage.close()])
       await attempt(end).catch((fault: unknown) => faults.push(fault));
     if (faults.length > 0) throw faults[0];
@@ -62,7 +59,7 @@ export class Ending {
 
   private async abandon(): Promise<void> {
     const { transport, storage, busy } = this.options;
-    for (const idle of busy) void idle(); // they let go of what they hold, whenever they can
+    for (const idle of busy) void idle(); // Lets them release their resources, without waiting.
     const ends = [attempt(() => transport.close()), attempt(() => storage.close({ abandon: true }))];
     await Promise.allSettled(ends);
     await Promise.all(ends);

@@ -1,4 +1,4 @@
-/** Snapshots a chunk at a time: read for a peer that is behind, written as they come from a peer that is ahead. */
+/** Chunked snapshot I/O: reads for a lagging peer, and writes of a snapshot that a peer is sending. */
 import { joinBytes } from '@dsys/codec';
 import type { SnapshotInfo, SnapshotStore, SnapshotWriter } from '@dsys/wal';
 import type { ReadSnapshot, WriteSnapshot } from '../output.js';
@@ -13,7 +13,7 @@ export interface SnapshotChunksOptions<V extends ProtocolTypes> {
   readonly onFailed: (name: string, error: unknown) => void;
 }
 
-/** A stream that has given its bytes up to `offset`. `rest` holds bytes behind that which are read already. */
+/** An open read stream at `offset`. `rest` holds the bytes after `offset` that were read ahead. */
 interface OpenRead {
   readonly name: string;
   readonly chunks: AsyncIterator<Uint8Array>;
@@ -21,13 +21,15 @@ interface OpenRead {
   rest: Uint8Array;
 }
 
-/** Most open streams. So many peers are brought up to date at once without opening the snapshot anew for each chunk. */
-const MOST_READS = 8;
+/**
+ * Maximum number of cached read streams. This many peers can catch up without reopening the snapshot for each chunk.
+ */
+const MAX_OPEN_READS = 8;
 
-/** See the top of `snapshot-chunks.ts`. */
+/** Performs the `readSnapshot`, `writeSnapshot` and `removeSnapshot` outputs. */
 export class SnapshotChunks<V extends ProtocolTypes> {
   private readonly options: SnapshotChunksOptions<V>;
-  /** Streams that wait for their next chunk to be asked for, the oldest first. */
+  /** Idle read streams, oldest first. */
   private reads: OpenRead[] = [];
   private readonly writers = new Map<string, SnapshotWriter>();
   /** The last operation on each name; the next one waits for it. */
@@ -57,7 +59,7 @@ export class SnapshotChunks<V extends ProtocolTypes> {
     });
   }
 
-  /** Gives up snapshots that are half read or half written. Resolves once nothing is under way. */
+  /** Aborts partial reads and writes. Resolves once no operation is in flight. */
   async stop(): Promise<void> {
     this.isStopped = true;
     this.forgetReads(() => true);
@@ -73,7 +75,7 @@ export class SnapshotChunks<V extends ProtocolTypes> {
       const reading = this.takeRead(name, offset);
       const parts = [reading.rest];
       let length = reading.rest.length;
-      // One byte more than asked for tells whether anything is behind.
+      // Read at least one extra byte, to find out whether this is the last chunk.
       while (length <= maxBytes) {
         const next = await reading.chunks.next();
         if (next.done) {
@@ -96,7 +98,7 @@ export class SnapshotChunks<V extends ProtocolTypes> {
     );
   }
 
-  /** The stream that stands at this offset, or a new one. */
+  /** Returns the cached stream at this offset, or opens a new one. */
   private takeRead(name: string, offset: number): OpenRead {
     const at = this.reads.findIndex((read) => read.name === name && read.offset === offset);
     if (at !== -1) return this.reads.splice(at, 1)[0]!;
@@ -107,7 +109,8 @@ export class SnapshotChunks<V extends ProtocolTypes> {
   private keepRead(read: OpenRead): void {
     this.reads.push(read);
     const [oldest] = this.reads;
-    if (this.isStopped || this.reads.length > MOST_READS) this.forgetReads((each) => this.isStopped || each === oldest);
+    if (this.isStopped || this.reads.length > MAX_OPEN_READS)
+      this.forgetReads((each) => this.isStopped || each === oldest);
   }
 
   private forgetReads(which: (read: OpenRead) => boolean): void {
@@ -139,25 +142,28 @@ export class SnapshotChunks<V extends ProtocolTypes> {
     );
   }
 
-  /** The writer for a chunk at this offset. A chunk at 0 begins anew; any other must follow the last one. */
+  /**
+   * Returns the writer for a chunk. Offset 0 restarts the snapshot, and any other chunk must follow the previous one.
+   */
   private async writerAt(name: string, offset: number): Promise<SnapshotWriter> {
     let writer = this.writers.get(name);
     if (offset === 0) {
       this.writers.delete(name);
       await writer?.abort();
-      writer = await this.createAnew(name);
+      writer = await this.recreate(name);
       this.writers.set(name, writer);
     }
-    if (writer === undefined) throw new RangeError(`snapshot "${name}" begins at 0, not at ${offset}`);
+    if (writer === undefined) throw new RangeError(`snapshot "${name}" must start at offset 0, got ${offset}`);
     if (writer.bytes !== offset)
-      throw new RangeError(`snapshot "${name}" goes on at ${writer.bytes}, not at ${offset}`);
+      throw new RangeError(`snapshot "${name}" must continue at offset ${writer.bytes}, got ${offset}`);
     return writer;
   }
 
   /**
-   * Removes a finished snapshot of the same name first: a crash may have come before the record that was to name it.
+   * Replaces a finished snapshot of the same name, which exists if the node crashed before it wrote the record that
+   * names it.
    */
-  private async createAnew(name: string): Promise<SnapshotWriter> {
+  private async recreate(name: string): Promise<SnapshotWriter> {
     const { snapshots } = this.options;
     try {
       return await snapshots.create(name);

@@ -1,13 +1,13 @@
 /**
- * How a node that keeps a log begins. Its caller says whether a cluster begins on this disk or goes on from it, and the
- * node never guesses: a node that had lost its disk and quietly began anew would vote a second time.
+ * Startup of a replicated-log node. The caller states whether the storage is new, and the node never guesses: a node
+ * that lost its disk and silently started over could vote twice in one term.
  *
- *                disk is empty                          disk has a node's past
- *     bootstrap  begins with the first members          AlreadyInitialized
- *     join       waits until a leader lets it in        AlreadyInitialized
- *     restart    NotInitialized                               goes on
+ *                empty storage                          initialized storage
+ *     bootstrap  starts with the initial members        AlreadyInitialized
+ *     join       waits until a leader adds it           AlreadyInitialized
+ *     restart    NotInitialized                         resumes
  *
- * The disk is looked at, and refused, before anything is written. The core checks whose disk it is: see `checkIdentity`.
+ * This check runs before anything is written. The core checks separately that the storage belongs to this node.
  */
 
 import { requireOptions } from '@dsys/codec';
@@ -20,66 +20,98 @@ import type { FrameAuthenticator } from './authenticator.js';
 import { Driver } from './driver.js';
 import type { DriverOptions } from './options.js';
 
-/** `bootstrap` or `join` was given a disk on which this node has begun before. */
+/** `bootstrap` or `join` was called with storage that is already initialized. Its `name` is `'AlreadyBegun'`. */
 export class AlreadyInitialized extends Error {
   override readonly name: string = 'AlreadyBegun';
   readonly code: string = 'already-begun';
 
-  /** `className` is the class of the node: the message names its `restart`. */
+  /** @param className - The node's class, whose `restart` method the message recommends. */
   constructor(id: string, className: string) {
-    super(`Node ${id} has begun on this disk before. Call ${className}.restart to go on, or give it an empty disk.`);
+    super(`The storage of node ${id} is already initialized. Call ${className}.restart, or pass empty storage.`);
   }
 }
 
-/** `restart` was given a disk on which no node has begun: an empty one, or one whose first write a crash cut short. */
+/**
+ * `restart` was called with storage that is empty, or whose first write was interrupted by a crash. Its `name` is
+ * `'NotBegun'`.
+ */
 export class NotInitialized extends Error {
   override readonly name: string = 'NotBegun';
   readonly code: string = 'not-begun';
 
   constructor(id: string, className: string) {
     super(
-      `Node ${id} has not begun on this disk. If it never ran, call ${className}.bootstrap, or ${className}.join where the cluster runs already; if it did, this is another disk, or a lost one: put the right one back, and never begin a node anew that has voted.`,
+      `The storage of node ${id} is not initialized. If the node has never run, call ${className}.bootstrap, or ${className}.join for an existing cluster. If it has run, its disk is wrong or lost: attach the right one, and never reinitialize a node that has voted.`,
     );
   }
 }
 
-/** Options of any node that keeps a log. It can't do without a storage and a state machine, as some protocols can. */
+/** Options of every replicated-log node. Unlike in {@link DriverOptions}, `storage` and `stateMachine` are required. */
 export interface LogNodeOptions<V extends ProtocolTypes>
   extends Omit<DriverOptions<V>, 'protocol' | 'options' | 'guard' | 'storage' | 'stateMachine'>,
     Required<Pick<DriverOptions<V>, 'storage' | 'stateMachine'>> {
-  /** Most bytes of one command, where the protocol has such an option. */
+  /**
+   * Maximum size of a command, in bytes, if the protocol has such an option.
+   *
+   * @defaultValue set by the protocol
+   */
   readonly commandBytes?: number;
 }
 
-/** How a node of one protocol begins. */
+/** The protocol-specific arguments of {@link startLogDriver}. */
 export interface StartOptions<V extends ProtocolTypes> {
+  /** `bootstrap` and `join` require empty storage. `restart` requires initialized storage. */
   readonly how: 'bootstrap' | 'join' | 'restart';
+  /** The protocol to run. */
   readonly protocol: Protocol<V>;
   /** The core's options. */
   readonly options: V['options'];
   /**
-   * Whether a node has begun on the disk from which this core was recovered. A first write that a crash cut short
-   * doesn't count.
+   * Returns whether this core was recovered from initialized storage. A first write that a crash interrupted does not
+   * count.
    */
   readonly isInitialized: (core: CoreOf<V>) => boolean;
-  /** The class of the node, for messages. */
+  /** The name of the node's class, for error messages. */
   readonly className: string;
-  /** Signs and verifies frames, for a protocol that needs it. Default: none. */
+  /**
+   * Signs and verifies frames.
+   *
+   * @defaultValue none
+   */
   readonly guard?: FrameAuthenticator;
-  /** Errors with codes of the protocol's own. Default: those of this module. */
+  /**
+   * The error classes to throw, for a protocol with its own error codes.
+   *
+   * @defaultValue {@link AlreadyInitialized} and {@link NotInitialized}
+   */
   readonly errors?: {
     readonly AlreadyInitialized: new (id: string, className: string) => Error;
     readonly NotInitialized: new (id: string, className: string) => Error;
   };
 }
 
-/** Starts a driver on a disk that must be as the caller says. Rejects as `Driver.start`, and with `AlreadyInitialized` or `NotInitialized`. */
+/**
+ * Starts the driver of a replicated-log node, after checking that the storage is empty or initialized as `how`
+ * requires. It also rejects for the same reasons as {@link Driver.start}.
+ *
+ * @throws AlreadyInitialized or NotInitialized if the storage does not match `how`.
+ * @example
+ * ```ts
+ * import type { CoreOf, Protocol, ProtocolTypes } from '@dsys/core';
+ * import { type LogNodeOptions, startLogDriver } from '@dsys/core/driver';
+ *
+ * declare const nodeOptions: LogNodeOptions<ProtocolTypes>;
+ * declare const protocol: Protocol<ProtocolTypes>;
+ * declare const isInitialized: (core: CoreOf<ProtocolTypes>) => boolean;
+ * const driver = await startLogDriver(nodeOptions, { how: 'restart', protocol, options: {}, isInitialized, className: 'MyNode' });
+ * ```
+ */
 export async function startLogDriver<V extends ProtocolTypes>(
   given: LogNodeOptions<V>,
   start: StartOptions<V>,
 ): Promise<Driver<V>> {
   const { id, transport, clock, log, metrics, trace, limits, signal } = requireOptions(given);
-  // The driver refuses null, and would take undefined for a core that needs none.
+  // Use null, which the driver rejects. It would treat undefined as a core that needs neither.
   const { storage = null as never, stateMachine = null as never } = given;
   const { options, guard } = requireOptions(start);
   warnOfUnknownOptions('startLogDriver', start, {
@@ -91,12 +123,12 @@ export async function startLogDriver<V extends ProtocolTypes>(
     guard: true,
     errors: true,
   });
-  const optional = { guard, clock, log, metrics, trace, limits: { ...roomFor(given), ...limits }, signal };
+  const optional = { guard, clock, log, metrics, trace, limits: { ...commandLimitFor(given), ...limits }, signal };
   const present = Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined));
   return Driver.start<V>({ id, transport, storage, stateMachine, ...present, protocol: checked(start), options });
 }
 
-/** The protocol, for a disk that must be as the caller says. */
+/** Wraps `recover` with the check of the storage. */
 function checked<V extends ProtocolTypes>({
   protocol,
   how,
@@ -108,7 +140,7 @@ function checked<V extends ProtocolTypes>({
     const isThere = isInitialized(core);
     if (how !== 'restart' && isThere) throw new (errors?.AlreadyInitialized ?? AlreadyInitialized)(id, className);
     if (how === 'restart' && !isThere) throw new (errors?.NotInitialized ?? NotInitialized)(id, className);
-    // A node that knows no members keeps the peers that its transport was opened with: one of them will lead it in.
+    // A node that knows no members keeps the transport's configured peers, because one of them will add it.
     return { core, outputs: outputs.filter((output) => output.type !== 'peers' || output.peers.length > 0) };
   };
   return {
@@ -120,16 +152,13 @@ function checked<V extends ProtocolTypes>({
   };
 }
 
-/**
- * The driver takes commands as large as the core does, as far as a record and a frame hold them with some bytes round
- * them.
- */
-function roomFor<V extends ProtocolTypes>(given: LogNodeOptions<V>): DriverOptions<V>['limits'] {
+/** Raises the driver's command limit to the core's, as far as a record and a frame can hold a command plus headers. */
+function commandLimitFor<V extends ProtocolTypes>(given: LogNodeOptions<V>): DriverOptions<V>['limits'] {
   const { commandBytes, storage, transport } = given;
-  if (!Number.isSafeInteger(commandBytes) || commandBytes! < 1) return {}; // the core says what is wrong with it
-  const most = Math.min(storage?.maxRecordBytes, transport?.maxFrameBytes) - ROUND_BYTES;
+  if (!Number.isSafeInteger(commandBytes) || commandBytes! < 1) return {}; // The core reports an invalid value.
+  const most = Math.min(storage?.maxRecordBytes, transport?.maxFrameBytes) - OVERHEAD_BYTES;
   return { commandBytes: Math.max(1, Math.min(commandBytes!, most)) };
 }
 
-/** A message or record with one entry has fewer bytes beside the command; a cluster's name alone may have 64. */
-const ROUND_BYTES = 200;
+/** Upper bound on the overhead of a message or record with one entry. The cluster name alone can take 64 bytes. */
+const OVERHEAD_BYTES = 200;

@@ -4,28 +4,32 @@ import type { Peer } from '../output.js';
 import type { Lag } from './admission.js';
 import type { Counts } from './metrics.js';
 
-/** How a node is. */
+/** The current state and statistics of a node. */
 export interface DriverStatus {
+  /** The node's ID. */
   readonly id: NodeId;
+  /** The node's lifecycle state. */
   readonly state: 'running' | 'closing' | 'closed' | 'failed';
-  /** How often this disk has been started. */
+  /** Number of times that the node has started on this storage. */
   readonly boot: number;
-  /** Count of the requests that wait for an answer, and bytes of their commands. */
+  /** Number of pending requests, and the total size of their commands. */
   readonly outstanding: { readonly count: number; readonly bytes: number };
-  /** Entries and bytes that wait for the state machine, as of the end of the last turn. */
+  /** The state machine's backlog at the end of the last turn. */
   readonly lag: Lag;
-  /** Milliseconds until the core wants `timeout`, negative when that is late; null when it wants none. */
+  /** Milliseconds until the core's next timeout. Negative if it is overdue, and null if there is none. */
   readonly timeoutInMs: number | null;
+  /** Age of the flush in flight in milliseconds, or 0 if there is none. */
   readonly flushingMs: number;
   /** Frames that wait to be verified or stepped. */
   readonly waitingFrames: number;
-  /** The other nodes that the protocol has named, and where this node dials them: perhaps not where the log has them. */
+  /** The protocol's peers and the addresses in use, which may differ from those in the log. */
   readonly peers: readonly Peer[];
-  /** Faults that the transport has found and an operator must mend. */
+  /** Transport problems that need operator attention. */
   readonly warnings: readonly TransportWarning[];
   /** @deprecated Use `warnings`. */
   readonly troubles: readonly TransportWarning[];
-  /** Totals since the start; they go on counting. */
+  /** Counters since the start. This object is live, so copy it to keep the current values. */
   readonly counts: Readonly<Counts>;
+  /** The status of the storage. */
   readonly storage: StorageStatus;
 }

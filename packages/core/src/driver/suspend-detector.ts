@@ -1,22 +1,22 @@
 /**
- * Tells whether the driver's clock has stood still. While a machine is suspended Linux stops the clock behind
- * `performance.now()`, and a belief that a core holds for so many milliseconds lasts too long. The wall clock goes on:
+ * Detects a system suspend. Linux stops the clock behind `performance.now()` while the machine is suspended, so a lease
+ * would outlast its real duration. The wall clock keeps running:
  *
  *     clock        1000 ──── 1040 │ suspended for 3 s │ 1040 ────►
  *     wall clock   5000 ──── 5040 │                   │ 8040 ────►     3000 ms ahead
  *
- * Nobody can tell a wall clock that was set from a machine that was suspended, so both count, in either direction. That costs a
- * leader one round of heartbeats. A wall clock that is corrected slowly stays within the tolerance.
+ * A step of the wall clock is indistinguishable from a suspend, so a step in either direction also counts. That costs a
+ * leader one round of heartbeats. Gradual slewing stays within the tolerance.
  */
 import type { Clock } from './clock.js';
 
-/** Both clocks are read one after the other, and the wall clock gives whole milliseconds. */
+/** The clocks are not read at the same instant, and the wall clock has a resolution of 1 ms. */
 const TOLERANCE_MS = 2;
 
-/** See the top of `suspend-detector.ts`. */
-export class Standstill {
+/** Compares the monotonic clock with the wall clock. */
+export class SuspendDetector {
   private readonly clock: Clock;
-  /** By how much the wall clock was ahead when both were last read. */
+  /** The wall clock's offset at the last reading. */
   private aheadMs: number;
 
   constructor(clock: Clock) {
@@ -24,7 +24,7 @@ export class Standstill {
     this.aheadMs = this.read();
   }
 
-  /** Whether the clocks have gone apart since the last call. */
+  /** Whether the clocks have diverged since the last call. */
   hasHappened(): boolean {
     const before = this.aheadMs;
     this.aheadMs = this.read();
@@ -33,7 +33,7 @@ export class Standstill {
 
   private read(): number {
     const { clock } = this;
-    // The wall clock comes second: a standstill between the two readings is then found now, not at the next call.
+    // Read the wall clock second, so that a suspend between the two readings is detected by this call.
     const now = clock.now();
     return (clock.wallNow?.() ?? Date.now()) - now;
   }

@@ -2,7 +2,7 @@ import type { NodeId, Transport, TransportWarning, WatchedTransport } from '@dsy
 import type { Clock } from './clock.js';
 import type { Peers } from './peers.js';
 
-/** The parts that a watch connects. */
+/** The dependencies of a `WarningWatcher`. */
 export interface WarningWatcherOptions {
   readonly transport: Transport;
   readonly clock: Clock;
@@ -11,24 +11,24 @@ export interface WarningWatcherOptions {
 }
 
 /**
- * How often the other address of an unreachable peer gets its turn. The transport tries an address for some seconds
- * before it calls the peer unreachable.
+ * Interval at which the driver switches between the two addresses of an unreachable peer. The transport tries an
+ * address for several seconds before it reports the peer as unreachable.
  */
 const OTHER_ADDRESS_MS = 30_000;
 
-/** Hears the troubles of the transport, and tries the other address of a peer that has two. */
+/** Forwards transport warnings, and tries the other address of an unreachable peer that has two. */
 export class WarningWatcher {
   private readonly options: WarningWatcherOptions;
   private stopListening: () => void = () => undefined;
   private disarm: (() => void) | null = null;
-  /** Peers whose other address has its turn now. */
+  /** Peers whose address was switched in the current interval. */
   private readonly trying = new Set<NodeId>();
 
   constructor(options: WarningWatcherOptions) {
     this.options = options;
   }
 
-  /** Hears troubles from now on, and those that last already. A transport that reports none is left alone. */
+  /** Subscribes to warnings and reports the active ones. Does nothing if the transport has no warnings API. */
   begin(): void {
     const { transport } = this.options;
     if (transport.troubles === undefined && transport.warnings === undefined) return;
@@ -40,13 +40,13 @@ export class WarningWatcher {
     for (const warning of this.list()) this.handle(warning);
   }
 
-  /** The troubles that last. */
+  /** The active warnings. */
   list(): readonly TransportWarning[] {
     const { transport } = this.options;
     return transport.troubles?.() ?? transport.warnings?.() ?? [];
   }
 
-  /** Nothing is heard, and no timer is left. */
+  /** Unsubscribes and cancels the timer. */
   stop(): void {
     this.stopListening();
     this.disarm?.();

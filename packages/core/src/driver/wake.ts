@@ -1,15 +1,15 @@
 /**
- * When the core is woken. A timer that fires late means that the process was stalled, and then the heartbeats that
- * would have moved the deadline are waiting in the sockets: stepping `timeout` first would start an election for
- * nothing. So a timer that is late by more than half of its span lets one poll phase pass.
+ * Schedules the core's timeouts. A late timer means that the process was paused, so heartbeats that would have moved
+ * the deadline may be waiting in the sockets. Stepping `timeout` first would start a needless election. A timer that is
+ * late by more than half of its span therefore waits for one poll phase.
  *
  *     set ├──────────── span ────────────┤ deadline
- *                                        ├── up to half a span late: timeout at once
- *                                        ├────────────────────── later: the frames that wait, then timeout, if still due
+ *                                        ├── up to half a span late: timeout immediately
+ *                                        ├────────────────────── later: queued frames first, then timeout if still due
  */
 import type { Clock } from './clock.js';
 
-/** See the top of `wake.ts`. */
+/** The timer for the core's deadline. */
 export class Wake {
   private readonly clock: Clock;
   private readonly onWake: () => void;
@@ -21,7 +21,7 @@ export class Wake {
   private armedFor = Number.POSITIVE_INFINITY;
   private disarm: (() => void) | null = null;
 
-  /** `onWake` asks for a turn. */
+  /** `onWake` schedules a turn. */
   constructor(clock: Clock, onWake: () => void) {
     this.clock = clock;
     this.onWake = onWake;
@@ -37,7 +37,10 @@ export class Wake {
     return 'turn';
   }
 
-  /** Makes sure that there is a turn at the deadline. A timer that is early enough is left: deadlines move at each heartbeat. */
+  /**
+   * Ensures a turn at the deadline. An earlier timer is kept rather than reset, because the deadline moves on every
+   * heartbeat.
+   */
   arm(deadline: number | null, now: number): void {
     this.see(deadline, now);
     if (deadline === null || this.armedFor <= deadline) return;
@@ -46,7 +49,7 @@ export class Wake {
     this.disarm = this.clock.wakeAfter(Math.max(0, Math.ceil(deadline - this.clock.now())), () => this.fired());
   }
 
-  /** No timer is left. */
+  /** Cancels the timer. */
   stop(): void {
     this.disarm?.();
     this.disarm = null;
@@ -62,7 +65,7 @@ export class Wake {
     const now = Math.floor(this.clock.now());
     // The deadline has moved on, or the timer was a little early.
     if (now < deadline) return this.arm(deadline, now);
-    // The turn comes behind the poll phase, so the frames that wait are stepped before this is looked at.
+    // The turn runs after the poll phase, so queued frames are stepped before the deadline is checked.
     this.hasWaited = true;
     this.onWake();
   }
@@ -71,8 +74,8 @@ export class Wake {
     if (deadline === this.deadline) return;
     this.deadline = deadline;
     this.since = now;
-    // A deadline that is past already waits for no further turn: otherwise a deadline that changes in every turn would
-    // never come.
+    // An overdue deadline does not wait for another turn. Otherwise a deadline that changes in every turn would never
+    // fire.
     if (deadline === null || deadline > now) this.hasWaited = false;
   }
 }

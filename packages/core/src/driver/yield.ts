@@ -1,14 +1,17 @@
-/** Long work at a node's start, in pieces: between them the event loop has its turn. */
+/** Splits long startup work into time slices, and yields to the event loop between them. */
 import { type Clock, systemClock } from './clock.js';
 
-/** Most time of one piece, ms. Together with a piece that is begun it stays far below a heartbeat's. */
+/** Duration of a time slice, in milliseconds. Even with an overrun, it stays far below a heartbeat interval. */
 const PIECE_MS = 10;
 
-/** See the top of `yield.ts`. */
-export class GivingWay {
+/** Tracks the current time slice. */
+export class TimeSlicer {
   private readonly clock: Clock;
   private readonly signal: AbortSignal | undefined;
-  /** When this piece began. Null before the first: the time until then is the disk's, or that by which a test has moved its clock. */
+  /**
+   * Start of the current slice. Null before the first, because earlier time was spent on disk I/O or added by a test's
+   * clock.
+   */
   private since: number | null = null;
 
   constructor(clock: Clock, signal: AbortSignal | undefined) {
@@ -16,16 +19,17 @@ export class GivingWay {
     this.signal = signal;
   }
 
-  /** Whether this piece has taken long enough. */
+  /** Whether the current slice is used up. */
   get isDue(): boolean {
     const now = this.clock.now();
     this.since ??= now;
     return now - this.since >= PIECE_MS;
   }
 
-  /** Resolves in a later turn, when the next piece may begin. Rejects with the signal's reason. */
+  /** Resolves in a later turn, and starts a new slice. Rejects with the signal's reason. */
   async turn(): Promise<void> {
-    // A caller may run the turns of its own clock only once the start has resolved: the runtime's next turn does as well.
+    // A caller with a manual clock may run turns only after the start has resolved, so also accept the runtime's next
+    // turn.
     const runtime = systemClock();
     let cancels: (() => void)[] = [];
     await new Promise<void>((resolve) => (cancels = [this.clock, runtime].map((clock) => clock.nextTurn(resolve))));
@@ -35,7 +39,7 @@ export class GivingWay {
     this.since = this.clock.now();
   }
 
-  /** All pieces, one after the other. */
+  /** Runs an iterator to completion, yielding after each slice. */
   async finish<T>(pieces: Iterator<undefined, T>): Promise<T> {
     this.since ??= this.clock.now();
     for (;;) {

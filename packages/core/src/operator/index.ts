@@ -1,9 +1,8 @@
 /**
- * The frame of an operators' face over HTTP, for any node: it finds the route, bounds and checks what comes in, and
- * answers in one shape. A protocol writes its routes, and `@dsys/raft/operator` is an example. It authenticates nobody:
- * bind the server to localhost, or put it behind TLS that demands a certificate.
+ * A small HTTP framework for a node's admin API. It routes requests, limits and validates their bodies, and formats
+ * responses. Each protocol supplies its routes, as `@dsys/raft/operator` does.
  *
- * Start reading at `routes.ts`.
+ * It does not authenticate requests. Bind the server to localhost, or put it behind mutual TLS.
  *
  * @module
  */

@@ -3,8 +3,11 @@ import { checkRoutes, type Reply, type Routes, replyTo } from './routes.js';
 
 /** The part of `node:http`'s `IncomingMessage` that is used here. */
 export interface IncomingRequest extends AsyncIterable<Uint8Array> {
+  /** The HTTP method. */
   readonly method?: string | undefined;
+  /** The request's path and query. */
   readonly url?: string | undefined;
+  /** The HTTP headers, with lowercase names. */
   readonly headers: { readonly 'content-type'?: string | undefined; readonly host?: string | undefined };
   /** The connection. Its `localAddress` and `encrypted` properties determine whether the `Host` header is checked. */
   readonly socket?: unknown;
@@ -12,18 +15,19 @@ export interface IncomingRequest extends AsyncIterable<Uint8Array> {
 
 /** The part of `node:http`'s `ServerResponse` that is used here. */
 export interface OutgoingReply {
+  /** Whether the connection is closed. */
   readonly destroyed: boolean;
-  /** Called before anything is written. */
+  /** Sends the status and headers. */
   writeHead(status: number, headers: Record<string, string>): unknown;
-  /** False: wait for `drain` before the next. */
+  /** Writes a chunk. Returns false if the caller must wait for `drain`. */
   write(chunk: Uint8Array): boolean;
-  /** Nothing comes after it. */
+  /** Finishes the response. */
   end(text?: string): unknown;
-  /** Ends the connection, so that the client sees that something is missing. */
+  /** Aborts the connection, so that the client can tell that the response is incomplete. */
   destroy(error?: Error): unknown;
-  /** `close` comes when nobody reads any more, too. */
+  /** Adds a listener. `close` is also emitted when the client disconnects. */
   on(event: 'close' | 'drain', listener: () => void): unknown;
-  /** Undoes `on`. */
+  /** Removes a listener. */
   off(event: 'close' | 'drain', listener: () => void): unknown;
 }
 
@@ -32,6 +36,15 @@ export interface OutgoingReply {
  *
  * On a plaintext loopback connection, the `Host` header must be `localhost`, an IP address or one of `allowedHosts`.
  * Other requests get status 421, except for the `live` and `ready` probes. This prevents DNS rebinding attacks.
+ *
+ * @example
+ * ```ts
+ * import { createServer } from 'node:http';
+ * import { jsonReply, listenerFor } from '@dsys/core/operator';
+ *
+ * const listener = listenerFor({ status: { GET: () => jsonReply(200, { role: 'leader' }) } });
+ * createServer(listener).listen(9001, '127.0.0.1');
+ * ```
  */
 export function listenerFor(
   routes: Routes,
@@ -50,7 +63,7 @@ export function listenerFor(
     const rejectedHost = host !== undefined && isPlaintextLoopback(request) && !isAllowed(host) ? host : null;
     void replyTo(routes, { method, path, contentType, body: request, signal: left.signal }, rejectedHost)
       .then((reply) => send(reply, response, left.signal))
-      // A reply that fails half way must not look like an end.
+      // Abort the connection, so that a partial response cannot look complete.
       .catch((error: Error) => response.destroy(error));
   };
   return configurable(listener, (changed) => listenerFor(routes, changed));

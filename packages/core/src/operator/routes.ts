@@ -1,41 +1,47 @@
 /**
- * The frame round operators' requests to a node: a request becomes a question, a question finds its route, and the
- * route gives a reply. The last part of the path counts, so a node's routes may stand anywhere:
+ * Routing for the admin API. Only the last path segment selects the route, so the routes can be mounted under any
+ * prefix:
  *
  *     GET /raft/n1/status ──► { method, path, contentType, body, signal } ──► routes.status.GET ──► 200 and JSON
  *
- *     404 no such route      405 not by this method      413 body too large      415 body not called JSON
- *     400 body wrong         421 host not allowed        503 the node has ended
+ *     404 unknown route      405 method not allowed      413 body too large      415 content type is not JSON
+ *     400 invalid body       421 host not allowed        503 the node has stopped
  *
- * A protocol writes the routes, and says by a status whether the cluster did what was asked: see `outcomeReply`.
+ * `outcomeReply` maps the outcome of an operation to a status.
  */
 import { joinBytes, requireOptions, wrongType } from '@dsys/codec';
 
-/** A request, from any server. */
+/** An admin API request, independent of the HTTP server. */
 export interface AdminRequest {
+  /** The HTTP method. */
   readonly method: string;
-  /** Without the query. */
+  /** The URL's path, without the query. */
   readonly path: string;
+  /** The `Content-Type` header, or null if it is absent. */
   readonly contentType: string | null;
-  /** Null where there is none. */
+  /** The body, or null if there is none. */
   readonly body: AsyncIterable<Uint8Array> | null;
+  /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
 }
 
-/** An answer to be sent back. */
+/** An HTTP response. */
 export interface Reply {
+  /** The HTTP status. */
   readonly status: number;
+  /** The HTTP headers. */
   readonly headers: Record<string, string>;
+  /** The body, as text or as a stream. */
   readonly body: string | AsyncIterable<Uint8Array>;
 }
 
-/** Answers one question. A `BadRequest` that it throws is sent as such, and any other error as 503. */
-export type Route = (question: AdminRequest) => Reply | Promise<Reply>;
+/** Handles one request. A thrown {@link BadRequest} is sent with its status, and any other error with status 503. */
+export type Route = (request: AdminRequest) => Reply | Promise<Reply>;
 
-/** Routes by the last part of the path, then by method. */
+/** Routes by the last path segment, then by HTTP method. */
 export type Routes = Readonly<Record<string, Readonly<Record<string, Route>>>>;
 
-/** The request is wrong, and has had no effect. */
+/** The request is invalid, and had no effect. */
 export class BadRequest extends Error {
   override readonly name: string = 'BadRequest';
   readonly code = 'bad-request';
@@ -54,14 +60,14 @@ export function checkRoutes(routes: Routes): void {
 }
 
 /**
- * Answers any request; never rejects.
+ * Routes a request and returns the response. It never rejects.
  *
  * @param rejectedHost - The request's host if it failed the host check, and otherwise null.
  */
-export async function replyTo(routes: Routes, question: AdminRequest, rejectedHost: string | null): Promise<Reply> {
-  const name = question.path.split('/').findLast((part) => part !== '') ?? '';
-  // Probes are exempt because they change nothing, and health checkers send host names of their own.
-  const isProbe = question.method === 'GET' && (name === 'live' || name === 'ready');
+export async function replyTo(routes: Routes, request: AdminRequest, rejectedHost: string | null): Promise<Reply> {
+  const name = request.path.split('/').findLast((part) => part !== '') ?? '';
+  // Probes are exempt because they change nothing, and health checkers send arbitrary host names.
+  const isProbe = request.method === 'GET' && (name === 'live' || name === 'ready');
   if (rejectedHost !== null && !isProbe)
     return problem(
       421,
@@ -69,28 +75,42 @@ export async function replyTo(routes: Routes, question: AdminRequest, rejectedHo
     );
   const route = Object.hasOwn(routes, name) ? routes[name]! : null;
   if (route === null)
-    return problem(404, `there is ${Object.keys(routes).join(', ')}; not ${JSON.stringify(name.slice(0, 40))}`);
-  const run = Object.hasOwn(route, question.method) ? route[question.method]! : null;
+    return problem(
+      404,
+      `unknown route ${JSON.stringify(name.slice(0, 40))}; the routes are ${Object.keys(routes).join(', ')}`,
+    );
+  const run = Object.hasOwn(route, request.method) ? route[request.method]! : null;
   if (run === null) {
-    const refusal = problem(405, `${name} takes ${Object.keys(route).join()}`);
+    const refusal = problem(405, `${name} requires the method ${Object.keys(route).join(' or ')}`);
     return { ...refusal, headers: { ...refusal.headers, allow: Object.keys(route).join() } };
   }
   try {
-    return await run(question);
+    return await run(request);
   } catch (error) {
     if (error instanceof BadRequest) return problem(error.status, error.message);
-    // Closed or failed: the process is there, and its node isn't.
+    // Typically the node is closed or has failed, while its process is still running.
     return problem(503, error instanceof Error ? error.message : String(error));
   }
 }
 
-/** The part of a node that probes ask. */
+/** The part of a node that health probes use. */
 export interface ProbedNode {
-  /** The node's health, with reasons for people: all of it is sent. */
+  /** Returns the node's health. The whole result, including any reasons, becomes the response body. */
   health(): { readonly live: boolean; readonly ready: boolean };
 }
 
-/** `live` and `ready` for the probes of an orchestrator: 200, or 503 with the reasons. */
+/**
+ * Returns the routes `live` and `ready`, for liveness and readiness probes. They respond with 200, or with 503 and the
+ * reasons.
+ *
+ * @example
+ * ```ts
+ * import { listenerFor, type ProbedNode, probes } from '@dsys/core/operator';
+ *
+ * declare const node: ProbedNode;
+ * const listener = listenerFor(probes(node));
+ * ```
+ */
 export function probes(node: ProbedNode): Routes {
   if (typeof node?.health !== 'function') throw wrongType('node', 'an object with health', node);
   const probe = (what: 'live' | 'ready') => (): Reply => {
@@ -100,17 +120,20 @@ export function probes(node: ProbedNode): Routes {
   return { live: { GET: probe('live') }, ready: { GET: probe('ready') } };
 }
 
-/** Largest body, in bytes: two lists of 1,024 members fit. */
+/** Maximum body size, in bytes. It fits two lists of 1,024 members. */
 const MAX_BODY_BYTES = 2 << 20;
 
 /**
- * The body as an object of JSON, at most 2 MiB. Throws `BadRequest` for any other. The request must declare that type:
- * in a browser on this machine, a page of another site can send text to localhost unasked, but not JSON.
+ * Parses the request body as a JSON object of at most 2 MiB. The content type must be `application/json`, which
+ * prevents cross-site request forgery: a web page can send plain text to localhost without a CORS preflight, but not
+ * JSON.
+ *
+ * @throws BadRequest if the content type or the body is invalid.
  */
-export async function jsonOf(question: Pick<AdminRequest, 'contentType' | 'body'>): Promise<Record<string, unknown>> {
-  const { contentType, body } = requireOptions(question);
+export async function jsonOf(request: Pick<AdminRequest, 'contentType' | 'body'>): Promise<Record<string, unknown>> {
+  const { contentType, body } = requireOptions(request);
   if (!/^application\/json\s*(?:;|$)/i.test(contentType ?? ''))
-    throw new BadRequest(415, 'the body must be JSON, and content-type say so: application/json');
+    throw new BadRequest(415, 'content-type must be application/json');
   const decoder = new TextDecoder('utf-8', { fatal: true });
   const chunks: Uint8Array[] = [];
   let length = 0;
@@ -123,12 +146,12 @@ export async function jsonOf(question: Pick<AdminRequest, 'contentType' | 'body'
     const value = JSON.parse(decoder.decode(joinBytes(chunks))) as unknown;
     if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
   } catch {
-    // Said below.
+    // Reported below.
   }
-  throw new BadRequest(400, 'the body must be an object of JSON');
+  throw new BadRequest(400, 'the body must be a JSON object');
 }
 
-/** A reply in JSON that no cache may keep. */
+/** Returns a JSON response that must not be cached. */
 export function jsonReply(status: number, value: object): Reply {
   if (typeof status !== 'number') throw wrongType('status', 'a number', status);
   if (typeof value !== 'object' || value === null) throw wrongType('value', 'an object', value);
@@ -140,8 +163,8 @@ export function jsonReply(status: number, value: object): Reply {
 }
 
 /**
- * The answer of a node, with a status for programs: 200 where its outcome is among `done`, 503 for `busy`, 504 for `unknown`, and
- * 409 for every other no of the cluster.
+ * Returns a node's result as a JSON response. The status is 200 if the outcome is in `done`, 503 for `busy`, 504 for
+ * `unknown`, and 409 for any other rejection.
  */
 export function outcomeReply(result: { readonly outcome: string }, done: readonly string[]): Reply {
   const { outcome } = requireOptions(result);
@@ -150,7 +173,10 @@ export function outcomeReply(result: { readonly outcome: string }, done: readonl
   return jsonReply(status, result);
 }
 
-/** The answer of `backup()`, as a reply: its bytes as they are read, or why there are none. Without their length nobody can see how far they are. */
+/**
+ * Returns the result of `backup()` as a response that streams the file, or that explains why there is none. It has a
+ * `Content-Length` only if `byteLength` is set.
+ */
 export function backupReply(result: {
   readonly outcome: string;
   readonly bytes?: AsyncIterable<Uint8Array>;

@@ -1,7 +1,7 @@
 import { type AdminOptions, configurable, createHostCheck } from './host-check.js';
 import { checkRoutes, type Routes, replyTo } from './routes.js';
 
-/** Globals of every runtime in which such a server runs, as far as they are used. */
+/** The web-standard globals that the handler uses. */
 interface Surroundings {
   readonly Response: new (
     body: string | ReadableStream<Uint8Array>,
@@ -14,12 +14,20 @@ interface Surroundings {
 }
 
 /**
- * These routes for servers that speak `Request` and `Response`: Deno, Bun, workers, and frameworks of Node. The handler
- * answers every request, and never rejects.
+ * Returns a handler that serves these routes on servers that use the Fetch API's `Request` and `Response`: Deno, Bun,
+ * workers and many Node.js frameworks. The handler never rejects.
  *
  * A `Request` does not reveal whether it arrived on a loopback address, so the handler checks the host only if
  * `allowedHosts` is set, and then for every `http:` request. Set it, to `[]` if there is no proxy, whenever the server
  * listens on loopback without TLS. This prevents DNS rebinding attacks.
+ *
+ * @example
+ * ```ts
+ * import { handlerFor, jsonReply } from '@dsys/core/operator';
+ *
+ * const handler = handlerFor({ status: { GET: () => jsonReply(200, { role: 'leader' }) } }, { allowedHosts: [] });
+ * const response = await handler(new Request('http://localhost/status'));
+ * ```
  */
 export function handlerFor(routes: Routes, options: AdminOptions = {}): (request: Request) => Promise<Response> {
   checkRoutes(routes);
@@ -44,7 +52,7 @@ async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uin
   try {
     for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value!;
   } finally {
-    // Bytes that nobody wants any more need not be sent.
+    // Stop the upload if the route has not read the whole body.
     await reader.cancel().catch(() => undefined);
   }
 }

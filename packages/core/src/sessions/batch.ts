@@ -1,9 +1,10 @@
-/** One batch of entries, in two halves: the entries that the state machine must apply, and the answers once it has. */
+/** Deduplicates a batch in two phases: select the entries to apply, then build the results once they are applied. */
 import { assert } from '@dsys/codec';
 import type { Entry } from '../output.js';
 import { encodeResult } from './results.js';
 import type { SessionTable, Verdict } from './table.js';
 
+/** A batch of entries, after the session table has classified each one. */
 export interface Batch {
   readonly verdicts: readonly Verdict[];
   /** The entries for the state machine, in order, with their payloads. */
@@ -21,12 +22,9 @@ export function judgeAll(table: SessionTable, entries: readonly Entry[]): Batch 
   return { verdicts, toApply };
 }
 
-/**
- * One result for each entry of the batch. A retry in the same batch as the first attempt gets the result of that
- * attempt.
- */
+/** Returns one result per entry. A retry in the same batch as its first attempt gets that attempt's result. */
 export function resultsOf({ verdicts, toApply }: Batch, applied: readonly Uint8Array[]): Uint8Array[] {
-  assert(applied.length === toApply.length, 'a state machine gives one result for each entry');
+  assert(applied.length === toApply.length, 'a state machine must return one result per entry');
   let at = 0;
   let kept: Uint8Array | null = null;
   return verdicts.map((verdict) => {
@@ -35,8 +33,8 @@ export function resultsOf({ verdicts, toApply }: Batch, applied: readonly Uint8A
         return applied[at++]!;
       case 'apply': {
         const result = encodeResult({ outcome: 'applied', result: applied[at++]! });
-        // The caller may write to the result, or transfer it to a worker. So the table keeps a copy, and one for all
-        // equal results that follow each other: "done", a thousand times.
+        // The caller may modify the result or transfer it to a worker, so the table caches a copy. Consecutive equal
+        // results share one copy.
         if (verdict.keep !== null) {
           if (kept === null || !isEqual(kept, result)) kept = result.slice();
           verdict.keep.result = kept;
@@ -44,7 +42,7 @@ export function resultsOf({ verdicts, toApply }: Batch, applied: readonly Uint8A
         return result;
       }
       case 'repeat':
-        assert(verdict.answer.result !== null, 'what is repeated was applied before, at the latest in this batch');
+        assert(verdict.answer.result !== null, 'a duplicate must follow its original, at the latest in this batch');
         return verdict.answer.result.slice();
       default:
         return verdict.result;

@@ -2,29 +2,45 @@ import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import { warnOfUnknownOptions } from '../options-or-index.js';
 import { encodeCommand } from './commands.js';
 
-/** How a client counts its commands. */
+/** Options of {@link ClientSession}. */
 export interface ClientSessionOptions {
   /**
-   * The number of the first command, 1..2^52. Default 1. A client that may outlive its log draws it at random. A log that
-   * was restored or begun anew gives out the numbers of sessions once more, and two clients that count from 1 in one
-   * session get each other's answers. With numbers far apart the lower client loses the session: see `isTakenOver`.
+   * Sequence number of the first command, from 1 to 2^52. Choose it randomly if the client may outlive the log. A
+   * restored or reinitialized log reuses session IDs, and two clients that both count from 1 in one session would
+   * receive each other's results. If their numbers are far apart, the lower client loses the session instead: see
+   * {@link ClientSession.isTakenOver}.
+   *
+   * @defaultValue 1
    */
   readonly firstSequence?: number;
 }
 
 /**
- * The client's half of a session: counts its commands, and knows which of them were answered. Plain data; not shared by
- * two clients. Keep the bytes of a command until it was answered, and propose the same bytes again where no answer
- * came. Throws `RangeError` for a number that no session has.
+ * The client side of a session. It numbers commands and tracks which have been answered. Keep a command's bytes until
+ * it is answered, and retry with the same bytes. Two clients must not share a session.
+ *
+ * @example
+ * ```ts
+ * import { ClientSession } from '@dsys/core/sessions';
+ *
+ * const session = new ClientSession(17); // The ID from the result `opened`.
+ * const { sequence, bytes } = session.command(new TextEncoder().encode('x += 1'));
+ * // Propose `bytes` until a result arrives, and then:
+ * session.answered(sequence);
+ * ```
  */
 export class ClientSession {
-  /** The session's number, from the result `opened`. */
+  /** The session ID, from the result `opened`. */
   readonly session: number;
   #last: number;
-  /** Without a `firstSequence` this may be a session that a program takes up again, to repeat its commands from 1. */
+  /**
+   * False without a `firstSequence`, because the program may then be resuming a session and repeating its commands from
+   * 1.
+   */
   readonly #isNew: boolean;
   readonly #unanswered = new Set<number>();
 
+  /** @throws RangeError if `session` or `firstSequence` is out of range. */
   constructor(session: number, options: ClientSessionOptions = {}) {
     if (!Number.isSafeInteger(session) || session < 1) throw outOfRange('session', 'an integer from 1', session);
     const { firstSequence = 1 } = requireOptions(options);
@@ -36,16 +52,19 @@ export class ClientSession {
     this.#isNew = options.firstSequence !== undefined;
   }
 
-  /** All commands below it were answered. */
+  /** The lowest sequence number that has not been answered. */
   get firstUnanswered(): number {
-    // Numbers are added in rising order, and a set keeps it.
+    // Numbers are added in increasing order, and a Set iterates in insertion order.
     for (const sequence of this.#unanswered) return sequence;
     return this.#last + 1;
   }
 
-  /** The next command: its number, and the bytes to propose, as often as it takes. */
+  /**
+   * Assigns the next sequence number, and returns it with the bytes to propose. The bytes can be retried any number of
+   * times.
+   */
   command(payload: Uint8Array): { readonly sequence: number; readonly bytes: Uint8Array } {
-    // An array of bytes will do. In text, each character would become a 0.
+    // An array of bytes works too, but a string would turn into zeros.
     if (typeof payload !== 'object' || typeof payload?.length !== 'number')
       throw wrongType('payload', 'a Uint8Array', payload);
     const sequence = ++this.#last;
@@ -54,22 +73,26 @@ export class ClientSession {
     return { sequence, bytes: encodeCommand({ type: 'command', session, sequence, firstUnanswered, payload }) };
   }
 
-  /** This command was answered: the nodes may forget the answer, and are told with the next command. */
+  /** Marks a command as answered. The next command informs the nodes that they can discard its cached result. */
   answered(sequence: number): void {
     if (typeof sequence !== 'number') throw wrongType('sequence', 'a number', sequence);
     this.#unanswered.delete(sequence);
   }
 
   /**
-   * Whether the outcome `acknowledged` for this command shows that another client has the session: this one has never acknowledged it.
-   * Open a new session then. False for a session that was made without a `firstSequence`.
+   * Returns whether the outcome `acknowledged` for this command means that another client is using the session, because
+   * this client never acknowledged it. If so, open a new session. It is always false for a session without a
+   * `firstSequence`.
    */
   isTakenOver(sequence: number): boolean {
     if (typeof sequence !== 'number') throw wrongType('sequence', 'a number', sequence);
     return this.#isNew && sequence >= this.firstUnanswered;
   }
 
-  /** Bytes to propose now and then while there is nothing else to ask for. */
+  /**
+   * Returns the bytes of a keep-alive command. Propose one periodically while idle, so that the session does not
+   * expire.
+   */
   keepAlive(): Uint8Array {
     return encodeCommand({ type: 'keepAlive', session: this.session, firstUnanswered: this.firstUnanswered });
   }

@@ -1,5 +1,5 @@
 /**
- * Commands of sessions, as bytes:
+ * The encoding of session commands:
  *
  *     e4 73 73 │ version 1 │ kind │ …
  *                            1 open
@@ -8,8 +8,8 @@
  *                            4 close        session
  *                            5 plain        payload to the end
  *
- * All other bytes are commands without a session, and pass through as they are; a command that happens to begin with
- * the same three bytes is sent as `plain`. Numbers are varints.
+ * Numbers are varints. Any other bytes are a command without a session, and pass through unchanged. Such a command must
+ * be escaped as `plain` if it starts with the same three bytes.
  */
 import {
   ByteReader,
@@ -17,17 +17,17 @@ import {
   readU8,
   readVarint,
   writeFixedBytes,
-  writers,
+  writerPool,
   writeU8,
   writeVarint,
 } from '@dsys/codec';
 
-/** A client's request to a session. Numbers are safe integers. */
+/** A session command. All numbers are safe integers. */
 export type SessionCommand =
   | { readonly type: 'open' }
   /**
-   * `sequence` counts the client's commands in this session, from 1 or higher. All below `firstUnanswered` were answered to the client,
-   * which will not ask for them again; at most `sequence`.
+   * `sequence` numbers the commands of the session, from 1 or higher. The client has received the results of all
+   * commands below `firstUnanswered`, and will not retry them. `firstUnanswered` is at most `sequence`.
    */
   | {
       readonly type: 'command';
@@ -36,19 +36,19 @@ export type SessionCommand =
       readonly firstUnanswered: number;
       readonly payload: Uint8Array;
     }
-  /** Nothing but a sign of life. */
+  /** Keeps an idle session from expiring. */
   | { readonly type: 'keepAlive'; readonly session: number; readonly firstUnanswered: number }
   | { readonly type: 'close'; readonly session: number }
-  /** A command without a session: it may be applied twice when it is proposed twice. */
+  /** A command without a session. If it is proposed twice, it may be applied twice. */
   | { readonly type: 'plain'; readonly payload: Uint8Array };
 
 const MARK = [0xe4, 0x73, 0x73] as const;
 const VERSION = 1;
 const KIND = { open: 1, command: 2, keepAlive: 3, close: 4, plain: 5 } as const;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
-/** The bytes to propose. */
+/** Encodes a session command as the bytes to propose. */
 export function encodeCommand(command: SessionCommand): Uint8Array {
   const payload = 'payload' in command ? command.payload : null;
   const writer = writerFor(32 + (payload?.length ?? 0));
@@ -63,9 +63,10 @@ export function encodeCommand(command: SessionCommand): Uint8Array {
 }
 
 /**
- * Decodes proposed bytes: a command of this module, `malformed`, or null for a command without a session. Throws for a
- * command of a later version. Nodes that know that version apply the command, so a node that doesn't must stop, or its
- * state would differ.
+ * Decodes proposed bytes. Returns a session command, `'malformed'`, or null for a command without a session.
+ *
+ * @throws Error if the command has a newer format version. Newer nodes apply such a command, so this node must stop
+ * rather than diverge.
  */
 export function decodeCommand(bytes: Uint8Array): SessionCommand | 'malformed' | null {
   for (let i = 0; i < MARK.length; i++) if (bytes[i] !== MARK[i]) return null;
@@ -75,7 +76,7 @@ export function decodeCommand(bytes: Uint8Array): SessionCommand | 'malformed' |
     const version = readU8(reader, 'version');
     if (version > VERSION)
       throw new Error(
-        `A command of sessions of version ${version}; this release knows up to ${VERSION}: update this node.`,
+        `The session command has version ${version}, but this release supports only versions up to ${VERSION}: update this node.`,
       );
     const command = readCommand(reader);
     reader.end();

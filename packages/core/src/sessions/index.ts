@@ -1,10 +1,9 @@
 /**
- * Client sessions: a command is applied once, however often it is asked for (Ongaro's thesis §6.3). `withSessions` goes round
- * the state machine of any protocol that keeps a log, with the same options on all nodes; `ClientSession` is the client's half.
+ * Client sessions, which deduplicate retries so that each command is applied exactly once (Ongaro's thesis §6.3).
+ * {@link withSessions} wraps the state machine of any replicated log, with the same options on all nodes.
+ * {@link ClientSession} is the client side.
  *
- * Sessions expire by the time in the log, so a protocol that has them gives its entries a `timeMs` that never falls.
- *
- * Start reading at `table.ts`.
+ * Sessions expire by log time, so the protocol's entries must have a `timeMs` that never decreases.
  *
  * @module
  */

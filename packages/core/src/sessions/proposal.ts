@@ -1,12 +1,13 @@
-/** Sessions at the node to which a client proposes: a command is checked before it goes into the log, and its answer unwrapped. */
+/** Session handling on the proposing node: validates a command before it enters the log, and unwraps its result. */
 import { wrongType } from '@dsys/codec';
 import type { ClientSession } from './client-session.js';
 import { decodeCommand, encodeCommand } from './commands.js';
 import { decodeResult } from './results.js';
 
 /**
- * The number of a session's command, and the bytes to propose now. They say which answers have come since the command was made: else one
- * that was refused for too many of them would be refused each time. Throws `TypeError` for any other bytes.
+ * Returns a session command's sequence number and the bytes to propose, with `firstUnanswered` brought up to date.
+ * Without that update, a command rejected with `too-many-unanswered` would be rejected on every retry. Throws
+ * `TypeError` for any other bytes.
  */
 export function commandOf(
   command: Uint8Array,
@@ -14,7 +15,7 @@ export function commandOf(
 ): { readonly sequence: number; readonly bytes: Uint8Array } {
   const decoded = command instanceof Uint8Array ? decodeCommand(command) : null;
   if (decoded === null || decoded === 'malformed' || decoded.type !== 'command' || decoded.session !== session)
-    throw wrongType('command', `the bytes that command() of session ${session} gave`, command);
+    throw wrongType('command', `the bytes that command() of session ${session} returned`, command);
   const { sequence } = decoded;
   const first = Math.min(firstUnanswered, sequence);
   if (first <= decoded.firstUnanswered) return { sequence, bytes: command };
@@ -22,19 +23,19 @@ export function commandOf(
 }
 
 /**
- * Throws for bytes that begin as a command of sessions and are none that the nodes know. In the log, no node would
- * apply them, and a command of a later version would stop every node, at each of its starts.
+ * Throws for bytes that start with the session prefix but are not a valid command. No node would apply them, and a
+ * command with a newer version would stop every node on every start.
  */
 export function refuseUnreadable(command: Uint8Array): void {
   if (command instanceof Uint8Array && decodeCommand(command) === 'malformed')
     throw wrongType(
       'command',
-      "one of sessions, as it begins with e4 73 73, or wrapped by encodeCommand({ type: 'plain', payload })",
+      "a session command, because it starts with e4 73 73, or be wrapped by encodeCommand({ type: 'plain', payload })",
       command,
     );
 }
 
-/** The answer to a command of a session, out of its envelope. The session learns that it came. */
+/** Unwraps the result of a session command, and marks the command as answered if it was applied. */
 export function answerOf(
   result: Uint8Array,
   session: ClientSession,
@@ -53,13 +54,15 @@ export function answerOf(
     case 'too-many-unanswered':
       return { outcome: decoded.outcome };
     default:
-      throw new Error(`a command of a session was answered "${decoded.outcome}": all nodes need the same withSessions`);
+      throw new Error(
+        `a session command had the unexpected outcome "${decoded.outcome}": all nodes need the same withSessions`,
+      );
   }
 }
 
-/** The session that the answer to `open` names. */
+/** Returns the session ID from the result of `open`. */
 export function openedSession(result: Uint8Array): number {
   const decoded = decodeResult(result);
   if (decoded.outcome === 'opened') return decoded.session;
-  throw new Error(`a session was to be opened, and the answer was ${decoded.outcome}`);
+  throw new Error(`expected the outcome "opened" when opening a session, got "${decoded.outcome}"`);
 }

@@ -1,21 +1,24 @@
-/** Answers to commands of sessions, as bytes: version 1 │ outcome │ the session as varint, or the result to the end. */
+/** The encoding of session results: version 1 │ outcome │ the session ID as a varint, or the result to the end. */
 import { ByteReader, ByteWriter, readU8, readVarint, writeU8, writeVarint } from '@dsys/codec';
 
-/** The outcome of a command of a session. */
+/** The outcome of a session command. */
 export type SessionResult =
-  /** The command was applied, now or at an earlier attempt: `result` is the state machine's, the same each time. */
+  /**
+   * The command was applied by this or an earlier attempt. `result` is the state machine's result, and is the same for
+   * every retry.
+   */
   | { readonly outcome: 'applied'; readonly result: Uint8Array }
-  /** This is the session's number. */
+  /** A new session was opened with this ID. */
   | { readonly outcome: 'opened'; readonly session: number }
   | { readonly outcome: 'kept' }
   | { readonly outcome: 'closed' }
-  /** There is no such session any more. Nothing was applied now, and nobody knows whether an earlier attempt was. */
+  /** The session no longer exists. This attempt was not applied, but an earlier one may have been. */
   | { readonly outcome: 'session-expired' }
-  /** The client had said that it got the answer to this. Nothing was applied now. */
+  /** A duplicate of a command whose result the client has already acknowledged. Nothing was applied. */
   | { readonly outcome: 'acknowledged' }
-  /** Too many answers wait to be acknowledged. Nothing was applied: say `firstUnanswered`, and ask again. */
+  /** The session has too many unacknowledged results. Nothing was applied. Advance `firstUnanswered` and retry. */
   | { readonly outcome: 'too-many-unanswered' }
-  /** The bytes begin as a command of sessions, and are none. Nothing was applied. */
+  /** The bytes have the session prefix but are not a valid command. Nothing was applied. */
   | { readonly outcome: 'malformed' };
 
 const VERSION = 1;
@@ -31,7 +34,7 @@ const OUTCOMES = [
   'malformed',
 ] as const satisfies readonly SessionResult['outcome'][];
 
-/** The bytes that a client gets for this result. */
+/** Encodes the result of a session command. */
 export function encodeResult(result: SessionResult): Uint8Array {
   const number = OUTCOMES.indexOf(result.outcome) + 1;
   if (result.outcome !== 'opened') {
@@ -49,7 +52,11 @@ export function encodeResult(result: SessionResult): Uint8Array {
   return writer.finish();
 }
 
-/** Decodes the answer to a command of `encodeCommand`. Throws `DecodeError` for any other bytes. */
+/**
+ * Decodes the result of a session command.
+ *
+ * @throws DecodeError if the bytes are malformed.
+ */
 export function decodeResult(bytes: Uint8Array): SessionResult {
   const reader = new ByteReader(bytes);
   const version = readU8(reader, 'version');

@@ -1,4 +1,4 @@
-/** Sessions for state machines that are plain data and synchronous, as `@dsys/sim` runs them. */
+/** Sessions for the synchronous, cloneable state machines that `@dsys/sim` runs. */
 import { wrongType } from '@dsys/codec';
 import type { Entry } from '../output.js';
 import { judgeAll, resultsOf } from './batch.js';
@@ -6,28 +6,38 @@ import { frameTable, HEAD_BYTES, tableBytes } from './snapshot-prefix.js';
 import { SessionTable } from './table.js';
 import { type SessionOptions, sessionSettings } from './with-sessions.js';
 
-/** A state machine that a world runs: `Machine` of `@dsys/sim`. */
+/** A state machine for simulation. It matches `Machine` from `@dsys/sim`. */
 export interface SynchronousMachine {
-  /** One result for each entry. */
+  /** Applies the entries, and returns one result for each. */
   apply(entries: readonly Entry[]): Uint8Array[];
-  /** All of its state. */
+  /** Serializes the whole state. */
   snapshot(): Uint8Array;
-  /** Takes that state in place of its own. */
+  /** Replaces the state with a snapshot. */
   restore(bytes: Uint8Array): void;
-  /** The same state, to be changed apart. */
+  /** Returns an independent copy. */
   clone(): SynchronousMachine;
-  /** Equal for equal states only. */
+  /** Returns a string that is equal only for equal states. */
   fingerprint(): string;
 }
 
-/** A state machine with sessions round it. */
+/** A synchronous state machine that is wrapped with sessions. */
 export interface SessionMachine<M extends SynchronousMachine> extends SynchronousMachine {
-  /** The machine itself, to be looked at: reads take place there. */
+  /** The wrapped state machine, for reads. */
   readonly machine: M;
   clone(): SessionMachine<M>;
 }
 
-/** As `withSessions`: the same bytes of commands and results, and of snapshots in front of the machine's own. */
+/**
+ * Like {@link withSessions}, for a synchronous state machine. Commands, results and snapshots have the same format.
+ *
+ * @example
+ * ```ts
+ * import { type SynchronousMachine, sessionMachine } from '@dsys/core/sessions';
+ *
+ * declare const counter: SynchronousMachine;
+ * const machine = sessionMachine(counter, { maxSessions: 100 });
+ * ```
+ */
 export function sessionMachine<M extends SynchronousMachine>(
   machine: M,
   options: SessionOptions = {},

@@ -1,5 +1,5 @@
 /**
- * A state machine's snapshot with a table in front of it, such as that of the clients' sessions:
+ * A snapshot that is prefixed with a table, such as the session table:
  *
  *     e4 73 73 74 │ version 1 │ length of the table, u32 little-endian │ table │ the state machine's own bytes
  */
@@ -9,7 +9,7 @@ import { MAX_TABLE_BYTES } from './table.js';
 const HEAD = [0xe4, 0x73, 0x73, 0x74, 1] as const;
 export const HEAD_BYTES = 9;
 
-/** The table as it stands in front of a snapshot. */
+/** Returns the table with its header. */
 export function frameTable(table: Uint8Array): Uint8Array {
   const framed = new Uint8Array(HEAD_BYTES + table.length);
   framed.set(HEAD);
@@ -18,7 +18,7 @@ export function frameTable(table: Uint8Array): Uint8Array {
   return framed;
 }
 
-/** The length of the table behind this head. Throws `DecodeError`. */
+/** Returns the table length from a header. Throws `DecodeError`. */
 export function tableBytes(head: Uint8Array): number {
   for (let i = 0; i < HEAD.length; i++)
     if (head[i] !== HEAD[i])
@@ -31,7 +31,10 @@ export function tableBytes(head: Uint8Array): number {
 
 const PIECE_BYTES = 64 * 1024;
 
-/** The snapshot of a state machine, with this table in front. The state machine captures its state in the first `next()`. */
+/**
+ * Prefixes a state machine's snapshot with a table. The first `next()` of the result also calls the snapshot's first
+ * `next()`, in which the state machine may capture its state.
+ */
 export function prependSessionTable(table: Uint8Array, snapshot: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   if (!(table instanceof Uint8Array)) throw wrongType('table', 'a Uint8Array', table);
   checkChunks(snapshot);
@@ -41,8 +44,8 @@ export function prependSessionTable(table: Uint8Array, snapshot: AsyncIterable<U
 async function* joined(table: Uint8Array, machine: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const chunks = machine[Symbol.asyncIterator]();
   try {
-    // The first chunk is asked for at once: a state machine may capture its state in the first `next`, and entries are
-    // applied while the table is read.
+    // Request the first chunk immediately. A state machine may capture its state in that call, and further entries are
+    // applied while the table is being read.
     const first = chunks.next();
     first.catch(() => undefined);
     for (let at = 0; at < table.length; at += PIECE_BYTES) yield table.subarray(at, at + PIECE_BYTES);
@@ -53,15 +56,17 @@ async function* joined(table: Uint8Array, machine: AsyncIterable<Uint8Array>): A
 }
 
 /**
- * Reads the table off the front of a snapshot by `prependSessionTable`; `rest` has the state machine's own chunks, to be read once. Rejects
- * with a `DecodeError` where there is no table.
+ * Reads the table that {@link prependSessionTable} wrote. `rest` yields the state machine's own bytes, and can be read
+ * once.
+ *
+ * @throws DecodeError if the snapshot has no valid table.
  */
 export async function readSessionTable(
   stream: AsyncIterable<Uint8Array>,
 ): Promise<{ readonly table: Uint8Array; readonly rest: AsyncIterable<Uint8Array> }> {
   checkChunks(stream);
   const chunks = stream[Symbol.asyncIterator]();
-  // The buffer grows by the bytes that are really there, not by the length that the head claims.
+  // Grow the buffer by the bytes received, not by the untrusted length in the header.
   let pieces: Uint8Array[] = [];
   let length = 0;
   const fill = async (byteCount: number): Promise<Uint8Array> => {

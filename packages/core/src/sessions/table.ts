@@ -1,17 +1,16 @@
 /**
- * The open sessions and their answers (Ongaro's thesis §6.3). A session is named by the index of the entry that opened
- * it, and holds the answers that its client may not have got:
+ * The open sessions and their cached results (Ongaro's thesis §6.3). A session's ID is the index of the entry that
+ * opened it. It caches the results that its client may not have received:
  *
- *     session 17    firstUnanswered 4    answers 4: "ok", 6: "no"
+ *     session 17    firstUnanswered 4    results 4: "ok", 6: "no"
  *
- *     command 5, first unanswered 4      new: applied, its answer is kept
- *     command 4, first unanswered 4      a retry: the answer that is kept, nothing is applied
- *     command 3                          answered long ago, and the client said so: nothing is applied
- *     any command of session 16          that one is gone: nothing is applied, `session-expired`
+ *     command 5, first unanswered 4      new: applied, and its result is cached
+ *     command 4, first unanswered 4      a retry: returns the cached result
+ *     command 3                          already acknowledged by the client: not applied
+ *     any command of session 16          the session is gone: not applied, `session-expired`
  *
- * The table follows from the log alone. Time is that of the entries, and a new session takes the place of the one that
- * was silent for longest in the log. So the table is the same on every node, and as old as the state that it is kept
- * with (R44).
+ * The table is a function of the log alone. It uses the entries' timestamps, and evicts the least recently used session
+ * in log order. It is therefore identical on every node, and consistent with the state in the same snapshot.
  */
 import {
   assert,
@@ -27,41 +26,41 @@ import type { Entry } from '../output.js';
 import { decodeCommand, type SessionCommand } from './commands.js';
 import { encodeResult } from './results.js';
 
-/** The same on all nodes, for as long as the log lives: all nodes must decide alike. */
+/** Settings that must be equal on all nodes for the lifetime of the log, or replicas would diverge. */
 export interface SessionSettings {
   readonly expireAfterMs: number;
   readonly maxSessions: number;
   readonly maxUnanswered: number;
 }
 
-/** The bytes of a result; null while the state machine is at it. */
+/** A cached result. It is null while the state machine is applying the command. */
 interface Answer {
   result: Uint8Array | null;
 }
 
 interface Session {
-  /** The time of the last entry that named this session. */
+  /** The timestamp of this session's last entry. */
   heardMs: number;
   firstUnanswered: number;
-  /** Answers by sequence. None is below `firstUnanswered`. */
+  /** Cached results by sequence number. None is below `firstUnanswered`. */
   readonly answers: Map<number, Answer>;
 }
 
-/** The verdict on one entry: the state machine must apply it, or its answer is known already. */
+/** How to handle one entry: apply it, or return a known result. */
 export type Verdict =
   | { readonly type: 'apply'; readonly entry: Entry; readonly keep: Answer | null }
-  /** A command without a session: the state machine's own result is the answer. */
+  /** A command without a session. The state machine's result is returned unwrapped. */
   | { readonly type: 'pass'; readonly entry: Entry }
   | { readonly type: 'repeat'; readonly answer: Answer }
   | { readonly type: 'say'; readonly result: Uint8Array };
 
 export class SessionTable {
   readonly settings: SessionSettings;
-  /** Sessions by id. The session that was silent for longest comes first. */
+  /** Sessions by ID, least recently used first. */
   private sessions = new Map<number, Session>();
-  /** The session that was heard of last, as far as this table knows: it stands at the end already. */
+  /** The most recently used session, if known. It is already at the end of the map. */
   private latest = 0;
-  /** The time for which sessions have expired. Entries of one batch mostly have the same. */
+  /** The time of the last expiry pass. The entries of one batch usually share a timestamp. */
   private expiredMs = -1;
 
   constructor(settings: SessionSettings) {
@@ -69,7 +68,7 @@ export class SessionTable {
   }
 
   /**
-   * Judges one entry, and takes note of it. The state machine must apply the entries that need it before the table is
+   * Classifies one entry and updates the table. All entries that need applying must be applied before the table is
    * encoded.
    */
   judge(entry: Entry): Verdict {
@@ -124,8 +123,7 @@ export class SessionTable {
   private expire(nowMs: number): void {
     if (nowMs === this.expiredMs) return;
     this.expiredMs = nowMs;
-    // Sessions stand in the order in which they were heard of, and the log's time never falls: the search ends at the
-    // first that lives.
+    // Sessions are in order of last use and log time never decreases, so stop at the first live one.
     for (const [id, { heardMs }] of this.sessions) {
       if (nowMs - heardMs <= this.settings.expireAfterMs) return;
       this.sessions.delete(id);
@@ -138,7 +136,7 @@ export class SessionTable {
     return copy;
   }
 
-  /** The whole table, for a snapshot: equal tables give equal bytes. */
+  /** Encodes the table for a snapshot. Equal tables produce equal bytes. */
   encode(): Uint8Array {
     const { expireAfterMs, maxSessions, maxUnanswered } = this.settings;
     const writer = new ByteWriter({ maxBytes: MAX_TABLE_BYTES });
@@ -152,7 +150,7 @@ export class SessionTable {
       writeVarint(writer, session.firstUnanswered);
       writeVarint(writer, session.answers.size);
       for (const [sequence, { result }] of inOrder(session.answers)) {
-        assert(result !== null, 'a table is written between batches, when all answers are there');
+        assert(result !== null, 'the session table must be encoded between batches, when all results are known');
         writeVarint(writer, sequence);
         writeBytes(writer, result);
       }
@@ -161,9 +159,8 @@ export class SessionTable {
   }
 
   /**
-   * A table from the bytes of `encode`. Throws `DecodeError` for other bytes. For a table that was kept with other
-   * settings it throws an error that says what to do: with these settings the node would decide otherwise than the
-   * others.
+   * Decodes a table. Throws `DecodeError` for malformed bytes. It also throws if the table has other settings, because
+   * this node would then diverge from the others.
    */
   static decode(bytes: Uint8Array, settings: SessionSettings): SessionTable {
     const reader = new ByteReader(bytes);
@@ -171,7 +168,7 @@ export class SessionTable {
       const value = readVarint(reader, name);
       if (value !== settings[name])
         throw new Error(
-          `The snapshot's sessions were kept with ${name} ${value}, and this node is set to ${settings[name]}: set all nodes alike, as they were.`,
+          `The snapshot's sessions use ${name} ${value}, but this node is set to ${settings[name]}: use the original value on all nodes.`,
         );
     }
     const table = new SessionTable(settings);
@@ -190,7 +187,7 @@ export class SessionTable {
   }
 }
 
-/** Most bytes of one table. */
+/** Maximum size of a table, in bytes. */
 export const MAX_TABLE_BYTES = 0x7fff_ffff;
 
 function readSession(reader: ByteReader, { maxUnanswered }: SessionSettings): Session {
@@ -208,7 +205,7 @@ function readSession(reader: ByteReader, { maxUnanswered }: SessionSettings): Se
   return session;
 }
 
-/** The answers by sequence. Mostly they stand so already, since clients ask in order. */
+/** Returns the results by sequence number. They are usually sorted already, because clients send commands in order. */
 function inOrder(answers: ReadonlyMap<number, Answer>): Iterable<readonly [number, Answer]> {
   let before = 0;
   for (const sequence of answers.keys()) {
@@ -222,7 +219,7 @@ function forget(session: Session, firstUnanswered: number): void {
   const { answers } = session;
   let sequence = session.firstUnanswered;
   session.firstUnanswered = firstUnanswered;
-  // Mostly the client has got one answer more, and then the others need no look.
+  // Usually only one more result is acknowledged, so avoid scanning the others.
   if (firstUnanswered - sequence < answers.size)
     for (; sequence < firstUnanswered; sequence++) answers.delete(sequence);
   else for (const each of answers.keys()) if (each < firstUnanswered) answers.delete(each);
@@ -232,7 +229,7 @@ function timeOf(entry: Entry): number {
   const { timeMs } = entry as { timeMs?: unknown };
   if (Number.isSafeInteger(timeMs)) return timeMs as number;
   throw new TypeError(
-    `Sessions expire by the time that entries carry, and entry ${entry.index} has none: they need a protocol whose entries have timeMs.`,
+    `Entry ${entry.index} has no timestamp, but sessions expire by log time: use a protocol whose entries have timeMs.`,
   );
 }
 

@@ -1,12 +1,12 @@
 /**
- * Exactly once. A client that got no answer asks again, and without sessions the command is applied twice. With them, a
- * state machine applies each command once, however often it is proposed, and gives the same answer each time:
+ * Exactly-once semantics. A client that gets no response retries, which would apply its command twice. With sessions,
+ * the state machine applies each command once and returns the same result for every retry:
  *
  *     client ── open ──────────────────► opened, session 17
  *            ── 17, command 1, "x += 1" ─► applied: 1
- *            ── 17, command 1, "x += 1" ─► applied: 1        nothing was applied again
+ *            ── 17, command 1, "x += 1" ─► applied: 1        from the cache
  *
- * The answers are part of the state: they are in every snapshot, in front of the state machine's own bytes.
+ * The cached results are part of the state, so every snapshot has them before the state machine's own bytes.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { optionsOrIndex, warnOfUnknownOptions } from '../options-or-index.js';
@@ -17,33 +17,48 @@ import { prependSessionTable, readSessionTable } from './snapshot-prefix.js';
 import { type SessionSettings, SessionTable } from './table.js';
 
 /**
- * Options of sessions. They must be the same on all nodes, for as long as the log lives: a snapshot that was taken with
- * others is refused.
+ * Options of {@link withSessions}. They must be the same on all nodes for the lifetime of the log. A snapshot that was
+ * taken with other values is rejected.
  */
 export interface SessionOptions {
   /**
-   * A session expires when no entry names it for so long, in milliseconds of the time that entries carry. Default an
-   * hour.
+   * Idle time after which a session expires, in milliseconds of log time.
+   *
+   * @defaultValue 3,600,000 (one hour)
    */
   readonly expireAfterMs?: number;
   /**
-   * Most open sessions, 1..1,000,000. Beyond that, a new session takes the place of the one that was silent for
-   * longest. Default 10,000.
+   * Maximum number of open sessions, at most 1,000,000. At this limit, a new session evicts the least recently used
+   * one.
+   *
+   * @defaultValue 10,000
    */
   readonly maxSessions?: number;
   /**
-   * Most answers of one session that its client has not acknowledged, 1..65,536. Beyond that, new commands are refused
-   * until it has. Default 1024.
+   * Maximum number of unacknowledged results per session, at most 65,536. At this limit, new commands are rejected with
+   * `too-many-unanswered`.
+   *
+   * @defaultValue 1,024
    */
   readonly maxUnanswered?: number;
 }
 
 /**
- * The state machine with sessions. Commands come from `encodeCommand`, their results are read by `decodeResult`; commands
- * that are not of a session pass through. Costs a lookup a command, and memory for each answer that is not acknowledged.
+ * Wraps a state machine so that it deduplicates retried commands. Commands come from {@link ClientSession} or
+ * {@link encodeCommand}, and {@link decodeResult} reads their results. Commands without a session pass through. The
+ * cost is one lookup per command, and memory for each unacknowledged result.
  *
- * Throws `RangeError` or `TypeError` for bad options, and for a state machine that is durable by itself: its state
- * would come back without the answers. Such a state machine must keep them itself.
+ * @throws TypeError if the state machine has `appliedIndex`. A durable state machine would recover without the cached
+ * results, so it must store sessions itself.
+ * @throws RangeError if an option is out of range.
+ * @example
+ * ```ts
+ * import type { StateMachine } from '@dsys/core';
+ * import { withSessions } from '@dsys/core/sessions';
+ *
+ * declare const store: StateMachine;
+ * const stateMachine = withSessions(store, { expireAfterMs: 600_000 });
+ * ```
  */
 export function withSessions(stateMachine: StateMachine, options: SessionOptions = {}): StateMachine {
   if (typeof stateMachine !== 'object' || typeof stateMachine?.apply !== 'function')
@@ -51,7 +66,7 @@ export function withSessions(stateMachine: StateMachine, options: SessionOptions
   if (stateMachine.appliedIndex !== undefined)
     throw wrongType(
       'stateMachine',
-      'one without appliedIndex: a durable one has to keep the sessions itself',
+      'a state machine without appliedIndex, because a durable one must store sessions itself',
       stateMachine,
     );
   let table = new SessionTable(sessionSettings(options));
@@ -73,10 +88,10 @@ export function withSessions(stateMachine: StateMachine, options: SessionOptions
   return wrapped;
 }
 
-/** A symbol by name: two installed copies of this package know each other's state machines. */
+/** A registered symbol, so that the check also works across two installed copies of this package. */
 const HAS_SESSIONS: unique symbol = /* @__PURE__ */ Symbol.for('@dsys/raft has sessions');
 
-/** Was it wrapped by `withSessions`? */
+/** Returns whether {@link withSessions} has wrapped this state machine. */
 export const hasSessions = (stateMachine: StateMachine): boolean => HAS_SESSIONS in stateMachine;
 
 /** Fills in the defaults. */

@@ -1,8 +1,8 @@
 /**
- * A backup of a log as a file: records of a node that has just taken a snapshot, and the snapshot.
+ * The backup file of a replicated log: the records of a node that has just taken a snapshot, followed by that snapshot.
  *
- *     envelope of the protocol's kind: count │ records, each behind its length
- *     the snapshot's bytes, as many as its record says
+ *     envelope of the protocol's kind: count │ length-prefixed records
+ *     the snapshot, whose length is in its record
  */
 import {
   assert,
@@ -22,30 +22,35 @@ import {
 import { SnapshotDigest, type StoredRecord } from '@dsys/wal';
 import type { SnapshotHead } from './snapshot-head.js';
 
-/** The parts of a backup that differ between protocols. */
+/** The protocol-specific parts of the backup format. */
 export interface BackupFormat<Head extends { readonly snapshot: SnapshotHead }> {
-  /** The envelope's kind, and the version of its payload. */
+  /** The envelope's kind. */
   readonly kind: string;
+  /** The format version of the envelope's payload. */
   readonly version: number;
-  /** The largest head that is read. */
+  /** Maximum size of the header, in bytes. */
   readonly maxHeadBytes: number;
-  /** Finds in the records of which log the backup is, and its snapshot; null where they don't say. May throw. */
+  /**
+   * Extracts the log's identity and snapshot metadata from the records. Returns null if they are missing. It may throw.
+   */
   readonly read: (records: readonly StoredRecord[]) => Head | null;
-  /** The error for a file that is no whole backup. */
+  /** Creates the error for an invalid or incomplete backup. */
   readonly wrong: (what: string, options?: { readonly cause: unknown }) => Error;
 }
 
-/** A backup whose head has been read. */
+/** A backup whose header has been read. */
 export interface BackupFile<Head> {
+  /** The result of the format's `read`. */
   readonly head: Head;
+  /** The records in the header. */
   readonly records: readonly StoredRecord[];
-  /** The snapshot's bytes. Reading throws at the end when they are not those that were backed up. */
+  /** The snapshot. Iteration throws at the end if its size or checksum is wrong. */
   readonly bytes: AsyncIterable<Uint8Array>;
 }
 
-const MOST_RECORDS = 3;
+const MAX_RECORDS = 3;
 
-/** The head of a backup, which stands before the snapshot's bytes. At most three records. */
+/** Encodes the header that precedes the snapshot in a backup file. It holds at most three records. */
 export function sealBackupHead(
   format: Pick<BackupFormat<never>, 'kind' | 'version' | 'maxHeadBytes'>,
   records: readonly Uint8Array[],
@@ -56,7 +61,20 @@ export function sealBackupHead(
   return sealEnvelope({ kind, version }, writer.finish());
 }
 
-/** Begins to read a backup, in chunks of any size. Rejects with `format.wrong`, and with the error of a chunk that can't be read. */
+/**
+ * Reads the header of a backup from chunks of any size. It rejects with the error from `format.wrong` if the file is
+ * invalid, and passes on read errors.
+ *
+ * @example
+ * ```ts
+ * import { createReadStream } from 'node:fs';
+ * import { type BackupFormat, openBackupFile, type SnapshotHead } from '@dsys/core/snapshots';
+ *
+ * declare const format: BackupFormat<{ snapshot: SnapshotHead }>;
+ * const { head, bytes } = await openBackupFile(createReadStream('cluster.backup'), format);
+ * for await (const chunk of bytes) console.log(head.snapshot.index, chunk.length);
+ * ```
+ */
 export async function openBackupFile<Head extends { readonly snapshot: SnapshotHead }>(
   chunks: AsyncIterable<Uint8Array>,
   format: BackupFormat<Head>,
@@ -68,8 +86,8 @@ export async function openBackupFile<Head extends { readonly snapshot: SnapshotH
   try {
     const start = await atLeast(16, new Uint8Array(0), source, wrong);
     const found = peekEnvelope(start);
-    if (found === null || found.kind !== kind) throw wrong('it begins otherwise');
-    if (found.payloadBytes > maxHeadBytes) throw wrong(`its head has ${found.payloadBytes} bytes`);
+    if (found === null || found.kind !== kind) throw wrong('it does not start with the expected header');
+    if (found.payloadBytes > maxHeadBytes) throw wrong(`its header is too large: ${found.payloadBytes} bytes`);
     const held = await atLeast(found.totalBytes, start, source, wrong);
     const { records, head } = recordsIn(held.subarray(0, found.totalBytes), format);
     return { head, records, bytes: checked(held.subarray(found.totalBytes), source, head.snapshot, wrong) };
@@ -79,12 +97,11 @@ export async function openBackupFile<Head extends { readonly snapshot: SnapshotH
   }
 }
 
-/** Makes the error for a file that is no whole backup. */
+/** Creates the error for an invalid or incomplete backup. */
 export type ErrorFactory = BackupFormat<never>['wrong'];
 
 /**
- * The bytes in `held`, and behind them as many chunks as it takes; `held` itself where that is enough. Rejects with `wrong` where they end
- * before that.
+ * Extends `held` with chunks until it has at least `byteCount` bytes. Rejects with `wrong` if the source ends first.
  */
 export async function atLeast(
   byteCount: number,
@@ -113,7 +130,7 @@ function recordsIn<Head extends { readonly snapshot: SnapshotHead }>(
   try {
     const { payload } = openEnvelope(sealed, { kind, versions: [version], maxBytes: maxHeadBytes });
     const reader = new ByteReader(payload);
-    const limits = { maxCount: MOST_RECORDS, minItemBytes: 1 };
+    const limits = { maxCount: MAX_RECORDS, minItemBytes: 1 };
     const each = readList(reader, 'records', limits, (of, field) => readBytesCopy(of, field, maxHeadBytes));
     reader.end();
     records = each.map((bytes, i) => ({ position: i + 1, bytes }));
@@ -121,7 +138,7 @@ function recordsIn<Head extends { readonly snapshot: SnapshotHead }>(
   } catch (error) {
     throw wrong(error instanceof Error ? error.message : String(error), { cause: error });
   }
-  if (head === null) throw wrong('its head doesn’t say of what it is one');
+  if (head === null) throw wrong('its header does not identify a log and a snapshot');
   return { head, records };
 }
 
@@ -135,15 +152,15 @@ async function* checked(
   const ignore = () => undefined;
   try {
     for (let chunk: Uint8Array | null = rest; chunk !== null; ) {
-      if (digest.bytes + chunk.length > bytes) throw wrong('there is more behind it');
+      if (digest.bytes + chunk.length > bytes) throw wrong('it has trailing bytes');
       digest.update(chunk, ignore);
       if (chunk.length > 0) yield chunk;
       const next: IteratorResult<Uint8Array> = await source.next();
       chunk = next.done ? null : next.value;
     }
-    assert(digest.bytes <= bytes, 'what is too long was refused');
+    assert(digest.bytes <= bytes, 'an oversized snapshot must have been rejected');
     if (digest.bytes < bytes) throw wrong(`its end is missing, ${bytes - digest.bytes} of ${bytes} bytes`);
-    if (digest.finish(ignore) !== checksum) throw wrong('its bytes are not those that were backed up');
+    if (digest.finish(ignore) !== checksum) throw wrong('its checksum does not match');
   } finally {
     await source.return?.();
   }

@@ -1,28 +1,34 @@
 /**
- * SHA-256 beside the disk's XXH64, which finds accidents: other bytes with the same XXH64 are easily made on purpose.
- * Where the sender may lie (PBFT §4.3), a snapshot is known by a digest that enough nodes have vouched for:
+ * SHA-256 digests of snapshots. The storage's XXH64 checksum detects accidental corruption, but an attacker can forge
+ * it. With Byzantine senders (PBFT §4.3), a snapshot is identified by a digest that a quorum has certified:
  *
- *     taken ─► startDigesting, continueDigest: the node reads its own snapshot ─► `digest` is agreed on ─► others fetch it by that
- *     receiveChunk(…, { digest: sha256 }) ─► every chunk is counted in ─► compared at the end
+ *     taken ─► startDigesting, continueDigest: the node hashes its snapshot ─► nodes agree on `digest` ─► others fetch it
+ *     receiveChunk(…, { digest: sha256 }) ─► hashes every chunk ─► compares at the end
  *
- * The digest is that of all the bytes in one: `sha256sum` gives the same.
+ * The digest covers the concatenated bytes, so `sha256sum` prints the same value.
  */
 import { sha256 as sha256OfNoble } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
 
-/**
- * The digest of all bytes so far. It never changes: `update` gives another, so that a state that holds it can be
- * cloned.
- */
+/** An immutable incremental hash. `update` returns a new value, so a core that holds one can be cloned. */
 export interface Digest {
-  /** The digest with these bytes added at the end. */
+  /** Returns the digest with these bytes appended. */
   update(bytes: Uint8Array): Digest;
-  /** In hexadecimal, as `SnapshotHead.digest`. */
+  /** Returns the digest in hexadecimal, as in {@link SnapshotHead.digest}. */
   hex(): string;
 }
 
-/** The digest of no bytes. */
+/**
+ * Starts a SHA-256 digest.
+ *
+ * @example
+ * ```ts
+ * import { sha256 } from '@dsys/core/snapshots';
+ *
+ * const hex = sha256().update(Uint8Array.of(1, 2)).update(Uint8Array.of(3)).hex();
+ * ```
+ */
 export const sha256 = (): Digest =>
   crypto === undefined ? digestOf(sha256OfNoble.create()) : nativeDigestOf(crypto.createHash('sha256'));
 
@@ -43,7 +49,7 @@ interface MaybeNode {
   };
 }
 
-/** Node's own is pure as well, and takes a tenth of the time. */
+/** Node's native implementation is equally deterministic, and ten times as fast. */
 const crypto = /* @__PURE__ */ (() => (globalThis as MaybeNode).process?.getBuiltinModule?.('node:crypto'))();
 
 const nativeDigestOf = (hash: NativeHash): Digest => ({
@@ -51,13 +57,13 @@ const nativeDigestOf = (hash: NativeHash): Digest => ({
   hex: () => hash.copy().digest('hex'),
 });
 
-/** The protocol's state while it reads a snapshot of its own. */
+/** The state that a core needs in order to hash its own snapshot. */
 export interface Digester<S extends SnapshotHead = SnapshotHead> {
-  /** Plain data, replaced and never changed; `digest` belongs into a fingerprint as `hex()`. */
+  /** The hash in progress. It is replaced, never mutated. In a fingerprint, use `digest.hex()`. */
   digesting: { readonly point: S; readonly offset: number; readonly digest: Digest } | null;
 }
 
-/** Begins to read a snapshot that this node has taken, before any peer is told of it. */
+/** Starts hashing a snapshot that this node has taken. Call it before announcing the snapshot to peers. */
 export function startDigesting<S extends SnapshotHead>(
   digester: Digester<S>,
   point: S,
@@ -70,8 +76,8 @@ export function startDigesting<S extends SnapshotHead>(
 }
 
 /**
- * A chunk was read. Gives the snapshot with its digest once the chunk was the last one. Where `digesting` is null and nothing is given, the
- * snapshot can't be read to its end, and another must be taken.
+ * Handles a `snapshotRead` input. After the last chunk, it returns the snapshot with its digest. If it returns null and
+ * `digesting` is null, the snapshot is unreadable and the protocol must take another.
  */
 export function continueDigest<S extends SnapshotHead>(
   digester: Digester<S>,

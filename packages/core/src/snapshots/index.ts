@@ -1,28 +1,30 @@
 /**
- * Snapshots of a replicated log: taken, sent in chunks, received, and let go of. The functions here hold the rules; the state
- * stays plain data in the protocol's own core, which has the fields that they name.
+ * Building blocks for taking, transferring and removing the snapshots of a replicated log. The functions are stateless:
+ * they update plain fields in the protocol's core.
  *
  *     sender                                                        receiver
  *     startSending ─► readSnapshot ─► chunkRead ─── chunk ──────► receiveChunk ─► writeSnapshot
- *     continueSending  ◄──────────────────────────────── offset ─────── chunkWritten
- *                                                    null           the whole is there, and is what the sender has
+ *     continueSending ◄──────────────────────────── offset ─────── chunkWritten
+ *                                                   null           the snapshot is complete and verified
  *
- * A protocol uses them so:
+ * To use them in a protocol:
  *
- * - Its state has `snapshot`, `outdated`, `taking`, `takeAgainAt` (`SnapshotState`), `receiving` (`Receiver`) and `chunkReads`
- *   (`Sender`); its state of each peer has `sending` and `matchIndex` (`PeerProgress`).
- * - `takeSnapshot` asks the state machine for one, and `snapshotTaken` follows the input `snapshotted`. The protocol then writes a
- *   record that names `snapshot`. Once that record is durable, and not before, it calls `removeOutdated`.
- * - Where a peer needs an entry that the log has no more, `startSending` begins, and `retrySending` is called with each heartbeat.
- *   `chunkRead` follows the input `snapshotRead` and says which peers get the chunk; `continueSending` follows their answers.
- * - `receiveChunk` follows a chunk, and `chunkWritten` the input `snapshotWritten`. Both give the offset to answer with.
- * - A snapshot that is whole takes the place of the log that it covers (`compactLog`), and a record names it. Once that
- *   is durable the protocol may acknowledge the entries that it covers, and says `install`.
+ * - Give the core's state the fields of {@link SnapshotState}, {@link Receiver} and {@link Sender}, and give each
+ *   peer's state the fields of {@link PeerProgress}.
+ * - Call {@link takeSnapshot} to request a snapshot, and {@link snapshotTaken} on the input `snapshotted`. Then write a
+ *   record that names `snapshot`. Call {@link removeOutdated} only once that record is durable.
+ * - If a peer needs an entry that has been compacted, call {@link startSending}, and then {@link retrySending} on each
+ *   heartbeat. Call {@link chunkRead} on the input `snapshotRead`, and {@link continueSending} on each of the peer's
+ *   responses.
+ * - Call {@link receiveChunk} for each incoming chunk, and {@link chunkWritten} on the input `snapshotWritten`. Both
+ *   return the offset to respond with.
+ * - Once a received snapshot is complete, call {@link compactLog} and write a record that names it. When that record is
+ *   durable, acknowledge the entries that the snapshot covers and emit `install`.
+ * - If senders may be Byzantine, verify snapshots with {@link sha256} and {@link startDigesting}.
  *
- * `sealBackupHead` and `openBackupFile` make a file of a snapshot, and read it again: `backUpLog` of `/driver` takes the snapshot. Protocols
- * without a log have `encodeBackupPart` and `readParts`: see `parts.ts`. `checkNewDisk` and `appendAll` make the disk of a new cluster from either.
- *
- * Where the sender may lie, both ends add SHA-256: see `digest.ts`.
+ * {@link sealBackupHead} and {@link openBackupFile} write and read backup files, whose snapshot comes from `backUpLog`
+ * in `@dsys/core/driver`. Protocols without a log use {@link encodeBackupPart} and {@link readParts}.
+ * {@link checkNewDisk} and {@link appendAll} restore either kind to the storage of a new cluster.
  *
  * @module
  */

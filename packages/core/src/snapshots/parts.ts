@@ -1,10 +1,10 @@
 /**
- * A backup for protocols without a log: all that several nodes have, one node behind the other. The file is a row of envelopes, and each
- * holds how many of the node's records came before, and the next ones:
+ * The backup file of a protocol without a log: the records of several nodes, concatenated. The file is a sequence of
+ * envelopes. Each holds the number of that node's preceding records, and the next records:
  *
- *     0 │ records …      970 │ records …      1730 │ none: the end of the node      0 │ records … of the next node
+ *     0 │ records …      970 │ records …      1730 │ none: end of this node      0 │ records … of the next node
  *
- * A key may stand in it as often as nodes have it. The protocol merges them when it reads the file, as its nodes would.
+ * A key appears once for each node that stores it. The protocol merges the copies on restore, as its replicas would.
  */
 import {
   ByteReader,
@@ -24,19 +24,20 @@ import {
 } from '@dsys/codec';
 import { atLeast, type ErrorFactory } from './backup.js';
 
-/** The files of a protocol. */
+/** The protocol-specific parts of the multi-node backup format. */
 export interface PartsFormat {
-  /** The envelopes' kind, and the version of their payload. */
+  /** The envelopes' kind. */
   readonly kind: string;
+  /** The format version of the envelopes' payload. */
   readonly version: number;
-  /** The error for a file that is no whole backup. */
+  /** Creates the error for an invalid or incomplete backup. */
   readonly wrong: ErrorFactory;
 }
 
-/** An envelope ends with the record that reaches this. */
+/** An envelope ends with the record that reaches this size. */
 const PIECE_BYTES = 64 * 1024;
 
-/** One node's part, in pieces as they are asked for. */
+/** Lazily encodes one node's records as its part of a backup. The parts of several nodes can be concatenated. */
 export async function* encodeBackupPart(
   format: Pick<PartsFormat, 'kind' | 'version'>,
   records: Iterable<Uint8Array>,
@@ -64,8 +65,10 @@ export async function* encodeBackupPart(
 }
 
 /**
- * Reads the parts of all nodes, in chunks of any size. `take` gets each record with its place in the part of its node; the bytes stay as
- * they are. Rejects with `format.wrong`, also for a `DecodeError` of `take`, and with any other error as it is.
+ * Reads the concatenated parts of all nodes, from chunks of any size. It rejects with the error from `format.wrong` if
+ * the file is invalid or `take` throws a `DecodeError`, and passes on other errors.
+ *
+ * @param take - Receives each record and its position in its node's part. It may retain the bytes.
  */
 export async function readParts(
   chunks: AsyncIterable<Uint8Array>,
@@ -103,9 +106,9 @@ async function* envelopesIn(
       }
       held = await atLeast(16, held, source, wrong);
       const head = peekEnvelope(held);
-      if (head === null || head.kind !== kind) throw wrong('there is something else in it');
+      if (head === null || head.kind !== kind) throw wrong('it contains data of another kind');
       held = await atLeast(head.totalBytes, held, source, wrong);
-      // The records are kept. A chunk may be the whole file, and may be its caller's to use again.
+      // Copy, because the records are retained, and a chunk may be the whole file or a buffer that the caller reuses.
       yield new Uint8Array(held.subarray(0, head.totalBytes));
       held = held.subarray(head.totalBytes);
     }

@@ -1,56 +1,82 @@
 /**
- * Receiving a snapshot (Raft §7, Figure 13): chunks go to the disk one at a time, each where the last one ended. A
- * snapshot that was cut short, went on at a wrong offset or was read from a damaged disk has another size or checksum
- * than the sender named, and is refused at the end (R38). Bytes never stay in the state.
+ * Receives a snapshot (Raft §7, Figure 13). Chunks are written to disk sequentially, and are never kept in the core's
+ * state. A snapshot that was truncated, resumed at a wrong offset or read from a corrupt disk has the wrong size or
+ * checksum, and is rejected at the end.
  */
 import type { SnapshotInfo } from '@dsys/wal';
 import type { Digest } from './digest.js';
 import { isSameSnapshot, type SnapshotHead, type SnapshotOutputs } from './snapshot-head.js';
 
-/** A snapshot on its way here. Plain data, replaced and never changed. */
+/** An incoming snapshot transfer. It is replaced, never mutated. */
 export interface Receiving<S extends SnapshotHead = SnapshotHead> {
-  /** The snapshot as the sender names it, and the leader's term in the last chunk. */
+  /** The snapshot's metadata, as announced by the sender. */
   readonly point: S;
+  /** The leader's term in the last chunk. */
   readonly term: number;
   /** The snapshot's name on this disk. */
   readonly name: string;
   /** All bytes before this offset are written. */
   readonly offset: number;
+  /** Whether a chunk is being written. */
   readonly isWriting: boolean;
+  /** Whether the latest chunk ends the snapshot. */
   readonly isLast: boolean;
-  /**
-   * The digest of all bytes that were taken, where the options ask for it. It belongs into a fingerprint of the state,
-   * as `hex()`.
-   */
+  /** The digest of the accepted bytes, if the options request one. In a fingerprint, use `hex()`. */
   readonly digest?: Digest;
 }
 
-/** The protocol's state of a snapshot that a peer sends. */
+/** The state that a core needs in order to receive snapshots. */
 export interface Receiver<S extends SnapshotHead = SnapshotHead> {
+  /** The transfer in progress, or null. */
   receiving: Receiving<S> | null;
 }
 
-/** A part of a snapshot, as a message brings it. */
+/** One chunk of a snapshot, from a message. */
 export interface Chunk<S extends SnapshotHead = SnapshotHead> {
   /** The term of the leader that sends it. */
   readonly term: number;
+  /** The metadata of the whole snapshot. */
   readonly snapshot: S;
+  /** The start of the chunk, in bytes. */
   readonly offset: number;
+  /** The chunk's bytes. */
   readonly bytes: Uint8Array;
+  /** Whether this chunk ends the snapshot. */
   readonly isLast: boolean;
 }
 
-/** How a snapshot is taken in. */
+/** Options of {@link receiveChunk}. */
 export interface ReceivingOptions {
-  /** A name that this disk has not seen (`snapshotName`). Asked for once for each snapshot that comes. */
+  /**
+   * Returns a name that is new on this disk, such as one from {@link snapshotName}. It is called once per incoming
+   * snapshot.
+   */
   readonly name: () => string;
-  /** Given where the sender may lie: then only snapshots are taken that say their digest, and have it. */
+  /**
+   * Creates a digest. If set, a snapshot is accepted only if it announces a digest and matches it. Set it if senders
+   * may be Byzantine.
+   *
+   * @defaultValue none
+   */
   readonly digest?: () => Digest;
 }
 
 /**
- * Writes the chunk if it is the next one. Otherwise gives the offset at which the sender must go on, or null where nothing is to be
- * said: the chunk is late, or the one before is still being written, and `chunkWritten` will tell.
+ * Handles an incoming chunk, and writes it if it is the next one.
+ *
+ * @returns The offset from which the sender must resume, or null if no response is due yet. That is the case if the
+ * chunk is stale or invalid, or a write is in flight, which {@link chunkWritten} will acknowledge.
+ * @example
+ * ```ts
+ * import type { Output, ProtocolTypes } from '@dsys/core';
+ * import { type Chunk, type Receiver, receiveChunk, snapshotName } from '@dsys/core/snapshots';
+ *
+ * declare const chunk: Chunk;
+ * const state: Receiver = { receiving: null };
+ * const outputs: Output<ProtocolTypes>[] = [];
+ * const name = () => snapshotName('received', chunk.snapshot.index, 1, 1);
+ * const resumeAt = receiveChunk(state, chunk, { name }, outputs);
+ * ```
  */
 export function receiveChunk<S extends SnapshotHead>(
   receiver: Receiver<S>,
@@ -61,7 +87,7 @@ export function receiveChunk<S extends SnapshotHead>(
   if (digest !== undefined && snapshot.digest === undefined) return null;
   let { receiving } = receiver;
   if (receiving === null || !isSameSnapshot(receiving.point, snapshot)) {
-    // One leader sends newer snapshots later, so an older one is a late chunk. A later leader may have an older snapshot.
+    // Within one term, an older snapshot means a delayed chunk. The leader of a later term may have an older snapshot.
     if (receiving !== null && term === receiving.term && snapshot.index < receiving.point.index) return null;
     abortReceiving(receiver, out);
     receiving = { point: snapshot, term, name: name(), offset: 0, isWriting: false, isLast: false };
@@ -70,7 +96,7 @@ export function receiveChunk<S extends SnapshotHead>(
   }
   if (receiving.isWriting) return null;
   if (offset !== receiving.offset) return receiving.offset;
-  // No more is written than was announced: a sender that goes on for ever would fill the disk.
+  // Never write more than the announced size, or a sender could fill the disk.
   if (offset + bytes.length > snapshot.bytes) return null;
   receiver.receiving = { ...receiving, term, isWriting: true, isLast };
   if (receiving.digest !== undefined)
@@ -80,10 +106,12 @@ export function receiveChunk<S extends SnapshotHead>(
 }
 
 /**
- * A chunk is on the disk, or writing has failed. Gives the snapshot and the offset to answer with: the next one, or 0
- * where the bytes here are not those of the sender. With `offset` null the snapshot is whole and `snapshot` has its
- * name on this disk; the protocol then names it in a record or removes it. Gives null where no answer is due: after a
- * failure the sender asks again later, and not at once.
+ * Handles a `snapshotWritten` input.
+ *
+ * @returns The snapshot and the offset to respond with: the next offset, or 0 if verification failed. An `offset` of
+ * null means that the snapshot is complete, and `snapshot` then has its local name. The protocol must name it in a
+ * record or remove it. The result is null if no response is due, so that after a failed write the sender retries later
+ * rather than immediately.
  */
 export function chunkWritten<S extends SnapshotHead>(
   receiver: Receiver<S>,
@@ -93,7 +121,7 @@ export function chunkWritten<S extends SnapshotHead>(
   const { name, offset, info } = written;
   const { receiving } = receiver;
   if (receiving === null || receiving.name !== name) {
-    if (info !== null) out.push({ type: 'removeSnapshot', name }); // Finished after it was given up.
+    if (info !== null) out.push({ type: 'removeSnapshot', name }); // It completed after it was aborted.
     return null;
   }
   const { point: snapshot } = receiving;
@@ -108,13 +136,13 @@ export function chunkWritten<S extends SnapshotHead>(
   return { snapshot, offset: 0 };
 }
 
-/** Whether the snapshot on this disk is the one that the sender named. */
+/** Whether the written snapshot matches the sender's metadata. */
 function isWhole({ point, digest }: Receiving, info: SnapshotInfo | null): boolean {
   const isIntact = info !== null && info.bytes === point.bytes && info.checksum === point.checksum;
   return isIntact && (digest === undefined || digest.hex() === point.digest);
 }
 
-/** Gives up the snapshot that is on its way, and removes its part on this disk. */
+/** Aborts the incoming transfer, and removes the partial snapshot. */
 export function abortReceiving(receiver: Receiver, out: SnapshotOutputs): void {
   if (receiver.receiving === null) return;
   out.push({ type: 'removeSnapshot', name: receiver.receiving.name });

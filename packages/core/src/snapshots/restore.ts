@@ -1,21 +1,34 @@
-/** The disk of a new cluster's first node, which is made from a backup. */
+/** Restores a backup to the storage of a new cluster's first node. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import type { Storage } from '@dsys/wal';
 
-/** Refuses a storage that holds something, and the old cluster's name for the new one: nodes of the two could join each other. */
+/**
+ * Checks that a backup can be restored here.
+ *
+ * @throws RangeError if the storage is not empty, or if the new cluster has the old cluster's name, which would let
+ * their nodes join each other.
+ */
 export function checkNewDisk(
   storage: Storage,
   { cluster, old }: { readonly cluster: string; readonly old: string },
 ): void {
   if (typeof storage?.status !== 'function') throw wrongType('storage', 'a storage', storage);
   if (old === cluster)
-    throw outOfRange('cluster', `another than ${JSON.stringify(cluster)}, whose nodes could join`, cluster);
+    throw outOfRange(
+      'cluster',
+      `different from ${JSON.stringify(cluster)}, because nodes of the old cluster could join the new one`,
+      cluster,
+    );
   const { nextPosition } = storage.status();
   if (nextPosition !== 1)
-    throw outOfRange('storage', 'empty, or two clusters would be mixed', `records up to ${nextPosition - 1}`);
+    throw outOfRange(
+      'storage',
+      'empty, or the data of two clusters would be mixed',
+      `records up to ${nextPosition - 1}`,
+    );
 }
 
-/** Appends all records in order, as many at once as the storage takes. */
+/** Appends all records in order, in batches as large as the storage allows. */
 export async function appendAll(
   storage: Pick<Storage, 'append' | 'maxAppendBytes'>,
   records: Iterable<Uint8Array>,
@@ -25,7 +38,7 @@ export async function appendAll(
   let batch: Uint8Array[] = [];
   let bytes = 0;
   for (const record of records) {
-    const size = record.length + 32; // as `Storage.maxAppendBytes` counts
+    const size = record.length + 32; // The per-record overhead in `Storage.maxAppendBytes`.
     if (batch.length > 0 && bytes + size > storage.maxAppendBytes) {
       await storage.append(batch);
       batch = [];

@@ -1,35 +1,48 @@
 /**
- * Snapshots that a node takes itself, and the part of the log that they replace (Raft §7).
+ * Local snapshots and log compaction (Raft §7).
  *
- *     takeSnapshot ─► it is on disk: snapshotTaken ─► the record that names it, and with it the log is compacted
- *                                                       ─► durable: removeOutdated
+ *     takeSnapshot ─► on disk: snapshotTaken ─► write the record that names it, which compacts the log
+ *                                                 ─► durable: removeOutdated
  *
- * In memory some of the log stays behind the snapshot, for peers that are a little late or that are being fed (R37).
- *
- * Numbers such as R37 are pitfalls of Raft: `docs/raft-mutation-report.md` lists them.
+ * Some entries that the snapshot covers stay in memory, for peers that lag slightly or are receiving a snapshot.
  */
 import type { SnapshotInfo } from '@dsys/wal';
 import type { PeerProgress } from './sending.js';
 import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
 
-/** The protocol's state of its own snapshots. */
+/** The state that a core needs in order to manage its snapshots. */
 export interface SnapshotState<S extends SnapshotHead = SnapshotHead> {
-  /** The newest snapshot; the log begins at or before its end. */
+  /** The newest snapshot. There is no gap between it and the log. */
   snapshot: S | null;
-  /** Snapshots that are to be removed: once the record of their successor is durable, and no peer is fed from them. */
+  /** Superseded snapshots. Each is removed once its successor's record is durable and no peer is receiving it. */
   outdated: readonly string[];
-  /** The snapshot that the state machine was asked for. */
+  /** The snapshot that is being taken. */
   taking: Omit<S, 'bytes' | 'checksum' | 'digest'> | null;
 }
 
 /**
- * A name that this disk has not seen and that no peer sends: `boot` counts the starts on it, `number` the names given
- * in this one. `what` tells snapshots that were taken here from received ones.
+ * Returns a snapshot name that is unique on this disk.
+ *
+ * @param what - Distinguishes local snapshots from received ones.
+ * @param boot - Number of starts on this disk.
+ * @param number - A counter of the names created since this start.
  */
 export const snapshotName = (what: 'taken' | 'received', index: number, boot: number, number: number): string =>
   `${what}-${index}-${boot}-${number}`;
 
-/** Asks the state machine for a snapshot, at the point where it has everything up to `point.index`. */
+/**
+ * Requests a snapshot of the state machine at `point.index`.
+ *
+ * @example
+ * ```ts
+ * import type { Output, ProtocolTypes } from '@dsys/core';
+ * import { type SnapshotState, snapshotName, takeSnapshot } from '@dsys/core/snapshots';
+ *
+ * const state: SnapshotState = { snapshot: null, outdated: [], taking: null };
+ * const outputs: Output<ProtocolTypes>[] = [];
+ * takeSnapshot(state, { name: snapshotName('taken', 100, 1, 1), index: 100, term: 3 }, outputs);
+ * ```
+ */
 export function takeSnapshot<S extends SnapshotHead>(
   keeper: SnapshotState<S>,
   point: NonNullable<SnapshotState<S>['taking']>,
@@ -41,8 +54,8 @@ export function takeSnapshot<S extends SnapshotHead>(
 }
 
 /**
- * The snapshot that was asked for is on the disk, or came to nothing (`info` is null). After `taken` it is the newest
- * one: the log may be trimmed, and a record must name it.
+ * Handles a `snapshotted` input. After `'taken'`, this is the newest snapshot: the protocol must name it in a record,
+ * and may trim the log. `'overtaken'` means that a newer snapshot has superseded it.
  */
 export function snapshotTaken<S extends SnapshotHead>(
   keeper: SnapshotState<S>,
@@ -54,27 +67,28 @@ export function snapshotTaken<S extends SnapshotHead>(
   keeper.taking = null;
   if (info === null) return 'failed';
   if (taking.index <= (keeper.snapshot?.index ?? 0)) {
-    out.push({ type: 'removeSnapshot', name }); // A snapshot that was received meanwhile is newer.
+    out.push({ type: 'removeSnapshot', name }); // A snapshot that was received in the meantime is newer.
     return 'overtaken';
   }
   replaceSnapshot(keeper, { ...taking, bytes: info.bytes, checksum: info.checksum } as S);
   return 'taken';
 }
 
-/** The calls of a log that `compactLog` needs. */
+/** The log methods that {@link compactLog} needs. */
 export interface CoverableLog<S extends SnapshotHead = SnapshotHead> {
-  /** Whether it has, or had, an entry of this index and term. */
+  /** Whether the log has, or had before compaction, an entry with this index and term. */
   matches(index: number, term: number): boolean;
-  /** Lets go of everything up to `index`, which is in the log. */
+  /** Discards all entries up to `index`, which is in the log. */
   trimTo(index: number): void;
-  /** Empties the log, which goes on behind the snapshot. */
+  /** Empties the log, which then continues after the snapshot. */
   restart(snapshot: S): void;
 }
 
 /**
- * A received snapshot takes the place of the log up to its end. Later entries stay only if the log has the same entry
- * at that end. Otherwise they are of another history and go too, or log and snapshot would contradict each other for
- * ever (Raft Figure 13, 6 and 7; R34). Returns whether they stay: if not, none of their writes may be counted any more.
+ * Replaces the log up to the end of a received snapshot. Later entries are kept only if the log has the snapshot's last
+ * entry. Otherwise they belong to a divergent history and are discarded (Raft Figure 13, steps 6 and 7).
+ *
+ * @returns Whether the later entries were kept. If not, their pending writes must no longer be counted.
  */
 export function compactLog<S extends SnapshotHead>(
   keeper: SnapshotState<S>,
@@ -95,8 +109,8 @@ function replaceSnapshot<S extends SnapshotHead>(keeper: SnapshotState<S>, snaps
 }
 
 /**
- * Removes the snapshots before the newest, but for those that a peer is being fed from. Call it only once the record
- * that names the newest is durable.
+ * Removes the superseded snapshots, except those that a peer is receiving. Call it only once the record that names the
+ * newest snapshot is durable.
  */
 export function removeOutdated(keeper: SnapshotState, peers: Iterable<PeerProgress>, out: SnapshotOutputs): void {
   const fed = new Set<string>();
@@ -105,25 +119,25 @@ export function removeOutdated(keeper: SnapshotState, peers: Iterable<PeerProgre
   keeper.outdated = keeper.outdated.filter((name) => fed.has(name));
 }
 
-/** The call of a log that `retentionIndex` needs. */
+/** The log method that {@link retentionIndex} needs. */
 export interface TrimmableLog {
-  /** The lowest index such that the entries behind it, up to `upTo`, have at most so many bytes. */
+  /** Returns the lowest index such that the entries after it, up to `upTo`, total at most `bytes`. */
   keepFrom(upTo: number, bytes: number): number;
 }
 
-/** How much of the log stays in memory behind a snapshot. */
+/** Options of {@link retentionIndex}. */
 export interface KeepOptions {
-  /** Bytes of the log that stay for peers that are a little late. */
+  /** Bytes of compacted entries that stay in memory for slightly lagging peers. */
   readonly keepBytes: number;
-  /** Bytes of the log between two snapshots; null where snapshots are taken only on request. */
+  /** Bytes of log between two snapshots, or null if snapshots are taken only on request. */
   readonly snapshotAfterBytes: number | null;
 }
 
 /**
- * The index up to which the log may be trimmed for the newest snapshot. The entries that peers need next stay, as long
- * as they are no more than come while a peer is sent a snapshot: the bytes between two snapshots, and as many as the
- * snapshot has. With less, a peer that is fed would need the next snapshot by the end of this one, and so on for ever
- * (R37).
+ * Returns the index up to which the in-memory log may be trimmed after a snapshot.
+ *
+ * Entries that peers need next are retained, up to the bytes between two snapshots plus the snapshot's size. With less,
+ * a peer could need the next snapshot by the time it has received this one, and would never catch up.
  */
 export function retentionIndex(
   log: TrimmableLog,

@@ -1,42 +1,45 @@
 /**
- * Sending a snapshot to a peer whose next entry is gone from the log (Raft §7, Figure 13). The bytes are the disk's: a chunk is
- * read, sent, and the next one read when the peer says where it goes on. So one chunk for each peer is in memory, at most.
+ * Sends a snapshot to a peer whose next entry has been compacted (Raft §7, Figure 13). The next chunk is read from disk
+ * only after the peer acknowledges the previous one, so at most one chunk per peer is in memory.
  */
 import type { NodeId } from '@dsys/transport';
 import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
 
-/** A snapshot on its way to a peer. Plain data, replaced and never changed. */
+/** An outgoing snapshot transfer. It is replaced, never mutated. */
 export interface Sending<S extends SnapshotHead = SnapshotHead> {
+  /** The snapshot that is being sent. */
   readonly point: S;
-  /** All bytes before this offset have arrived. */
+  /** The peer has acknowledged all bytes before this offset. */
   readonly offset: number;
-  /** `reading`: the chunk is being read. `sent`: it is out. */
+  /** Whether the current chunk is being read from disk or has been sent. */
   readonly stage: 'reading' | 'sent';
-  /** When the stage began, ms, and when anything last moved on. */
+  /** When the current stage started, in milliseconds. */
   readonly since: number;
+  /** When the transfer last made progress, in milliseconds. */
   readonly movedAt: number;
 }
 
-/** The protocol's state of each peer. */
+/** The replication state of one peer. */
 export interface PeerProgress<S extends SnapshotHead = SnapshotHead> {
+  /** The snapshot transfer to this peer, or null. */
   sending: Sending<S> | null;
-  /** Up to here the peer has the log on its disk. */
+  /** The highest log index that is durable on the peer. */
   readonly matchIndex: number;
 }
 
-/** The protocol's state for all peers together. */
+/** The sending state that all peers share. */
 export interface Sender {
   /** Chunks that are being read from the disk. Peers that need the same one share its read. */
   chunkReads: readonly { readonly name: string; readonly offset: number }[];
 }
 
-/** How a snapshot is sent. */
+/** Options for sending a snapshot. */
 export interface SendingOptions {
-  /** Most bytes of one chunk. */
+  /** Maximum size of a chunk, in bytes. */
   readonly chunkBytes: number;
   /**
-   * After so long without an answer, ms, a chunk is sent again. After 20 times as long without progress, the transfer
-   * begins anew.
+   * Timeout after which an unacknowledged chunk is resent, in milliseconds. After 20 times as long without progress,
+   * the transfer restarts.
    */
   readonly retryMs: number;
 }
@@ -44,8 +47,20 @@ export interface SendingOptions {
 const STALLED_RETRIES = 20;
 
 /**
- * Sends the newest snapshot from its beginning. `newest` is null where this node has no snapshot: then `retrySending`
- * looks again.
+ * Starts sending the newest snapshot to a peer. If `newest` is null, nothing is sent until {@link retrySending} finds a
+ * snapshot.
+ *
+ * @example
+ * ```ts
+ * import type { Output, ProtocolTypes } from '@dsys/core';
+ * import { type PeerProgress, type Sender, type SnapshotHead, startSending } from '@dsys/core/snapshots';
+ *
+ * declare const newest: SnapshotHead;
+ * const sender: Sender = { chunkReads: [] };
+ * const peer: PeerProgress = { sending: null, matchIndex: 0 };
+ * const outputs: Output<ProtocolTypes>[] = [];
+ * startSending(sender, peer, newest, { chunkBytes: 65_536, retryMs: 500 }, 0, outputs);
+ * ```
  */
 export function startSending<S extends SnapshotHead>(
   sender: Sender,
@@ -59,10 +74,7 @@ export function startSending<S extends SnapshotHead>(
   if (newest !== null) readChunk(sender, newest.name, 0, options, out);
 }
 
-/**
- * Called with each heartbeat: a chunk that was lost is read again, and a transfer that stands still begins anew with
- * the newest snapshot.
- */
+/** Resends a lost chunk, and restarts a stalled transfer with the newest snapshot. Call it on each heartbeat. */
 export function retrySending<S extends SnapshotHead>(
   sender: Sender,
   peer: PeerProgress<S>,
@@ -93,8 +105,8 @@ function readChunk(
 }
 
 /**
- * A chunk was read: gives the snapshot, and the peers to send the chunk to. Null where nothing is to be sent. A chunk that can't be
- * read, or with which the file ends too early or too late, is never sent as if it were right (R38, R41).
+ * Handles a `snapshotRead` input. Returns the snapshot and the peers that should get the chunk, or null if there are
+ * none. A chunk is never sent if it is unreadable or shows that the file has the wrong length.
  */
 export function chunkRead<S extends SnapshotHead>(
   sender: Sender,
@@ -113,7 +125,7 @@ export function chunkRead<S extends SnapshotHead>(
     const isRight =
       bytes !== null && isLast === (offset + bytes.length === point.bytes) && (isLast || bytes.length > 0);
     if (!isRight) {
-      peer.sending = null; // `retrySending` begins anew.
+      peer.sending = null; // `retrySending` restarts the transfer.
       continue;
     }
     peer.sending = { ...sending, stage: 'sent', since: now };
@@ -124,8 +136,8 @@ export function chunkRead<S extends SnapshotHead>(
 }
 
 /**
- * The peer has answered with the offset at which it goes on, or null once it has the whole. Returns whether it has:
- * then the transfer is over.
+ * Handles a peer's response, whose `offset` is where to resume, or null if the peer has the whole snapshot. Returns
+ * whether the transfer is complete.
  */
 export function continueSending<S extends SnapshotHead>(
   sender: Sender,
@@ -142,7 +154,7 @@ export function continueSending<S extends SnapshotHead>(
     peer.sending = null;
     return true;
   }
-  // The answer to a chunk that came twice: the next chunk is being read, or is out.
+  // Ignore the response to a duplicate chunk: the next chunk is already being read or has been sent.
   if (sending.stage !== 'sent' || offset > sending.point.bytes || offset === sending.offset) return false;
   peer.sending = { ...sending, offset, stage: 'reading', since: now, movedAt: now };
   readChunk(sender, sending.point.name, offset, options, out);

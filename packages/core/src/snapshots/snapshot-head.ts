@@ -1,25 +1,27 @@
 import type { ReadSnapshot, RemoveSnapshot, TakeSnapshot, WriteSnapshot } from '../output.js';
 
-/** A snapshot without its bytes. Protocols add facts of their own about the end of the log, such as its members. */
+/** The metadata of a snapshot. Protocols add their own fields, such as the membership at its last entry. */
 export interface SnapshotHead {
-  /** The snapshot's name on this disk; on another disk it has another. */
+  /** The snapshot's name on this disk. Each node uses its own name for the same snapshot. */
   readonly name: string;
-  /** It contains everything up to this entry, of this term. Where entries have no term, any number that is always the same. */
+  /** The index of the last entry in the snapshot. */
   readonly index: number;
+  /** The term of that entry. A protocol without terms uses a constant. */
   readonly term: number;
+  /** The snapshot's size, in bytes. */
   readonly bytes: number;
-  /** As `SnapshotInfo.checksum`: against accidents. */
+  /** The checksum from `SnapshotInfo`, which detects accidental corruption. */
   readonly checksum: string;
-  /** The digest of all its bytes, where the sender may lie: see `digest.ts`. */
+  /** A cryptographic digest of the snapshot, for protocols whose senders may be Byzantine. See {@link sha256}. */
   readonly digest?: string;
 }
 
-/** The outputs of a step, to which the functions here add their own. */
+/** The output list of a step, to which the snapshot functions append. */
 export interface SnapshotOutputs {
-  /** Adds one behind the others. */
+  /** Appends an output. */
   push(output: TakeSnapshot | ReadSnapshot | WriteSnapshot | RemoveSnapshot): unknown;
 }
 
-/** Whether both have the same bytes, under whatever names. */
+/** Whether two snapshots have the same contents, regardless of their names. */
 export const isSameSnapshot = (a: SnapshotHead, b: SnapshotHead): boolean =>
   a.index === b.index && a.term === b.term && a.bytes === b.bytes && a.checksum === b.checksum && a.digest === b.digest;

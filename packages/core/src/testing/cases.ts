@@ -5,26 +5,48 @@ import { ProtocolLawBroken } from './law-broken.js';
 import { LAWS } from './properties.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 
-/** One law, and how to see whether it is kept. */
+/** One conformance test. */
 export interface ProtocolCase {
-  /** The law, as a sentence. */
+  /** The property that it checks, for use as a test title. */
   readonly name: string;
-  /** Throws `ProtocolLawBroken` for the first seed that breaks it. */
+  /**
+   * Runs the test.
+   *
+   * @throws ProtocolLawBroken for the first seed that violates the property.
+   */
   run(): void;
 }
 
-/** The seeds with which each law is tried. */
+/** Options of {@link protocolCases}. */
 export interface ProtocolCaseOptions {
-  /** The first seed, an integer from 0. Default 1. */
+  /**
+   * The first seed, a non-negative integer.
+   *
+   * @defaultValue 1
+   */
   readonly seed?: number;
-  /** How many seeds. Default 10: some tens of milliseconds a case for a small protocol. */
+  /**
+   * Number of seeds per test. For a small protocol, ten seeds take some tens of milliseconds.
+   *
+   * @defaultValue 10
+   */
   readonly seeds?: number;
 }
 
 /**
- * The laws of every protocol, as cases that need no test runner. Each case makes worlds of its own, so that none
- * depends on another; a world that breaks another law ends there, and that law's case says so. Throws `RangeError` for
- * bad options.
+ * Returns conformance tests for a protocol, for any test runner. Each test runs its own small simulations and checks
+ * one property. A simulation that violates a different property stops there, and that property's test reports it.
+ *
+ * @throws RangeError if an option is out of range.
+ * @example
+ * ```ts
+ * import type { Protocol, ProtocolTypes } from '@dsys/core';
+ * import { protocolCases } from '@dsys/core/testing';
+ *
+ * declare const protocol: Protocol<ProtocolTypes>;
+ * declare function test(name: string, run: () => void): void;
+ * for (const { name, run } of protocolCases({ protocol, options: (nodes, id) => ({ nodes, id }) })) test(name, run);
+ * ```
  */
 export function protocolCases<V extends ProtocolTypes>(
   subject: ProtocolUnderTest<V>,
@@ -38,7 +60,7 @@ export function protocolCases<V extends ProtocolTypes>(
   if (!(Number.isInteger(nodeCount) && nodeCount >= 1 && nodeCount <= 7))
     throw outOfRange('nodeCount', 'an integer 1..7', nodeCount);
   if (!(Number.isInteger(seeds) && seeds >= 1)) throw outOfRange('seeds', 'an integer from 1', seeds);
-  // A seed that is no number would run nothing, and pass.
+  // A non-numeric seed would run nothing and pass.
   const last = Number.MAX_SAFE_INTEGER - seeds;
   if (!(Number.isInteger(seed) && seed >= 0 && seed <= last)) throw outOfRange('seed', `an integer 0..${last}`, seed);
   return LAWS.map(({ id, name, check }) => ({

@@ -1,6 +1,6 @@
 import { Broken } from './watch.js';
 
-/** The functions that a core must not reach for, by the object that has them. */
+/** The nondeterministic functions that a core must not call, grouped by the object that holds them. */
 const WORLD: readonly (readonly [holder: readonly string[], names: readonly string[]])[] = [
   [[], ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'requestAnimationFrame', 'fetch', 'Date']],
   [['Math'], ['random']],
@@ -9,8 +9,8 @@ const WORLD: readonly (readonly [holder: readonly string[], names: readonly stri
   [['process'], ['hrtime', 'nextTick']],
 ];
 
-/** Runs a function where there is no clock, no timer and no chance: a call for one breaks the law. */
-export function withoutWorld<T>(law: string, run: () => T): T {
+/** Runs a function with clocks, timers and randomness disabled. Calling any of them violates the property `law`. */
+export function withoutIo<T>(law: string, run: () => T): T {
   const undo: (() => void)[] = [];
   for (const [path, names] of WORLD) {
     const holder = path.reduce<unknown>((from, key) => (from as Record<string, unknown>)?.[key], globalThis) as
@@ -19,11 +19,11 @@ export function withoutWorld<T>(law: string, run: () => T): T {
     for (const name of names) {
       if (typeof holder?.[name] !== 'function') continue;
       const own = Object.getOwnPropertyDescriptor(holder, name);
-      // A function, and not an arrow: `new` must get here too.
+      // Not an arrow function, so that `new` also reaches it.
       const forbidden = function forbidden(): never {
-        throw new Broken(law, `it reaches for ${[...path, name].join('.')}`);
+        throw new Broken(law, `it calls ${[...path, name].join('.')}`);
       };
-      Object.assign(forbidden, { now: forbidden }); // as in `Date.now`
+      Object.assign(forbidden, { now: forbidden }); // Covers `Date.now`.
       Object.defineProperty(holder, name, { value: forbidden, configurable: true, writable: true });
       undo.push(() => (own === undefined ? delete holder[name] : Object.defineProperty(holder, name, own)));
     }

@@ -1,10 +1,7 @@
 /**
- * The laws of a core and its protocol, for protocols of your own, and for any test runner:
- *
- *     for (const { name, run } of protocolCases({ protocol, options })) test(name, run);
- *
- * Each case lets a few small worlds happen, with lost messages, crashes and restarts, and watches one law. Nothing is
- * random but by the seed, and a failure says how to run it again.
+ * Conformance tests for your own protocol, for any test runner. Each test from {@link protocolCases} simulates a few
+ * small clusters with message loss, crashes and restarts, and checks one property. Runs are deterministic, and a
+ * failure prints how to replay it.
  *
  * @module
  */

@@ -6,19 +6,19 @@ import type { Output } from '../output.js';
 import type { Protocol } from '../protocol.js';
 import type { ProtocolTypes } from '../protocol-types.js';
 
-/** Functions that are called in place of a core's methods, with the core itself. The core does all that is left out. */
+/** Overrides for a core's methods. Each receives the original core. Methods without an override are unchanged. */
 export interface Interception<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V>> {
-  /** In place of `step`. */
+  /** Replaces `step`. */
   step?(core: C, input: Input<V>, now: number): Output<V>[];
-  /** In place of `deadline`. */
+  /** Replaces `deadline`. */
   deadline?(core: C): number | null;
-  /** In place of `clone`: a copy of the core inside. */
+  /** Replaces `clone`. It must return a copy of the original core. */
   clone?(core: C): C;
-  /** In place of `fingerprint`. */
+  /** Replaces `fingerprint`. */
   fingerprint?(core: C, now: number, rename?: Rename): string;
 }
 
-/** A core with something between it and the world. */
+/** A core whose methods are intercepted. */
 export class Intercepted<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V>> implements CoreOf<V> {
   readonly inner: C;
   private readonly by: Interception<V, C>;
@@ -46,10 +46,18 @@ export class Intercepted<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V
 }
 
 /**
- * The protocol with something between each of its cores and the world: a fault, so that a test is seen to notice it. These
- * nodes do everything twice:
+ * Returns a copy of the protocol whose cores are wrapped with these overrides. Use it to inject a bug and check that a
+ * test detects it.
  *
- *     intercept(protocol, { step: (core, input, now) => core.step(input, now).flatMap((output) => [output, output]) })
+ * @example
+ * ```ts
+ * import type { Protocol, ProtocolTypes } from '@dsys/core';
+ * import { intercept } from '@dsys/core/testing';
+ *
+ * declare const protocol: Protocol<ProtocolTypes>;
+ * // These nodes duplicate every output.
+ * const buggy = intercept(protocol, { step: (core, input, now) => core.step(input, now).flatMap((output) => [output, output]) });
+ * ```
  */
 export function intercept<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V>>(
   protocol: Protocol<V>,
@@ -66,7 +74,18 @@ export function intercept<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<
   };
 }
 
-/** The core behind an interception, or the core itself where nothing is between. */
+/**
+ * Returns the original core inside a wrapper from {@link intercept}, or the argument if it is not wrapped.
+ *
+ * @example
+ * ```ts
+ * import type { CoreOf, ProtocolTypes } from '@dsys/core';
+ * import { unwrapCore } from '@dsys/core/testing';
+ *
+ * declare const core: CoreOf<ProtocolTypes>;
+ * const original = unwrapCore(core);
+ * ```
+ */
 export function unwrapCore<V extends ProtocolTypes>(core: CoreOf<V>): CoreOf<V> {
   if (typeof core?.step !== 'function') throw wrongType('core', 'a Core', core);
   return core instanceof Intercepted ? core.inner : core;

@@ -1,9 +1,10 @@
-/** A protocol broke a law. The message names the law and the finding, and says how to see it again. */
+/** A protocol failed a conformance test. The message has the property, the violation and the call that replays it. */
 export class ProtocolLawBroken extends Error {
   override readonly name: string = 'ProtocolLawBroken';
   readonly code = 'protocol-law-broken';
-  /** The law, as the name of its case. */
+  /** The name of the failed test. */
   readonly law: string;
+  /** The seed that reproduces the failure. */
   readonly seed: number;
 
   constructor(law: string, what: string, seed: number, cause?: unknown) {

@@ -1,20 +1,20 @@
 import { codecLaws } from '@dsys/codec/testing';
 import type { CoreOf } from '../core.js';
 import type { ProtocolTypes } from '../protocol-types.js';
-import { withoutWorld } from './forbid-io.js';
+import { withoutIo } from './forbid-io.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { freeze, notPlain, shown } from './shown.js';
 import { Trial } from './trial.js';
 import { Broken, type Watch } from './watch.js';
 
-/** A law: a sentence, and how to see that it is kept in the trials of one seed. */
+/** A property, and the function that checks it for one seed. */
 export interface Law {
   readonly id: string;
   readonly name: string;
   check<V extends ProtocolTypes>(subject: ProtocolUnderTest<V>, seed: number): Trial<V>[];
 }
 
-/** A law that needs one trial, and a watch on it. */
+/** Defines a property that is checked by hooks in a single trial. */
 function watched(
   id: string,
   name: string,
@@ -26,12 +26,12 @@ function watched(
   return { id, name, check: (subject, seed) => [new Trial(subject, seed, watch(subject, broken)).run()] };
 }
 
-/** The first place at which two texts differ, with a little of both. */
+/** Shows both strings around their first difference. */
 function difference(a: string, b: string): string {
   let at = 0;
   while (a[at] === b[at]) at++;
   const from = Math.max(0, at - 40);
-  return `…${a.slice(from, at + 60)}… against …${b.slice(from, at + 60)}…`;
+  return `…${a.slice(from, at + 60)}… versus …${b.slice(from, at + 60)}…`;
 }
 
 const named = <V extends ProtocolTypes>(core: CoreOf<V>, now: number): string =>
@@ -81,9 +81,9 @@ export const LAWS: readonly Law[] = [
           if (error instanceof TypeError) broken(`at ${taken}: ${error.message}`);
           throw error;
         }
-        if (shown(input) !== taken) broken(`at ${taken}: its bytes are changed`);
+        if (shown(input) !== taken) broken(`at ${taken}: the core modified the input's bytes`);
         for (const { value, text } of seen)
-          if (shown(value) !== text) broken(`at ${taken}: ${text} was given out before`);
+          if (shown(value) !== text) broken(`at ${taken}: the core modified the earlier output ${text}`);
         for (const output of outputs) seen.push({ value: freeze(output), text: shown(output) });
         if (seen.length > 40) seen.splice(0, seen.length - 40);
         return [...outputs];
@@ -95,18 +95,18 @@ export const LAWS: readonly Law[] = [
     step(core, input, now) {
       const outputs = core.step(input, now);
       const text = core.fingerprint(now);
-      if (core.fingerprint(now) !== text) broken('asked twice, it says two things');
+      if (core.fingerprint(now) !== text) broken('two calls returned different fingerprints');
       const same = core.fingerprint(now, (id) => id);
-      if (same !== text) broken(`with every node called as it is: ${difference(text, same)}`);
+      if (same !== text) broken(`with the identity renaming: ${difference(text, same)}`);
       const left = /~[A-Z][a-z]+~/.exec(named(core, now).replaceAll(/<~[a-zA-Z]+~>/g, ''));
-      if (left !== null) broken(`${left[0]} is called so under other names too`);
+      if (left !== null) broken(`the node ID ${left[0]} was not renamed`);
       return outputs;
     },
   })),
 
   watched('world', 'a core asks no clock, sets no timer, and draws from no generator but its own', () => ({
-    step: (core, input, now) => withoutWorld('world', () => core.step(input, now)),
-    recover: (recover) => withoutWorld('world', () => recover()),
+    step: (core, input, now) => withoutIo('world', () => core.step(input, now)),
+    recover: (recover) => withoutIo('world', () => recover()),
   })),
 
   watched('deadline', 'a timeout moves the deadline on', () => ({})),
@@ -125,11 +125,11 @@ export const LAWS: readonly Law[] = [
             return `${core.fingerprint(0)} ${shown(outputs)}`;
           };
           const core = probe();
-          if (probe() !== core) broken('from the same records it made two cores');
+          if (probe() !== core) broken('the same records produced two different cores');
           const key = `${recovery.id} ${recovery.snapshots.join()} ${subject.protocol.fingerprintRecords(records)}`;
           const before = cores.get(key);
           if (before !== undefined && before !== core)
-            broken(`records with one fingerprint: ${difference(before, core)}`);
+            broken(`records with equal fingerprints produced different cores: ${difference(before, core)}`);
           cores.set(key, core);
           return recover();
         },
@@ -200,7 +200,7 @@ export const LAWS: readonly Law[] = [
     check(subject, seed) {
       const trial = new Trial(subject, seed).run();
       if (subject.appliesProposals !== false && trial.fault === null && trial.appliedCount === 0)
-        trial.fault = { law: 'progress', what: 'nothing was, in 400 ms in which nothing was lost', cause: null };
+        trial.fault = { law: 'progress', what: 'nothing was applied in 400 ms without faults', cause: null };
       return [trial];
     },
   },

@@ -4,19 +4,43 @@ import type { Protocol } from '../protocol.js';
 import type { ProtocolTypes } from '../protocol-types.js';
 import type { Random } from '../random.js';
 
-/** A protocol, and the facts that a world needs to run it. */
+/** A protocol, and what the conformance tests need in order to run it. */
 export interface ProtocolUnderTest<V extends ProtocolTypes> {
+  /** The protocol to test. */
   readonly protocol: Protocol<V>;
-  /** The options of node `id` in a cluster of these nodes. Patience of some tens of milliseconds fits the world's pace. */
+  /**
+   * Returns the options of node `id` in a cluster of these nodes. Timeouts of some tens of milliseconds suit the
+   * simulation.
+   */
   options(nodes: readonly NodeId[], id: NodeId): V['options'];
-  /** How many nodes, 1 to 7. Default 3. */
+  /**
+   * Number of nodes, from 1 to 7.
+   *
+   * @defaultValue 3
+   */
   readonly nodeCount?: number;
-  /** A command to propose. Default: up to 8 random bytes. */
+  /**
+   * Generates a command to propose.
+   *
+   * @defaultValue up to 8 random bytes
+   */
   command?(random: Random): Uint8Array;
-  /** Something else to ask, such as a read, to be answered under `ref`. Default: nothing. */
+  /**
+   * Generates another request, such as a read, to which the core responds under `ref`.
+   *
+   * @defaultValue none
+   */
   input?(random: Random, ref: Ref): Input<V> | null;
-  /** False where nothing is ever answered `applied`. Default true: then something must be, once all is well. */
+  /**
+   * Whether proposals resolve with `applied`. If true, at least one must do so in the fault-free phase.
+   *
+   * @defaultValue `true`
+   */
   readonly appliesProposals?: boolean;
-  /** True where messages or records carry times of a clock: then a run that begins later is another run. Default false. */
+  /**
+   * Whether messages or records contain clock times, so that a run depends on its start time.
+   *
+   * @defaultValue `false`
+   */
   readonly carriesTime?: boolean;
 }

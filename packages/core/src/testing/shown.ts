@@ -1,4 +1,6 @@
-/** A value as text, bytes and maps included: equal for equal values that were made in the same way. */
+/**
+ * Serializes a value, including bytes, maps and sets. Equal values with the same insertion order produce equal text.
+ */
 export function shown(value: unknown): string {
   return (
     JSON.stringify(value, (_key, part: unknown) => {
@@ -9,13 +11,13 @@ export function shown(value: unknown): string {
   );
 }
 
-/** The path to a part of the value that is not plain data, with its kind; null where all of it is plain. */
+/** Describes the first part of the value that is not plain data. Returns null if there is none. */
 export function notPlain(value: unknown, path: string): string | null {
   if (typeof value === 'function' || typeof value === 'symbol') return `${path} is a ${typeof value}`;
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return null;
   const prototype: unknown = Object.getPrototypeOf(value);
   const isCollection = Array.isArray(value) || value instanceof Map || value instanceof Set;
-  if (!isCollection && prototype !== Object.prototype && prototype !== null) return `${path} is of a class`;
+  if (!isCollection && prototype !== Object.prototype && prototype !== null) return `${path} is a class instance`;
   const parts = value instanceof Map || value instanceof Set ? [...value].entries() : Object.entries(value);
   for (const [key, part] of parts) {
     const found = notPlain(part, `${path}.${key}`);
@@ -24,9 +26,7 @@ export function notPlain(value: unknown, path: string): string | null {
   return null;
 }
 
-/**
- * Makes every object in a value immutable, so that a change throws. Bytes can't be frozen: `shown` finds their changes.
- */
+/** Deep-freezes a value, so that a mutation throws. Typed arrays cannot be frozen, so compare them with `shown`. */
 export function freeze<T>(value: T): T {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || Object.isFrozen(value)) return value;
   Object.freeze(value);

@@ -13,13 +13,15 @@ import type { ProtocolUnderTest } from './protocol-under-test.js';
 import { shown } from './shown.js';
 import { Broken, type Surroundings } from './watch.js';
 
-/** One node of a trial: a disk, snapshots and, while it runs, an executor and a state machine that is a list. */
+/**
+ * One simulated node: a disk, snapshots and, while it runs, an executor and a state machine that records its entries.
+ */
 export class TrialNode<V extends ProtocolTypes> implements Host<V> {
   readonly id: NodeId;
   readonly disk: MemoryDisk = new MemoryDisk();
   executor: Executor<V> | null = null;
   private readonly trial: Surroundings<V>;
-  /** Raised by each crash: work that was begun before comes to nothing. */
+  /** Incremented by each crash, which cancels the work that was started before. */
   private life = 0;
   private state: (readonly [index: number, bytes: readonly number[]])[] = [];
   private readonly snapshots = new Map<string, Uint8Array>();
@@ -63,7 +65,7 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
     this.executor?.step(input, this.trial.now);
   }
 
-  /** Proposes something, or asks for something else. */
+  /** Submits random proposals, or another request. */
   ask(random: Random, subject: ProtocolUnderTest<V>): void {
     const other = chance(random, 0.3) ? (subject.input?.(random, this.lastRef + 1) ?? null) : null;
     if (other !== null) {
@@ -116,7 +118,8 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
       }
       if (work.type === 'install') {
         const bytes = this.snapshots.get(work.name);
-        if (bytes === undefined) throw new Broken('rules', `${work.name} is installed, and there is no such snapshot`);
+        if (bytes === undefined)
+          throw new Broken('rules', `the core installs ${work.name}, but there is no such snapshot`);
         this.state = JSON.parse(String.fromCharCode(...bytes)) as typeof this.state;
         return executor.appliedDone(now);
       }
@@ -130,7 +133,7 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
   }
 
   answer(ref: Ref, answer: Answer<V>): void {
-    if (!this.open.delete(ref)) throw new Broken('refs', `${this.id} answers ${ref}, for which nobody waits`);
+    if (!this.open.delete(ref)) throw new Broken('refs', `${this.id} responds to ref ${ref}, which is not pending`);
     this.trial.answered(answer.outcome);
   }
 
@@ -157,10 +160,10 @@ export class TrialNode<V extends ProtocolTypes> implements Host<V> {
     this.snapshots.delete(name);
   }
   setPeers(): void {
-    // Everybody reaches everybody here.
+    // All nodes are connected in a trial.
   }
   emit(): void {
-    // Nobody listens.
+    // Trials ignore events.
   }
 
   private finish(name: string, bytes: Uint8Array): SnapshotInfo {

@@ -1,7 +1,7 @@
 /**
- * A small world that a seed decides: nodes with disks in memory, messages that take their time, are lost or come twice,
- * and crashes. At last all is well, and waiting work is done. Laws look on through a `Watch`. (`@dsys/sim` is a world
- * in earnest.)
+ * A small seeded simulation with in-memory disks, crashes, and delayed, lost or duplicated messages. It ends with a
+ * fault-free phase in which pending work completes. Properties observe it through a `Watch`. `@dsys/sim` is the full
+ * simulator.
  */
 import { InvariantViolation } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
@@ -12,7 +12,7 @@ import { shown } from './shown.js';
 import { TrialNode } from './trial-node.js';
 import { Broken, type Surroundings, type Watch } from './watch.js';
 
-/** A law that was broken, and the finding. */
+/** A violated property and its details. */
 export interface Fault {
   readonly law: string;
   readonly what: string;
@@ -21,18 +21,18 @@ export interface Fault {
 
 /** Names that are unlikely to be part of any other text. */
 const NAMES: readonly NodeId[] = ['Ada', 'Barbara', 'Edsger', 'Grace', 'Leslie', 'Nancy', 'Tony'].map((n) => `~${n}~`);
-const TROUBLED_MS = 600;
-const CALM_MS = 400;
-/** More timeouts than this at one time, and the deadline does not move. */
-const MOST_TIMEOUTS = 16;
+const FAULT_PHASE_MS = 600;
+const FAULT_FREE_MS = 400;
+/** More timeouts than this at one instant mean that the deadline is stuck. */
+const MAX_TIMEOUTS = 16;
 
-/** See the top of `trial.ts`. */
+/** One simulation run. */
 export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
   readonly subject: ProtocolUnderTest<V>;
   readonly watch: Watch<V>;
   readonly nodes: readonly TrialNode<V>[];
   readonly random: Random;
-  /** When the clock of every node began. */
+  /** The initial time of every node's clock. */
   readonly began: number;
   now: number;
   isCalm = false;
@@ -62,16 +62,16 @@ export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
     return this.nodes.map(({ id }) => id);
   }
 
-  /** Runs the world, up to the first fault. */
+  /** Runs the simulation, and stops at the first violation. */
   run(): this {
     try {
       for (const node of this.nodes) node.start();
-      this.againAndAgain(20, () => this.ask());
-      this.againAndAgain(this.pace.crash, () => this.crashOne());
-      this.runFor(TROUBLED_MS);
+      this.repeatRandomly(20, () => this.ask());
+      this.repeatRandomly(this.pace.crash, () => this.crashOne());
+      this.runFor(FAULT_PHASE_MS);
       this.isCalm = true;
       for (const node of this.nodes) if (node.executor === null) node.start();
-      this.runFor(CALM_MS);
+      this.runFor(FAULT_FREE_MS);
     } catch (error) {
       const law = error instanceof Broken ? error.law : 'rules';
       const isOurs = error instanceof Broken || error instanceof InvariantViolation;
@@ -101,7 +101,7 @@ export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
     if (!this.isCalm && chance(this.random, 0.1)) this.at(between(this.random, 1, 4 * this.pace.message), arrive);
   }
 
-  /** A state machine was given this entry. */
+  /** Checks that every node applies the same entry at this index. */
   decided(index: number, bytes: Uint8Array): void {
     const meant = this.entries.get(index);
     const means = shown(bytes);
@@ -133,13 +133,13 @@ export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
 
   private timeOut(node: TrialNode<V>): void {
     for (let count = 0; node.executor?.timeout(this.now) === true; count++)
-      if (count === MOST_TIMEOUTS)
-        throw new Broken('deadline', `${node.id} wants a timeout at ${this.now - this.began} for ever`);
+      if (count === MAX_TIMEOUTS)
+        throw new Broken('deadline', `${node.id} keeps requesting a timeout at ${this.now - this.began}`);
   }
 
   private ask(): void {
     const { random, subject } = this;
-    // The trial doesn't know which node leads, so it asks every node.
+    // The trial does not know the leader, so it submits requests to every node.
     for (const node of this.nodes) if (node.executor !== null) node.ask(random, subject);
   }
 
@@ -153,10 +153,10 @@ export class Trial<V extends ProtocolTypes> implements Surroundings<V> {
     });
   }
 
-  private againAndAgain(ms: number, act: () => void): void {
+  private repeatRandomly(ms: number, act: () => void): void {
     this.at(between(this.random, 1, ms), () => {
       act();
-      this.againAndAgain(ms, act);
+      this.repeatRandomly(ms, act);
     });
   }
 }

@@ -1,4 +1,4 @@
-/** How a law looks at a trial, the error that it throws, and the part of a trial that its nodes need. */
+/** The hooks through which a property observes a trial, and the interface between a trial and its nodes. */
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
 import type { CoreOf } from '../core.js';
@@ -8,13 +8,10 @@ import type { Recovered, Recovery } from '../protocol.js';
 import type { ProtocolTypes } from '../protocol-types.js';
 import type { ProtocolUnderTest } from './protocol-under-test.js';
 
-/**
- * The hooks of a law. `step` and `recover` stand between the world and a core: they must do that work, and may look at
- * it.
- */
+/** The hooks of a property. `step` and `recover` intercept those calls, so they must also perform them. */
 export interface Watch<V extends ProtocolTypes> {
   step?(core: CoreOf<V>, input: Input<V>, now: number): Output<V>[];
-  /** `recover` may be tried in another boot, at another time. */
+  /** `recover` can also be called with another boot number and time. */
   recover?(
     recover: (at?: { readonly boot: number; readonly now: number }) => Recovered<V>,
     recovery: Recovery,
@@ -22,12 +19,13 @@ export interface Watch<V extends ProtocolTypes> {
   ): Recovered<V>;
   sent?(message: V['message']): void;
   /**
-   * A compaction is durable: the disk's records before it, with those that it appends, and the records that are left.
+   * Called when a compaction is durable. `before` includes the records that it appended, and `after` holds those that
+   * remain.
    */
   compacted?(before: readonly StoredRecord[], after: readonly StoredRecord[]): void;
 }
 
-/** Thrown from wherever a law is seen to be broken; ends the trial. */
+/** Thrown when a property is violated. It ends the trial. */
 export class Broken extends Error {
   readonly law: string;
 
@@ -37,7 +35,7 @@ export class Broken extends Error {
   }
 }
 
-/** The world as its nodes see it. */
+/** The trial, as its nodes see it. */
 export interface Surroundings<V extends ProtocolTypes> {
   readonly subject: ProtocolUnderTest<V>;
   readonly watch: Watch<V>;
@@ -46,7 +44,7 @@ export interface Surroundings<V extends ProtocolTypes> {
   at(ms: number, act: () => void): void;
   diskMs(): number;
   carry(from: NodeId, to: NodeId, message: V['message']): void;
-  /** A state machine was given this entry. */
+  /** Reports that a state machine applied this entry. */
   decided(index: number, bytes: Uint8Array): void;
   answered(outcome: string): void;
   note(line: string): void;
