@@ -1,8 +1,8 @@
 /**
- * Messages as the protocols send them, encoded and decoded, beside msgpackr and JSON. msgpackr comes twice: as it is
- * ("plain": a message says its field names, like JSON), and with the structures shared by both sides and known to both
- * ("records", its fastest), which is nearest to ours and is what the ratios are taken against. JSON has bytes as base64.
- * Every contender makes bytes that are its receiver's to keep, and decodes into an object with all fields.
+ * Encodes and decodes typical protocol messages, compared with msgpackr and JSON. msgpackr runs in two modes: "plain"
+ * includes field names in each message, and "records" shares the structures between both sides. "records" is its
+ * fastest mode and the closest to this package, so it is the baseline. JSON encodes bytes as base64. Every contender
+ * returns bytes that the caller may keep, and decodes all fields into an object.
  */
 import { deepStrictEqual } from 'node:assert/strict';
 import { Bench, type Contender } from '@dsys/bench-kit';
@@ -133,7 +133,7 @@ function json<T extends Vote | Append>(): Codec<T> {
   };
 }
 
-/** The same message with its bytes as numbers: what kind of array a contender makes of them is its own business. */
+/** Converts a message's bytes to plain arrays, because contenders may return different array types. */
 function normal<T extends Vote | Append>(message: T): unknown {
   if (!('entries' in message)) return { ...message };
   return { ...message, entries: message.entries.map((entry) => ({ ...entry, command: [...entry.command] })) };

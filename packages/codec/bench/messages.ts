@@ -133,7 +133,7 @@ export function decodeAppend(bytes: Uint8Array): Append {
   return append;
 }
 
-/** Different in every number, as those of a running cluster are. */
+/** Every number varies, as in a running cluster. */
 export function makeVote(i: number): Vote {
   return {
     type: 1,

@@ -1,12 +1,11 @@
 /**
- * There are three kinds of failure. If this code is wrong, `assert` throws, with the claim as a true sentence. If the
- * caller or the bytes are wrong, a typed error is thrown before anything has changed. If the protocol says no, that is
- * an ordinary value.
+ * Assertions. There are three kinds of failure: a bug in this code fails an `assert`; an invalid argument or invalid
+ * bytes cause a typed error before any state changes; and an expected protocol rejection is a return value.
  */
 
 /**
- * A claim of the program about itself is false. Its state can't be trusted any more, so don't catch this error and
- * carry on.
+ * Thrown when an internal invariant does not hold, which indicates a bug. The program's state is no longer reliable, so
+ * do not catch it and continue.
  */
 export class InvariantViolation extends Error {
   override readonly name: string = 'InvariantViolation';
@@ -14,16 +13,42 @@ export class InvariantViolation extends Error {
 }
 
 /**
- * States a fact that must hold if the calling code is correct. It also runs in production, so a claim must take
- * constant time.
+ * Throws {@link InvariantViolation} if the condition is false. Assertions also run in production, so the condition
+ * should take constant time.
+ *
+ * @param claim - The invariant, phrased as a true statement. It becomes the error message.
+ * @example
+ * ```ts
+ * import { assert } from '@dsys/codec';
+ *
+ * declare const commitIndex: number, lastIndex: number;
+ * assert(commitIndex <= lastIndex, 'only stored entries are committed');
+ * ```
  */
 export function assert(condition: boolean, claim: string): asserts condition {
   if (!condition) throw new InvariantViolation(claim);
 }
 
-/** Ends an exhaustive `switch`. A forgotten case doesn't compile, and an unexpected value throws. */
+/**
+ * Marks the end of an exhaustive `switch`. A missing case is a compile error, and an unexpected value throws
+ * {@link InvariantViolation}.
+ *
+ * @example
+ * ```ts
+ * import { unreachable } from '@dsys/codec';
+ *
+ * declare const role: 'leader' | 'follower';
+ * switch (role) {
+ *   case 'leader':
+ *   case 'follower':
+ *     break;
+ *   default:
+ *     unreachable(role);
+ * }
+ * ```
+ */
 export function unreachable(value: never): never {
   const met: unknown = value;
   const type = (met as { type?: unknown } | null | undefined)?.type;
-  throw new InvariantViolation(`every case is handled, yet there came ${String(type === undefined ? met : type)}`);
+  throw new InvariantViolation(`unhandled case: ${String(type === undefined ? met : type)}`);
 }

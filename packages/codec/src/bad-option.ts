@@ -1,29 +1,47 @@
 /**
- * The errors for bad options and arguments in all packages: the built-in `RangeError` and `TypeError`, with a stable
- * code and the name of the option. They are for the caller's mistakes. For bad bytes there is `DecodeError`, and for
- * our own mistakes `assert`.
+ * Errors for invalid options and arguments, shared by all packages. They are built-in `RangeError`s and `TypeError`s
+ * with a stable code and the option's name. Invalid bytes cause a `DecodeError` instead, and internal bugs fail an
+ * `assert`.
  */
 
-/** The fields that our `RangeError`s and `TypeError`s have for a bad option or argument. */
+/** Extra fields of a `RangeError` or `TypeError` caused by an invalid option or argument. */
 export interface BadOption {
   readonly code: 'bad-option';
   /** The option's name, as the caller wrote it. */
   readonly option: string;
 }
 
-/** `RangeError: n must be an integer of 1 or more, got 0`. */
+/**
+ * Creates the `RangeError` for an argument with an invalid value.
+ *
+ * @example
+ * ```ts
+ * import { outOfRange } from '@dsys/codec';
+ *
+ * console.log(outOfRange('n', '1..5', 7).message); // → n must be 1..5, got 7
+ * ```
+ */
 export function outOfRange(option: string, range: string, value: unknown): RangeError & BadOption {
   return badOption(new RangeError(mustBe(option, range, value)), option);
 }
 
-/** `TypeError: id must be a string, got 7`. */
+/**
+ * Creates the `TypeError` for an argument of the wrong type.
+ *
+ * @example
+ * ```ts
+ * import { wrongType } from '@dsys/codec';
+ *
+ * console.log(wrongType('id', 'a string', 7).message); // → id must be a string, got 7
+ * ```
+ */
 export function wrongType(option: string, type: string, value: unknown): TypeError & BadOption {
   return badOption(new TypeError(mustBe(option, type, value)), option);
 }
 
 /**
- * Returns the options unchanged. Throws `TypeError` for a value that is not an object. Otherwise a number would count
- * as an object without fields, and silently get all defaults.
+ * Returns `options` unchanged, or throws `TypeError` if it is not an object. Without this check, a number passed by
+ * mistake would silently select all defaults.
  */
 export function requireOptions<T extends object>(options: T): T {
   if (typeof options !== 'object' || options === null || Array.isArray(options))
@@ -35,7 +53,8 @@ const badOption = <E extends Error>(error: E, option: string): E & BadOption =>
   Object.assign(error, { code: 'bad-option' as const, option });
 
 /**
- * "n must be 1..5, got 7". Strings are quoted and cut short, and objects are not shown, since the value may be hostile.
+ * Formats a message such as "n must be 1..5, got 7". The value may be untrusted, so strings are quoted and truncated,
+ * and objects are shown only by type.
  */
 export function mustBe(what: string, expected: string, value: unknown): string {
   const shown =

@@ -7,8 +7,8 @@ import { readVarint, writeVarint } from './varint.js';
 import { type ByteWriter, checkLength, notEncodable } from './writer.js';
 
 /**
- * Up to this many bytes, JavaScript reads or writes a string itself. For longer ones the platform's coder is faster
- * (measured: 80 ns a call, against 5 ns for each byte read and 3 for each byte written).
+ * Strings up to this many bytes are converted in JavaScript. For longer ones, `TextDecoder` and `TextEncoder` are
+ * faster (measured: 80 ns per call, against 5 ns per byte read and 3 ns per byte written).
  */
 const SHORT_TO_READ = 12;
 const SHORT_TO_WRITE = 32;
@@ -16,7 +16,11 @@ const SHORT_TO_WRITE = 32;
 let encoder: InstanceType<typeof TextEncoder> | undefined;
 let decoder: InstanceType<typeof TextDecoder> | undefined;
 
-/** Writes a length, then the bytes, of which there may be at most `maxBytes`. */
+/**
+ * Writes a varint length followed by the bytes.
+ *
+ * @throws EncodeError if the value is longer than `maxBytes`.
+ */
 export function writeBytes(writer: ByteWriter, value: Uint8Array, maxBytes: number = writer.maxBytes): void {
   checkBytes('value', value);
   checkLength('bytes', maxBytes, value.length);
@@ -24,32 +28,42 @@ export function writeBytes(writer: ByteWriter, value: Uint8Array, maxBytes: numb
   writeFixedBytes(writer, value, value.length);
 }
 
-/** Returns a view into the input, which keeps the whole input in memory. */
+/**
+ * Reads a length-prefixed byte array of at most `maxBytes`. The result is a view, which keeps the whole input in
+ * memory.
+ */
 export function readBytes(reader: ByteReader, field: string, maxBytes: number): Uint8Array {
   const at = takeCounted(reader, field, maxBytes);
   return view(reader.bytes, at, reader.offset);
 }
 
-/** Returns a copy, in an `ArrayBuffer` of its own. */
+/** Like {@link readBytes}, but returns a copy with a separate `ArrayBuffer`. */
 export function readBytesCopy(reader: ByteReader, field: string, maxBytes: number): Uint8Array<ArrayBuffer> {
   return new Uint8Array(readBytes(reader, field, maxBytes));
 }
 
-/** Writes bytes without their length, when both sides know it: a digest, a signature. */
+/**
+ * Writes exactly `byteCount` bytes without a length prefix. Use it for fixed-size values such as digests and
+ * signatures.
+ */
 export function writeFixedBytes(writer: ByteWriter, value: Uint8Array, byteCount: number): void {
   checkBytes('value', value);
-  if (value.length !== byteCount) throw notEncodable('fixed bytes', `${byteCount} in number`, value.length);
+  if (value.length !== byteCount) throw notEncodable('fixed bytes', `${byteCount} bytes long`, value.length);
   const at = writer.claim(byteCount);
   writer.buffer.set(value, at);
 }
 
-/** A view into the input. */
+/** Reads `byteCount` bytes, as a view into the input. */
 export function readFixedBytes(reader: ByteReader, field: string, byteCount: number): Uint8Array {
   const at = reader.take(byteCount, field);
   return view(reader.bytes, at, reader.offset);
 }
 
-/** Writes UTF-8. Half a surrogate pair is refused. If it were replaced by U+FFFD, another string would come back. */
+/**
+ * Writes a varint length in bytes, followed by UTF-8.
+ *
+ * @throws EncodeError if the string exceeds `maxBytes` or has a lone surrogate, which would not survive a round trip.
+ */
 export function writeString(writer: ByteWriter, value: string, maxBytes: number = writer.maxBytes): void {
   if (typeof value !== 'string' && !((value as unknown) instanceof String)) throw wrongType('value', 'a string', value);
   const units = value.length;
@@ -64,7 +78,7 @@ export function writeString(writer: ByteWriter, value: string, maxBytes: number 
   } else for (let i = 0; i < units; i++) buffer[at + i] = value.charCodeAt(i);
 }
 
-/** Reads UTF-8, and refuses other bytes. A byte order mark is part of the string. */
+/** Reads a length-prefixed string of at most `maxBytes` bytes. Rejects invalid UTF-8. A byte order mark is kept. */
 export function readString(reader: ByteReader, field: string, maxBytes: number): string {
   const at = takeCounted(reader, field, maxBytes);
   const { bytes, offset: end } = reader;
@@ -78,16 +92,16 @@ export function readString(reader: ByteReader, field: string, maxBytes: number):
   try {
     return decoder.decode(view(bytes, at, end));
   } catch {
-    throw reader.invalid(field, 'UTF-8', 'other bytes', 'decode-invalid-utf8');
+    throw reader.invalid(field, 'UTF-8', 'an invalid byte sequence', 'decode-invalid-utf8');
   }
 }
 
-/** Refuses a value that holds no bytes. An array of numbers is accepted, although the type doesn't allow it. */
+/** Throws unless the value is array-like. An array of numbers is accepted, although the type does not allow it. */
 export function checkBytes(what: string, value: Uint8Array): void {
   if (typeof value !== 'object' || !(value?.length >= 0)) throw wrongType(what, 'a Uint8Array', value);
 }
 
-/** Moves past a length and as many bytes. Returns where these begin; they end at the offset. */
+/** Skips a length prefix and its bytes. Returns the offset at which the bytes start; they end at `reader.offset`. */
 function takeCounted(reader: ByteReader, field: string, maxBytes: number): number {
   const byteCount = atMost(reader, field, maxBytes, readVarint(reader, field), ' bytes');
   if (byteCount > reader.remaining) throw reader.truncated(field, byteCount);
@@ -96,7 +110,9 @@ function takeCounted(reader: ByteReader, field: string, maxBytes: number): numbe
   return at;
 }
 
-/** `subarray` of a Node Buffer would be a Buffer, whose `slice` does not copy. It also takes twice the time. */
+/**
+ * Avoids `subarray`, which takes twice as long and, on a Node.js Buffer, returns a Buffer whose `slice` does not copy.
+ */
 const view = (bytes: Uint8Array, start: number, end: number): Uint8Array =>
   new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start);
 
@@ -109,7 +125,7 @@ function utf8Length(value: string): number {
     if (unit >> 11 !== 0x1b) continue;
     // A surrogate pair has two units and four bytes. The bytes of its second unit are counted already.
     if (unit > 0xdbff || value.charCodeAt(++i) >> 10 !== 0x37)
-      throw new EncodeError('encode-not-well-formed', 'string must not have half a surrogate pair');
+      throw new EncodeError('encode-not-well-formed', 'string must not contain a lone surrogate');
   }
   return length;
 }

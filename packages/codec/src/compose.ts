@@ -1,7 +1,4 @@
-/**
- * Lists, nullable values and nested values. Each takes a `Write` or a `Read` for its items, from this package or your
- * own.
- */
+/** Combinators for lists, nullable values and nested values. Each takes a `Write` or `Read` function for its items. */
 import { wrongType } from './bad-option.js';
 import { readBool, writeBool } from './fixed.js';
 import { atMost, type ByteReader, type Read, type Scope } from './reader.js';
@@ -10,12 +7,16 @@ import type { ByteWriter, Write } from './writer.js';
 
 /** The limits of a list, which are checked before any item is read. */
 export interface ListLimits {
+  /** Maximum number of items. */
   readonly maxCount: number;
-  /** The fewest bytes of an item, at least 1. A count that can't fit into the remaining bytes is refused at once. */
+  /**
+   * Minimum encoded size of an item in bytes, at least 1. A count that cannot fit in the remaining input is rejected
+   * immediately.
+   */
   readonly minItemBytes: number;
 }
 
-/** A count as varint, then the items. */
+/** Writes a varint count followed by the items. */
 export function writeList<T>(writer: ByteWriter, items: readonly T[], write: Write<T>): void {
   // A string counts as a list of characters.
   if ((typeof items !== 'object' && typeof items !== 'string') || !(items?.length >= 0))
@@ -24,28 +25,39 @@ export function writeList<T>(writer: ByteWriter, items: readonly T[], write: Wri
   for (let i = 0; i < items.length; i++) write(writer, items[i]!);
 }
 
-/** In the path of an error, an item is `field[index]`. */
+/**
+ * Reads a list written by {@link writeList}. In error paths, an item appears as `field[index]`.
+ *
+ * @example
+ * ```ts
+ * import { ByteReader, readList, readVarint } from '@dsys/codec';
+ *
+ * const reader = new ByteReader(Uint8Array.of(2, 7, 8));
+ * const terms = readList(reader, 'terms', { maxCount: 100, minItemBytes: 1 }, readVarint);
+ * console.log(terms.join()); // → 7,8
+ * ```
+ */
 export function readList<T>(reader: ByteReader, field: string, limits: ListLimits, read: Read<T>): T[] {
   const count = readCount(reader, field, limits);
   const outer = reader.scope;
   const scope = new Inside(outer, field, 0);
   reader.scope = scope;
-  // The array grows with the items that are really there. If it were allocated for `count` items, a false count could
-  // claim 8 bytes of memory for each byte sent.
+  // Grow the array as items are decoded. Preallocating `count` slots would let an attacker allocate 8 bytes per byte
+  // sent.
   const items: T[] = [];
   for (; scope.index < count; scope.index++) items.push(read(reader, ''));
   reader.scope = outer;
   return items;
 }
 
-/** Reads only the count, for a caller that doesn't put the items into an array. */
+/** Reads and validates only a list's count. Use it to decode the items into something other than an array. */
 export function readCount(reader: ByteReader, field: string, { maxCount, minItemBytes }: ListLimits): number {
   const count = atMost(reader, field, maxCount, readVarint(reader, field), ' items');
   if (!(count * minItemBytes <= reader.remaining)) throw reader.truncated(field, count * minItemBytes);
   return count;
 }
 
-/** One byte, 0 for `null` and `undefined`; else 1, then the value. */
+/** Writes the byte 0 for `null` or `undefined`, or the byte 1 followed by the value. */
 export function writeNullable<T>(writer: ByteWriter, value: T | null | undefined, write: Write<T>): void {
   const there = value !== null && value !== undefined;
   writeBool(writer, there);
@@ -53,14 +65,14 @@ export function writeNullable<T>(writer: ByteWriter, value: T | null | undefined
 }
 
 /**
- * Reads a nullable value, and refuses any first byte but 0 and 1. Errors name it `field`, and its own fields behind a
- * dot.
+ * Reads a value written by {@link writeNullable}. Rejects a first byte other than 0 or 1. In error paths, the value's
+ * fields appear as `field.name`.
  */
 export function readNullable<T>(reader: ByteReader, field: string, read: Read<T>): T | null {
   return readBool(reader, field) ? readNested(reader, field, read) : null;
 }
 
-/** Reads a value with fields of its own. Errors name them behind `field` and a dot. It takes no extra byte. */
+/** Calls `read` so that its fields appear as `field.name` in error paths. It consumes no extra bytes. */
 export function readNested<T>(reader: ByteReader, field: string, read: Read<T>): T {
   const outer = reader.scope;
   reader.scope = new Inside(outer, field, -1);

@@ -1,15 +1,12 @@
 /**
- * The frame around every stored structure. It shows the structure's kind and version, and whether the bytes are
- * complete:
+ * The envelope around every stored structure. It records the kind, format version and length, and has a checksum:
  *
  *     ┌─────────────┬──────────────┬─────────┬────────┬─────────┬──────────┐
  *     │ e4 73 79 73 │ "ring" 00 …  │ version │ length │ payload │ checksum │
  *     └─────────────┴──────────────┴─────────┴────────┴─────────┴──────────┘
  *     0             4              11        12       16        16 + length, 8 bytes
  *
- * The payload begins at a multiple of eight, so that typed arrays can be laid over it. The first byte is a "d" with its
- * top bit set. No text begins like that, and a transfer that strips the bit is noticed. The checksum (XXH64, seed 0,
- * over all before it) finds damage, not malice.
+ * The payload is 8-byte aligned, so typed arrays can view it in place. The first byte is "d" with its high bit set, which excludes text and detects 7-bit transfers. The checksum (XXH64 of all preceding bytes, seed 0) detects accidental corruption, not tampering.
  */
 import { xxh64Bytes } from '@dsys/hash';
 import { requireOptions, wrongType } from './bad-option.js';
@@ -28,16 +25,17 @@ const CHECKSUM_BYTES = 8;
 /** The kind of an envelope's payload. */
 export interface EnvelopeKind {
   /**
-   * The name of the structure: 1 to 7 characters of `a`-`z`, `0`-`9` and `-`. Names that begin with `x-` are free for
-   * your own use. All others belong to the `@dsys` packages.
+   * Name of the structure: 1 to 7 characters from `a`-`z`, `0`-`9` and `-`. Use the prefix `x-`; all other names are
+   * reserved for the `@dsys` packages.
    */
   readonly kind: string;
-  /** Version of the payload's layout, 1..255. */
+  /** Format version of the payload, from 1 to 255. */
   readonly version: number;
 }
 
-/** The contents of the first 16 bytes, true or not. */
+/** An envelope's 16-byte header, not verified against the checksum. */
 export interface EnvelopeHead extends EnvelopeKind {
+  /** Payload length in bytes. */
   readonly payloadBytes: number;
   /** Length of header, payload and checksum together. */
   readonly totalBytes: number;
@@ -45,21 +43,34 @@ export interface EnvelopeHead extends EnvelopeKind {
 
 /** Options of `openEnvelope`. */
 export interface OpenEnvelopeOptions {
+  /** The expected kind. */
   readonly kind: string;
   /** The versions that the caller can read. */
   readonly versions: readonly number[];
-  /** Largest payload that is accepted, in bytes. */
+  /** Maximum payload size in bytes. */
   readonly maxBytes: number;
 }
 
 /** The contents of an intact envelope of the expected kind. */
 export interface Envelope {
+  /** Format version of the payload. */
   readonly version: number;
   /** A view into the bytes that were opened. */
   readonly payload: Uint8Array;
 }
 
-/** Puts a payload of less than 4 GiB into an envelope: 24 bytes more, in an `ArrayBuffer` of its own. */
+/**
+ * Copies a payload of less than 4 GiB into a checksummed envelope. The result is 24 bytes longer and has a separate
+ * `ArrayBuffer`.
+ *
+ * @example
+ * ```ts
+ * import { sealEnvelope } from '@dsys/codec';
+ *
+ * const bytes = sealEnvelope({ kind: 'x-notes', version: 1 }, Uint8Array.of(1, 2, 3));
+ * console.log(bytes.length); // → 27
+ * ```
+ */
 export function sealEnvelope(options: EnvelopeKind, payload: Uint8Array): Uint8Array<ArrayBuffer> {
   const { kind, version } = requireOptions(options);
   checkBytes('payload', payload);
@@ -80,10 +91,19 @@ export function sealEnvelope(options: EnvelopeKind, payload: Uint8Array): Uint8A
 }
 
 /**
- * Takes the payload out, or throws a `DecodeError`. Its code tells whether the bytes are not an envelope, are cut
- * short, above `maxBytes`, damaged or followed by more, or have another kind, a newer version or an unknown one. Kind
- * and version are judged after the checksum, so that a flipped bit is never reported as "upgrade". Reads every byte
- * once and copies none.
+ * Verifies an envelope and returns its payload without copying. The checksum is verified before the kind and version,
+ * so a flipped bit is never reported as a newer version.
+ *
+ * @throws DecodeError if the input is not an envelope, is truncated, too large or corrupted, has trailing bytes, or has
+ * the wrong kind or an unsupported version. `code` distinguishes these cases.
+ * @example
+ * ```ts
+ * import { openEnvelope } from '@dsys/codec';
+ *
+ * declare const bytes: Uint8Array;
+ * const { version, payload } = openEnvelope(bytes, { kind: 'x-notes', versions: [1, 2], maxBytes: 1 << 20 });
+ * console.log(version, payload.length);
+ * ```
  */
 export function openEnvelope(bytes: Uint8Array, options: OpenEnvelopeOptions): Envelope {
   const { kind, versions, maxBytes } = requireOptions(options);
@@ -115,8 +135,16 @@ export function openEnvelope(bytes: Uint8Array, options: OpenEnvelopeOptions): E
 }
 
 /**
- * Reads the head of an envelope, which may be cut short or damaged. Returns `null` for other bytes. It needs only the
- * first 16 bytes. Characters that no kind may have are shown as "?".
+ * Decodes an envelope's header from the first 16 bytes, without verifying the rest. Returns `null` if the input is not
+ * an envelope. Invalid characters in the kind are replaced by "?".
+ *
+ * @example
+ * ```ts
+ * import { peekEnvelope } from '@dsys/codec';
+ *
+ * declare const bytes: Uint8Array;
+ * console.log(peekEnvelope(bytes)?.kind ?? 'not an envelope');
+ * ```
  */
 export function peekEnvelope(bytes: Uint8Array): EnvelopeHead | null {
   const reader = new ByteReader(bytes);
@@ -126,7 +154,7 @@ export function peekEnvelope(bytes: Uint8Array): EnvelopeHead | null {
 function readHead(reader: ByteReader): EnvelopeHead {
   let kind = '';
   for (const byte of readFixedBytes(reader, 'kind', VERSION_OFFSET - KIND_OFFSET)) kind += String.fromCharCode(byte);
-  // Zeros at the end are padding. A zero in the middle is not, since "a" and "a", 0, "b" must not look alike.
+  // Only trailing zeros are padding. Otherwise "a" and "a\0b" would be the same kind.
   kind = kind.replace(/\0+$/, '').replace(/[^a-z0-9-]/g, '?');
   const version = readU8(reader, 'version');
   const payloadBytes = readU32(reader, 'length');

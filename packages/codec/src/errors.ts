@@ -1,52 +1,72 @@
 /**
- * Errors about bytes, for programs (`code`) and for people (the message):
+ * Encoding and decoding errors. Each has a stable `code` and a human-readable message:
  *
  *     nodes[3].weight at byte 41: expected at most 1000000, found 4294967295
  *     └── field ────┘ └ offset ┘           └─ expected ───┘        └ found ┘
  */
 
-/** Why bytes were refused. New codes may join, and no code changes its meaning. */
+/** Reason why decoding failed. Later releases may add codes, but existing ones keep their meaning. */
 export type DecodeCode =
-  /** The bytes end before the value does. */
+  /** The input ends in the middle of a value. */
   | 'decode-truncated'
-  /** The value ends before the bytes do. */
+  /** The input has bytes after the value. */
   | 'decode-trailing-bytes'
   /** A length, a count or a number is above its maximum. */
   | 'decode-too-large'
-  /** The value is not in its only valid encoding: a padded varint, a NaN with a payload. */
+  /** The encoding is not canonical, for example an overlong varint or a NaN with a payload. */
   | 'decode-not-canonical'
-  /** The value is well encoded, but not among those that the field can have. */
+  /** The value is well formed, but not allowed in this field. */
   | 'decode-invalid-value'
   /** A string that is not UTF-8. */
   | 'decode-invalid-utf8'
-  /** The bytes don't begin like an envelope. */
+  /** The input does not start with the envelope's magic number. */
   | 'decode-not-an-envelope'
-  /** An intact envelope of another structure. */
+  /** The envelope is intact, but has a different kind. */
   | 'decode-other-kind'
-  /** An intact envelope that a newer release wrote: upgrade to read it. */
+  /** The envelope is intact, but was written by a newer release. Upgrade to read it. */
   | 'decode-newer-version'
-  /** An intact envelope of a version that is no longer read, or never existed. */
+  /** The format version is no longer supported, or never existed. */
   | 'decode-unknown-version'
-  /** The checksum does not match: the bytes were altered after they were sealed. */
+  /** The checksum does not match, so the data is corrupted. */
   | 'decode-damaged';
 
-/** The fields of a `DecodeError` beside its code. */
+/** The details of a {@link DecodeError}. */
 export interface DecodeErrorDetails {
+  /** Offset of the invalid field in the reader's input. */
   readonly offset: number;
+  /** Path of the invalid field, such as `nodes[3].weight`. */
   readonly field: string;
+  /** Description of the valid values. */
   readonly expected: string;
+  /** Description of the actual value. */
   readonly found: string;
 }
 
-/** The bytes are not valid for what the caller reads. No half-built value is left behind. */
+/**
+ * Thrown when the input is invalid. Decoding never returns a partial value.
+ *
+ * @example
+ * ```ts
+ * import { ByteReader, type DecodeError, readU32 } from '@dsys/codec';
+ *
+ * try {
+ *   readU32(new ByteReader(Uint8Array.of(1)), 'term');
+ * } catch (error) {
+ *   console.log((error as DecodeError).message); // → term at byte 0: expected 4 bytes, found 1
+ * }
+ * ```
+ */
 export class DecodeError extends Error {
   override readonly name: string = 'DecodeError';
+  /** The reason for the failure. */
   readonly code: DecodeCode;
-  /** Where the refused field begins, counted from the first byte that the reader was given. */
+  /** Offset of the invalid field in the reader's input. */
   readonly offset: number;
-  /** Path of the refused field, such as `nodes[3].weight`. */
+  /** Path of the invalid field, such as `nodes[3].weight`. */
   readonly field: string;
+  /** Description of the valid values. */
   readonly expected: string;
+  /** Description of the actual value. */
   readonly found: string;
 
   constructor(code: DecodeCode, { offset, field, expected, found }: DecodeErrorDetails) {
@@ -59,24 +79,36 @@ export class DecodeError extends Error {
   }
 }
 
-/** Recognizes a `DecodeError` by its code, so that one from another installed copy of this package counts too. */
+/**
+ * Tests for a {@link DecodeError} by its code. Unlike `instanceof`, this also works if two copies of the package are
+ * installed.
+ *
+ * @example
+ * ```ts
+ * import { isDecodeError } from '@dsys/codec';
+ *
+ * declare const error: unknown;
+ * if (isDecodeError(error)) console.log(error.code, error.field, error.offset);
+ * ```
+ */
 export function isDecodeError(error: unknown): error is DecodeError {
   const code = (error as { code?: unknown } | null | undefined)?.code;
   return typeof code === 'string' && code.startsWith('decode-');
 }
 
-/** Why a value was refused. */
+/** Reason why encoding failed. */
 export type EncodeCode =
-  /** A number that its field can't hold: too large, negative, a fraction, NaN. */
+  /** The number does not fit the field: it is too large, negative, fractional or NaN. */
   | 'encode-out-of-range'
   /** A byte string, a string or the whole message is above its maximum. */
   | 'encode-too-large'
-  /** A string with half a surrogate pair, which has no UTF-8. */
+  /** The string has a lone surrogate, which UTF-8 cannot represent. */
   | 'encode-not-well-formed';
 
-/** The field can't hold this value, which is a mistake of the caller. */
+/** Thrown when a value cannot be encoded in its field. It indicates a mistake by the caller. */
 export class EncodeError extends RangeError {
   override readonly name: string = 'EncodeError';
+  /** The reason for the failure. */
   readonly code: EncodeCode;
 
   constructor(code: EncodeCode, message: string) {

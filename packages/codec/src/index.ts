@@ -1,16 +1,11 @@
 /**
- * Bytes in, bytes out. A codec is a pair of functions, one that takes a `ByteWriter` and a value, one that takes a
- * `ByteReader` and the name of a field; this package has those for numbers, bytes, text, lists and nested values, and
- * yours look just like them:
+ * Binary serialization for untrusted input. A codec is a pair of functions: a {@link Write} and a {@link Read}. This
+ * package provides them for numbers, bytes, strings, lists and nested values, and you compose them into codecs for your
+ * types.
  *
- *     const writeVote: Write<Vote> = (writer, vote) => {
- *       writeVarint(writer, vote.term);
- *       writeNullable(writer, vote.votedFor, writeString);
- *     };
- *
- * Readers take untrusted bytes. They refuse a value that is cut short, too large, or encoded in another way than the
- * writer's, before they allocate memory for it. The `DecodeError` names the place. Put bytes that you store into an
- * envelope. `@dsys/codec/testing` attacks your codec.
+ * Readers reject truncated, oversized and non-canonical values before allocating memory for them, and the
+ * {@link DecodeError} names the field and offset. Wrap stored data with {@link sealEnvelope}, and fuzz your codecs with
+ * `@dsys/codec/testing`.
  *
  * @module
  */

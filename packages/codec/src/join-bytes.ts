@@ -1,6 +1,6 @@
 import { wrongType } from './bad-option.js';
 
-/** Joins the parts into one array with memory of its own. */
+/** Concatenates byte arrays into a new array. */
 export function joinBytes(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   if (!Array.isArray(parts) || parts.some((part) => !ArrayBuffer.isView(part)))
     throw wrongType('parts', 'an array of Uint8Arrays', parts);

@@ -1,28 +1,31 @@
 /**
- * A frame is needed only for a moment, but its entries until the log is compacted. A view of an entry keeps all the
- * memory around its frame alive, often a chunk of 32 or 64 KiB with hundreds of other frames. With one small entry a
- * second among heartbeats, the log would hold a hundred times its own size.
+ * Limits the memory retained by long-lived views. A network frame is short-lived, but its log entries are kept until
+ * compaction. A view of an entry retains the frame's whole buffer, often 32 or 64 KiB shared with hundreds of other
+ * frames. With one small entry per second among heartbeats, the log would retain a hundred times its size.
  *
- *     entries that are most of the memory they lie in      views of it: nothing is wasted
- *     all others                                           views of one copy, in a chunk where only entries are
- *
- * So entries that came together lie together, and are freed together. Small copies share a chunk, since a `Uint8Array`
- * in a new `ArrayBuffer` would take half a microsecond.
+ * Entries that fill most of their buffer are therefore kept in place, and all others are copied to a buffer that holds
+ * only entries. Entries that arrive together are stored together and freed together. Small copies share a buffer,
+ * because allocating an `ArrayBuffer` takes half a microsecond.
  */
 const CHUNK_BYTES = 64 * 1024;
-/** Longer bytes get memory of their own, since they would leave too much of a chunk unused. */
+/** Larger copies get a separate buffer, because they would leave too much of a shared one unused. */
 const SHARED_BYTES = CHUNK_BYTES / 4;
 
 let chunk: Uint8Array<ArrayBuffer> | undefined;
 let used = 0;
 
-/** The place of bytes that may be kept for long: byte `i` is at `shift + i` of `buffer`. */
+/** The location of bytes that are safe to retain, as returned by {@link keepFrom}. */
 export interface Kept {
+  /** The buffer that holds the bytes. */
   readonly buffer: ArrayBufferLike;
+  /** Offset to add to an index: byte `i` of the input is at `shift + i` in `buffer`. */
   readonly shift: number;
 }
 
-/** Returns a place in which the bytes from `start` on may be kept: where they are, or in a copy. */
+/**
+ * Prepares the bytes from `start` onward for long-term retention. They stay in place if they fill more than half of
+ * their buffer, and are copied otherwise, so that a small view does not retain a large buffer.
+ */
 export function keepFrom(bytes: Uint8Array, start: number): Kept {
   const { buffer, byteOffset } = bytes;
   const length = bytes.length - start;

@@ -3,8 +3,9 @@ import { readU8 } from './fixed.js';
 import { ByteReader } from './reader.js';
 
 /**
- * Reads all of what begins with its version and its kind, a byte each, as the records of a protocol do. Throws `DecodeError` for another
- * version (`decode-unknown-version`), and for bytes that `read` leaves over.
+ * Decodes a record that starts with a version byte and a kind byte. `read` decodes the rest.
+ *
+ * @throws DecodeError if the version differs (`decode-unknown-version`) or `read` leaves trailing bytes.
  */
 export function decodeOfKind<T>(bytes: Uint8Array, version: number, read: (reader: ByteReader, kind: number) => T): T {
   if (typeof read !== 'function') throw wrongType('read', 'a function', read);

@@ -7,16 +7,25 @@ import { type DecodeCode, DecodeError } from './errors.js';
  */
 export type Read<T> = (reader: ByteReader, field: string) => T;
 
-/** The list or value that a reader is inside of, which knows the path to it. */
+/** The enclosing list or nested value, used to build field paths for errors. */
 export interface Scope {
-  /** Returns the path of a field inside. */
+  /** Returns the full path of a field in this scope. */
   path(field: string): string;
 }
 
 /**
- * A place in untrusted bytes. All reads are functions over `take`, so an application bundles only those that it uses,
- * and your own work alike. Names of fields are joined to a path only when an error needs it. Don't use a reader after
- * it has thrown.
+ * A bounds-checked cursor over untrusted bytes. Pass it to functions such as {@link readVarint}; custom read functions
+ * can build on `take`. Field paths are assembled only when an error occurs. Do not use a reader after it has thrown.
+ *
+ * @example
+ * ```ts
+ * import { ByteReader, readString, readVarint } from '@dsys/codec';
+ *
+ * const reader = new ByteReader(Uint8Array.of(7, 2, 0x6e, 0x31));
+ * const vote = { term: readVarint(reader, 'term'), votedFor: readString(reader, 'votedFor', 64) };
+ * reader.end();
+ * console.log(vote.term, vote.votedFor); // → 7 n1
+ * ```
  */
 export class ByteReader {
   /** The input itself, not a copy. `readBytes` returns views into it. */
@@ -25,6 +34,7 @@ export class ByteReader {
   offset = 0;
   /** Offset of the latest read, for errors. */
   fieldOffset = 0;
+  /** The enclosing list or nested value, or `null` at the top level. */
   scope: Scope | null = null;
 
   constructor(bytes: Uint8Array) {
@@ -33,12 +43,12 @@ export class ByteReader {
     this.bytes = bytes;
   }
 
-  /** Bytes that are left. */
+  /** Number of unread bytes. */
   get remaining(): number {
     return this.bytes.length - this.offset;
   }
 
-  /** Moves past `byteCount` bytes and returns their offset. Throws when fewer are left. */
+  /** Consumes `byteCount` bytes and returns their offset. Throws if fewer remain. */
   take(byteCount: number, field: string): number {
     const at = this.offset;
     this.fieldOffset = at;
@@ -47,22 +57,22 @@ export class ByteReader {
     return at;
   }
 
-  /** Throws when bytes are left over. Call it at the end of a decoder. */
+  /** Throws if there are trailing bytes. Call it after decoding a message. */
   end(): void {
     this.fieldOffset = this.offset;
     if (this.remaining > 0) throw this.invalid('end', 'no more bytes', this.remaining, 'decode-trailing-bytes');
   }
 
   /**
-   * The error for a value of the field that was just read, for the caller to throw:
-   * `default: throw reader.invalid('type', 'a message type 1..6', type)`.
+   * Creates the error for an invalid value in the field that was just read. The caller throws it: `throw
+   * reader.invalid('type', 'a message type 1..6', type)`.
    */
   invalid(field: string, expected: string, found: unknown, code: DecodeCode = 'decode-invalid-value'): DecodeError {
     return new DecodeError(code, {
       offset: this.fieldOffset,
       field: this.scope?.path(field) ?? field,
       expected,
-      // The value may be hostile, so it is cut short and its control characters are escaped.
+      // The value is untrusted, so truncate it and escape control characters.
       found: JSON.stringify(String(found).slice(0, 60)).slice(1, -1) || 'nothing',
     });
   }
@@ -73,7 +83,7 @@ export class ByteReader {
   }
 }
 
-/** Returns the value, or refuses it when it is above its maximum. A maximum of NaN refuses everything. */
+/** Returns `value`, or throws if it exceeds `max`. A maximum of NaN rejects every value. */
 export function atMost(reader: ByteReader, field: string, max: number, value: number, unit = ''): number {
   if (value <= max) return value;
   throw reader.invalid(field, `at most ${max}${unit}`, value, 'decode-too-large');

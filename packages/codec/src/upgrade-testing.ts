@@ -1,21 +1,33 @@
 /**
- * The bytes of a next release that doesn't exist, for the rehearsal of an upgrade. Its version 2 is version 1 with another first byte, and one
- * byte more, the sum of those before:
+ * A mock next format version, for testing rolling upgrades. Version 2 is version 1 with a different first byte and an
+ * extra trailing byte, which is the sum of the preceding bytes:
  *
  *     encode:  toVersion(message.version, encodeAsToday(message))
  *     decode:  bytes[0] === NEXT_VERSION ? { ...decodeAsToday(toVersion1(bytes)), version: NEXT_VERSION } : decodeAsToday(bytes)
  *
- * So a protocol can be run in a simulated world where some nodes read version 2 and others refuse it, long before it has one.
+ * This lets you simulate a cluster in which some nodes read version 2 and others reject it, before a real version 2
+ * exists.
  *
  * @module
  */
 import { wrongType } from './bad-option.js';
 import { ByteReader } from './reader.js';
 
-/** The made-up version. */
+/** The number of the mock version. */
 export const NEXT_VERSION = 2;
 
-/** Bytes of version 1 as this version has them: the same for every version but the made-up one. Throws `TypeError` for another type. */
+/**
+ * Converts a version 1 encoding to the mock version if `version` is {@link NEXT_VERSION}. Otherwise returns it
+ * unchanged.
+ *
+ * @throws TypeError if an argument has the wrong type.
+ * @example
+ * ```ts
+ * import { NEXT_VERSION, toVersion } from '@dsys/codec/upgrade-testing';
+ *
+ * console.log(toVersion(NEXT_VERSION, Uint8Array.of(1, 5)).join()); // → 2,5,7
+ * ```
+ */
 export function toVersion(version: number | undefined, bytes: Uint8Array): Uint8Array {
   if (version !== undefined && typeof version !== 'number') throw wrongType('version', 'a number', version);
   if (!(bytes instanceof Uint8Array)) throw wrongType('bytes', 'a Uint8Array', bytes);
@@ -27,7 +39,18 @@ export function toVersion(version: number | undefined, bytes: Uint8Array): Uint8
   return longer;
 }
 
-/** The same bytes in version 1. Throws `DecodeError` where the sum is wrong, `TypeError` for another type. */
+/**
+ * Converts an encoding in the mock version back to version 1. Other input is returned unchanged.
+ *
+ * @throws DecodeError if the trailing sum is wrong.
+ * @throws TypeError if `bytes` is not a `Uint8Array`.
+ * @example
+ * ```ts
+ * import { toVersion1 } from '@dsys/codec/upgrade-testing';
+ *
+ * console.log(toVersion1(Uint8Array.of(2, 5, 7)).join()); // → 1,5
+ * ```
+ */
 export function toVersion1(bytes: Uint8Array): Uint8Array {
   if (!(bytes instanceof Uint8Array)) throw wrongType('bytes', 'a Uint8Array', bytes);
   if (bytes[0] !== NEXT_VERSION) return bytes;
@@ -40,7 +63,11 @@ export function toVersion1(bytes: Uint8Array): Uint8Array {
 
 const sum = (bytes: Uint8Array): number => bytes.reduce((total, byte) => (total + byte) & 0xff, 0);
 
-/** Whether the older release refuses this log, since it has records of version 2. Throws `TypeError` for what are no records. */
+/**
+ * Whether a log contains records in the mock version, which the older release would reject.
+ *
+ * @throws TypeError if `records` is not an array of log records.
+ */
 export function needsNewer(records: readonly { readonly bytes: Uint8Array }[]): boolean {
   if (!Array.isArray(records)) throw wrongType('records', 'an array of records', records);
   return records.some((record) => {

@@ -1,23 +1,23 @@
 /**
- * Numbers of variable length: LEB128, with seven bits a byte, the lowest first. The top bit is set while more bytes
+ * Varints in LEB128: seven bits per byte, least significant first. The top bit is set while more bytes
  * follow.
  *
  *     1            01
  *     300          ac 02              0101100, 0000010
  *     2^53 − 1     ff ff ff ff ff ff ff 0f
  *
- * 300 could also be padded to `ac 82 00`, which readers refuse. Each value has only one encoding, so that equal values
+ * 300 could also be padded to `ac 82 00`, which readers reject. Each value has only one encoding, so that equal values
  * have equal checksums and signatures.
  */
 import type { ByteReader } from './reader.js';
 import { atMost } from './reader.js';
 import { type ByteWriter, notEncodable } from './writer.js';
 
-/** A safe integer from 0, 1 to 8 bytes. */
+/** Writes a non-negative safe integer as an LEB128 varint of 1 to 8 bytes. */
 export function writeVarint(writer: ByteWriter, value: number): void {
   if (typeof value !== 'number' || (value >>> 0 !== value && !(Number.isSafeInteger(value) && value >= 0)))
     throw notEncodable('varint', '0..2^53-1', value);
-  // The room is claimed once, since a claim for each byte took a sixth longer.
+  // Claim all bytes at once. Claiming each byte separately took a sixth longer.
   let byteCount = 1;
   for (let bound = 0x80; value >= bound; bound *= 0x80) byteCount++;
   let at = writer.claim(byteCount);
@@ -30,7 +30,7 @@ export function writeVarint(writer: ByteWriter, value: number): void {
   buffer[at] = rest;
 }
 
-/** Refuses what is above `max`, and above 2^53−1 in any case. */
+/** Reads an LEB128 varint. Rejects overlong encodings, and values above `max` or above 2^53−1. */
 export function readVarint(reader: ByteReader, field: string, max: number = Number.MAX_SAFE_INTEGER): number {
   const start = reader.offset;
   const byte = reader.bytes[start]!; // undefined past the end, which fails every comparison
@@ -42,7 +42,10 @@ export function readVarint(reader: ByteReader, field: string, max: number = Numb
   return atMost(reader, field, Math.min(max, Number.MAX_SAFE_INTEGER), septets(reader, field, start));
 }
 
-/** A bigint 0..2^64−1, 1 to 10 bytes. Safe integers have the same bytes as with `writeVarint`. */
+/**
+ * Writes a bigint from 0 to 2^64−1 as a varint of 1 to 10 bytes. Safe integers have the same encoding as with
+ * {@link writeVarint}.
+ */
 export function writeVarint64(writer: ByteWriter, value: bigint): void {
   if (typeof value !== 'bigint' || BigInt.asUintN(64, value) !== value)
     throw notEncodable('varint64', '0..2^64-1', value);
@@ -51,7 +54,7 @@ export function writeVarint64(writer: ByteWriter, value: bigint): void {
   writeVarint(writer, Number(rest));
 }
 
-/** Reads a bigint, and refuses one above 2^64−1. */
+/** Reads a varint as a bigint. Rejects values above 2^64−1. */
 export function readVarint64(reader: ByteReader, field: string): bigint {
   const start = reader.offset;
   let value = 0n;
@@ -66,7 +69,7 @@ export function readVarint64(reader: ByteReader, field: string): bigint {
   return value;
 }
 
-/** A safe integer of either sign, 1 to 8 bytes: 0, −1, 1, −2, 2 … are written as 0, 1, 2, 3, 4 … ("zigzag"). */
+/** Writes a signed safe integer as a zigzag varint of 1 to 8 bytes: 0, −1, 1, −2, 2 … are encoded as 0, 1, 2, 3, 4 … */
 export function writeZigzag(writer: ByteWriter, value: number): void {
   if (!Number.isSafeInteger(value)) throw notEncodable('zigzag', '-(2^53-1)..2^53-1', value);
   const magnitude = value < 0 ? -1 - value : value;
@@ -76,7 +79,7 @@ export function writeZigzag(writer: ByteWriter, value: number): void {
   if (magnitude >= 64) writeVarint(writer, Math.floor(magnitude / 64));
 }
 
-/** Reads a safe integer of either sign, and refuses one beyond ±(2^53−1). */
+/** Reads a zigzag varint. Rejects values outside ±(2^53−1). */
 export function readZigzag(reader: ByteReader, field: string): number {
   const start = reader.take(1, field);
   const low = reader.bytes[start]!;
@@ -104,7 +107,7 @@ function septets(reader: ByteReader, field: string, start: number): number {
   return byte > 0x7f ? Infinity : value;
 }
 
-/** Refuses a varint that the bytes cut short (its last byte is then undefined), and one whose last byte adds nothing. */
+/** Rejects a truncated varint (its last byte is `undefined`) and an overlong one (its last byte is 0). */
 function checkLast(reader: ByteReader, field: string, start: number, byte: number): void {
   reader.fieldOffset = start;
   if (byte === undefined) {

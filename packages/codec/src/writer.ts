@@ -7,11 +7,17 @@ export type Write<T> = (writer: ByteWriter, value: T) => void;
 
 /** Options of a `ByteWriter`. */
 export interface ByteWriterOptions {
-  /** Largest message, in bytes: a write that would pass it throws `EncodeError`. Default 64 MiB. */
+  /**
+   * Maximum message size in bytes. A write that would exceed it throws {@link EncodeError}.
+   *
+   * @defaultValue 64 MiB
+   */
   readonly maxBytes?: number;
   /**
-   * Size of the first chunk, in bytes. Default 256; later ones double up to 32 KiB, or are as large as a message needs.
-   * If it is the exact size of a message, the result of `finish` fills an `ArrayBuffer` of its own.
+   * Size of the first buffer (chunk) in bytes. Later chunks double in size up to 32 KiB, or are as large as a message
+   * needs. If this equals the message size, the result of `finish` fills its `ArrayBuffer` exactly.
+   *
+   * @defaultValue 256
    */
   readonly chunkBytes?: number;
 }
@@ -20,19 +26,26 @@ const OPTION_NAMES: OptionNames<ByteWriterOptions> = { maxBytes: true, chunkByte
 const LARGEST_CHUNK = 32 * 1024;
 
 /**
- * Writes messages one after the other into chunks of memory, and hands each over without copying it:
+ * Encodes consecutive messages into shared buffers, and returns each one without copying. In V8, allocating a
+ * `Uint8Array` of more than 64 bytes takes about 600 ns, and creating a view takes 20 ns. Reuse one writer, and call
+ * `reset()` before each message to discard anything that a failed write left behind.
  *
- *     chunk   │ handed over │ handed over │ being written ··▸ │ free            │
- *                                         start               end             limit
+ * @example
+ * ```ts
+ * import { ByteWriter, writeString, writeVarint } from '@dsys/codec';
  *
- * In V8, a new `Uint8Array` of more than 64 bytes takes some 600 ns, and a view into a chunk 20 ns. So keep one writer,
- * and begin each message with `reset()`, which throws away the rest of a failed one.
+ * const writer = new ByteWriter();
+ * writeVarint(writer, 7);
+ * writeString(writer, 'n1');
+ * console.log(writer.finish().join()); // → 7,2,110,49
+ * ```
  */
 export class ByteWriter {
-  /** The chunk. A write may replace it, so read this field after `claim`. */
+  /** The current chunk. `claim` may replace it, so read this field after calling `claim`. */
   buffer: Uint8Array<ArrayBuffer>;
+  /** Maximum message size in bytes. */
   readonly maxBytes: number;
-  /** Bytes before it have been handed over and are never written again. */
+  /** Start of the current message. Earlier bytes have been returned by `finish` and are never overwritten. */
   #start = 0;
   #end = 0;
   #limit = 0;
@@ -48,12 +61,12 @@ export class ByteWriter {
     this.reset();
   }
 
-  /** Bytes of the message so far. */
+  /** Size of the current message in bytes. */
   get length(): number {
     return this.#end - this.#start;
   }
 
-  /** Moves past `byteCount` bytes and returns where they begin in `buffer`. */
+  /** Reserves `byteCount` bytes and returns their offset in `buffer`. */
   claim(byteCount: number): number {
     if (byteCount > this.#limit - this.#end) this.#grow(byteCount);
     const at = this.#end;
@@ -67,14 +80,14 @@ export class ByteWriter {
   }
 
   /**
-   * Returns the message without a copy, and begins the next. The writer never changes the returned bytes. Messages
-   * share an `ArrayBuffer`, so don't transfer it. A small message also keeps its whole chunk in memory; use
-   * `view().slice()` for one that you keep for long.
+   * Returns the message without copying, and starts the next one. The writer never modifies the returned bytes.
+   * Messages share an `ArrayBuffer`, so do not transfer it. A small message retains its whole chunk; use
+   * `view().slice()` for a long-lived message.
    */
   finish(): Uint8Array<ArrayBuffer> {
     const bytes = this.view();
     this.#start = this.#end;
-    // A chunk for one large message is not used again, since a small message in it would keep all of it in memory.
+    // Do not reuse an oversized chunk, because a small message in it would retain all of it.
     if (this.buffer.length > this.#chunkBytes) {
       this.buffer = new Uint8Array();
       this.#start = 0;
@@ -89,7 +102,7 @@ export class ByteWriter {
     this.#limit = Math.min(this.buffer.length, this.#start + this.maxBytes);
   }
 
-  /** Takes a new chunk and moves the unfinished message into it. */
+  /** Allocates a new chunk and moves the current message into it. */
   #grow(byteCount: number): void {
     const message = this.view();
     const needed = message.length + byteCount;
@@ -109,7 +122,7 @@ export function checkLength(what: string, maxBytes: number, byteCount: number): 
   throw new EncodeError('encode-too-large', `${what} must be at most ${maxBytes} bytes, got ${byteCount}`);
 }
 
-/** The error for a number that is not in its range, or for a value that is no number. */
+/** Creates the error for a value that is out of range or is not a number. */
 export function notEncodable(what: string, range: string, value: unknown): EncodeError {
   return new EncodeError('encode-out-of-range', mustBe(what, range, value));
 }

@@ -1,15 +1,28 @@
 import { ByteWriter } from './writer.js';
 
-/** A larger message gets memory of its own with the right size, since growing takes a copy and twice the room. */
+/**
+ * A larger message gets a dedicated writer of the right size, because growing a buffer needs a copy and twice the
+ * memory.
+ */
 const SHARED_BYTES = 16 * 1024;
 
 /**
- * Returns a writer for each message. Small messages share one writer, since its memory costs more than their bytes. Ask
- * for the next writer only when the message before is finished. Each codec has its own `writerPool()`, so that one message
- * can hold the bytes of another.
+ * Creates a function that returns a reset writer for a message of about `byteCount` bytes. Small messages share one
+ * writer to avoid allocations, so finish each message before you request the next writer. Use a separate pool per
+ * codec, so that one codec can call another.
  *
- *     const writerFor = writerPool();
- *     const writer = writerFor(command.length + 64); // about so many bytes
+ * @example
+ * ```ts
+ * import { writeBytes, writerPool } from '@dsys/codec';
+ *
+ * const writerFor = writerPool();
+ * function encode(command: Uint8Array): Uint8Array {
+ *   const writer = writerFor(command.length + 8);
+ *   writeBytes(writer, command);
+ *   return writer.finish();
+ * }
+ * console.log(encode(Uint8Array.of(9)).length); // → 2
+ * ```
  */
 export function writerPool(): (byteCount?: number) => ByteWriter {
   let shared: ByteWriter | undefined;

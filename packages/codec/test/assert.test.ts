@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest';
 import { assert, InvariantViolation, unreachable } from '../src/index.js';
 
-test('a claim that holds is silent, and narrows the type', () => {
+test('a true assertion does not throw, and narrows the type', () => {
   const value = 5 as number | null;
   assert(value !== null, 'five is something');
   expect(value + 1).toBe(6);
 });
 
-test('a claim that does not hold stops the program with the claim as its message', () => {
+test('a false assertion throws with the claim as its message', () => {
   const fail = () => assert(1 + 1 === 3, 'only stored entries are committed');
   expect(fail).toThrow(InvariantViolation);
   expect(fail).toThrow('only stored entries are committed');
   expect(fail).toThrow(expect.objectContaining({ code: 'invariant-violation', name: 'InvariantViolation' }));
 });
 
-test('a switch that forgot a case does not compile, and throws if the case comes all the same', () => {
+test('a switch with a missing case does not compile, and throws if the case occurs', () => {
   type Input = { type: 'receive' } | { type: 'timeout' };
   const all = (input: Input): number => {
     switch (input.type) {
@@ -36,7 +36,8 @@ test('a switch that forgot a case does not compile, and throws if the case comes
     }
   };
   expect(all({ type: 'timeout' })).toBe(2);
-  expect(() => forgetful({ type: 'timeout' })).toThrow('every case is handled, yet there came timeout');
+  expect(() => forgetful({ type: 'timeout' })).toThrow('unhandled case: timeout');
   expect(() => all({ type: 'persisted' } as never)).toThrow(InvariantViolation);
-  for (const odd of [null, undefined, 5, 'text']) expect(() => unreachable(odd as never)).toThrow(`there came ${odd}`);
+  for (const odd of [null, undefined, 5, 'text'])
+    expect(() => unreachable(odd as never)).toThrow(`unhandled case: ${odd}`);
 });

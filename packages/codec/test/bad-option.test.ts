@@ -13,11 +13,11 @@ test('a bad option is a built-in error with a stable code, the name of the optio
 });
 
 test.each([
-  ['a long text, which is cut', 'x'.repeat(10_000), `"${'x'.repeat(40)}"`],
-  ['an object, which is not asked how it would like to be shown', { toString: () => 'hostile' }, 'object'],
+  ['a long string is truncated', 'x'.repeat(10_000), `"${'x'.repeat(40)}"`],
+  ['an object’s toString is not called', { toString: () => 'hostile' }, 'object'],
   ['a function', () => 0, 'function'],
   ['null', null, 'null'],
   ['a bigint', 2n, '2'],
-])('what was given is shown safely: %s', (_, value, shown) => {
+])('the value is formatted safely: %s', (_, value, shown) => {
   expect(outOfRange('n', 'a number', value).message).toBe(`n must be a number, got ${shown}`);
 });

@@ -1,4 +1,7 @@
-/** Codecs with one fault each, and the law that must find it. All are the same sound codec but for one part. */
+/**
+ * Codecs with one injected bug each, and the property that must detect it. They differ from the correct codec in one
+ * part.
+ */
 import {
   ByteReader,
   ByteWriter,
@@ -116,7 +119,7 @@ export const sound: CodecUnderTest<Item> = { encode: encoder(), decode: decoder(
 
 export const looseFlag = decoder({ flag: (r, field) => readVarint(r, field) % 2 === 1 });
 
-/** The sound decoder, with what it throws changed. */
+/** The correct decoder, with its errors transformed. */
 function throwing(change: (error: DecodeError, bytes: Uint8Array) => unknown): (bytes: Uint8Array) => Item {
   return (bytes) => {
     try {
@@ -130,7 +133,7 @@ function throwing(change: (error: DecodeError, bytes: Uint8Array) => unknown): (
 const withDetails = (error: DecodeError, details: Partial<DecodeError>): DecodeError =>
   new DecodeError(error.code, { ...error, ...details });
 
-/** Length, then data, behind a header of 32 bits: allocates by the length before it looks whether it can be true. */
+/** A codec with a 32-bit length prefix that allocates before validating the length. */
 export function careless(allocate: (count: number) => unknown): CodecUnderTest<Item> {
   const refused = (bytes: Uint8Array): DecodeError =>
     new DecodeError('decode-truncated', {
@@ -157,7 +160,7 @@ export function careless(allocate: (count: number) => unknown): CodecUnderTest<I
   };
 }
 
-/** The sound codec in an envelope. */
+/** The correct codec in an envelope. */
 function sealed(fault: Partial<CodecUnderTest<Item>> = {}): CodecUnderTest<Item> {
   return {
     encode: (item) => sealEnvelope({ kind: 'x-item', version: 1 }, encoder()(item)),
@@ -200,7 +203,7 @@ export const FAULTS: readonly (readonly [fault: string, codec: CodecUnderTest<It
     LAW.canonical,
   ],
   [
-    'a view of a writer that goes on writing is handed out',
+    'the encoder returns a view that it later overwrites',
     {
       ...sound,
       encode: encoder({
@@ -214,13 +217,13 @@ export const FAULTS: readonly (readonly [fault: string, codec: CodecUnderTest<It
     LAW.kept,
   ],
   [
-    'what a refused value left behind is not thrown away',
+    'the partial output of a rejected value is not discarded',
     { ...sound, encode: encoder({ writer: () => leftoverWriter }), unencodable: [noUtf8] },
     LAW.kept,
   ],
   ['a value that has no encoding gets one', { ...sound, unencodable: [samples[0]!] }, LAW.kept],
   [
-    'the offset of the view is forgotten',
+    'the byte offset of the input view is ignored',
     { ...sound, decode: decoder({ reader: (bytes) => new ByteReader(new Uint8Array(bytes.buffer, 0, bytes.length)) }) },
     LAW.inPlace,
   ],
@@ -230,7 +233,7 @@ export const FAULTS: readonly (readonly [fault: string, codec: CodecUnderTest<It
     LAW.inPlace,
   ],
   [
-    'what is missing is taken for zeros',
+    'missing bytes are read as zeros',
     {
       ...sound,
       decode: decoder({
@@ -240,10 +243,14 @@ export const FAULTS: readonly (readonly [fault: string, codec: CodecUnderTest<It
     },
     LAW.cut,
   ],
-  ['what is refused is a TypeError', { ...sound, decode: throwing(({ message }) => new TypeError(message)) }, LAW.cut],
+  [
+    'invalid input causes a TypeError',
+    { ...sound, decode: throwing(({ message }) => new TypeError(message)) },
+    LAW.cut,
+  ],
   ['an error names no field', { ...sound, decode: throwing((error) => withDetails(error, { field: '' })) }, LAW.cut],
   [
-    'an error names an offset behind the end',
+    'an error reports an offset past the end',
     { ...sound, decode: throwing((error, bytes) => withDetails(error, { offset: bytes.length + 1 })) },
     LAW.cut,
   ],
@@ -262,9 +269,9 @@ export const FAULTS: readonly (readonly [fault: string, codec: CodecUnderTest<It
     },
     LAW.roundTrip,
   ],
-  ['the checksum is not looked at', sealed({ decode: (bytes) => decoder()(insideEnvelope.open(bytes)) }), LAW.flip],
+  ['the checksum is not verified', sealed({ decode: (bytes) => decoder()(insideEnvelope.open(bytes)) }), LAW.flip],
   [
-    'behind a checksum that is looked at, every odd number is true',
+    'inside a verified checksum, every odd number is true',
     sealed({
       decode: (bytes) => looseFlag(openEnvelope(bytes, { kind: 'x-item', versions: [1], maxBytes: 2000 }).payload),
     }),
@@ -279,8 +286,8 @@ export const FAULTS: readonly (readonly [fault: string, codec: CodecUnderTest<It
   ['a string of the stated length is made first', careless((count) => ' '.repeat(count)), LAW.length],
   ['a list grows to the stated count', careless(pushAll), LAW.length],
   ['the allocation fails and the failure is swallowed', careless(swallow), LAW.length],
-  ['what is left over is ignored', { ...sound, decode: decoder({ end: () => undefined }) }, LAW.tail],
-  ['a padded number is taken', { ...sound, decode: decoder({ flag: paddedFlag }) }, LAW.padding],
+  ['trailing bytes are ignored', { ...sound, decode: decoder({ end: () => undefined }) }, LAW.tail],
+  ['an overlong varint is accepted', { ...sound, decode: decoder({ flag: paddedFlag }) }, LAW.padding],
 ];
 
 function pushAll(count: number): void {
@@ -296,7 +303,7 @@ function swallow(count: number): void {
   }
 }
 
-/** Takes `80 00` and `81 00` for the 0 and 1 that they would be without the padding. */
+/** Accepts the overlong encodings `80 00` and `81 00` as 0 and 1. */
 function paddedFlag(reader: ByteReader, field: string): boolean {
   if (reader.bytes[reader.offset]! > 0x81 || reader.bytes[reader.offset + 1] !== 0)
     return readVarint(reader, field, 1) === 1;

@@ -17,7 +17,7 @@ import { bytesOf, hex, refusal } from './support.js';
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe('bytes', () => {
-  test('any bytes come back behind their length, as a view or as a copy', () => {
+  test('byte arrays round-trip with a length prefix, as a view or a copy', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (value) => {
         const bytes = bytesOf(writeBytes, value);
@@ -33,7 +33,7 @@ describe('bytes', () => {
     );
   });
 
-  test('a view of a Node Buffer is a Uint8Array all the same, whose slice is a copy', () => {
+  test('a view of a Node.js Buffer is a plain Uint8Array, whose slice copies', () => {
     const input = Buffer.from([0, 3, 7, 8, 9]).subarray(1);
     const bytes = readBytes(new ByteReader(input), 'command', 10);
     expect(bytes.constructor).toBe(Uint8Array);
@@ -41,7 +41,7 @@ describe('bytes', () => {
     expect([...input]).toEqual([3, 7, 8, 9]);
   });
 
-  test('a length above the caller’s maximum is refused before one above what is left', () => {
+  test('a length is checked against the maximum before the remaining input', () => {
     const huge = hex('ff ff ff ff ff ff ff 0f');
     expect(refusal(() => readBytes(new ByteReader(huge), 'command', 1024)).message).toBe(
       'command at byte 0: expected at most 1024 bytes, found 9007199254740991',
@@ -57,7 +57,7 @@ describe('bytes', () => {
     expect(refusal(() => readBytes(new ByteReader(hex('01 02')), 'command', NaN)).code).toBe('decode-too-large');
   });
 
-  test('the writer has the same maximum to offer, so that nothing is sent which nobody takes', () => {
+  test('the writer enforces the same maximum as the reader', () => {
     writeBytes(new ByteWriter(), new Uint8Array(3), 3);
     expect(() => writeBytes(new ByteWriter(), new Uint8Array(4), 3)).toThrow('bytes must be at most 3 bytes, got 4');
     expect(() => writeBytes(new ByteWriter(), new Uint8Array(0), NaN)).toThrow(
@@ -67,20 +67,20 @@ describe('bytes', () => {
     expect(() => writeString(new ByteWriter(), 'äb', 2)).toThrow(expect.objectContaining({ code: 'encode-too-large' }));
   });
 
-  test('fixed bytes have no length before them, and their number is checked on both sides', () => {
+  test('fixed bytes have no length prefix, and their length is checked on both sides', () => {
     const digest = hex('01 02 03');
     const writer = new ByteWriter();
     writeFixedBytes(writer, digest, 3);
     expect(writer.view()).toEqual(digest);
     expect(readFixedBytes(new ByteReader(digest), 'digest', 3)).toEqual(digest);
-    expect(() => writeFixedBytes(writer, digest, 4)).toThrow('fixed bytes must be 4 in number, got 3');
+    expect(() => writeFixedBytes(writer, digest, 4)).toThrow('fixed bytes must be 4 bytes long, got 3');
     expect(refusal(() => readFixedBytes(new ByteReader(digest), 'digest', 4)).code).toBe('decode-truncated');
     expect(refusal(() => readFixedBytes(new ByteReader(digest), 'digest', NaN)).code).toBe('decode-truncated');
   });
 });
 
 describe('strings', () => {
-  test('every well-formed string comes back, and its bytes are the platform’s', () => {
+  test('every well-formed string round-trips, and matches TextEncoder', () => {
     const anyString = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 50 }),
       fc.string({ unit: 'grapheme', maxLength: 20 }),
@@ -96,7 +96,7 @@ describe('strings', () => {
     );
   });
 
-  test('lengths at which the way of coding changes make no difference', () => {
+  test('the fast and slow paths agree at their length thresholds', () => {
     for (const unit of ['x', 'é', '€', '𝄞'])
       for (let count = 0; count <= 70; count++) {
         const value = unit.repeat(count);
@@ -113,7 +113,7 @@ describe('strings', () => {
     expect(readString(new ByteReader(bytesOf(writeString, long)), 'id', 100)).toBe(long);
   });
 
-  test('half a surrogate pair can’t be written, wherever it stands', () => {
+  test('a lone surrogate is rejected at any position', () => {
     for (const half of [
       '\ud800',
       '\udfff',
@@ -131,7 +131,7 @@ describe('strings', () => {
     }
   });
 
-  test('what is not UTF-8 is refused: stray and missing bytes, overlong forms, surrogates, beyond U+10FFFF', () => {
+  test('invalid UTF-8 is rejected: stray and missing bytes, overlong forms, surrogates, beyond U+10FFFF', () => {
     const wrong = [
       '80',
       'c3',

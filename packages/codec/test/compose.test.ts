@@ -36,7 +36,7 @@ const writeNode: Write<Node> = (writer, { id, weight }) => {
 const readNode: Read<Node> = (reader) => ({ id: readId(reader, 'id'), weight: readVarint(reader, 'weight', 1000) });
 
 describe('lists', () => {
-  test('a list comes back in order, and any reader of one value reads the items', () => {
+  test('a list round-trips in order with any item reader', () => {
     fc.assert(
       fc.property(fc.array(fc.maxSafeNat(), { maxLength: 200 }), (items) => {
         const writer = new ByteWriter();
@@ -48,7 +48,7 @@ describe('lists', () => {
     );
   });
 
-  test('an error says which item, and which of its fields', () => {
+  test('an error names the item and its field', () => {
     const nodes = Array.from({ length: 5 }, (_, i) => ({ id: `n${i}`, weight: i === 3 ? 70_000 : 1 }));
     const bytes = bytesOf<Node[]>((w, value) => writeList(w, value, writeNode), nodes);
     const error = refusal(() => readList(new ByteReader(bytes), 'nodes', limits, readNode));
@@ -56,7 +56,7 @@ describe('lists', () => {
     expect(error.message).toBe('nodes[3].weight at byte 16: expected at most 1000, found 70000');
   });
 
-  test('paths go down through lists of lists, nullables and nested values, and back up again', () => {
+  test('field paths track nested lists, nullables and nested values', () => {
     const reader = (text: string) => new ByteReader(hex(text));
     const readRows: Read<number[][]> = (r, field) =>
       readList(r, field, limits, (inner, itemField) => readList(inner, itemField, limits, readVarint));
@@ -80,7 +80,7 @@ describe('lists', () => {
     expect(refusal(() => readVarint(after, 'index')).field).toBe('index');
   });
 
-  test('a count is refused when it is above the maximum, or when its items can’t be in what is left', () => {
+  test('a count is rejected if it exceeds the maximum or the remaining input', () => {
     const reader = (text: string) => new ByteReader(hex(text));
     let itemsRead = 0;
     const readItem: Read<number> = (r, field) => {
@@ -105,7 +105,7 @@ describe('lists', () => {
     expect(itemsRead).toBe(0);
   });
 
-  test('the count alone is for those who put items elsewhere than into an array', () => {
+  test('readCount reads only the count', () => {
     const reader = new ByteReader(hex('03 01 02 03'));
     const registers = new Uint8Array(readCount(reader, 'registers', limits));
     for (let i = 0; i < registers.length; i++) registers[i] = readU8(reader, 'registers');
@@ -115,7 +115,7 @@ describe('lists', () => {
 });
 
 describe('nullable', () => {
-  test('null and undefined are one byte, a value one more than itself', () => {
+  test('null and undefined take one byte, and a value takes one extra byte', () => {
     const bytes = (value: string | null | undefined) =>
       bytesOf<typeof value>((w, v) => writeNullable(w, v, writeString), value);
     expect(bytes(null)).toEqual(hex('00'));
@@ -127,7 +127,7 @@ describe('nullable', () => {
     expect(bytesOf<number | null>((w, v) => writeNullable(w, v, writeU8), 0)).toEqual(hex('01 00'));
   });
 
-  test('there is no third way', () => {
+  test('a tag other than 0 or 1 is rejected', () => {
     expect(refusal(() => readNullable(new ByteReader(hex('02 00')), 'votedFor', readId))).toMatchObject({
       code: 'decode-invalid-value',
       field: 'votedFor',
@@ -136,7 +136,7 @@ describe('nullable', () => {
   });
 });
 
-test('a view that was read stays what it was, whatever is read after it', () => {
+test('later reads do not modify an earlier view', () => {
   const input = hex('02 0a 0b 01 0c');
   const reader = new ByteReader(input);
   const first = readBytes(reader, 'first', 10);

@@ -8,7 +8,7 @@ const payload = hex('01 02 03 04 05');
 const ring = { kind: 'ring', versions: [1], maxBytes: 100 };
 const sealed = (): Uint8Array => sealEnvelope({ kind: 'ring', version: 1 }, payload);
 
-/** Makes the checksum right again after a change to what is before it. */
+/** Recomputes the checksum after a modification. */
 async function reseal(bytes: Uint8Array): Promise<Uint8Array> {
   const { h64Raw } = await xxhash();
   const end = bytes.length - 8;
@@ -17,7 +17,7 @@ async function reseal(bytes: Uint8Array): Promise<Uint8Array> {
 }
 
 describe('the bytes', () => {
-  test('are frozen: version 1 of an envelope', () => {
+  test('match the version 1 fixture', () => {
     expect(sealed()).toEqual(
       hex('e4 73 79 73 72 69 6e 67 00 00 00 01 05 00 00 00 01 02 03 04 05 b2 20 10 af 44 aa a1 4b'),
     );
@@ -46,7 +46,7 @@ describe('the bytes', () => {
     );
   });
 
-  test('are no text in any encoding that begins with ASCII, and show when the eighth bit was stripped', () => {
+  test('are not ASCII text, and reveal a stripped high bit', () => {
     expect(() => new TextDecoder('utf-8', { fatal: true }).decode(sealed())).toThrow(TypeError);
     const stripped = sealed().map((byte) => byte & 0x7f);
     expect(Buffer.from(stripped.subarray(0, 4)).toString()).toBe('dsys');
@@ -64,15 +64,15 @@ describe('the bytes', () => {
   });
 });
 
-describe('what is wrong is told apart', () => {
-  test('bytes that are no envelope', () => {
+describe('openEnvelope rejects with a specific error', () => {
+  test('input that is not an envelope', () => {
     expect(refusal(() => openEnvelope(hex('48 09 4c 4c 01 00'), ring)).message).toBe(
       'magic at byte 0: expected e4 73 79 73, found 48 09 4c 4c',
     );
     expect(refusal(() => openEnvelope(hex('48 59 4c 4c 01 00'), ring)).code).toBe('decode-not-an-envelope');
   });
 
-  test('one that was cut short, at whatever byte', () => {
+  test('an envelope truncated at any byte', () => {
     const bytes = sealed();
     for (let length = 0; length < bytes.length; length++)
       expect(refusal(() => openEnvelope(bytes.subarray(0, length), ring)).code).toBe('decode-truncated');
@@ -81,7 +81,7 @@ describe('what is wrong is told apart', () => {
     );
   });
 
-  test('one with a flipped bit, which is never taken for another kind or a newer version', () => {
+  test('a flipped bit, which is never reported as another kind or a newer version', () => {
     for (let at = 0; at < sealed().length; at++)
       for (let bit = 0; bit < 8; bit++) {
         const bytes = sealed();
@@ -98,12 +98,12 @@ describe('what is wrong is told apart', () => {
     );
   });
 
-  test('one with something behind it', () => {
+  test('trailing bytes', () => {
     const bytes = Uint8Array.of(...sealed(), 0);
     expect(refusal(() => openEnvelope(bytes, ring))).toMatchObject({ code: 'decode-trailing-bytes', offset: 29 });
   });
 
-  test('one of another kind, with both names', () => {
+  test('another kind, naming both kinds', () => {
     const bytes = sealEnvelope({ kind: 'bloom', version: 1 }, payload);
     const error = refusal(() => openEnvelope(bytes, ring));
     expect(error).toMatchObject({
@@ -113,14 +113,14 @@ describe('what is wrong is told apart', () => {
       expected: 'ring',
       found: 'bloom',
     });
-    // A kind that begins like another is another.
+    // A prefix of a kind is a different kind.
     for (const kind of ['rin', 'ring2', 'ring-'])
       expect(refusal(() => openEnvelope(sealEnvelope({ kind, version: 1 }, payload), ring)).code).toBe(
         'decode-other-kind',
       );
   });
 
-  test('one of a newer version, which asks for an upgrade, and one that is no longer read', () => {
+  test('a newer version, which suggests an upgrade, and an unsupported older one', () => {
     const bytes = sealEnvelope({ kind: 'ring', version: 4 }, payload);
     expect(refusal(() => openEnvelope(bytes, { ...ring, versions: [2, 3] })).message).toBe(
       'version at byte 11: expected ring in version 2 or 3, found 4, by a newer release: upgrade to read it',
@@ -134,7 +134,7 @@ describe('what is wrong is told apart', () => {
     });
   });
 
-  test('one whose payload is above the maximum, before a byte of it is read', () => {
+  test('an oversized payload, before reading it', () => {
     const bytes = sealed();
     expect(openEnvelope(bytes, { ...ring, maxBytes: 5 }).payload.length).toBe(5);
     expect(refusal(() => openEnvelope(bytes, { ...ring, maxBytes: 4 })).message).toBe(
@@ -145,7 +145,7 @@ describe('what is wrong is told apart', () => {
     expect(refusal(() => openEnvelope(bytes, { ...ring, maxBytes: NaN })).code).toBe('decode-too-large');
   });
 
-  test('a kind that nobody writes is refused and printed harmlessly, checksum or not', async () => {
+  test('an invalid kind, which is printed safely whether or not the checksum matches', async () => {
     for (const kind of [
       '72 69 00 6e 67 00 00',
       '1b 5b 33 31 6d 00 00',
@@ -163,13 +163,13 @@ describe('what is wrong is told apart', () => {
 });
 
 describe('peeking', () => {
-  test('tells what an envelope says of itself from its first 16 bytes', () => {
+  test('decodes the header from the first 16 bytes', () => {
     const head = { kind: 'ring', version: 1, payloadBytes: 5, totalBytes: 29 };
     expect(peekEnvelope(sealed())).toEqual(head);
     expect(peekEnvelope(sealed().subarray(0, 16))).toEqual(head);
   });
 
-  test('gives null for what is none, and never throws', () => {
+  test('returns null for other input, and never throws', () => {
     expect(peekEnvelope(sealed().subarray(0, 15))).toBeNull();
     expect(peekEnvelope(new Uint8Array())).toBeNull();
     expect(peekEnvelope(new Uint8Array(100))).toBeNull();
@@ -177,7 +177,7 @@ describe('peeking', () => {
   });
 });
 
-test('what no envelope can have is refused when it is sealed', () => {
+test('sealEnvelope rejects an invalid kind or version', () => {
   for (const kind of ['', 'eightchr', 'Ring', 'ri ng', 'größe', 'ring\0', 'ring\n'])
     expect(() => sealEnvelope({ kind, version: 1 }, payload)).toThrow(EncodeError);
   for (const version of [0, 256, -1, 1.5, NaN])

@@ -38,7 +38,7 @@ function roundTrips<T>(values: fc.Arbitrary<T>, write: Write<T>, read: Read<T>, 
 }
 
 describe('fixed widths', () => {
-  test('whatever fits comes back, in the bytes that it should take', () => {
+  test('every value in range round-trips with the expected size', () => {
     roundTrips(fc.integer({ min: 0, max: 0xff }), writeU8, readU8, 1);
     roundTrips(fc.integer({ min: 0, max: 0xffff }), writeU16, readU16, 2);
     roundTrips(fc.integer({ min: 0, max: 0xffff_ffff }), writeU32, readU32, 4);
@@ -64,7 +64,7 @@ describe('fixed widths', () => {
     expect(bytesOf(writeF64, Math.PI)).toEqual(written(8));
   });
 
-  test('bigint, lanes and safe integer are three ways to say the same eight bytes', () => {
+  test('bigint, word pair and safe integer share one 8-byte encoding', () => {
     fc.assert(
       fc.property(fc.maxSafeNat(), (value) => {
         const lanes = Uint32Array.of(value >>> 0, Math.floor(value / 2 ** 32));
@@ -78,7 +78,7 @@ describe('fixed widths', () => {
     );
   });
 
-  test('a number that its field can’t hold is the writer’s mistake, and says the range', () => {
+  test('an out-of-range number throws an EncodeError that states the range', () => {
     const wrong: [Write<never>, unknown[], string][] = [
       [writeU8, [-1, 256, 0.5, NaN, Infinity], 'u8 must be 0..255, got'],
       [writeU16, [-1, 65536, 0.5, NaN], 'u16 must be 0..65535, got'],
@@ -108,7 +108,7 @@ describe('fixed widths', () => {
     });
   });
 
-  test('eight bytes above 2^53 − 1 are no safe integer, and a maximum of the caller’s holds', () => {
+  test('readU64Number rejects values above 2^53 − 1 or the given maximum', () => {
     const large = bytesOf(writeU64, 2n ** 53n);
     expect(refusal(() => readU64Number(new ByteReader(large), 'offset'))).toMatchObject({ code: 'decode-too-large' });
     expect(refusal(() => readU64Number(new ByteReader(large), 'offset', Infinity)).code).toBe('decode-too-large');
@@ -119,7 +119,7 @@ describe('fixed widths', () => {
     );
   });
 
-  test('there is one NaN, and −0 stays what it is', () => {
+  test('NaN is canonical, and −0 is preserved', () => {
     const nan = new Uint8Array(8);
     new DataView(nan.buffer).setBigUint64(0, 0x7ff8_0000_0000_0000n, true);
     expect(bytesOf(writeF64, NaN)).toEqual(nan);
@@ -139,7 +139,7 @@ describe('fixed widths', () => {
     expect(Object.is(readF64(new ByteReader(bytesOf(writeF64, -0)), 'weight'), -0)).toBe(true);
   });
 
-  test('each width says how many bytes it expected and how many it found', () => {
+  test('truncation errors state the expected and actual byte counts', () => {
     const out = new Uint32Array(2);
     const reads: [(reader: ByteReader) => unknown, number][] = [
       [(r) => readU8(r, 'x'), 1],

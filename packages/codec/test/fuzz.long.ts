@@ -5,13 +5,13 @@ import { messages, stored } from './good-codecs.js';
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 
 for (let seed = 1; seed <= scale; seed++) {
-  test(`a million random and edited byte strings crash, hang and over-allocate nothing (seed ${seed})`, () => {
+  test(`a million fuzzed inputs cause no crash, hang or excessive allocation (seed ${seed})`, () => {
     const tally = checkCodec(messages, { seed, runs: 500_000, sampleCount: 200 });
     expect(tally.refused).toBeGreaterThan(500_000);
     expect(tally.accepted).toBeGreaterThan(50_000);
   });
 
-  test(`nor do those that come behind a checksum (seed ${seed})`, () => {
+  test(`fuzzed payloads with a valid checksum cause none either (seed ${seed})`, () => {
     const tally = checkCodec(stored, { seed, runs: 100_000 });
     expect(tally.refused).toBeGreaterThan(200_000);
   });

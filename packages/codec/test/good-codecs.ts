@@ -1,4 +1,4 @@
-/** Two codecs that keep every law: messages of a protocol, and a stored structure in its envelope. */
+/** Two correct codecs: protocol messages, and a stored structure in an envelope. */
 import {
   ByteReader,
   ByteWriter,

@@ -41,7 +41,7 @@ describe('the generator', () => {
 });
 
 describe('the meter', () => {
-  test('counts what is asked for in every common way, refuses it before it is there, and leaves no trace', () => {
+  test('counts all common allocations, blocks them before they happen, and restores the globals', () => {
     const before = [
       globalThis.Uint8Array,
       globalThis.Array,
@@ -92,7 +92,7 @@ describe('the meter', () => {
 });
 
 describe('equality', () => {
-  test('goes all the way down', () => {
+  test('is deep', () => {
     const value = () => ({
       a: [
         1,
@@ -136,7 +136,7 @@ describe('equality', () => {
     expect(deepEqual(new Set([{ a: 1 }, { a: 2 }]), new Set([{ a: 2 }, { a: 1 }]))).toBe(true);
   });
 
-  test('refuses to judge what shows nothing', () => {
+  test('throws for instances without enumerable fields', () => {
     class Hidden {
       readonly #x: number;
       constructor(x: number) {
@@ -146,6 +146,6 @@ describe('equality', () => {
         return this.#x;
       }
     }
-    expect(() => deepEqual(new Hidden(1), new Hidden(2))).toThrow('give the kit an `equal`: a Hidden shows no field');
+    expect(() => deepEqual(new Hidden(1), new Hidden(2))).toThrow('cannot compare instances of Hidden');
   });
 });

@@ -5,11 +5,11 @@ import { messages, stored } from './good-codecs.js';
 import { decodeMessage, type Message } from './messages.js';
 import { hex } from './support.js';
 
-describe('a good codec keeps every law', () => {
+describe('a correct codec satisfies every property', () => {
   for (const law of codecLaws(messages)) test(`messages: ${law.name}`, () => void law.check());
   for (const law of codecLaws(stored)) test(`stored: ${law.name}`, () => void law.check());
 
-  test('the laws were not kept by trying nothing: bad bytes were refused, and others spelled a value', () => {
+  test('the run is not vacuous: some mutated inputs are rejected and some are accepted', () => {
     const tally = checkCodec(messages, { runs: 100 });
     expect(tally.cases).toBeGreaterThan(10_000);
     expect(tally.refused).toBeGreaterThan(3000);
@@ -18,7 +18,7 @@ describe('a good codec keeps every law', () => {
     for (const law of codecLaws(messages, { runs: 100 })) expect(law.check().cases, law.name).toBeGreaterThan(0);
   });
 
-  test('behind a checksum the payload is attacked too', () => {
+  test('the payload inside a checksum is fuzzed too', () => {
     const { inside: _, ...blind } = stored;
     const without = checkCodec(blind, { runs: 100 });
     expect(without.accepted).toBe(0);
@@ -27,7 +27,7 @@ describe('a good codec keeps every law', () => {
     expect(within.cases).toBeGreaterThan(without.cases + 500);
   });
 
-  test('one whose end is open is allowed to be', () => {
+  test('an open-ended codec passes only with openEnded', () => {
     const tail: CodecUnderTest<Uint8Array> = {
       encode: (value) => value.slice(),
       decode: (bytes) => bytes.slice(),
@@ -38,8 +38,8 @@ describe('a good codec keeps every law', () => {
   });
 });
 
-describe('a codec with one fault breaks the law that is there for it', () => {
-  test('without a fault it keeps all', () => {
+describe('each injected bug violates the expected property', () => {
+  test('the codec without bugs passes', () => {
     checkCodec(sound);
     checkCodec(careless(() => 0));
   });
@@ -71,7 +71,7 @@ describe('a failure', () => {
     throw new Error('no law was broken');
   }
 
-  test('says the law, the case, the bytes, the seed, and the line that runs it again', () => {
+  test('reports the property, case, bytes, seed and a call that reproduces it', () => {
     const error = failure(() => checkCodec(lossy, { seed: 7, runs: 10 }));
     expect(error).toMatchObject({
       code: 'codec-law-broken',
@@ -82,7 +82,7 @@ describe('a failure', () => {
     });
     expect(error.message.split('\n')).toEqual([
       'bytes with a flipped bit are refused, or spell another value: broken',
-      '  what    decode took them for a value that encodes to 00 00 00 00',
+      '  what    decode accepted non-canonical input; the value encodes to 00 00 00 00',
       '  case    flip/0/0.1',
       '  bytes   02 00 00 00',
       '  seed    7',
@@ -90,7 +90,7 @@ describe('a failure', () => {
     ]);
   });
 
-  test('says what was thrown, when that is no DecodeError', () => {
+  test('reports the thrown error if it is not a DecodeError', () => {
     const decode = (bytes: Uint8Array): Message => {
       if (bytes.length < 2) throw new TypeError('Cannot read properties of undefined');
       return decodeMessage(bytes);
@@ -100,7 +100,7 @@ describe('a failure', () => {
     );
   });
 
-  test('is run again by that line, alone, and a mended codec passes it', () => {
+  test('is reproduced by that call, which a fixed codec passes', () => {
     const drawn: CodecUnderTest<Message> = {
       ...messages,
       decode: (bytes) => decodeMessage(bytes[0] === 9 ? Uint8Array.of(1, ...bytes.subarray(1)) : bytes),
@@ -113,13 +113,13 @@ describe('a failure', () => {
     expect(checkCodec(messages, options)).toMatchObject({ cases: 1 });
   });
 
-  test('of a case that does not exist is not taken for a pass', () => {
+  test('is reported if only names a nonexistent case', () => {
     expect(() => checkCodec(messages, { only: 'flip/99/0.0' })).toThrow(
       'only must name a case of this codec and seed, got "flip/99/0.0"',
     );
   });
 
-  test('is not found for want of samples: none is a mistake', () => {
+  test('is reported if samples is empty', () => {
     expect(() => checkCodec({ ...sound, samples: [] })).toThrow('samples must not be empty');
   });
 });

@@ -1,4 +1,4 @@
-/** A codec as the protocols will have them: small messages, told apart by their first byte. */
+/** A typical protocol codec: small messages, distinguished by their first byte. */
 import {
   ByteReader,
   ByteWriter,

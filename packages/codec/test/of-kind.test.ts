@@ -3,7 +3,7 @@ import { decodeOfKind, readU8 } from '../src/index.js';
 
 const read = (reader, kind) => ({ kind, value: readU8(reader, 'value') });
 
-test('version and kind come first, and nothing is left over', () => {
+test('decodeOfKind reads the version and kind, and rejects trailing bytes', () => {
   expect(decodeOfKind(Uint8Array.of(1, 4, 9), 1, read)).toEqual({ kind: 4, value: 9 });
   const refused = [
     [[2, 4, 9], 'decode-unknown-version'],

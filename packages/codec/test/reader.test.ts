@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ByteReader, DecodeError, isDecodeError, type Read, readU8, readVarint } from '../src/index.js';
 import { refusal } from './support.js';
 
-test('the end is the end: what is left over is refused', () => {
+test('end rejects trailing bytes', () => {
   const reader = new ByteReader(Uint8Array.of(1, 2, 3));
   readU8(reader, 'type');
   expect(reader.offset).toBe(1);
@@ -17,7 +17,7 @@ test('the end is the end: what is left over is refused', () => {
   reader.end();
 });
 
-test('a codec refuses a value of its own accord, with the place of what it read last', () => {
+test('invalid reports the offset of the field that was read last', () => {
   const readType: Read<number> = (reader, field) => {
     const type = readVarint(reader, field);
     if (type === 0 || type > 6) throw reader.invalid(field, 'a message type 1..6', type);
@@ -32,7 +32,7 @@ test('a codec refuses a value of its own accord, with the place of what it read 
   });
 });
 
-test('what was found is shown short and without control characters, since it may be hostile', () => {
+test('the actual value is truncated and escaped in errors', () => {
   const reader = new ByteReader(new Uint8Array());
   expect(reader.invalid('id', 'a node', `\u001b[31m"${'x'.repeat(100)}`).found).toBe(`\\u001b[31m\\"${'x'.repeat(54)}`);
   expect(reader.invalid('id', 'a node', '').found).toBe('nothing');
@@ -40,7 +40,7 @@ test('what was found is shown short and without control characters, since it may
   expect(reader.invalid('id', 'a node', null).found).toBe('null');
 });
 
-test('an error has everything that its message has, in fields', () => {
+test('an error exposes the parts of its message as fields', () => {
   const error = new DecodeError('decode-damaged', { offset: 7, field: 'a.b', expected: 'x', found: 'y' });
   expect(error.message).toBe('a.b at byte 7: expected x, found y');
   expect({ ...error }).toEqual({
@@ -54,7 +54,7 @@ test('an error has everything that its message has, in fields', () => {
   expect(error).toBeInstanceOf(Error);
 });
 
-test('an error is known by its code, so that another installed copy’s counts too', () => {
+test('isDecodeError uses the code, so it accepts errors from another copy of the package', () => {
   expect(isDecodeError(new DecodeError('decode-truncated', { offset: 0, field: '', expected: '', found: '' }))).toBe(
     true,
   );
@@ -70,7 +70,7 @@ test('an error is known by its code, so that another installed copy’s counts t
     expect(isDecodeError(other)).toBe(false);
 });
 
-test('only bytes can be read: other things are a TypeError and not a riddle', () => {
+test('input that is not a Uint8Array causes a TypeError', () => {
   for (const wrong of [
     undefined,
     null,
@@ -88,14 +88,14 @@ test('only bytes can be read: other things are a TypeError and not a riddle', ()
   }
 });
 
-test('bytes of another realm, and a Node Buffer, are bytes', () => {
+test('a Uint8Array from another realm and a Node.js Buffer are accepted', () => {
   const foreign = runInNewContext('Uint8Array.of(5)') as Uint8Array;
   expect(foreign).not.toBeInstanceOf(Uint8Array);
   expect(readU8(new ByteReader(foreign), 'x')).toBe(5);
   expect(readU8(new ByteReader(Buffer.from([6])), 'x')).toBe(6);
 });
 
-test('a window on a larger buffer is read from its own beginning to its own end', () => {
+test('a view into a larger buffer is read only within its bounds', () => {
   const all = Uint8Array.of(1, 2, 3, 4, 5);
   const reader = new ByteReader(all.subarray(1, 3));
   expect([readU8(reader, 'a'), readU8(reader, 'b')]).toEqual([2, 3]);

@@ -4,25 +4,25 @@ import { NEXT_VERSION, needsNewer, toVersion, toVersion1 } from '../src/upgrade-
 
 const FIRST = Uint8Array.of(1, 250, 7);
 
-test('bytes come back from the next version as they were', () => {
+test('bytes round-trip through the mock version', () => {
   const next = toVersion(NEXT_VERSION, FIRST);
   expect([...next]).toEqual([2, 250, 7, 3]);
   expect(toVersion1(next)).toEqual(FIRST);
   expect(FIRST[0]).toBe(1);
 });
 
-test('bytes of version 1 stay', () => {
+test('version 1 bytes are unchanged', () => {
   for (const version of [undefined, 1]) expect(toVersion(version, FIRST)).toBe(FIRST);
   expect(toVersion1(FIRST)).toBe(FIRST);
 });
 
-test('a flipped bit is refused', () => {
+test('a flipped bit is rejected', () => {
   const next = toVersion(NEXT_VERSION, FIRST);
   next[1] ^= 1;
   expect(() => toVersion1(next)).toThrow(expect.toSatisfy(isDecodeError));
 });
 
-test('the older release refuses a log with one record of the next version', () => {
+test('needsNewer detects a log with one record in the mock version', () => {
   expect(needsNewer([{ bytes: FIRST }])).toBe(false);
   expect(needsNewer([{ bytes: FIRST }, { bytes: toVersion(NEXT_VERSION, FIRST) }])).toBe(true);
   expect(() => needsNewer([{}])).toThrow(TypeError);

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { ByteWriter, DecodeError, type Write } from '../src/index.js';
 
-/** What one `Write` makes of one value. */
+/** Encodes one value with a `Write` function. */
 export function bytesOf<T>(write: Write<T>, value: T): Uint8Array {
   const writer = new ByteWriter();
   write(writer, value);

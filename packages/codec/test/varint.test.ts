@@ -13,7 +13,7 @@ import {
 } from '../src/index.js';
 import { bytesOf, hex, refusal } from './support.js';
 
-/** LEB128 from its definition, with bigints: the plainest reading. */
+/** Reference implementation of LEB128 with bigints. */
 function leb128(value: bigint): Uint8Array {
   const bytes: number[] = [];
   let rest = value;
@@ -41,7 +41,7 @@ const bigints = fc.oneof(
 );
 
 describe('varint', () => {
-  test('bytes are those of LEB128, and come back', () => {
+  test('values round-trip and match LEB128', () => {
     const bytes = hex('80 01 ff ff ff ff ff ff ff 0f');
     expect(bytesOf(writeVarint, 128)).toEqual(bytes.slice(0, 2));
     expect(bytesOf(writeVarint, 2 ** 53 - 1)).toEqual(bytes.slice(2));
@@ -56,7 +56,7 @@ describe('varint', () => {
     );
   });
 
-  test('a bigint has the bytes of the number that equals it, and the whole of 64 bits', () => {
+  test('a bigint has the same encoding as the equal number, and covers 64 bits', () => {
     fc.assert(
       fc.property(bigints, (value) => {
         expect(bytesOf(writeVarint64, value)).toEqual(leb128(value));
@@ -68,7 +68,7 @@ describe('varint', () => {
     );
   });
 
-  test('zigzag puts every safe integer of either sign into a few bytes', () => {
+  test('zigzag round-trips every signed safe integer', () => {
     expect([0, -1, 1, -2, 2, -64, 64].map((n) => [...bytesOf(writeZigzag, n)])).toEqual([
       [0],
       [1],
@@ -90,7 +90,7 @@ describe('varint', () => {
     );
   });
 
-  test('what is no safe integer, or no u64, can’t be written', () => {
+  test('values that are not safe integers or u64 are rejected by the writer', () => {
     for (const value of [-1, 0.5, NaN, Infinity, 2 ** 53]) {
       expect(() => writeVarint(new ByteWriter(), value)).toThrow(`varint must be 0..2^53-1, got ${value}`);
       expect(() => writeVarint(new ByteWriter(), value)).toThrow(EncodeError);
@@ -103,7 +103,7 @@ describe('varint', () => {
 
   const readers = { varint: readVarint, varint64: readVarint64, zigzag: readZigzag };
 
-  test('a padded number is refused, at every length', () => {
+  test('an overlong varint is rejected at every length', () => {
     for (const read of Object.values(readers))
       for (let padding = 1; padding < 9; padding++)
         for (const first of [0x80, 0x81, 0xff]) {
@@ -119,7 +119,7 @@ describe('varint', () => {
         }
   });
 
-  test('a number that the bytes cut short is refused, and named from its beginning', () => {
+  test('a truncated varint is rejected with its start offset', () => {
     for (const read of Object.values(readers))
       for (let length = 0; length < 9; length++) {
         const reader = new ByteReader(Uint8Array.of(1, 2, ...new Array<number>(length).fill(0xff)));
@@ -132,7 +132,7 @@ describe('varint', () => {
       }
   });
 
-  test('a number above its range is refused, however long it goes on', () => {
+  test('an out-of-range varint is rejected, however long it is', () => {
     const tooLarge = [
       2n ** 53n,
       2n ** 53n + 1n,
@@ -153,7 +153,7 @@ describe('varint', () => {
     expect(refusal(() => readZigzag(new ByteReader(leb128(2n ** 54n - 1n)), 'term')).code).toBe('decode-too-large');
   });
 
-  test('a maximum of the caller’s holds, for short numbers and for long ones', () => {
+  test('the given maximum applies to short and long varints', () => {
     for (const max of [0, 5, 127, 128, 300, 2 ** 40]) {
       expect(readVarint(new ByteReader(leb128(BigInt(max))), 'precision', max)).toBe(max);
       const error = refusal(() => readVarint(new ByteReader(leb128(BigInt(max) + 1n)), 'precision', max));
@@ -165,7 +165,7 @@ describe('varint', () => {
     expect(refusal(() => readVarint(new ByteReader(Uint8Array.of(0)), 'precision', NaN)).code).toBe('decode-too-large');
   });
 
-  test('every two bytes either spell one number or are refused: no number has two spellings', () => {
+  test('every two-byte input is rejected or decodes to a distinct number', () => {
     const seen = new Map<number, number>();
     for (let word = 0; word < 0x1_0000; word++) {
       const reader = new ByteReader(Uint8Array.of(word & 0xff, word >>> 8));

@@ -14,7 +14,7 @@ import {
   writeVarint,
 } from '../src/index.js';
 
-test('messages of every size come out whole, one after the other, whatever the first chunk', () => {
+test('consecutive messages of any size are intact, for any initial chunk size', () => {
   fc.assert(
     fc.property(
       fc.array(fc.array(fc.uint8Array({ maxLength: 3000 }), { maxLength: 8 }), { maxLength: 20 }),
@@ -36,7 +36,7 @@ test('messages of every size come out whole, one after the other, whatever the f
   );
 });
 
-test('what was handed over is never written again, though messages share a chunk', () => {
+test('a finished message is never overwritten, although messages share a chunk', () => {
   const writer = new ByteWriter();
   const kept = Array.from({ length: 2000 }, (_, i) => {
     writer.reset();
@@ -47,7 +47,7 @@ test('what was handed over is never written again, though messages share a chunk
   for (const [i, bytes] of kept.entries()) expect(readVarint(new ByteReader(bytes), 'i')).toBe(i);
 });
 
-test('reset throws away what a failed message left behind', () => {
+test('reset discards the partial output of a failed message', () => {
   const writer = new ByteWriter();
   const encode = (values: number[]): Uint8Array => {
     writer.reset();
@@ -61,7 +61,7 @@ test('reset throws away what a failed message left behind', () => {
   expect([...before]).toEqual([1, 2]);
 });
 
-test('a message may fill its maximum and not pass it, wherever in a chunk it begins', () => {
+test('a message may reach but not exceed maxBytes, at any offset in a chunk', () => {
   for (const maxBytes of [0, 1, 4, 10, 300, 40_000])
     for (const chunkBytes of [0, 5, 256, 100_000]) {
       const writer = new ByteWriter({ maxBytes, chunkBytes });
@@ -124,7 +124,7 @@ test('the view is of the message so far, without a copy', () => {
   expect(writer.view().length).toBe(0);
 });
 
-test('an option that makes no sense is refused at once, by name', () => {
+test('an invalid option is rejected with its name', () => {
   for (const value of [-1, 0.5, NaN, Infinity]) {
     expect(() => new ByteWriter({ maxBytes: value })).toThrow(RangeError);
     expect(() => new ByteWriter({ chunkBytes: value })).toThrow(`chunkBytes must be an integer from 0, got ${value}`);

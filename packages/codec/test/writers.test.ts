@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { joinBytes, keepFrom, writeBytes, writerPool } from '../src/index.js';
 
 describe('writerPool', () => {
-  test('small messages share one writer, and each is whole though the one before was given up half way', () => {
+  test('small messages share one writer, which is reset after an abandoned message', () => {
     const writerFor = writerPool();
     const first = writerFor();
     writeBytes(first, Uint8Array.of(1));
@@ -17,14 +17,14 @@ describe('writerPool', () => {
     ]);
   });
 
-  test('a large message has memory of its own, and two codecs don’t write into each other', () => {
+  test('a large message gets a dedicated writer, and two pools are independent', () => {
     const [one, other] = [writerPool(), writerPool()];
     expect(one(100_000).buffer.length).toBe(100_000);
     expect(one()).not.toBe(other());
   });
 });
 
-test('bytes that are kept for long don’t keep the memory alive in which they came', () => {
+test('keepFrom does not retain the original buffer for a small slice', () => {
   const frames = new Uint8Array(64 * 1024).fill(7);
   const small = keepFrom(frames.subarray(0, 100), 90);
   expect(small.buffer).not.toBe(frames.buffer);
@@ -32,7 +32,7 @@ test('bytes that are kept for long don’t keep the memory alive in which they c
   expect(keepFrom(frames, 10)).toEqual({ buffer: frames.buffer, shift: 0 });
 });
 
-test('pieces are joined in their order, also none', () => {
+test('joinBytes concatenates in order, and accepts an empty list', () => {
   expect([...joinBytes([Uint8Array.of(1), new Uint8Array(0), Uint8Array.of(2, 3)])]).toEqual([1, 2, 3]);
   expect(joinBytes([]).length).toBe(0);
 });

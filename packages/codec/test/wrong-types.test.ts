@@ -24,11 +24,11 @@ describe('from plain JavaScript', () => {
     ['a list as text', writeString, [], 'value must be a string, got object'],
     ['text as bytes', writeBytes, 'abc', 'value must be a Uint8Array, got "abc"'],
     ['a hash as lanes', writeU64Lanes, 7n, 'lanes must be a Uint32Array, got 7'],
-  ])('%s is refused by name', (_, write, value, message) => {
+  ])('%s is rejected with a specific message', (_, write, value, message) => {
     expect(() => bytesOf(write as never, value)).toThrow(message);
   });
 
-  test('a list, an envelope and their options are refused by name', () => {
+  test('an invalid list, payload or options object is rejected with its name', () => {
     expect(() => writeList(new ByteWriter(), new Set([1]) as never, writeU8)).toThrow('items must be an array');
     expect(() => sealEnvelope({ kind: 'x-a', version: 1 }, 'abc' as never)).toThrow('payload must be a Uint8Array');
     expect(() => openEnvelope(new Uint8Array(), { kind: 'x-a', versions: 1, maxBytes: 9 } as never)).toThrow(
@@ -37,7 +37,7 @@ describe('from plain JavaScript', () => {
     expect(() => new ByteWriter(64 as never)).toThrow('options must be an object');
   });
 
-  test('values that stand for the right one are taken', () => {
+  test('values that convert to the expected type are accepted', () => {
     expect(bytesOf(writeF64, new Date(1.5e12) as never)).toEqual(bytesOf(writeF64, 1.5e12));
     expect(bytesOf(writeF64, '2.5' as never)).toEqual(bytesOf(writeF64, 2.5));
     expect(bytesOf(writeBytes, [1, 2] as never)).toEqual(Uint8Array.of(2, 1, 2));

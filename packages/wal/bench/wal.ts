@@ -1,6 +1,6 @@
 /**
- * Durable appends of 256 bytes, one and 64 to a flush, beside what the disk itself can do. `raw` is a preallocated file,
- * `write` and `fdatasync` from Node, without a log round them: asynchronous, as a server must call them, and blocking.
+ * Durable appends of 256 bytes, with 1 and 64 records per flush. The `raw` baselines call `write` and `fdatasync` on a
+ * preallocated file, asynchronously (as a server must) and synchronously.
  */
 import fs, { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ import { open as openLmdb } from 'lmdb';
 
 const RECORD_BYTES = 256;
 const FILE_BYTES = 64 << 20;
-// On the disk that the repository is on: a temporary folder may be memory.
+// Use the repository's disk, because the temporary directory may be in memory.
 const folder = mkdtempSync(join(process.argv.includes('--tmp') ? tmpdir() : process.cwd(), '.bench-wal-'));
 const bench = new Bench('wal', { peers: ['lmdb'], from: import.meta.url });
 
@@ -95,7 +95,7 @@ for (const [perFlush, flushes, atLeast] of [
   const title = `durable appends of ${RECORD_BYTES} B, ${perFlush} to a flush`;
   const common = { unit: 'records', operations: perFlush * flushes, baseline: baseline.name };
   await bench.compare({ ...common, title, rounds: 41, contenders: [ours, baseline, blocking], atLeast });
-  // The peers leave the file system work that goes on behind them, so they are measured apart.
+  // The other libraries leave background work for the file system, so they are measured separately.
   await bench.compare({
     ...common,
     title: `${title}, beside peers`,

@@ -2,35 +2,50 @@ import { mustBe, outOfRange, wrongType } from '@dsys/codec';
 import type { Position } from './storage.js';
 
 /**
- * The reason of a `WalError`. Codes are stable. Compare `error.code`, since two installed copies break `instanceof`.
+ * Error codes of {@link WalError}. They are stable. Compare `error.code`, because `instanceof` fails if two copies of
+ * the package are installed.
  */
 export type WalErrorCode =
-  /** The disk has no room for more records. Compact, or make room, and append again. */
+  /** The disk is full. Compact the log or free disk space, then retry. */
   | 'log-full'
-  /** A write or a flush failed. This log can't be used any more. Open it again to see which records the disk has. */
+  /** A write or fsync failed, and the log is unusable. Reopen it to find out which records are on disk. */
   | 'log-failed'
   | 'log-closed'
-  /** Bytes that were durable are bad: see `DamagedLog`. */
+  /** Durable data is corrupted. See {@link DamagedLog}. */
   | 'log-damaged'
-  /** Another process, or another part of this one, has the log open. */
+  /** The log is already open, in this process or another. */
   | 'log-in-use'
-  /** The folder holds something else. */
+  /** The directory contains something other than a log. */
   | 'log-other-kind'
-  /** A later release wrote the log: upgrade to open it. */
+  /** The log was written by a newer release. Upgrade to open it. */
   | 'log-newer-version'
-  /** The log is missing, or exists, against the option `create`. */
+  /** This code and `log-exists` mean that the directory's state contradicts the `create` option. */
   | 'log-missing'
   | 'log-exists'
   | 'snapshot-missing'
   | 'snapshot-exists'
-  /** Bytes of a finished snapshot are bad. */
+  /** A finished snapshot is corrupted. */
   | 'snapshot-damaged'
-  /** Writing a snapshot failed. The log is not affected, nothing of that snapshot is left, and another may be written. */
+  /** Writing a snapshot failed. The partial snapshot was removed, and the log is still usable. */
   | 'snapshot-failed';
 
-/** A log could not carry out a call. Misuse is a `RangeError` or a `TypeError` instead. */
+/**
+ * A failed log or snapshot operation. Invalid arguments cause a `RangeError` or `TypeError` instead.
+ *
+ * @example
+ * ```ts
+ * import type { Storage, WalError } from '@dsys/wal';
+ *
+ * declare const log: Storage;
+ * await log.append([Uint8Array.of(1)]).catch((error: WalError) => {
+ *   if (error.code !== 'log-full') throw error;
+ *   console.log('The disk is full. Compact the log and retry.');
+ * });
+ * ```
+ */
 export class WalError extends Error {
   override readonly name: string = 'WalError';
+  /** The reason for the failure. */
   readonly code: WalErrorCode;
 
   constructor(code: WalErrorCode, message: string, options?: { readonly cause?: unknown }) {
@@ -39,26 +54,43 @@ export class WalError extends Error {
   }
 }
 
-/** One damaged place of a log. */
+/** A corrupted region of a log. */
 export interface Damage {
-  /** The file's name; `null` where there are no files. */
+  /** Name of the segment file, or `null` for storage without files. */
   readonly segment: string | null;
-  /** The bad bytes of that file, `[offset, endOffset)`. */
+  /** Offset of the first corrupted byte in that file. */
   readonly offset: number;
+  /** Offset after the last corrupted byte. */
   readonly endOffset: number;
-  /** The records that are lost with them, `first..last`. For damage between two records, `last` is `first − 1`. */
+  /** Position of the first lost record. */
   readonly first: Position;
+  /** Position of the last lost record. It is `first − 1` if the corruption lies between two records. */
   readonly last: Position;
-  /** The lowest `upTo` of a compaction that leaves all damage behind. */
+  /** The `upTo` argument with which `compact` discards all corrupted data. */
   readonly resumeAt: Position;
-  /** An explanation for people. */
+  /** Human-readable explanation. */
   readonly reason: string;
 }
 
 /**
- * Records that were durable can't be read any more. `load` has handed out the records before them; `inspectLog` and
- * `MemoryDisk.inspect` also give those behind them. A node with a damaged log has forgotten something that it told its
- * peers. It may take part again once the peers have brought it up to date.
+ * Thrown when durable records are corrupted. `load` yields the intact records before them first. `inspectLog` and
+ * `MemoryDisk.inspect` also return the records after them.
+ *
+ * The node may have lost data that it has acknowledged to its peers, so it must not vote until they have brought it up
+ * to date.
+ *
+ * @example
+ * ```ts
+ * import { DamagedLog, type Storage } from '@dsys/wal';
+ *
+ * declare const log: Storage;
+ * try {
+ *   for await (const { position } of log.load()) console.log(position);
+ * } catch (error) {
+ *   if (!(error instanceof DamagedLog)) throw error;
+ *   console.log(`Records ${error.first} to ${error.last} are lost.`);
+ * }
+ * ```
  */
 export class DamagedLog extends WalError implements Damage {
   override readonly name: string = 'DamagedLog';
@@ -88,16 +120,16 @@ export class DamagedLog extends WalError implements Damage {
   }
 }
 
-/** The error for a record, or for the records of one append, above the maximum. */
+/** Fields of the `RangeError` for a record or an append that exceeds the size limit. */
 export interface RecordTooLarge {
   readonly code: 'record-too-large';
-  /** `record`, or `records` for all of an append together. */
+  /** `record` if one record is too large, or `records` if the whole append is. */
   readonly option: string;
 }
 
 /**
- * `RangeError: record must be at most 1048576 bytes, got 1048577`, with a code of its own, since it depends on data and
- * not on a mistake in the program.
+ * Creates an error such as `record must be at most 1048576 bytes, got 1048577`. It has a dedicated code because it
+ * depends on the data and is not a programming error.
  */
 export function recordTooLarge(
   option: 'record' | 'records',
@@ -108,14 +140,14 @@ export function recordTooLarge(
   return Object.assign(error, { code: 'record-too-large' as const, option });
 }
 
-/** Refuses a value that is not a list of records. Without the check, text would be stored as zeros. */
+/** Throws unless `records` is an array of byte arrays. Without this check, a string would be stored as zeros. */
 export function checkRecords(option: string, records: readonly Uint8Array[]): void {
   if (!Array.isArray(records)) throw wrongType(option, 'an array of Uint8Arrays', records);
   for (const record of records as readonly Uint8Array[])
     if (typeof record !== 'object' || !(record?.length >= 0)) throw wrongType('record', 'a Uint8Array', record);
 }
 
-/** Gives the value back when it is an integer within `min..max`. */
+/** Returns `value` if it is an integer in `min..max`, and throws otherwise. */
 export function integerWithin(option: string, value: number, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
   throw outOfRange(option, `an integer ${min}..${max}`, value);

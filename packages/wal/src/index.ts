@@ -1,6 +1,9 @@
 /**
- * Durable records: the `Storage` that protocols write to, its format in bytes, and its twin in memory. This entry runs
- * in any runtime. `@dsys/wal/file` has the log in files, and `@dsys/wal/testing` the test suite for your own storages.
+ * A write-ahead log. This entry point has the {@link Storage} interface, an in-memory implementation and the storage
+ * format, and works in any runtime. `@dsys/wal/file` has the file-based log, and `@dsys/wal/testing` has the
+ * conformance suite.
+ *
+ * @module
  */
 export { type Damage, DamagedLog, type RecordTooLarge, WalError, type WalErrorCode } from './errors.js';
 export {

@@ -2,61 +2,69 @@ import { outOfRange } from '@dsys/codec';
 
 /** A finished snapshot. */
 export interface SnapshotInfo {
+  /** The name passed to `create`. */
   readonly name: string;
+  /** Size of the contents in bytes. */
   readonly bytes: number;
-  /** Checksum of the contents, 16 hexadecimal digits. Every implementation gives the same (see `SnapshotDigest`). */
+  /**
+   * Checksum of the contents as 16 hexadecimal digits. It is the same in every implementation (see
+   * {@link SnapshotDigest}).
+   */
   readonly checksum: string;
   /**
-   * Whether the snapshot's end is bad. Then `bytes` and `checksum` are unknown too. Other damage shows when the
-   * snapshot is read.
+   * Whether the snapshot's trailer is corrupted, in which case `bytes` and `checksum` are unknown. Other corruption is
+   * detected when the snapshot is read.
    */
   readonly damaged: boolean;
 }
 
 /** Writes a snapshot. The snapshot exists only once `finish` has resolved. */
 export interface SnapshotWriter {
-  /** Bytes taken so far. */
+  /** Number of bytes written so far. */
   readonly bytes: number;
   /**
-   * Takes the next bytes, and copies them before it returns. Resolves when the next chunk may come. Wait for it, or the
-   * memory fills.
+   * Appends a chunk, which is copied before the call returns. Await the result before the next chunk, or memory use is
+   * unbounded.
    */
   write(chunk: Uint8Array): Promise<void>;
   /** Resolves once the snapshot is complete, durable and listed. */
   finish(): Promise<SnapshotInfo>;
-  /** Throws the snapshot away. Does nothing after `finish` or a failure. */
+  /** Discards the snapshot. Does nothing after `finish` or a failure. */
   abort(): Promise<void>;
 }
 
 /** Options of `read`. */
 export interface ReadSnapshotOptions {
-  /** Offset of the first byte to read, up to the length of the snapshot. Default 0. */
+  /**
+   * Offset of the first byte to read. Must not exceed the snapshot's size.
+   *
+   * @defaultValue 0
+   */
   readonly from?: number;
 }
 
 /**
- * Stores large states beside the log. The protocol names the snapshot that counts in a record of the log. The store
- * keeps every finished snapshot until `remove`, also over a crash. Unfinished ones disappear in a crash.
+ * Stores large state snapshots alongside the log. The protocol records in the log which snapshot is current. A finished
+ * snapshot survives crashes and is kept until `remove`. An unfinished snapshot is discarded in a crash.
  *
- * Names have 1 to 100 characters out of `A-Z a-z 0-9 . _ -`, and begin with none of the last three.
+ * A name has 1 to 100 characters from `A-Z a-z 0-9 . _ -`, and starts with a letter or digit.
  */
 export interface SnapshotStore {
-  /** Begins a snapshot. Rejects with `snapshot-exists` when the name is taken, also by an unfinished one. */
+  /** Starts writing a snapshot. Rejects with `snapshot-exists` if a finished or unfinished snapshot has this name. */
   create(name: string): Promise<SnapshotWriter>;
   /**
-   * Reads a snapshot in chunks, from any offset. Each chunk is verified before it is handed out. Throws
-   * `snapshot-missing`, `snapshot-damaged`, or the error of a failed read, so a stream that ends without an error is
-   * complete.
+   * Reads a snapshot in verified chunks, from any offset. Throws `snapshot-missing`, `snapshot-damaged` or an I/O
+   * error, so an iteration that ends normally is complete.
    */
   read(name: string, options?: ReadSnapshotOptions): AsyncIterable<Uint8Array>;
-  /** Lists all finished snapshots by name. Reads a few bytes of each. */
+  /** Lists the finished snapshots, sorted by name. Reads only their trailers. */
   list(): Promise<SnapshotInfo[]>;
-  /** Removes a snapshot. A stream that is reading it goes on to its end. Rejects with `snapshot-missing`. */
+  /** Deletes a snapshot. Reads in progress are not affected. Rejects with `snapshot-missing` if it does not exist. */
   remove(name: string): Promise<void>;
 }
 
-/** Refuses a name that can't be a file's name on every system. */
+/** Throws unless the name is a portable file name. */
 export function checkSnapshotName(name: string): void {
   if (typeof name === 'string' && /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/.test(name)) return;
-  throw outOfRange('name', '1 to 100 characters out of A-Z a-z 0-9 . _ -, the first a letter or a digit', name);
+  throw outOfRange('name', '1 to 100 characters from A-Z a-z 0-9 . _ -, starting with a letter or digit', name);
 }

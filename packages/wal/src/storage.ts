@@ -2,29 +2,34 @@ import type { DamagedLog, WalError } from './errors.js';
 import type { SnapshotStore } from './snapshot.js';
 
 /**
- * A place in the log: 1 for the first record ever, then without a gap, for as long as the log lives. Compaction doesn't
- * renumber. An acknowledged position is never given out again. A position that was cut off as a torn tail is.
+ * A record's log sequence number. Positions start at 1 and are consecutive, and compaction does not renumber them. An
+ * acknowledged position is never reused, but the position of a torn write is.
  */
 export type Position = number;
 
 /** One record of the log. */
 export interface StoredRecord {
+  /** The record's position in the log. */
   readonly position: Position;
-  /** You may keep and read these bytes, but never change them, since they may share memory with other records. */
+  /** The payload. You may keep it, but must not modify it, because it can share memory with other records. */
   readonly bytes: Uint8Array;
 }
 
-/** The positions of one call's records, `first..last`, both included. Without records, `last` is `first − 1`. */
+/** The positions assigned to the records of one call. */
 export interface Appended {
+  /** Position of the first record. */
   readonly first: Position;
+  /** Position of the last record, or `first − 1` if there were no records. */
   readonly last: Position;
 }
 
 /** Options of `append`. */
 export interface AppendOptions {
   /**
-   * Whether the records may use the space that is kept back on a full disk. Set it for small records that a node can't
-   * do without, like a term and a vote. Default false.
+   * Whether the records may use the space reserved for a full disk. Set it for small, critical records such as a term
+   * and a vote.
+   *
+   * @defaultValue `false`
    */
   readonly essential?: boolean;
 }
@@ -32,120 +37,125 @@ export interface AppendOptions {
 /** Options of `close`. */
 export interface CloseOptions {
   /**
-   * Whether to close without waiting for the disk, for a disk that hangs. Unacknowledged calls are rejected, and their
+   * Whether to close without waiting for the disk. Use it if the disk hangs. Pending calls are rejected, and their
    * records may be lost.
+   *
+   * @defaultValue `false`
    */
   readonly abandon?: boolean;
 }
 
 /**
- * One node's durable records. Read what is there with `load`, then append; calls are answered in the order in which
- * they were made.
+ * A node's write-ahead log. Replay it with `load`, then `append` to it. Calls complete in the order in which they were
+ * made, and appends that arrive during a flush share the next one (group commit).
  *
- *     append ──► gathered while a flush is under way ──► one flush ──► acknowledged, all together
- *
- * Records are never removed from the end. A protocol that overwrites entries writes a record of its own for it
- * (`truncateFrom 7`), and interprets that when it loads. Implementations can be tested with `@dsys/wal/testing`.
+ * The log is append-only. A protocol that overwrites entries appends a truncation record, such as `truncateFrom 7`, and
+ * applies it during replay. Test an implementation with `@dsys/wal/testing`.
  */
 export interface Storage {
-  /** Largest record, in bytes. A larger one is refused with a `RangeError`, code `record-too-large`. */
+  /** Maximum record size in bytes. A larger record is rejected with a `RangeError` whose code is `record-too-large`. */
   readonly maxRecordBytes: number;
   /**
-   * The most that one call may append, as the sum of `bytes.length + 32` over its records. A larger call is refused
-   * like a large record.
+   * Maximum size of one append: the sum of `bytes.length + 32` over its records. A larger append is rejected with
+   * `record-too-large`.
    */
   readonly maxAppendBytes: number;
   /**
-   * How often this log has been opened for writing, this time included. The count is durable before any record of this
-   * opening.
+   * Boot count: the number of times that the log has been opened for writing, including this time. It is durable before
+   * any new record is.
    */
   readonly boot: number;
-  /** Large states beside the log. */
+  /** The snapshots stored with this log. */
   readonly snapshots: SnapshotStore;
 
   /**
-   * Reads all durable records in order, from the first position that compaction has left. Each record is verified as it
-   * is read. At a damaged record, it throws `DamagedLog` after the good records before it. A failed read throws too,
-   * and never looks like the end. A torn tail is no error: it was cut when the log was opened, and `status()` reports
-   * it.
+   * Yields all durable records in order, starting at the compaction point, and verifies each one. At a corrupted record
+   * it throws {@link DamagedLog}. An I/O error is also thrown, and is never mistaken for the end of the log. A torn
+   * write is not an error: it was truncated when the log was opened, and `status()` reports it.
    */
   load(): AsyncIterable<StoredRecord>;
 
   /**
-   * Resolves once the records, and all before them, would survive a power cut. The bytes are copied before it returns.
-   * Records that wait while a flush is under way go into the next one together.
+   * Appends records, and resolves when they and all earlier records are durable. The bytes are copied before the call
+   * returns.
    *
-   * Rejects with `log-full` when there is no room. Then no record of this call was written, nor of the calls that wait
-   * behind it, and a later call may succeed. Any other failure is final: this and every later call reject with
-   * `log-failed`, and the call's records may or may not be there after a restart. Rejects with `log-damaged` until
-   * `compact` has left behind the damage that `load` reported.
+   * @throws WalError `log-full` if the disk is full. No record of this call or of the calls queued after it was
+   * written, and a later call may succeed.
+   * @throws WalError `log-failed` after any other I/O error. All later calls fail too, and the records may or may not
+   * be present after a restart.
+   * @throws WalError `log-damaged` until `compact` has discarded the corruption that `load` reported.
    */
   append(records: readonly Uint8Array[], options?: AppendOptions): Promise<Appended>;
 
   /**
-   * Frees all records before `upTo`. First the records of `carry` (term, vote, membership, the name of a snapshot) are
-   * appended and made durable. Only then is anything freed, so a crash at any moment leaves the old records, the
-   * carried ones, or both. `load` starts at `upTo` from then on. An `upTo` at or below the first position only appends.
+   * Appends the `carry` records, such as the term, vote, membership and current snapshot name, and then deletes all
+   * records before `upTo`. Nothing is deleted until `carry` is durable, so a crash leaves the old records, the carried
+   * records, or both. Afterwards `load` starts at `upTo`. If `upTo` is at or below the first position, the call only
+   * appends.
    *
-   * A damaged log accepts only `compact(damage.resumeAt, carry)`. After that it is sound, and holds only `carry`.
+   * A corrupted log accepts only `compact(damage.resumeAt, carry)`. After that it is usable again and contains only
+   * `carry`.
    */
   compact(upTo: Position, carry: readonly Uint8Array[]): Promise<Appended>;
 
-  /** Counters and states as of now, without touching the disk. */
+  /** Returns the current state and counters, without any I/O. */
   status(): StorageStatus;
 
-  /**
-   * Waits until all appended records are durable, then closes the log. With `abandon` it doesn't wait. May be called
-   * again.
-   */
+  /** Waits until all appended records are durable, unless `abandon` is set, and closes the log. Idempotent. */
   close(options?: CloseOptions): Promise<void>;
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** The end that was cut off when the log was opened after a crash. */
+/** A torn write that crash recovery truncated. */
 export interface TornTail {
   /**
-   * The first position that was cut off. Its record was never acknowledged, or was damaged within milliseconds of it.
+   * The first truncated position. Its record was never acknowledged, or was corrupted before the log had recorded it as
+   * durable.
    */
   readonly position: Position;
-  /** The segment in which the log was cut, and the offset there; `null` where there are no files. */
+  /** The segment file in which the log was truncated, or `null` for storage without files. */
   readonly segment: string | null;
+  /** Byte offset of the truncation in that segment. */
   readonly offset: number;
 }
 
 /** The state and the counters of a log. */
 export interface StorageStatus {
+  /** Lifecycle state. A `damaged` log is corrupted, and a `failed` log has had an I/O error. */
   readonly state: 'open' | 'damaged' | 'failed' | 'closed';
   /**
-   * Whether only essential records find room. It ends when compaction frees space, or when a later append finds some.
+   * Whether the disk is full, so that only essential records are accepted. It clears when compaction or a later append
+   * finds space.
    */
   readonly full: boolean;
-  /** The lowest position that `load` gives. */
+  /** Position of the first record that `load` yields. */
   readonly firstPosition: Position;
   /** The position that the next record gets. */
   readonly nextPosition: Position;
-  /** The durable frontier: all records up to this position would survive a power cut. */
+  /** The durable frontier: all records up to this position would survive a power failure. */
   readonly durablePosition: Position;
   /**
-   * The frontier that the log itself has recorded, a flush or some milliseconds behind. Bad records up to it are
-   * damage.
+   * The frontier as recorded on disk, which lags by one flush or a few milliseconds. An invalid record up to this
+   * position is corruption, not a torn write.
    */
   readonly recordedPosition: Position;
   /** Records that were appended and are not yet durable. */
   readonly pendingRecords: number;
-  /** How long the flush under way has taken so far, 0 when there is none. It grows when the disk hangs. */
+  /** Elapsed time of the current flush in milliseconds, or 0. It keeps growing if the disk hangs. */
   readonly flushingMs: number;
   /** Completed flushes since the log was opened. */
   readonly flushes: number;
-  /** Count of the segments that hold records. 0 where there are no files. */
+  /** Number of segments that hold records. 0 for storage without files. */
   readonly segments: number;
-  /** Count of the preallocated segments that are kept ready. */
+  /** Number of preallocated segments ready for use. */
   readonly spareSegments: number;
   /** Bytes on disk of all segments, spare ones included. Snapshots are not counted. */
   readonly bytes: number;
+  /** The torn write that was truncated when the log was opened, or `null`. */
   readonly tornTail: TornTail | null;
+  /** The detected corruption, or `null`. */
   readonly damage: DamagedLog | null;
-  /** The error that ended the log, once `state` is `failed`. */
+  /** The error that put the log into the `failed` state, or `null`. */
   readonly failure: WalError | null;
 }

@@ -1,4 +1,4 @@
-/** Where two things meet that each work: a full disk and a compaction, damage and a restart, a close and a write under way. */
+/** Interactions between features: a full disk and compaction, corruption and restart, closing and pending writes. */
 import { expect, test } from 'vitest';
 import type { DiskFile } from '../src/file/filesystem.js';
 import type { FileLog } from '../src/file/log.js';
@@ -27,19 +27,19 @@ async function fullLog(): Promise<{ files: CrashFiles; log: FileLog }> {
 /** Bytes that are left in the segment. */
 const room = (log: FileLog): number => 16384 - log['parts'].tail.end.offset;
 
-test('a compaction that says log-full has written nothing', async () => {
+test('a compaction that rejects with log-full has written nothing', async () => {
   const { files, log } = await fullLog();
   while (room(log) > 3000) await log.append([record(2, 1000)], essential);
-  // Behind it: a mark (40) and a carried record of 100 bytes (128), and 8 bytes, where no second mark fits.
+  // Leave space for a mark (40), a carried 100-byte record (128) and 8 more bytes, so that no second mark fits.
   await log.append([record(2, room(log) - 40 - 24 - (40 + 128 + 8))], essential);
   expect(room(log)).toBe(40 + 128 + 8);
   const next = log.status().nextPosition;
   await expect(log.compact(next, [record(3, 100)])).rejects.toMatchObject({ code: 'log-full' });
-  files.capacity = Number.POSITIVE_INFINITY; // somebody made room
+  files.capacity = Number.POSITIVE_INFINITY; // Space has been freed.
   expect(await log.append([record(4)], essential)).toEqual({ first: next, last: next }); // or: StorageOutOfOrder
 });
 
-test('an append whose records go into two segments is loaded from the open log', async () => {
+test('an append that spans two segments can be loaded from the open log', async () => {
   const log = await open(new CrashFiles());
   await log.append([record(1, 9000)]);
   await log.append([record(2, 2000), record(3, 2000)]);
@@ -49,7 +49,7 @@ test('an append whose records go into two segments is loaded from the open log',
   await log.append([record(4)]);
 });
 
-test('a damaged log that was compacted stays sound, though nothing in one of its segments could be read', async () => {
+test('a repaired log stays valid even if one of its old segments was entirely unreadable', async () => {
   const files = new CrashFiles();
   const log = await open(files);
   for (let n = 1; n <= 40; n++) await log.append([record(n, 1000)]);
@@ -82,7 +82,7 @@ class SlowMachine extends TestMachine {
     };
   }
 
-  /** Once the lock is free the log is opened again, and a record acknowledged. What was held lands late. */
+  /** When the lock is released, reopens the log and appends a record. The delayed write then completes. */
   async reopened(unlocked: Promise<unknown>): Promise<void> {
     let isFree = false;
     void unlocked.then(() => (isFree = true));
@@ -112,7 +112,7 @@ async function slowLog() {
   return { machine, log, unlocked };
 }
 
-test('a log that failed gives its lock back when the write under way has ended, and not before', async () => {
+test('a failed log releases its lock only after the pending write has completed', async () => {
   const { machine, log, unlocked } = await slowLog();
   const pending = log.append([record(2)]).catch((error) => error.code);
   await settle();
@@ -124,7 +124,7 @@ test('a log that failed gives its lock back when the write under way has ended, 
   await machine.reopened(unlocked);
 });
 
-test('a log that is abandoned in the turn of an append writes nothing after it gave its lock back', async () => {
+test('a log abandoned in the same tick as an append writes nothing after releasing its lock', async () => {
   const { machine, log, unlocked } = await slowLog();
   const pending = log.append([record(2)]).catch((error) => error.code);
   await log.close({ abandon: true });
@@ -132,7 +132,7 @@ test('a log that is abandoned in the turn of an append writes nothing after it g
   await machine.reopened(unlocked);
 });
 
-test('a log that is abandoned while it frees segments gives its lock back when that has ended, and not before', async () => {
+test('a log abandoned while freeing segments releases its lock only after that has finished', async () => {
   const { machine, log, unlocked } = await slowLog();
   machine.holds = false;
   for (let n = 2; n <= 40; n++) await log.append([record(n, 1000)]);
@@ -158,7 +158,7 @@ test('a log that is abandoned while it frees segments gives its lock back when t
   expect(isUnlocked).toBe(true);
 });
 
-test('a freed segment is written to once its old name is gone for good, and not before', async () => {
+test('a freed segment is reused only after its rename is durable', async () => {
   for (let cutAt = 0; cutAt < 20; cutAt++) {
     const { files, log } = await fullLog();
     await log.append([record(3, 9000)], essential);
@@ -183,7 +183,7 @@ test('a freed segment is written to once its old name is gone for good, and not 
   }
 });
 
-test('a load that begins while segments are being freed finds what it looks for', async () => {
+test('a load that starts while segments are being freed finds all its segments', async () => {
   for (let wait = 0; wait < 60; wait++) {
     const log = await open(new CrashFiles());
     for (let n = 1; n <= 40; n++) await log.append([record(n, 1000)]);
@@ -195,7 +195,7 @@ test('a load that begins while segments are being freed finds what it looks for'
   }
 });
 
-test('of a snapshot that failed nothing is left, also where it was the folder that could not be synced', async () => {
+test('a failed snapshot leaves no file, even if the directory sync failed', async () => {
   const files = new CrashFiles();
   const log = await open(files);
   const writer = await log.snapshots.create('a');
@@ -207,7 +207,7 @@ test('of a snapshot that failed nothing is left, also where it was the folder th
   await log.snapshots.create('a');
 });
 
-test('a snapshot that is being written when its log is closed ends with it, and spoils none of the next owner', async () => {
+test('closing the log aborts an unfinished snapshot without affecting the next owner’s snapshots', async () => {
   const files = new CrashFiles();
   const log = await open(files);
   const writer = await log.snapshots.create('state');
@@ -221,13 +221,13 @@ test('a snapshot that is being written when its log is closed ends with it, and 
   expect(await other.finish()).toMatchObject({ damaged: false, bytes: 20 });
 });
 
-test('a log that is abandoned on a disk that takes nothing more disturbs nobody, and gives its lock back', async () => {
+test('abandoning a log on a read-only disk releases the lock and causes no unhandled rejection', async () => {
   const machine = new TestMachine();
   let releases = 0;
   machine.lock = async () => ({
     async release() {
       releases++;
-      throw systemError('EROFS'); // as Linux has it after an error of the disk
+      throw systemError('EROFS'); // Linux remounts read-only after a disk error.
     },
   });
   const log = await openLogOn(machine, '/log', { segmentBytes: 16384 });
@@ -235,6 +235,6 @@ test('a log that is abandoned on a disk that takes nothing more disturbs nobody,
   machine.files.failing.set('close', systemError('EIO'));
   await expect(log.append([record(1)])).rejects.toMatchObject({ code: 'log-failed' });
   await log.close({ abandon: true });
-  await settle(); // or: an unhandled rejection, which ends the process
+  await settle(); // An unhandled rejection would fail the test here.
   expect(releases).toBe(1);
 });

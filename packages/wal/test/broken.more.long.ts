@@ -1,4 +1,4 @@
-/** The suite can fail: storages that each break one promise, as published ones did, and what notices. */
+/** Tests the conformance suite with storages that each violate one guarantee. */
 import { expect, test } from 'vitest';
 import type { Storage, StoredRecord } from '../src/index.js';
 import { type StorageHarness, storageCases } from '../src/testing/index.js';
@@ -14,12 +14,12 @@ const BROKEN: Record<string, Break> = {
       return { first, last: first + records.length - 1 };
     },
   }),
-  'takes damage for the end of the log (R42)': (storage) => ({
+  'mistakes corruption for the end of the log (R42)': (storage) => ({
     async *load(): AsyncGenerator<StoredRecord> {
       try {
         yield* storage.load();
       } catch {
-        // the rest is not there, then
+        // Pretend that the log ends here.
       }
     },
   }),
@@ -29,7 +29,7 @@ const BROKEN: Record<string, Break> = {
         .append(records, options)
         .catch(() => ({ first: storage.status().nextPosition, last: storage.status().nextPosition })),
   }),
-  'frees before what is carried is durable (R19)': (storage) => ({
+  'frees records before the carried ones are durable (R19)': (storage) => ({
     async compact(upTo, carry) {
       await storage.compact(upTo, []);
       return storage.append(carry);
@@ -47,8 +47,8 @@ const BROKEN: Record<string, Break> = {
       return storage.append(records, options);
     },
   }),
-  'counts no boots (R5)': () => ({ boot: 1 }),
-  'refuses essential records too on a full disk': (storage) => ({ append: (records) => storage.append(records) }),
+  'does not count boots (R5)': () => ({ boot: 1 }),
+  'rejects essential records on a full disk': (storage) => ({ append: (records) => storage.append(records) }),
   'writes records out of order (R18)': (storage) => {
     let held: readonly Uint8Array[] | null = null;
     return {
@@ -65,7 +65,7 @@ const BROKEN: Record<string, Break> = {
   },
 };
 
-test.each(Object.entries(BROKEN))('the suite notices a storage that %s', async (_name, breakIt) => {
+test.each(Object.entries(BROKEN))('the suite detects a storage that %s', async (_name, breakIt) => {
   async function harness(): Promise<StorageHarness> {
     const sound = await memoryHarness();
     return {

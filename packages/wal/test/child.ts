@@ -1,6 +1,6 @@
 /**
- * A process that appends as fast as the disk lets it, and prints each record's number once it is durable. Its standard
- * input takes commands, one a line; under `load` the first line starts it. Run by the tests that kill it:
+ * A process that appends as fast as possible, and prints each record's number once it is durable. Its standard
+ * input takes one command per line; in `load` mode the first line starts it. Run by the tests that kill it:
  * `node --import tsx test/child.ts FOLDER SEGMENT_BYTES`.
  */
 import { writeSync } from 'node:fs';
@@ -18,7 +18,7 @@ export function numbered(number: number): Uint8Array {
 }
 
 async function main(): Promise<void> {
-  // Loading this program takes longest: whoever kills one after the other has the next one ready.
+  // Startup is slow, so the kill test launches the next child in advance and starts it with this line.
   if (mode === 'load') await new Promise((resolve) => process.stdin.once('data', resolve));
   const log = await openLog(folder, { segmentBytes: Number(segmentBytes) });
   for await (const _ of log.load()) void _;

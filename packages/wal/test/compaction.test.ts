@@ -1,9 +1,9 @@
-/** Power cuts in the middle of what takes several calls: compaction, creation, opening. */
+/** Power failures during multi-step operations: compaction, creation and recovery. */
 import { expect, test } from 'vitest';
 import { CrashFiles, PowerCut } from './crash-files.js';
 import { hex, open, record, reopen, subsets, turn, withHangingFlush } from './crashing.js';
 
-test('a compaction that is cut off at any call leaves the old records, or the carried ones, or both', async () => {
+test('a crash at any step of a compaction leaves the old records, the carried ones, or both', async () => {
   let reached = 0;
   for (let cutAt = 1; ; cutAt++) {
     const files = new CrashFiles();
@@ -35,7 +35,7 @@ test('a compaction that is cut off at any call leaves the old records, or the ca
   expect(reached).toBeGreaterThan(5);
 });
 
-test('a log that is cut off at any call of its creation is complete, or is created anew', async () => {
+test('after a crash at any step of creation, the log is complete or is created again', async () => {
   for (let cutAt = 0; cutAt < 200; cutAt++) {
     const files = new CrashFiles();
     files.cutAt = cutAt;
@@ -55,7 +55,7 @@ test('a log that is cut off at any call of its creation is complete, or is creat
   }
 });
 
-test('opening that is cut off at any call loses nothing', async () => {
+test('a crash at any step of recovery loses nothing', async () => {
   const base = await withHangingFlush(
     40,
     Array.from({ length: 9 }, (_, i) => record(50 + i, 1200)),
@@ -76,7 +76,7 @@ test('opening that is cut off at any call loses nothing', async () => {
   }
 });
 
-test('segments that were recycled are there by name before anything in them is acknowledged', async () => {
+test('a recycled segment’s rename is durable before any record in it is acknowledged', async () => {
   const files = new CrashFiles();
   const log = await open(files);
   for (let n = 1; n <= 60; n++) await log.append([record(n, 1000)]);
@@ -94,7 +94,7 @@ test('segments that were recycled are there by name before anything in them is a
   }
 });
 
-test('compact and append, called one after the other without waiting, reach the log in the order of the calls', async () => {
+test('concurrent compact and append calls reach the log in call order', async () => {
   const files = new CrashFiles();
   const log = await open(files);
   await log.append([record(1)]);

@@ -1,9 +1,12 @@
-/** A full disk under btrfs and ZFS: there is no room for a flush, though its segment was made beforehand. */
+/**
+ * A full disk on a copy-on-write file system (btrfs, ZFS): a flush runs out of space although its segment is
+ * preallocated.
+ */
 import { expect, test } from 'vitest';
 import { CrashFiles, TestMachine } from './crash-files.js';
 import { hex, open, record, reopen, SEGMENT, subsets, turn } from './crashing.js';
 
-test('whatever a flush without room left on the disk: what was refused never appears, what was acknowledged stays', async () => {
+test('after a flush runs out of space, rejected records never appear and acknowledged ones remain', async () => {
   let [refusals, acknowledged, stuck] = [0, 0, 0];
   for (let seed = 1; seed <= 60; seed++) {
     let state = seed * 7919;
@@ -35,7 +38,7 @@ test('whatever a flush without room left on the disk: what was refused never app
       const all = Promise.all(calls).then(() => (isDone = true));
       for (let i = 0; i < 100 && !isDone; i++) await turn();
       if (!isDone) {
-        // The flush can't even be taken back. Somebody makes room.
+        // Even the rollback needs space, so free some.
         stuck++;
         expect(await log.append([record(1)]).catch((error) => error.code)).toBe('log-full');
         files.room = 1 << 20;
@@ -63,7 +66,7 @@ test('whatever a flush without room left on the disk: what was refused never app
   expect(acknowledged).toBeGreaterThan(100);
 });
 
-test('a refused record doesn’t come back behind one that was written in the place of its neighbour', async () => {
+test('a rejected record does not reappear after its predecessor is overwritten', async () => {
   const files = new CrashFiles();
   const log = await open(files);
   // The first record ends with its block, where the second begins; the third finds no room.

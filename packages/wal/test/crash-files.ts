@@ -1,6 +1,6 @@
 /**
- * A file system in memory that forgets. What was written and not synced is decided at the crash: sector by sector,
- * and name by name, by whoever calls `crash`.
+ * An in-memory file system that loses unsynced data. The caller of `crash` decides which unsynced sectors and directory
+ * changes survive.
  */
 import type { DiskFile, FileSystem } from '../src/file/filesystem.js';
 import type { Machine } from '../src/file/machine.js';
@@ -29,7 +29,7 @@ class Inode {
     this.dirty.clear();
   }
 
-  /** What one durable write reaches: its own sectors, and no others. */
+  /** A durable write syncs only its own sectors. */
   syncRange(position: number, length: number): void {
     if (this.durable.length < this.cached.length) {
       const grown = new Uint8Array(this.cached.length);
@@ -75,18 +75,18 @@ export class CrashFiles implements FileSystem {
   private names = new Map<string, Inode>();
   private changes: NameChange[] = [];
   private readonly folders = new Set<string>();
-  /** Calls so far that change something. */
+  /** Number of mutating calls so far. */
   steps = 0;
-  /** The power goes at this one: it is not carried out, or only in part. */
+  /** The step at which the power fails. That call is skipped or only partly applied. */
   cutAt = Number.POSITIVE_INFINITY;
-  /** After so many more, durable writes reach the cache and no further: they never return. */
+  /** After this many more durable writes, further ones reach only the cache and never complete. */
   hangsAfter = Number.POSITIVE_INFINITY;
-  /** Errors to give, by kind of call, instead of doing anything. */
+  /** Errors to inject, by kind of call. */
   readonly failing = new Map<string, NodeJS.ErrnoException>();
   readonly calls: string[] = [];
   /** Bytes that all files together may have. */
   capacity = Number.POSITIVE_INFINITY;
-  /** Bytes that may still be written: of a file system that writes to a new place, also what is written over. */
+  /** Bytes that may still be written. Overwrites count too, as on a copy-on-write file system. */
   room = Number.POSITIVE_INFINITY;
 
   private step(kind: string, path: string): void {
@@ -213,14 +213,14 @@ export class CrashFiles implements FileSystem {
     };
   }
 
-  /** How many sectors are undecided. */
+  /** Number of unsynced sectors. */
   get undecided(): number {
     let count = 0;
     for (const inode of new Set(this.names.values())) count += inode.dirty.size;
     return count;
   }
 
-  /** What is there after a crash. `keepSector` and `keepChange` are asked in a fixed order. */
+  /** Returns the state after a power failure. `keepSector` and `keepChange` are called in a fixed order. */
   crash(keepSector: (sector: number) => boolean, keepChange: () => boolean = () => true): CrashFiles {
     const after = this.fork();
     for (const change of after.changes) if (keepChange()) change(after.durableNames);
@@ -230,12 +230,15 @@ export class CrashFiles implements FileSystem {
     return after.restored();
   }
 
-  /** A process is killed: what the system has cached is still there. */
+  /** Returns the state after the process is killed. The page cache survives. */
   kill(): CrashFiles {
     return this.fork().restored();
   }
 
-  /** A process ends after a failed fdatasync: what was not synced is cached, and counts as clean. No sync writes it again. */
+  /**
+   * Returns the state after a failed fdatasync and a restart: unsynced pages are cached but marked clean, so no sync
+   * writes them.
+   */
   killAfterFailedSync(): CrashFiles {
     const after = this.fork();
     for (const inode of new Set(after.names.values())) inode.dirty.clear();
@@ -274,7 +277,7 @@ export class CrashFiles implements FileSystem {
     return copy;
   }
 
-  /** The bytes of a file, to be looked at or spoilt. */
+  /** Returns a file's bytes, for inspection or corruption. */
   bytesOf(path: string): Uint8Array {
     return this.names.get(path)!.cached;
   }
@@ -294,7 +297,7 @@ export function systemError(code: string): NodeJS.ErrnoException {
   return Object.assign(new Error(`${code}: as the test wants it`), { code });
 }
 
-/** A machine round such files: its timers fire only when `fire` says so. */
+/** A `Machine` on these files. Its timers run only when `fire` is called. */
 export class TestMachine implements Machine {
   readonly files: CrashFiles;
   private readonly timers = new Set<() => void>();

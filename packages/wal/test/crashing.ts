@@ -1,4 +1,4 @@
-/** What the crash tests share: a log on files that can crash, and what a crash left of it. */
+/** Shared helpers of the crash tests. */
 import { expect } from 'vitest';
 import type { FileLog } from '../src/file/log.js';
 import { openLogOn } from '../src/file/open.js';
@@ -22,7 +22,7 @@ export interface Contents {
   readonly log: FileLog;
 }
 
-/** Opens what a crash left, and reads all of it. */
+/** Opens the log after a crash and reads all records. */
 export async function reopen(files: CrashFiles): Promise<Contents> {
   const log = await open(files);
   const records = new Map<number, string>();
@@ -49,7 +49,10 @@ export async function withHangingFlush(count: number, last: readonly Uint8Array[
   return files;
 }
 
-/** Every subset of `n` things, or `samples` of them, as questions to be asked in order. */
+/**
+ * Yields every subset of `n` items, or `samples` of them. Each subset is a function that returns the next item's
+ * membership.
+ */
 export function* subsets(n: number, samples: number): Generator<() => boolean> {
   const all = n <= 8;
   const count = all ? 2 ** n : samples;

@@ -1,4 +1,4 @@
-/** Real file systems: what a power cut leaves on each, and what becomes of a log when one is full. */
+/** Power failures and full disks on real file systems. */
 
 import { spawnSync } from 'node:child_process';
 import { closeSync, lstatSync, mkdirSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
@@ -30,7 +30,7 @@ async function contents(log: { load(): AsyncIterable<{ bytes: Uint8Array }> }): 
   return found;
 }
 
-/** Fills a disk to the last byte; gives the file that does. */
+/** Fills a disk completely, and returns the path of the filler file. */
 function fill(disk: LoopDisk): string {
   const path = join(disk.folder, 'filler');
   const file = openSync(path, 'a');
@@ -48,12 +48,12 @@ function fill(disk: LoopDisk): string {
 
 const text = (bytes: number, number: number): Uint8Array => Buffer.from(`${number} `.padEnd(bytes, 'x'));
 
-/** `npm test` has time for one. */
+/** `npm test` runs only one file system. */
 const KINDS: readonly FileSystemKind[] = isMore ? ['xfs', 'btrfs'] : ['ext4'];
 
 for (const kind of KINDS)
   describeWith([MOUNTS, MKFS[kind]], `on ${kind}`, () => {
-    test('a log that was opened moments before a power cut opens again, with all that was acknowledged', async () => {
+    test('a log opened just before a power failure reopens with all acknowledged records', async () => {
       const disk = keep(new LoopDisk(root, kind));
       mkdirSync(join(disk.folder, 'data'));
       const log = await openLog(join(disk.folder, 'data/log'), SMALL);
@@ -65,7 +65,7 @@ for (const kind of KINDS)
       await again.close();
     });
 
-    test('a full disk is log-full, and the log goes on once there is room', async () => {
+    test('a full disk causes log-full, and appends resume when space is freed', async () => {
       const disk = keep(new LoopDisk(root, kind));
       const folder = join(disk.folder, 'log');
       const log = await openLog(folder, SMALL);
@@ -115,7 +115,7 @@ for (const kind of KINDS)
     });
 
     if (kind !== 'xfs')
-      test('a log of the first release, which keeps no room for a lock, opens on a full disk and is locked', async () => {
+      test('a log from the first release, which reserves no space for a lock, opens and locks on a full disk', async () => {
         const disk = keep(new LoopDisk(root, kind));
         const folder = join(disk.folder, 'log');
         await (await openLog(folder, SMALL)).close();

@@ -20,7 +20,7 @@ async function contents(log: { load(): AsyncIterable<{ bytes: Uint8Array }> }): 
   return found;
 }
 
-describe('bad input is a clear error', () => {
+describe('invalid input causes a specific error', () => {
   test('a folder of another kind, a file, a newer version, a damaged manifest', async () => {
     const other = join(root, 'other');
     mkdirSync(other);
@@ -42,7 +42,7 @@ describe('bad input is a clear error', () => {
     expect(existsSync(join(newer, 'lock'))).toBe(false);
   });
 
-  test('a log that should be there and is not, or is and should not be', async () => {
+  test('a missing or existing log that contradicts the create option', async () => {
     await expect(openLog(join(root, 'absent'), { create: 'never' })).rejects.toMatchObject({ code: 'log-missing' });
     expect(existsSync(join(root, 'absent'))).toBe(false);
     const there = join(root, 'there');
@@ -51,7 +51,7 @@ describe('bad input is a clear error', () => {
     await expect(inspectLog(join(root, 'absent')).next()).rejects.toMatchObject({ code: 'log-missing' });
   });
 
-  test('options out of range name themselves', async () => {
+  test('an out-of-range option is named in the error', async () => {
     for (const [option, value] of [
       ['segmentBytes', 5000],
       ['segmentBytes', 1 << 31],
@@ -65,7 +65,7 @@ describe('bad input is a clear error', () => {
       });
   });
 
-  test('records and calls over the maximum are refused, and leave nothing', async () => {
+  test('oversized records and appends are rejected without writing anything', async () => {
     const log = await openLog(join(root, 'large'), SMALL);
     await expect(log.append([new Uint8Array(log.maxRecordBytes + 1)])).rejects.toMatchObject({
       code: 'record-too-large',
@@ -79,7 +79,7 @@ describe('bad input is a clear error', () => {
   });
 });
 
-test('a new log syncs every folder above it before it exists, since each may have been made a moment ago', async () => {
+test('creating a log first syncs all its ancestor directories', async () => {
   const files = new CrashFiles();
   await openLogOn(new TestMachine(files), '/data/new/log', SMALL);
   const created = files.calls.indexOf('rename /data/new/log/dsys-wal.tmp /data/new/log/dsys-wal');
@@ -87,7 +87,7 @@ test('a new log syncs every folder above it before it exists, since each may hav
   expect(before).toEqual(expect.arrayContaining(['syncFolder /data/new', 'syncFolder /data', 'syncFolder /']));
 });
 
-test('a log whose segments are gone is damaged, not new', async () => {
+test('a log without segments is reported as corrupted, not as new', async () => {
   const folder = join(root, 'gone');
   const log = await openLog(folder, SMALL);
   await log.append([bytes('a')]);
@@ -99,7 +99,7 @@ test('a log whose segments are gone is damaged, not new', async () => {
   await damaged.close();
 });
 
-test('a record that rots while the log is open is damage, never the end of the log (R41, R42)', async () => {
+test('a record corrupted while the log is open is reported, not treated as the end (R41, R42)', async () => {
   const files = new CrashFiles();
   const log = await openLogOn(new TestMachine(files), '/log', SMALL);
   for (const text of ['a', 'b', 'c']) await log.append([bytes(text)]);
@@ -122,7 +122,7 @@ test('a read that fails is an error, never the end of the log (R41)', async () =
   await expect(contents(log)).rejects.toMatchObject({ code: 'EIO' });
 });
 
-test('an idle log records its frontier, and a tidy close does at once', async () => {
+test('an idle log records its frontier, and a clean close does so immediately', async () => {
   const machine = new TestMachine();
   const log = await openLogOn(machine, '/log', SMALL);
   await log.append([bytes('a')]);
@@ -136,7 +136,7 @@ test('an idle log records its frontier, and a tidy close does at once', async ()
   expect(again.status().recordedPosition).toBe(2);
 });
 
-test('freed segments are used again, and hold no ghost of what they held', async () => {
+test('freed segments are reused, and their old records never reappear', async () => {
   const files = new CrashFiles();
   const log = await openLogOn(new TestMachine(files), '/log', { ...SMALL, maxSpareSegments: 2 });
   for (let n = 1; n <= 400; n++) {
@@ -162,7 +162,7 @@ test('freed segments are used again, and hold no ghost of what they held', async
   expect(found.map((text) => text.slice(0, 10))).toEqual(['record 400', 'carried']);
 });
 
-test('a large file goes to the disk piece by piece, so that no flush of the log waits long behind it', async () => {
+test('a large file is synced incrementally, so that it does not delay log flushes', async () => {
   const files = new CrashFiles();
   const log = await openLogOn(new TestMachine(files), '/log', { segmentBytes: 4 << 20 });
   const made = files.calls.filter((call) => /^(write|sync) .*spare-1\.tmp$/.test(call));
@@ -177,7 +177,7 @@ test('a large file goes to the disk piece by piece, so that no flush of the log 
   await log.close();
 });
 
-describe('calls of a snapshot writer that do not wait for each other', () => {
+describe('concurrent calls to a snapshot writer', () => {
   const begun = async () => {
     const files = new CrashFiles();
     const log = await openLogOn(new TestMachine(files), '/log', SMALL);
@@ -189,13 +189,13 @@ describe('calls of a snapshot writer that do not wait for each other', () => {
     return count;
   };
 
-  test('an empty first chunk leaves the snapshot whole', async () => {
+  test('an empty first chunk does not corrupt the snapshot', async () => {
     const { log, writer } = await begun();
     await Promise.all([writer.write(new Uint8Array(0)), writer.write(new Uint8Array(100)), writer.finish()]);
     expect(await read(log)).toBe(100);
   });
 
-  test('a chunk behind `finish` is refused, and the snapshot is what it was before', async () => {
+  test('a chunk after `finish` is rejected and leaves the snapshot unchanged', async () => {
     const { log, writer } = await begun();
     await writer.write(new Uint8Array(10));
     const finished = writer.finish();
@@ -216,7 +216,7 @@ describe('calls of a snapshot writer that do not wait for each other', () => {
   });
 });
 
-test('appends of one turn go in one flush, and those made meanwhile in the next', async () => {
+test('appends in one tick share a flush, and appends during it share the next', async () => {
   const log = await openLogOn(new TestMachine(), '/log', SMALL);
   const before = log.status().flushes;
   const all = [log.append([bytes('a')]), log.append([bytes('b')])];
@@ -227,7 +227,7 @@ test('appends of one turn go in one flush, and those made meanwhile in the next'
   expect(log.status().flushes - before).toBe(2);
 });
 
-test('inspectLog gives what is there without touching it, also behind damage', async () => {
+test('inspectLog is read-only and lists records after a corrupted region', async () => {
   const folder = join(root, 'inspected');
   const log = await openLog(folder, SMALL);
   for (const text of ['a', 'b', 'c']) await log.append([bytes(text)]);
@@ -255,7 +255,7 @@ test('inspectLog gives what is there without touching it, also behind damage', a
   expect(events.at(-2)).toMatchObject({ type: 'end', end: { nextPosition: 4 } });
 });
 
-test('records keep their order when some wait for a segment and a smaller one behind them would fit (R18)', async () => {
+test('a small record does not overtake records that are waiting for a segment (R18)', async () => {
   const log = await openLogOn(new TestMachine(), '/log', SMALL);
   for (let round = 0; round < 10; round++) {
     const sizes = [5000, 6000, 10, 7000, 10, 20];

@@ -1,4 +1,4 @@
-/** The bytes are a promise: what this release writes is what the frozen files of version 1 hold, and those are read for good. */
+/** Format stability: this release must write exactly the version 1 fixture files, and must always read them. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -30,7 +30,7 @@ async function written(): Promise<CrashFiles> {
 
 const NAMES = ['dsys-wal', '0000000000000001.wal', 'snapshots/state.snap'];
 
-test.each(NAMES)('%s is written as it was frozen', async (name) => {
+test.each(NAMES)('%s matches its fixture', async (name) => {
   const bytes = (await written()).bytesOf(`/log/${name}`);
   const used = name.endsWith('.wal') ? bytes.subarray(0, 5000) : bytes;
   const file = frozen(name.replace('/', '-'));
@@ -38,7 +38,7 @@ test.each(NAMES)('%s is written as it was frozen', async (name) => {
   expect(Buffer.from(used).toString('hex')).toBe(readFileSync(file).toString('hex'));
 });
 
-test('a frozen log is read', async () => {
+test('the fixture log can be read', async () => {
   const files = await written();
   files.setBytes('/log/dsys-wal', new Uint8Array(readFileSync(frozen('dsys-wal'))));
   const segment = new Uint8Array(16384);
@@ -54,7 +54,7 @@ test('a frozen log is read', async () => {
   expect(await snapshots.list()).toMatchObject([{ name: 'state', bytes: 200, damaged: false }]);
 });
 
-test('a segment header is refused when it is another’s, newer, or altered', () => {
+test('a foreign, newer or corrupted segment header is rejected', () => {
   const header = encodeSegmentHeader({ logId: new Uint8Array(16).fill(3), number: 7, segmentBytes: 16384 });
   expect(decodeSegmentHeader(header)).toMatchObject({ number: 7, segmentBytes: 16384, version: 1 });
   for (let bit = 0; bit < 48 * 8; bit++) {
@@ -65,7 +65,7 @@ test('a segment header is refused when it is another’s, newer, or altered', ()
   expect(decodeSegmentHeader(header.subarray(0, 47))).toBe('bad');
 });
 
-test('the checksum of a snapshot in memory is that of the same bytes fed piece by piece', () => {
+test('the one-shot snapshot checksum equals the incremental one', () => {
   const block = SNAPSHOT_BLOCK_BYTES;
   for (const length of [0, 1, 300, block - 1, block, block + 1, 2 * block + 77]) {
     const bytes = Uint8Array.from({ length }, (_, i) => (i * 31) ^ (i >> 8));

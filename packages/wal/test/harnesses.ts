@@ -1,4 +1,4 @@
-/** The same disk for the suite, once in memory and once in files (of a file system that can crash). */
+/** Conformance harnesses for the in-memory storage, and for the file log on a simulated file system. */
 
 import type { FileLog } from '../src/file/log.js';
 import { openLogOn } from '../src/file/open.js';

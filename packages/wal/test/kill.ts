@@ -20,7 +20,7 @@ export function startChild(
   return new Child(child);
 }
 
-/** A child and what it has said. */
+/** A child process and its output. */
 export class Child {
   readonly lines: string[] = [];
   readonly process: ChildProcessWithoutNullStreams;
@@ -39,13 +39,13 @@ export class Child {
     this.process.stdin.write(`${command}\n`);
   }
 
-  /** Waits until it has said so much. */
+  /** Waits until it has printed this many lines. */
   async hasSaid(lines: number): Promise<void> {
     while (this.lines.length < lines && this.process.exitCode === null)
       await new Promise((resolve) => setTimeout(resolve, 1));
   }
 
-  /** Waits for a line that begins so. */
+  /** Waits for a line with this prefix. */
   async hears(start: string, after = 0): Promise<string> {
     for (;;) {
       const found = this.lines.slice(after).find((line) => line.startsWith(start));
@@ -56,7 +56,10 @@ export class Child {
   }
 }
 
-/** Kills a writing child `times` times, at moments drawn from `seed`, and checks after each that nothing it said is lost. */
+/**
+ * Kills a writing child `times` times at seeded random points, and checks each time that no acknowledged record is
+ * lost.
+ */
 export async function killAgainAndAgain(folder: string, times: number, seed: number): Promise<{ durable: number }> {
   let state = seed;
   const draw = (): number => (state = (state * 48271) % 0x7fffffff) / 0x7fffffff;
@@ -73,7 +76,7 @@ export async function killAgainAndAgain(folder: string, times: number, seed: num
     next = ready();
     child.say('go');
     await child.hears('open');
-    // Progress counts, not time, or a busy machine would kill children that have done nothing.
+    // Wait for progress, not time, so that a slow machine does not kill idle children.
     await child.hasSaid(draw() * 60);
     await new Promise((resolve) => setTimeout(resolve, draw() * 10));
     child.process.kill('SIGKILL');

@@ -19,16 +19,16 @@ const ticks = new Map([
 const startOf = (pid: number): string | null => ticks.get(pid) ?? null;
 
 test.each<[string, Partial<Holder>, Life]>([
-  ['a process that runs is alive', { pid: 11, started: '700' }, 'alive'],
-  ['one that has ended is dead', { pid: 12, started: '700' }, 'dead'],
-  ['one whose pid another process has since is dead', { pid: 11, started: '600' }, 'dead'],
+  ['a running process is alive', { pid: 11, started: '700' }, 'alive'],
+  ['an exited process is dead', { pid: 12, started: '700' }, 'dead'],
+  ['a process whose pid was reused is dead', { pid: 11, started: '600' }, 'dead'],
   [
-    'one of an earlier boot is dead, whatever runs under its pid',
+    'a process from an earlier boot is dead, even if its pid is in use',
     { pid: 11, started: '700', bootId: 'before' },
     'dead',
   ],
-  ['one in another pid namespace can’t be seen', { pid: 12, namespace: 'pid:[2]' }, 'unknown'],
-  ['one of which only the pid is known is alive while that runs', { pid: 11, started: '' }, 'alive'],
+  ['a process in another pid namespace is unknown', { pid: 12, namespace: 'pid:[2]' }, 'unknown'],
+  ['a process without a start time is alive while its pid exists', { pid: 11, started: '' }, 'alive'],
 ])('%s', (_name, holder, life) => {
   expect(lifeOfProcess({ ...own, ...holder }, own, startOf)).toBe(life);
 });
@@ -64,7 +64,7 @@ test('a dead holder’s lock is taken over by exactly one of many', async () => 
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('a holder of an earlier release in another container gives way only when told to', async () => {
+test('a lock of an earlier release in another container is taken over only on request', async () => {
   const folder = mkdtempSync(join(root, 'container-'));
   const first = await acquireLock(nodeFiles, folder, { takeOver: false });
   const { listens, ...holder } = parseHolder(readFileSync(join(folder, 'lock'), 'utf8'))!;
@@ -78,7 +78,7 @@ test('a holder of an earlier release in another container gives way only when to
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('an owner that no longer answers is dead, though its process runs: it was a worker thread, or ran in a container', async () => {
+test('a holder with a dead socket is dead even if its process runs, as with a worker thread or a container', async () => {
   const folder = mkdtempSync(join(root, 'thread-'));
   const first = await acquireLock(nodeFiles, folder, { takeOver: false });
   const left = readFileSync(join(folder, 'lock'));
@@ -88,7 +88,7 @@ test('an owner that no longer answers is dead, though its process runs: it was a
   await (await acquireLock(nodeFiles, folder, { takeOver: false })).release();
 });
 
-test('of many who take a lock and give it back, in whatever order, no two have it at once', async () => {
+test('concurrent acquires and releases never give the lock to two holders', async () => {
   const folder = mkdtempSync(join(root, 'many-'));
   let [holders, turns] = [0, 0];
   const contender = async (acquire: typeof acquireLock): Promise<void> => {
@@ -109,12 +109,12 @@ test('of many who take a lock and give it back, in whatever order, no two have i
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('an owner removes the sockets of the dead, and no socket on which somebody answers', async () => {
+test('an owner removes dead sockets and keeps live ones', async () => {
   const folder = mkdtempSync(join(root, 'litter-'));
   const contender = await bePresent(folder, 'a'.repeat(16));
   writeFileSync(join(folder, socketName('b'.repeat(16))), '');
   const lock = await acquireLock(nodeFiles, folder, { takeOver: false });
-  expect(await isPresent(folder, 'a'.repeat(16))).toBe('alive'); // or: two could own the log, one taken for dead
+  expect(await isPresent(folder, 'a'.repeat(16))).toBe('alive'); // Otherwise a live process could be mistaken for dead, allowing two owners.
   expect(readdirSync(folder)).not.toContain(socketName('b'.repeat(16)));
   await contender!.end();
   expect(await isPresent(folder, 'a'.repeat(16))).toBe('dead');
@@ -122,7 +122,7 @@ test('an owner removes the sockets of the dead, and no socket on which somebody 
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('a power cut at any call leaves a whole lock, or none (G1)', async () => {
+test('a power failure at any step leaves a complete lock file or none (G1)', async () => {
   for (let cutAt = 0; ; cutAt++) {
     const files = new CrashFiles();
     await files.makeFolder('/log');
@@ -141,16 +141,19 @@ test('a power cut at any call leaves a whole lock, or none (G1)', async () => {
 test.each([
   ['an empty lock', ''],
   ['a lock full of zeros', '\0'.repeat(180)],
-])('%s, as the first release has it after a power cut, is taken over by one of many', async (_name, text) => {
-  const folder = mkdtempSync(join(root, 'empty-'));
-  writeFileSync(join(folder, 'lock'), text);
-  const outcomes = await Promise.allSettled(
-    Array.from({ length: 8 }, () => acquireLock(nodeFiles, folder, { takeOver: false })),
-  );
-  expect(outcomes.filter(({ status }) => status === 'fulfilled').length).toBe(1);
-});
+])(
+  '%s, which the first release leaves after a power failure, is taken over by exactly one contender',
+  async (_name, text) => {
+    const folder = mkdtempSync(join(root, 'empty-'));
+    writeFileSync(join(folder, 'lock'), text);
+    const outcomes = await Promise.allSettled(
+      Array.from({ length: 8 }, () => acquireLock(nodeFiles, folder, { takeOver: false })),
+    );
+    expect(outcomes.filter(({ status }) => status === 'fulfilled').length).toBe(1);
+  },
+);
 
-test('what is not a lock file of ours is left alone, and named', async () => {
+test('an invalid lock file is left in place and reported', async () => {
   const folder = mkdtempSync(join(root, 'strange-'));
   writeFileSync(join(folder, 'lock'), 'mine!');
   await expect(acquireLock(nodeFiles, folder, { takeOver: true })).rejects.toMatchObject({

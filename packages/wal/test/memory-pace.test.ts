@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { MemoryDisk, openMemory } from '../src/index.js';
 
-test('a flush takes as long as its owner says, and what comes meanwhile goes into the next', async () => {
+test('flushTakes delays a flush, and appends during it share the next one', async () => {
   const disk = new MemoryDisk();
   const ends: (() => void)[] = [];
   const storage = openMemory(disk, { flushTakes: () => new Promise((resolve) => ends.push(resolve)) });

@@ -11,7 +11,7 @@ function opened(): MemoryDisk {
 
 const positions = (disk: MemoryDisk): number[] => disk.load().records.map(({ position }) => position);
 
-test('a flush goes by hand: staged, in flight, durable', () => {
+test('a manual flush moves records from staged to in flight to durable', () => {
   const disk = opened();
   expect(disk.append([bytes(1), bytes(2)])).toEqual({ first: 1, last: 2 });
   expect(disk.flush()).toBe(true);
@@ -25,7 +25,7 @@ test('a flush goes by hand: staged, in flight, durable', () => {
   expect(disk.flush()).toBe(false); // nothing to do
 });
 
-test('a crash keeps as many records of the flush in flight as it is told, and none that were only staged', () => {
+test('a crash keeps the given number of in-flight records, and no staged ones', () => {
   for (let survivors = 0; survivors <= 3; survivors++) {
     const disk = opened();
     disk.append([bytes(1)]);
@@ -44,7 +44,7 @@ test('a crash keeps as many records of the flush in flight as it is told, and no
   expect(() => opened().crash({ survivors: 1 })).toThrow(RangeError);
 });
 
-test('clones go their own ways, whatever they share', () => {
+test('clones are independent', () => {
   const disk = opened();
   for (let n = 1; n <= 5; n++) disk.append([bytes(n)]);
   disk.flush();
@@ -68,13 +68,13 @@ test('clones go their own ways, whatever they share', () => {
 
 test('a clone has every field of its origin', () => {
   const disk = opened();
-  // Values that no constructor gives, so that one which is left out shows.
+  // Use non-default values, so that an omitted field is detected.
   for (const field of Object.keys(disk))
     if (field !== 'snapshots' && !field.startsWith('max')) Reflect.set(disk, field, Symbol(field));
   expect({ ...disk.clone(), snapshots: null }).toEqual({ ...disk, snapshots: null });
 });
 
-test('rot up to the recorded frontier is damage; above it, it can’t be told from a torn tail', () => {
+test('corruption up to the recorded frontier is reported; above it, it is treated as a torn write', () => {
   const make = (settles: boolean): MemoryDisk => {
     const disk = opened();
     disk.append([bytes(1), bytes(2), bytes(3)]);
@@ -96,7 +96,7 @@ test('rot up to the recorded frontier is damage; above it, it can’t be told fr
   expect(torn.status().tornTail).toMatchObject({ position: 2 });
 });
 
-test('a failed flush is final until the log is opened again; what it wrote may be there', () => {
+test('a failed flush is fatal until the log is reopened, and its records may survive', () => {
   const disk = opened();
   disk.append([bytes(1)]);
   disk.flush();
@@ -126,7 +126,7 @@ test('a snapshot is durable with the flush that was issued after it was finished
   expect(disk.snapshots.read('a', 0)).toEqual(bytes(1));
 });
 
-test('a disk is opened once at a time, and again after a close', async () => {
+test('a disk cannot be opened twice, but can be reopened after a close', async () => {
   const disk = new MemoryDisk();
   const first = openMemory(disk);
   expect(() => openMemory(disk)).toThrow(expect.objectContaining({ code: 'log-in-use' }));
@@ -135,7 +135,7 @@ test('a disk is opened once at a time, and again after a close', async () => {
   expect(openMemory(disk).boot).toBe(2);
 });
 
-test('appends of one turn go in one flush', async () => {
+test('appends in one tick share a flush', async () => {
   const storage = openMemory();
   await Promise.all(Array.from({ length: 10 }, (_, n) => storage.append([bytes(n)])));
   expect(storage.status().flushes).toBe(1);

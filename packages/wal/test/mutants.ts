@@ -6,7 +6,10 @@ const SUITE = ['test/conformance.test.ts'];
 const FILES = ['test/files.test.ts'];
 const BORDERS = ['test/borders.test.ts'];
 
-/** Faults that storages shipped, put back into ours. R numbers are the museum's; W numbers are this package's own. */
+/**
+ * Mutants that inject known storage bugs. R numbers refer to the catalog of Raft pitfalls; W numbers are specific to
+ * this package.
+ */
 export const mutants: readonly Mutant[] = [
   {
     id: 'R20',
@@ -18,7 +21,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R41',
-    sentence: 'A read error is taken for the end of the log.',
+    sentence: 'A read error is mistaken for the end of the log.',
     file: 'src/file/load.ts',
     find: 'count = await file.read(bytes, 0);',
     replace: 'count = await file.read(bytes, 0).catch(() => 0); if (count === 0) return null;',
@@ -26,7 +29,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R42',
-    sentence: 'Damage in the middle of the log is taken for a torn tail.',
+    sentence: 'Corruption in the middle of the log is mistaken for a torn write.',
     file: 'src/format/walk.ts',
     find: 'const isDamage = isShort ||',
     replace: 'const isDamage = seen.frontier < 0 &&',
@@ -34,7 +37,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R18',
-    sentence: 'Records that found room overtake records that wait for a segment.',
+    sentence: 'Records that fit overtake records that are waiting for a segment.',
     file: 'src/file/writer.ts',
     find: 'this.waiting.length === 0 && this.place(batch)',
     replace: 'this.place(batch)',
@@ -50,7 +53,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W2',
-    sentence: 'A failed fsync is tried again, and the second one is believed.',
+    sentence: 'A failed fsync is retried, and the retry’s success is trusted.',
     file: 'src/file/tail.ts',
     find: 'if (error !== null) done(error);',
     replace: 'if (error !== null) image.segment.file.writeDurably(bytes, image.base, done);',
@@ -58,7 +61,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W3',
-    sentence: 'A mark claims the flush that it is in.',
+    sentence: 'A mark records its own flush as durable.',
     file: 'src/file/writer.ts',
     find: 'tail.seal({ frontier, start: this.segments.start })',
     replace: 'tail.seal({ frontier: tail.nextPosition - 1, start: this.segments.start })',
@@ -66,7 +69,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W4',
-    sentence: 'A compaction lets go of the old records in the flush that carries the new ones.',
+    sentence: 'A compaction releases the old records in the same flush that writes the carried ones.',
     file: 'src/file/log.ts',
     find: 'const carried = this.writer.submit(carry, true, ',
     replace:
@@ -75,7 +78,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W5',
-    sentence: 'A record behind a cut comes back when what is written before it ends where it begins.',
+    sentence: 'A truncated record reappears when a new record ends exactly where it starts.',
     file: 'src/format/walk.ts',
     find: 'return reader.position === position && reader.boot === boot;',
     replace: 'return reader.position === position;',
@@ -83,7 +86,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W6',
-    sentence: 'What is in the memory of the system only is believed after a restart.',
+    sentence: 'Recovery trusts data that exists only in the page cache.',
     file: 'src/file/open.ts',
     find: 'await writeAgain(site, survey, pool);',
     replace: '',
@@ -99,7 +102,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W8',
-    sentence: 'The reserve for term and vote is given to any record.',
+    sentence: 'Non-essential records may use the reserved segment.',
     file: 'src/file/writer.ts',
     find: 'if (!batch.essential && left < 1) return false;',
     replace: '',
@@ -107,7 +110,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W9',
-    sentence: 'Checksums don’t say which segment they are of.',
+    sentence: 'Record checksums do not depend on the segment.',
     file: 'src/format/segment.ts',
     find: 'setU64(new DataView(bytes.buffer), LOG_ID_BYTES, number);',
     replace: '',
@@ -115,7 +118,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W10',
-    sentence: 'A lock is held for ever by whoever has the dead holder’s pid now.',
+    sentence: 'A reused pid keeps a dead holder’s lock forever.',
     file: 'src/file/holder.ts',
     find: "holder.started === started ? 'alive' : 'dead';",
     replace: "true ? 'alive' : 'dead';",
@@ -123,7 +126,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W11',
-    sentence: 'A full disk is final.',
+    sentence: 'A full disk is a fatal error.',
     file: 'src/file/pool.ts',
     find: 'if (!isNoRoom(error)) throw error;\n      await removeIfThere(files, draft);',
     replace: 'throw error;',
@@ -131,7 +134,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W12',
-    sentence: 'A compaction finds room for what it carries, and none for the mark that makes it count.',
+    sentence: 'A compaction reserves space for the carried records but not for its mark.',
     file: 'src/file/log.ts',
     find: 'upTo > this.segments.start ? MARK_BYTES : 0',
     replace: '0',
@@ -139,7 +142,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W13',
-    sentence: 'A segment of which nothing can be read stays, and the log is damaged again at each start.',
+    sentence: 'An entirely unreadable segment is never freed, so the log is corrupted again on each start.',
     file: 'src/file/segments.ts',
     find: 'this.strays = [...(parts.strays ?? [])];',
     replace: 'this.strays = [];',
@@ -147,8 +150,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W14',
-    sentence:
-      'A log that failed gives its lock back while a write is under way, which lands in what the next one has written.',
+    sentence: 'A failed log releases its lock during a write, which then overwrites the next owner’s data.',
     file: 'src/file/writer.ts',
     find: 'while (this.inFlight !== null)',
     replace: 'while (this.inFlight !== null && this.failure === null)',
@@ -156,7 +158,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W15',
-    sentence: 'A freed segment is written to before its old name is gone for good.',
+    sentence: 'A freed segment is reused before its rename is durable.',
     file: 'src/file/pool.ts',
     find: 'this.freed.push(spare);',
     replace: 'this.spares.push(spare);',
@@ -164,8 +166,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'G1',
-    sentence:
-      'A lock file is linked without being synced: after a power cut it is empty, and the log never opens again.',
+    sentence: 'A lock file is linked without a sync, so a power failure leaves it empty and the log never opens again.',
     file: 'src/file/lock.ts',
     find: 'await file.sync();',
     replace: '',
@@ -174,7 +175,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'W16',
     sentence:
-      'An owner is judged by its process, which outlives a worker thread and can’t be seen from another container.',
+      'Only the owner’s process is checked, although it outlives a worker thread and is invisible from another container.',
     file: 'src/file/lock.ts',
     find: 'holder.listens === true ? await combinedLife(folder, holder, own) : lifeOfProcess(holder, own);',
     replace: 'lifeOfProcess(holder, own);',
@@ -182,7 +183,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W17',
-    sentence: 'Records that were appended after a compaction was called lie before what it carries.',
+    sentence: 'Records appended after a compact call precede the carried records.',
     file: 'src/file/log.ts',
     find: 'const { tail } = this.parts;\n    const { damage } = this;',
     replace: 'await this.compaction; const { tail } = this.parts;\n    const { damage } = this;',
@@ -190,15 +191,15 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W18',
-    sentence: 'A log that is abandoned renames segments after it gave its lock back.',
+    sentence: 'An abandoned log renames segments after releasing its lock.',
     file: 'src/file/log.ts',
-    find: 'await this.compaction; // or',
-    replace: '// or',
+    find: 'await this.compaction; // Otherwise',
+    replace: '// Otherwise',
     killedBy: BORDERS,
   },
   {
     id: 'W19',
-    sentence: 'A full disk under btrfs leaves half a flush that was refused, and its records come back.',
+    sentence: 'A full btrfs disk leaves part of a rejected flush, and its records reappear.',
     file: 'src/file/tail.ts',
     find: 'if (there.some((byte, i) => byte !== bytes[markAt + i])) return false;',
     replace: 'return true;',
@@ -206,7 +207,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W20',
-    sentence: 'A refused record comes back behind one that was written in the place of its neighbour.',
+    sentence: 'A rejected record reappears after its predecessor is overwritten.',
     file: 'src/file/tail.ts',
     find: 'if (isThere) this.boot++;',
     replace: '',
@@ -214,7 +215,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'W21',
-    sentence: 'An owner removes the socket of another who waits, who is then taken for dead while it has the log.',
+    sentence:
+      'An owner removes a contender’s socket, so the contender is later mistaken for dead while it holds the log.',
     file: 'src/file/lock.ts',
     find: "kind !== '.socket' || (await isPresent(folder, token)) === 'dead'",
     replace: 'true',

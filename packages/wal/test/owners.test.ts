@@ -1,4 +1,4 @@
-/** Who may open a log: owners in containers, in worker threads, suspended ones, and those of an earlier release. */
+/** Log ownership with containers, worker threads, suspended processes and the previous release. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,7 +42,7 @@ describeWith([MOUNTS], 'in containers', () => {
     await second.hears('open 2');
   });
 
-  test('two containers don’t open one log at once, though each has a boot id of its own', async () => {
+  test('two containers with different boot IDs cannot open one log at the same time', async () => {
     const folder = join(root, 'two');
     const first = start(folder, withBootId('11111111-0000-0000-0000-000000000000'));
     await first.hears('open 1');
@@ -94,7 +94,7 @@ test('a running owner keeps its log when its socket is unreachable, as through a
   await (await openLog(folder)).close();
 });
 
-test('a log whose worker thread has ended opens in the next one, and not before', async () => {
+test('a log owned by a worker thread can be reopened only after that thread exits', async () => {
   const folder = join(root, 'worker');
   const opens = async (): Promise<Worker> => {
     const options = { workerData: folder, execArgv: ['--conditions=@dsys/source'] };
@@ -122,7 +122,7 @@ test('a folder with a long path is locked like any other', async () => {
   await (await openLog(folder)).close();
 });
 
-test('the first release and this one keep each other out, and take over from each other', async () => {
+test('the first release and this one exclude each other, and take over each other’s stale locks', async () => {
   const folder = mkdtempSync(join(root, 'releases-'));
   const ways = [acquireLock, acquireReleased].map((acquire) => () => acquire(nodeFiles, folder, { takeOver: false }));
   for (const [mine, theirs] of [ways, ways.toReversed()]) {

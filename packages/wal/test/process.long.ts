@@ -7,7 +7,7 @@ import { killAgainAndAgain } from './kill.js';
 const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 
 test(
-  `a process that is killed at ${200 * SCALE} random moments under load loses nothing that it had said`,
+  `a process killed at ${200 * SCALE} random points under load loses no acknowledged record`,
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'dsys-wal-'));
     try {

@@ -16,12 +16,12 @@ afterAll(() => {
   rmSync(root, { recursive: true, force: true });
 });
 
-test('a process that is killed at 10 random moments under load loses nothing that it had said', async () => {
+test('a process killed at 10 random points under load loses no acknowledged record', async () => {
   const { durable } = await killAgainAndAgain(join(root, 'killed'), 10, 4);
   expect(durable).toBeGreaterThan(100);
 });
 
-test('a folder that is open is refused, to this process and to another; a killed one gives it back', async () => {
+test('an open log is locked against this process and others, until its owner is killed', async () => {
   const folder = join(root, 'locked');
   const child = startChild(folder, ['65536', 'commands']);
   await child.hears('open 1');
@@ -39,7 +39,7 @@ function faultyChild(name: string): { child: ReturnType<typeof startChild>; disk
   return { disk, child: startChild(join(root, name), ['65536', 'commands'], disk.env) };
 }
 
-testWith([GCC], 'EIO ends the log, and is never tried again', async () => {
+testWith([GCC], 'EIO fails the log, and the write is never retried', async () => {
   const { child, disk } = faultyChild('eio');
   await child.hears('open');
   child.say('append');
@@ -52,7 +52,7 @@ testWith([GCC], 'EIO ends the log, and is never tried again', async () => {
   await child.hears('rejected log-failed', before);
   child.say('status');
   expect(await child.hears('status')).toContain('"state":"failed"');
-  // None was struck where a spare file was still being prepared, and met the fault first.
+  // The count is 0 if preallocation of a spare hit the fault first.
   expect(disk.struck).toBeLessThanOrEqual(1);
   child.process.kill('SIGKILL');
   await child.ended;
@@ -103,7 +103,7 @@ const small = smallDisk();
 if (small === null && demanded) throw new Error('a tmpfs is demanded, to fill it: run as root');
 
 test.skipIf(small === null)(
-  'a full disk is log-full: essential records go in, compaction makes room, nothing is lost',
+  'on a full disk, essential records are accepted, compaction frees space, and nothing is lost',
   async () => {
     // only root mounts a tmpfs
     const folder = join(small!, 'log');

@@ -1,4 +1,4 @@
-/** What `readLog` says of a folder is what `openLog` finds there next; and it leaves no trace. */
+/** `readLog` must report what `openLog` would find, without modifying the directory. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,7 +38,7 @@ async function logWith(name: string, records: readonly string[], abandon = false
 const traces = (folder: string) =>
   readdirSync(folder, { recursive: true }).map((name) => [name, statSync(join(folder, String(name))).mtimeMs]);
 
-test('gives the records that openLog will give, from where compaction left off, and changes nothing', async () => {
+test('returns the same records as openLog, from the compaction point, and changes nothing', async () => {
   const folder = await logWith('sound', ['a', 'b', 'c']);
   const before = traces(folder);
   const log = await readLog(folder);
@@ -51,7 +51,7 @@ test('gives the records that openLog will give, from where compaction left off, 
   await opened.close();
 });
 
-test('stops at damage, as openLog does', async () => {
+test('stops at corruption, as openLog does', async () => {
   const folder = await logWith('damaged', ['a', 'spoilt', 'c']);
   const path = join(folder, `${'1'.padStart(16, '0')}.wal`);
   const content = readFileSync(path);
@@ -62,7 +62,7 @@ test('stops at damage, as openLog does', async () => {
   expect(await all(log)).toEqual([[], 'log-damaged']);
 });
 
-test('refuses a log that somebody has open, and a folder without one', async () => {
+test('rejects an open log, and a directory without a log', async () => {
   const folder = join(root, 'open');
   const log = await openLog(folder, SMALL);
   await expect(readLog(folder)).rejects.toMatchObject({ code: 'log-in-use' });

@@ -1,10 +1,10 @@
-/** Bits that flip, files that shrink. */
+/** Bit flips and truncated files. */
 import { more, test } from '@dsys/machine-kit';
 import { expect } from 'vitest';
 import { CrashFiles, TestMachine } from './crash-files.js';
 import { hex, open, record, reopen, SEGMENT, turn } from './crashing.js';
 
-more('every bit of a small log: flipped, it is noticed, or makes no difference', async () => {
+more('flipping any bit of a small log is either detected or harmless', async () => {
   const files = new CrashFiles();
   const machine = new TestMachine(files);
   const log = await open(files, machine);
@@ -28,7 +28,8 @@ more('every bit of a small log: flipped, it is noticed, or makes no difference',
       for (const [position, text] of found.records) expect(text).toBe(hex(record(position)));
       if (found.damage !== null) damaged++;
       else if (found.torn !== null) torn++;
-      // All is there; or damage is named; or the one record that no frontier covers was cut, and that is reported.
+      // Either all records are intact, corruption is reported, or the last record (above the frontier) is reported as
+      // torn.
       const isWhole = found.records.size === 4;
       const isCut = found.records.size === 3 && found.torn === 4;
       expect([isWhole, found.damage !== null, isCut], `bit ${bit} of byte ${at}`).toContain(true);
@@ -39,7 +40,7 @@ more('every bit of a small log: flipped, it is noticed, or makes no difference',
   expect(torn).toBeGreaterThan(100);
 });
 
-test('a segment that was cut short at any byte is damaged, or nothing is missing', async () => {
+test('truncating a segment at any byte is either reported as corruption or loses nothing', async () => {
   const files = new CrashFiles();
   const log = await open(files);
   for (let n = 1; n <= 4; n++) await log.append([record(n)]);

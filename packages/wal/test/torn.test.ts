@@ -6,9 +6,9 @@ test.each([
   [3, [record(10, 600), record(11, 500), record(12, 900), record(13, 10)]],
   [5, [record(10, 3000)]],
   [1, Array.from({ length: 60 }, (_, i) => record(20 + i, 40))],
-  [40, Array.from({ length: 9 }, (_, i) => record(50 + i, 1200))], // goes on in the next segment
+  [40, Array.from({ length: 9 }, (_, i) => record(50 + i, 1200))], // Continues in the next segment.
 ])(
-  'whatever sectors of the last flush are lost, what was acknowledged is there, and what is cut stays cut (%i flushes)',
+  'for any lost sectors of the last flush, acknowledged records survive and truncated ones never reappear (%i flushes)',
   async (count, last) => {
     const files = await withHangingFlush(count, last);
     for (const keep of subsets(files.undecided, 300)) {
@@ -19,7 +19,7 @@ test.each([
       const survivors = records.size - count;
       for (let i = 0; i < survivors; i++) expect(records.get(count + 1 + i)).toBe(hex(last[i]!));
       if (torn !== null) expect(torn).toBe(count + survivors + 1);
-      // The same records again, so that what lies behind the cut would fit if it came back to life.
+      // Append the same records again, so that the truncated data would line up if it were accepted.
       if (survivors < last.length) await log.append([last[survivors]!]);
       const again = await reopen(after.crash(() => false));
       const expected = count + survivors + (survivors < last.length ? 1 : 0);
@@ -30,7 +30,7 @@ test.each([
   },
 );
 
-test('a flush that stands in the memory of the system only is made durable before it is believed', async () => {
+test('recovery makes a flush durable if it exists only in the page cache', async () => {
   const files = await withHangingFlush(2, [record(3, 9000)]); // more than the block that the next mark rewrites
   for (const killed of [files.kill(), files.killAfterFailedSync()]) {
     const first = await reopen(killed);
@@ -40,7 +40,7 @@ test('a flush that stands in the memory of the system only is made durable befor
   }
 });
 
-test('a record behind a cut stays dead, also where it would follow exactly and only the zeros before it are lost', async () => {
+test('a truncated record stays invalid even if it lines up exactly and the zeros before it are lost', async () => {
   // Offsets: the first boot’s mark 4096, record 1 with its mark 4136..4224, then the flush that is torn: mark, B, and C
   // at 8192, where a block begins. B and its mark are lost; C is whole.
   const torn = await withHangingFlush(1, [record(2, 8192 - 4264 - 24), record(3, 100)]);

@@ -6,4 +6,4 @@ register();
 const { openLog } = await import('../src/file/index.ts');
 await openLog(workerData, { segmentBytes: 65_536 });
 parentPort.postMessage('open');
-parentPort.on('message', () => undefined); // so that it goes on
+parentPort.on('message', () => undefined); // Keeps the thread alive.

@@ -1,4 +1,4 @@
-/** From plain JavaScript, where no compiler looks: the log in memory and the one in files refuse the same. */
+/** Arguments of the wrong type from plain JavaScript. The in-memory and file logs must reject the same ones. */
 import { describe, expect, test } from 'vitest';
 import { inspectLog, openLog, readLog } from '../src/file/index.js';
 import type { Storage } from '../src/index.js';
@@ -11,7 +11,7 @@ describe.each([
   ['in files', fileHarness],
 ])('a log %s', (_, harness) => {
   test.each<[what: string, call: (log: Storage) => Promise<unknown>, option: string]>([
-    ['a record without its brackets', (log) => log.append(bytes as never), 'records'],
+    ['a record that is not in an array', (log) => log.append(bytes as never), 'records'],
     ['text as a record', (log) => log.append(['abc'] as never), 'record'],
     ['a flag as options', (log) => log.append([bytes], true as never), 'options'],
     ['text as a position', (log) => log.compact('1' as never, []), 'upTo'],
@@ -19,7 +19,7 @@ describe.each([
     ['a bigint as the name of a snapshot', (log) => log.snapshots.create(2n as never), 'name'],
     ['text in a snapshot', async (log) => (await log.snapshots.create('a')).write('abc' as never), 'chunk'],
     ['a flag for closing', async (log) => log.close(true as never), 'options'],
-  ])('refuses %s, and goes on', async (_what, call, option) => {
+  ])('rejects %s and stays usable', async (_what, call, option) => {
     const { open, dispose } = await harness();
     const log = await open();
     await expect(call(log)).rejects.toMatchObject({ code: 'bad-option', option });
@@ -28,7 +28,7 @@ describe.each([
   });
 });
 
-test('a folder that is no text is refused before any disk is touched', async () => {
+test('a directory that is not a string is rejected before any I/O', async () => {
   const refused = { code: 'bad-option', option: 'folder' };
   await expect(openLog(null as never)).rejects.toMatchObject(refused);
   await expect(readLog(7 as never)).rejects.toMatchObject(refused);

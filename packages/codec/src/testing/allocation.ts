@@ -1,11 +1,10 @@
 /**
- * Measures the memory that a decoder asks for, and refuses too much before it is allocated. During a call, the
- * constructors of arrays, typed arrays and buffers, `push`, `repeat` and Node's `Buffer.alloc…` are replaced by ones
- * that count. They miss `items[i] = x` in a loop, and memory that a native function allocates in proportion to its
- * input.
+ * Measures a decoder's allocations, and blocks excessive ones before they happen. During a call, the array, typed array
+ * and buffer constructors, `push`, `repeat` and Node's `Buffer.alloc…` are replaced by counting versions. They do not
+ * see `items[i] = x` in a loop, or memory that a native function allocates in proportion to its input.
  */
 
-/** The decoder asked for more memory than it may. */
+/** Thrown when a decoder exceeds its allocation limit. */
 export class AllocationRefused extends Error {
   override readonly name: string = 'AllocationRefused';
 }
@@ -20,12 +19,12 @@ const NODE_BUFFER = ['alloc', 'allocUnsafe', 'allocUnsafeSlow'];
 // biome-ignore lint/suspicious/noExplicitAny: the runtime's own functions have all kinds of types.
 type Anything = any;
 
-/** Counts allocated bytes. Install it around a law, and run each call of the decoder `within` it. */
+/** Counts allocated bytes. Wrap a property test in `installed`, and each decoder call in `within`. */
 export class AllocationMeter {
   #limit = Infinity;
   #asked = 0;
 
-  /** Bytes that the latest `within` asked for, refused ones included. */
+  /** Bytes requested during the latest `within` call, including blocked allocations. */
   get asked(): number {
     return this.#asked;
   }
@@ -41,7 +40,7 @@ export class AllocationMeter {
     }
   }
 
-  /** Has the counting constructors in place while `work` runs. Only `within` counts and refuses. */
+  /** Installs the counting constructors while `work` runs. They count only inside `within`. */
   installed<T>(work: () => T): T {
     const undo: (() => void)[] = [];
     const replace = (holder: Anything, name: string, make: (original: Anything) => Anything): void => {

@@ -2,23 +2,29 @@ import type { CheckOptions } from './codec-under-test.js';
 
 /** The details of a `CodecLawBroken`. */
 export interface BrokenDetails {
+  /** Name of the violated property. */
   readonly law: string;
+  /** ID of the failing case. */
   readonly case: string;
+  /** Description of the failure. */
   readonly what: string;
+  /** The options of the failing run. */
   readonly options: CheckOptions;
-  /** The bytes of the case, where there are some. */
+  /** The failing input, if the case has one. */
   readonly bytes: Uint8Array | null;
 }
 
-/** A codec broke a law. The message has the case, its bytes, and a line that runs it again. */
+/** Thrown when a codec violates a property. The message includes the case, its input, and a call that reproduces it. */
 export class CodecLawBroken extends Error {
   override readonly name: string = 'CodecLawBroken';
   readonly code = 'codec-law-broken';
-  /** The law, as a sentence. */
+  /** Name of the violated property. */
   readonly law: string;
-  /** The case's id. To run it again, give it as `only`, with the same seed. */
+  /** ID of the failing case. To reproduce it, pass it as `only` with the same seed. */
   readonly case: string;
+  /** Seed of the failing run. */
   readonly seed: number;
+  /** The failing input, if the case has one. */
   readonly bytes: Uint8Array | null;
 
   constructor({ law, case: id, what, options, bytes }: BrokenDetails) {

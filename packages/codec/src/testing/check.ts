@@ -4,14 +4,26 @@ import type { CheckOptions, CodecUnderTest } from './codec-under-test.js';
 import { LAWS } from './properties.js';
 import { type Tally, Trial } from './trial.js';
 
-/** A law, ready to be a test: `for (const law of codecLaws(codec)) test(law.name, law.check)`. */
+/** One property test ("law") of a codec. */
 export interface CodecLaw {
+  /** The property, as a test title. */
   readonly name: string;
   /** Throws `CodecLawBroken` at the first case that fails. */
   readonly check: () => Tally;
 }
 
-/** The laws one by one, for a test runner to name. */
+/**
+ * Returns the property tests for a codec, so that a test runner can report each one separately.
+ *
+ * @example
+ * ```ts
+ * import { type CodecUnderTest, codecLaws } from '@dsys/codec/testing';
+ *
+ * declare const codec: CodecUnderTest<{ term: number }>;
+ * declare function test(name: string, run: () => unknown): void;
+ * for (const law of codecLaws(codec)) test(law.name, law.check);
+ * ```
+ */
 export function codecLaws<T>(codec: CodecUnderTest<T>, options: CheckOptions = {}): CodecLaw[] {
   if (typeof codec?.encode !== 'function' || typeof codec.decode !== 'function')
     throw wrongType('codec', 'an object with `encode`, `decode` and `samples`', codec);
@@ -23,8 +35,30 @@ export function codecLaws<T>(codec: CodecUnderTest<T>, options: CheckOptions = {
 }
 
 /**
- * Tries every law and throws `CodecLawBroken` at the first case that fails. Decodes each sample about 30 times a byte,
- * twice that with an `inside`. Your test runner must end a decoder that never returns.
+ * Runs all property tests. Each sample is decoded about 30 times per byte, or twice that with `inside`. There is no
+ * timeout, so your test runner must stop a decoder that never returns.
+ *
+ * @throws CodecLawBroken at the first failing case.
+ * @example
+ * ```ts
+ * import { ByteReader, ByteWriter, readVarint, writeVarint } from '@dsys/codec';
+ * import { checkCodec } from '@dsys/codec/testing';
+ *
+ * checkCodec<number>({
+ *   samples: [0, 300, 2 ** 40],
+ *   encode(value) {
+ *     const writer = new ByteWriter();
+ *     writeVarint(writer, value);
+ *     return writer.finish();
+ *   },
+ *   decode(bytes) {
+ *     const reader = new ByteReader(bytes);
+ *     const value = readVarint(reader, 'value');
+ *     reader.end();
+ *     return value;
+ *   },
+ * });
+ * ```
  */
 export function checkCodec<T>(codec: CodecUnderTest<T>, options: CheckOptions = {}): Tally {
   const sum: Tally = { cases: 0, refused: 0, accepted: 0, allocated: 0 };

@@ -1,46 +1,87 @@
 import type { Random } from './random.js';
 
-/** The codec to test, with sample values and its promises. */
+/** The codec under test, with sample values and a description of its format. */
 export interface CodecUnderTest<T> {
-  /** Encodes a value. No later call may change the returned bytes. It refuses a value by throwing any error. */
+  /** Encodes a value, or throws any error if it is invalid. Later calls must not modify the returned bytes. */
   readonly encode: (value: T) => Uint8Array;
-  /**
-   * Decodes a value. It refuses bytes by throwing a `DecodeError`. It may keep views into its input, but must not
-   * change it.
-   */
+  /** Decodes a value, or throws a `DecodeError`. It may keep views into its input, but must not modify it. */
   readonly decode: (bytes: Uint8Array) => T;
-  /** Values of every shape, or a function that draws one. Prefer short values, since each byte is attacked. */
+  /**
+   * Sample values of every shape, or a function that generates one. Prefer small values, because every byte is mutated.
+   */
   readonly samples: readonly T[] | ((random: Random) => T);
-  /** Default: the same fields, items and bytes all the way down; -0 differs from 0, an absent field from `undefined`. */
+  /**
+   * Compares two values.
+   *
+   * @defaultValue deep equality, in which -0 differs from 0 and a missing field differs from `undefined`
+   */
   readonly equal?: (a: T, b: T) => boolean;
-  /** Values that `encode` must refuse. Afterwards it must still work. */
+  /**
+   * Values that `encode` must reject. It must still work afterwards.
+   *
+   * @defaultValue none
+   */
   readonly unencodable?: readonly T[];
-  /** Whether the bytes have a checksum or a signature, so that `decode` must refuse any change. Default false. */
+  /**
+   * Whether the format has a checksum or signature, so that `decode` must reject every change.
+   *
+   * @defaultValue `false`
+   */
   readonly checksummed?: boolean;
-  /** How to reach the payload behind that checksum, so that it is attacked as well: `insideEnvelope`, or your own. */
+  /**
+   * Access to the checksummed payload, so that it can be fuzzed too. Pass {@link insideEnvelope} or a custom
+   * implementation.
+   *
+   * @defaultValue none
+   */
   readonly inside?: Inside;
-  /** Whether a value may end anywhere, as with records until the end or a tail of opaque bytes. Default false. */
+  /**
+   * Whether a truncated or extended encoding can be valid, for example because the last field extends to the end of the
+   * input.
+   *
+   * @defaultValue `false`
+   */
   readonly openEnded?: boolean;
-  /** Most memory that `decode` may ask for when it gets bad bytes. Default: 16 times their length, at least 1 MiB. */
+  /**
+   * Maximum bytes that `decode` may allocate for invalid input.
+   *
+   * @defaultValue 16 times the input's length, and at least 1 MiB
+   */
   readonly maxAllocation?: number;
 }
 
 /** The part of an encoding that a checksum covers. */
 export interface Inside {
-  /** Takes the payload out of good bytes. */
+  /** Extracts the payload from a valid encoding. */
   readonly open: (bytes: Uint8Array) => Uint8Array;
-  /** Puts another payload into the original bytes, and corrects the checksum. */
+  /** Replaces the payload in the original encoding, and recomputes the checksum. */
   readonly seal: (payload: Uint8Array, original: Uint8Array) => Uint8Array;
 }
 
 /** Options of `checkCodec`. */
 export interface CheckOptions {
-  /** Default 1. The same seed tries the same cases. */
+  /**
+   * Random seed. The same seed produces the same cases.
+   *
+   * @defaultValue 1
+   */
   readonly seed?: number;
-  /** How many random byte strings, and how many edited samples. Default 1000. */
+  /**
+   * Number of random inputs, and of randomly edited samples.
+   *
+   * @defaultValue 1,000
+   */
   readonly runs?: number;
-  /** How many samples are drawn, if they are. Default 25. */
+  /**
+   * Number of samples to generate if `samples` is a function.
+   *
+   * @defaultValue 25
+   */
   readonly sampleCount?: number;
-  /** Runs the one case that a failure named. */
+  /**
+   * ID of a single case to run, as printed by a failure.
+   *
+   * @defaultValue all cases
+   */
   readonly only?: string;
 }

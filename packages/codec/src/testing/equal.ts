@@ -26,8 +26,8 @@ const bytesOf = ({ buffer, byteOffset, byteLength }: DataView): Uint8Array =>
   new Uint8Array(buffer, byteOffset, byteLength);
 
 /**
- * Compares two lists of the same length in any order. Each entry uses up its equal, since two objects of a set may be
- * equal to each other.
+ * Compares two lists of equal length, ignoring order. Each item is matched only once, because a set can contain
+ * distinct objects that are deeply equal.
  */
 function sameInAnyOrder(a: readonly unknown[], b: readonly unknown[]): boolean {
   const left = [...b];
@@ -43,7 +43,9 @@ function sameFields(a: object, b: object): boolean {
   if (prototype !== Object.getPrototypeOf(b)) return false;
   const keys = Object.keys(a);
   if (keys.length === 0 && prototype !== null && prototype !== Object.prototype)
-    throw new TypeError(`give the kit an \`equal\`: a ${a.constructor?.name} shows no field by which to compare two`);
+    throw new TypeError(
+      `cannot compare instances of ${a.constructor?.name}, which have no enumerable fields; pass an \`equal\` function`,
+    );
   return (
     keys.length === Object.keys(b).length &&
     keys.every((key) => Object.hasOwn(b, key) && deepEqual(a[key as never], b[key as never]))

@@ -1,10 +1,7 @@
 /**
- * Attacks a codec. It tests the codec's promises on good bytes, and its refusals of bad ones, in any test runner:
- *
- *     for (const law of codecLaws({ encode, decode, samples })) test(law.name, law.check);
- *
- * `checkCodec({ encode, decode, samples })` tests all laws at once. All random choices follow from the seed, and a
- * failure prints a line that runs it again.
+ * Property and fuzz tests for codecs, usable with any test runner. {@link codecLaws} returns them one by one, and
+ * {@link checkCodec} runs them all. Runs are deterministic for a given seed, and a failure prints a call that
+ * reproduces it.
  *
  * @module
  */

@@ -3,7 +3,7 @@ import type { Inside } from './codec-under-test.js';
 
 const HEADER_BYTES = 16;
 
-/** Reaches the payload of `sealEnvelope`. Give it as `inside`, with `checksummed: true`. */
+/** Gives the fuzzer access to the payload of `sealEnvelope`. Pass it as `inside`, together with `checksummed: true`. */
 export const insideEnvelope: Inside = {
   open(bytes) {
     const { payloadBytes } = headOf(bytes);
@@ -16,6 +16,7 @@ export const insideEnvelope: Inside = {
 
 function headOf(bytes: Uint8Array): NonNullable<ReturnType<typeof peekEnvelope>> {
   const head = peekEnvelope(bytes);
-  if (head === null) throw new TypeError('insideEnvelope is for codecs whose bytes are an envelope: these are none');
+  if (head === null)
+    throw new TypeError('insideEnvelope requires a codec that produces envelopes, but these bytes are not an envelope');
   return head;
 }

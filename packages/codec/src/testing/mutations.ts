@@ -1,15 +1,15 @@
-/** The ways in which good bytes are made bad. Each has an id, by which a failure can be run again. */
+/** Fuzzing mutations of valid encodings. Each has an ID with which a failure can be reproduced. */
 import type { Random } from './random.js';
 
-/** Good bytes made bad. */
+/** A mutated encoding. */
 export interface Mutation {
   readonly id: string;
   readonly bytes: Uint8Array;
 }
 
 /**
- * With more positions than this, only some are attacked, chosen by the seed: all at the beginning, where lengths are,
- * and some in the middle and at the end.
+ * Longer inputs are mutated only at some offsets: all offsets at the start, where lengths usually are, and at the end,
+ * plus a seeded random sample.
  */
 const MOST_POSITIONS = 2048;
 
@@ -23,7 +23,7 @@ function* positions(length: number, random: Random): Generator<number> {
   for (let left = (MOST_POSITIONS * 3) / 8; left > 0; left--) yield random.below(length);
 }
 
-/** Cut short, at every byte. */
+/** Truncates the input at every offset. */
 export function* cuts(bytes: Uint8Array, random: Random): Generator<Mutation> {
   for (const at of positions(bytes.length, random)) yield { id: `${at}`, bytes: bytes.slice(0, at) };
 }
@@ -38,13 +38,13 @@ export function* flips(bytes: Uint8Array, random: Random): Generator<Mutation> {
     }
 }
 
-/** At every byte, a varint that may end there made longer by a byte that adds nothing. */
+/** At every offset, pads a possible varint into an overlong encoding. */
 export function* paddings(bytes: Uint8Array, random: Random): Generator<Mutation> {
   for (const at of positions(bytes.length, random))
     yield { id: `${at}`, bytes: splice(bytes, at, 1, [bytes[at]! | 0x80, 0]) };
 }
 
-/** Adds bytes behind the end. */
+/** Appends trailing bytes. */
 export function* tails(bytes: Uint8Array): Generator<Mutation> {
   for (const tail of [[0], [1], [0xff], [0, 0, 0, 0, 0, 0, 0, 0], [...bytes]])
     if (tail.length > 0) yield { id: `${tail.slice(0, 8)}`, bytes: splice(bytes, bytes.length, 0, tail) };

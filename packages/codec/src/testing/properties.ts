@@ -1,15 +1,15 @@
-/** The laws that every codec of untrusted bytes must keep, one a function. */
+/** The properties ("laws") that every codec for untrusted input must satisfy, one per function. */
 import { cuts, edited, exaggerations, flips, type Mutation, paddings, tails } from './mutations.js';
 import type { Random } from './random.js';
 import { sameBytes, type Trial } from './trial.js';
 
-/** A law as a sentence, with the function that tests it. */
+/** A property's name and its test. */
 export interface LawText {
   readonly name: string;
   readonly check: <T>(trial: Trial<T>) => void;
 }
 
-/** The laws in the order in which they are tested. Those about good bytes come first. */
+/** The properties in test order. Properties of valid input come first. */
 export const LAWS: readonly LawText[] = [
   { name: 'what was encoded decodes to an equal value', check: roundTrips },
   { name: 'a value has one encoding', check: isCanonical },
@@ -27,16 +27,17 @@ export const LAWS: readonly LawText[] = [
 function roundTrips<T>(trial: Trial<T>): void {
   for (const [i, { value, bytes }] of trial.samples().entries())
     trial.case(`round-trip/${i}`, bytes, (broken) => {
-      if (!trial.equal(trial.decode(bytes.slice(), broken), value)) broken('decode gave another value');
+      if (!trial.equal(trial.decode(bytes.slice(), broken), value)) broken('decode returned a different value');
     });
 }
 
 function isCanonical<T>(trial: Trial<T>): void {
   for (const [i, { value, bytes }] of trial.samples().entries())
     trial.case(`canonical/${i}`, bytes, (broken) => {
-      if (!sameBytes(trial.encode(value, broken), bytes)) broken('encoding the value again gave other bytes');
+      if (!sameBytes(trial.encode(value, broken), bytes)) broken('encoding the value again returned different bytes');
       const decoded = trial.decode(bytes.slice(), broken);
-      if (!sameBytes(trial.encode(decoded, broken), bytes)) broken('encoding the decoded value gave other bytes');
+      if (!sameBytes(trial.encode(decoded, broken), bytes))
+        broken('encoding the decoded value returned different bytes');
     });
 }
 
@@ -46,7 +47,7 @@ function handsOver<T>(trial: Trial<T>): void {
     trial.case(`kept/${i}`, bytes, (broken) => {
       const kept = trial.encode(value, broken);
       for (const other of samples) trial.encode(other.value, broken);
-      if (!sameBytes(kept, bytes)) broken('encoding other values changed them');
+      if (!sameBytes(kept, bytes)) broken('encoding other values modified the returned bytes');
     });
   for (const [i, value] of (trial.codec.unencodable ?? []).entries())
     trial.case(`unencodable/${i}`, new Uint8Array(), (broken) => {
@@ -56,10 +57,10 @@ function handsOver<T>(trial: Trial<T>): void {
       } catch {
         refused = true;
       }
-      if (!refused) broken('encode took a value that it should refuse');
+      if (!refused) broken('encode accepted a value that it should reject');
       for (const good of samples)
         if (!sameBytes(trial.encode(good.value, broken), good.bytes))
-          broken('encoding differs after a value was refused');
+          broken('the encoding changed after a value was rejected');
     });
 }
 
@@ -71,7 +72,8 @@ function readsInPlace<T>(trial: Trial<T>): void {
       around.set(bytes, before);
       const copy = around.slice();
       const decoded = trial.decode(new Uint8Array(around.buffer, before, bytes.length), broken);
-      if (!trial.equal(decoded, value)) broken(`at offset ${before} of a larger buffer, decode gave another value`);
+      if (!trial.equal(decoded, value))
+        broken(`decode returned a different value at offset ${before} of a larger buffer`);
       if (!sameBytes(around, copy)) broken('decode changed its input');
     });
 }
@@ -115,7 +117,7 @@ function refusesEdits<T>(trial: Trial<T>): void {
     const { bytes } = random.pick(samples);
     const { bytes: other } = random.pick(samples);
     const edit = edited(bytes, other, random);
-    // Edits may undo one another, or put in a whole sample. Then the bytes are good, checksum included.
+    // Edits can cancel out or reproduce another sample. The result is then valid, including its checksum.
     if (!samples.some((sample) => sameBytes(edit, sample.bytes))) trial.attack(`edit/${run}`, edit, !checksummed);
     if (inside === undefined) continue;
     const payload = edited(inside.open(bytes), inside.open(other), random);
@@ -123,7 +125,7 @@ function refusesEdits<T>(trial: Trial<T>): void {
   }
 }
 
-/** Attacks every sample. If a checksum protects a payload, it also attacks the payload and corrects the checksum. */
+/** Mutates every sample. If the format has a checksum, it also mutates the payload and recomputes the checksum. */
 function attackAll<T>(
   trial: Trial<T>,
   id: string,

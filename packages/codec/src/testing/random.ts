@@ -1,7 +1,7 @@
 /**
  * A small generator for tests: 32 bits of state that step along a Weyl sequence, each put through MurmurHash3's 32-bit
  * finaliser. (The construction is SplitMix's: Steele, Lea and Flood, OOPSLA 2014, in 64 bits; the finaliser is
- * Appleby's.) One seed, one sequence, in every runtime; its period is 2^32.
+ * Appleby's.) A seed yields the same sequence in every runtime. The period is 2^32.
  */
 export class Random {
   #state: number;
@@ -24,36 +24,38 @@ export class Random {
     return Math.floor((this.u32() / 2 ** 32) * limit);
   }
 
-  /** One or the other, equally often. */
+  /** Returns `true` or `false` with equal probability. */
   bool(): boolean {
     return this.u32() < 2 ** 31;
   }
 
-  /** One of the items, each equally often. */
+  /** Returns a uniformly chosen item. */
   pick<T>(items: readonly T[]): T {
     return items[this.below(items.length)]!;
   }
 
-  /** A safe integer from 0, small and large ones alike: its length in bits is drawn first. */
+  /** Returns a non-negative safe integer. Its bit length is chosen first, so small and large values are both likely. */
   safeInteger(): number {
     const bits = this.below(54);
     return Math.floor(((this.u32() & 0x1f_ffff) * 2 ** 32 + this.u32()) / 2 ** (53 - bits));
   }
 
-  /** A bigint 0..2^64−1, small and large ones alike. */
+  /** Returns a bigint from 0 to 2^64−1. Small and large values are both likely. */
   u64(): bigint {
     const bits = BigInt(this.below(65));
     return ((BigInt(this.u32()) << 32n) | BigInt(this.u32())) >> (64n - bits);
   }
 
-  /** Up to `maxBytes` bytes, often few. */
+  /** Returns up to `maxBytes` random bytes, biased toward short arrays. */
   bytes(maxBytes: number): Uint8Array {
     const bytes = new Uint8Array(this.below(this.below(maxBytes + 1) + 1));
     for (let i = 0; i < bytes.length; i++) bytes[i] = this.u32();
     return bytes;
   }
 
-  /** Up to `maxCharacters` characters of one to four bytes in UTF-8, often few, often ASCII only. */
+  /**
+   * Returns up to `maxCharacters` characters of one to four UTF-8 bytes each, biased toward short and ASCII strings.
+   */
   string(maxCharacters: number): string {
     const largest = this.pick([0x7f, 0x7f, 0x7ff, 0xd7ff, 0x1_0000]);
     let text = '';

@@ -5,21 +5,21 @@ import type { CheckOptions, CodecUnderTest } from './codec-under-test.js';
 import { deepEqual } from './equal.js';
 import { Random } from './random.js';
 
-/** A good value and its bytes. */
+/** A sample value and its encoding. */
 export interface Sample<T> {
   readonly value: T;
   readonly bytes: Uint8Array;
 }
 
-/** The results of the cases of a law, or of all laws. */
+/** Statistics of one property test, or of all of them. */
 export interface Tally {
-  /** Cases that were tried. */
+  /** Number of cases run. */
   cases: number;
-  /** Bad bytes that were refused. */
+  /** Number of mutated inputs that were rejected. */
   refused: number;
-  /** Bad bytes that were the valid encoding of another value. */
+  /** Number of mutated inputs that were valid encodings of another value. */
   accepted: number;
-  /** The most memory that a decoder asked for when it got bad bytes. */
+  /** Largest allocation total for one mutated input, in bytes. */
   allocated: number;
 }
 
@@ -43,7 +43,7 @@ export class Trial<T> {
     return this.#options.runs;
   }
 
-  /** A generator that depends on the seed and on nothing else, so that each law meets the same samples. */
+  /** Returns a generator that depends only on the seed, so that every property sees the same samples. */
   random(): Random {
     return new Random(this.#options.seed);
   }
@@ -70,7 +70,7 @@ export class Trial<T> {
     check((what) => this.#broken(id, what, bytes));
   }
 
-  /** Decodes good bytes. Any error breaks the law. */
+  /** Decodes a valid encoding. Any error is a violation. */
   decode(bytes: Uint8Array, broken: (what: string) => never): T {
     try {
       return this.codec.decode(bytes);
@@ -92,8 +92,8 @@ export class Trial<T> {
   }
 
   /**
-   * Decodes bad bytes. `decode` must refuse them with a `DecodeError`, without asking for much memory. With `mayAccept`
-   * it may also accept them, if the decoded value encodes to the same bytes.
+   * Decodes a mutated input. `decode` must reject it with a `DecodeError` and stay within the allocation limit. With
+   * `mayAccept`, it may also accept the input if the decoded value encodes to the same bytes.
    */
   attack(id: string, bytes: Uint8Array, mayAccept: boolean): void {
     this.case(id, bytes, (broken) => {
@@ -108,16 +108,16 @@ export class Trial<T> {
       const { asked } = this.#meter;
       this.tally.allocated = Math.max(this.tally.allocated, asked);
       if (asked > limit || thrown?.error instanceof AllocationRefused)
-        broken(`decode asked for ${asked} bytes of memory, where ${limit} are allowed`);
+        broken(`decode allocated ${asked} bytes, more than the limit of ${limit}`);
       if (thrown !== null) {
         this.tally.refused++;
         checkRefusal(thrown.error, bytes.length, broken);
         return;
       }
       this.tally.accepted++;
-      if (!mayAccept) broken('decode took them');
+      if (!mayAccept) broken('decode accepted invalid input');
       const again = this.encode(value as T, broken);
-      if (!sameBytes(again, bytes)) broken(`decode took them for a value that encodes to ${toHex(again)}`);
+      if (!sameBytes(again, bytes)) broken(`decode accepted non-canonical input; the value encodes to ${toHex(again)}`);
     });
   }
 
@@ -138,9 +138,9 @@ function checkRefusal(error: unknown, byteCount: number, broken: (what: string) 
   if (!isDecodeError(error)) broken(`decode threw ${describe(error)} rather than a DecodeError`);
   const { offset, field, expected, found, message } = error;
   if (!(Number.isInteger(offset) && offset >= 0 && offset <= byteCount))
-    broken(`the DecodeError names offset ${offset}, where there are ${byteCount} bytes: ${message}`);
+    broken(`the DecodeError reports offset ${offset}, but the input has ${byteCount} bytes: ${message}`);
   for (const [name, text] of Object.entries({ field, expected, found }))
-    if (typeof text !== 'string' || text === '') broken(`the DecodeError does not say its ${name}: ${message}`);
+    if (typeof text !== 'string' || text === '') broken(`the DecodeError has no ${name}: ${message}`);
 }
 
 /** Whether two byte strings are the same. */

@@ -1,43 +1,45 @@
 /**
- * The calls that the log makes to a file system. Tests give one that loses unsynced writes. All paths are absolute or
- * relative to the process; all errors are Node's, with a `code`.
+ * The file system operations that the log uses. Tests inject an implementation that loses unsynced writes. Paths are
+ * absolute or relative to the working directory, and errors are Node.js system errors with a `code`.
  */
 export interface FileSystem {
-  /** Names in a folder; rejects with `ENOENT` when there is none. */
+  /** Lists a directory. Rejects with `ENOENT` if it does not exist. */
   list(folder: string): Promise<string[]>;
   makeFolder(folder: string): Promise<void>;
-  /** `create` fails when the file is there, `read` and `write` when it is not. `write` is for `writeDurably`. */
+  /**
+   * Opens a file. `create` fails if it exists; `read` and `write` fail if it does not. Use `write` for `writeDurably`.
+   */
   open(path: string, how: 'create' | 'read' | 'write'): Promise<DiskFile>;
   rename(from: string, to: string): Promise<void>;
-  /** Gives a file a second name; rejects with `EEXIST` when it is taken. */
+  /** Creates a hard link. Rejects with `EEXIST` if the name exists. */
   link(from: string, to: string): Promise<void>;
-  /** Makes a symbolic link with this text; rejects with `EEXIST` when the name is taken. */
+  /** Creates a symbolic link to `text`. Rejects with `EEXIST` if the name exists. */
   makeSymlink(text: string, path: string): Promise<void>;
-  /** The text of a symbolic link. */
+  /** Returns the target of a symbolic link. */
   readSymlink(path: string): Promise<string>;
   remove(path: string): Promise<void>;
-  /** Makes what was created, renamed and removed in a folder durable. */
+  /** Fsyncs a directory, which makes file creations, renames and removals durable. */
   syncFolder(folder: string): Promise<void>;
 }
 
 /**
- * A large file is synced each time that so much of it is written, since the flushes of the log wait behind what the disk still has
- * to write. Behind 16 MiB at once they waited for 90 ms, with three nodes on a machine.
+ * A large file is synced after every this many bytes, because the log's flushes queue behind pending writeback. Syncing
+ * 16 MiB at once delayed them by 90 ms with three nodes on one machine.
  */
 export const SYNC_BYTES: number = 256 * 1024;
 
 /** An open file. */
 export interface DiskFile {
   size(): Promise<number>;
-  /** Fills `target` from `position` on, as far as the file goes. Returns the count of bytes. */
+  /** Reads into `target` from `position` until it is full or the file ends. Returns the number of bytes read. */
   read(target: Uint8Array, position: number): Promise<number>;
-  /** Writes all of it; a power cut may undo it until `sync`. */
+  /** Writes all bytes. They are not durable until `sync`. */
   write(bytes: Uint8Array, position: number): Promise<void>;
   sync(): Promise<void>;
   /**
-   * Writes all of it and makes it durable, in one call of the system where it has one. There is one call at a time, and
-   * none after an error, since the result of an `fdatasync` after a failed one means nothing. After `ENOSPC` all of the
-   * bytes may be written once more.
+   * Writes all bytes durably, in one system call where possible. Calls must not overlap or follow an error, because the
+   * result of an `fdatasync` after a failed one is meaningless. The exception is `ENOSPC`, after which the whole write
+   * may be repeated.
    */
   writeDurably(bytes: Uint8Array, position: number, done: (error: Error | null) => void): void;
   close(): Promise<void>;
@@ -49,7 +51,7 @@ export function errorCode(error: unknown): string | undefined {
   return typeof code === 'string' ? code : undefined;
 }
 
-/** Whether an error says that the disk, a quota or a file has no room. */
+/** Whether an error means that the disk is full, or that a quota or file size limit was reached. */
 export function isNoRoom(error: unknown): boolean {
   const code = errorCode(error);
   return code === 'ENOSPC' || code === 'EDQUOT' || code === 'EFBIG';
@@ -67,7 +69,7 @@ export async function readWhole(files: FileSystem, path: string): Promise<Uint8A
   }
 }
 
-/** Removes a file, if it is there. */
+/** Removes a file if it exists. */
 export async function removeIfThere(files: FileSystem, path: string): Promise<void> {
   try {
     await files.remove(path);

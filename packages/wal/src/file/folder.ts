@@ -1,13 +1,13 @@
 /**
- * The files in a log's folder:
+ * Layout of a log directory:
  *
- *     dsys-wal                 one line: kind, version, id, size of a segment, checksum; made last for a new log
+ *     dsys-wal                 manifest: kind, version, log ID, segment size, checksum; created last
  *     0000000000000007.wal     segments, by number
- *     spare-3.wal              preallocated files for later segments
- *     spare-0.tmp              keeps room for the lock of the next start, in case the disk is full
+ *     spare-3.wal              preallocated files for future segments
+ *     spare-0.tmp              reserves space for the next lock file, in case the disk fills up
  *     snapshots/               finished snapshots, NAME.snap
- *     lock, lock-…             the process that has the log open, and those that want it: see lock.ts
- *     *.tmp                    unfinished files, removed when the log is opened
+ *     lock, lock-…             the owner and the contenders; see lock.ts
+ *     *.tmp                    incomplete files, removed when the log is opened
  */
 import { join, resolve } from 'node:path';
 import { wrongType } from '@dsys/codec';
@@ -20,7 +20,7 @@ import { errorCode, type FileSystem, readWhole } from './filesystem.js';
 export const MANIFEST = 'dsys-wal';
 export const DRAFT = 'dsys-wal.tmp';
 export const SNAPSHOTS = 'snapshots';
-/** Earlier releases take this file for an unfinished spare, and remove it. */
+/** Earlier releases treat this file as an incomplete spare and remove it. */
 export const ROOM_FOR_LOCK = 'spare-0.tmp';
 
 /** The contents of the file `dsys-wal`. */
@@ -30,16 +30,16 @@ export interface Manifest {
 }
 
 export interface FolderContents {
-  /** `null` when the folder has no log, or one whose creation was cut short. */
+  /** `null` if the directory has no log, or its creation was interrupted. */
   readonly manifest: Manifest | null;
   /** Sorted by number, the lowest first. */
   readonly segments: readonly SegmentFile[];
   readonly spares: readonly string[];
-  /** Unfinished drafts of files. */
+  /** Incomplete temporary files. */
   readonly unfinished: readonly string[];
 }
 
-/** The whole path of a folder that a caller names. */
+/** Validates a directory argument and returns its absolute path. */
 export function pathOf(folder: string): string {
   if (typeof folder !== 'string') throw wrongType('folder', 'a string', folder);
   return resolve(folder);
@@ -50,7 +50,7 @@ export function segmentName(number: number): string {
   return `${String(number).padStart(16, '0')}.wal`;
 }
 
-/** Looks at a folder; `null` when there is none. Rejects with `log-other-kind` or `log-newer-version`. */
+/** Scans a log directory. Returns `null` if it does not exist. Rejects with `log-other-kind` or `log-newer-version`. */
 export async function readFolder(files: FileSystem, folder: string): Promise<FolderContents | null> {
   let names: string[];
   try {
@@ -79,7 +79,7 @@ export async function readFolder(files: FileSystem, folder: string): Promise<Fol
   if (!isOurs && strange !== undefined)
     throw new WalError(
       'log-other-kind',
-      `${folder} holds ${strange}, which belongs to no log: give the log an empty folder`,
+      `${folder} contains ${strange} but no log; use an empty directory for a new log`,
     );
   const manifest = names.includes(MANIFEST)
     ? parseManifest(new TextDecoder().decode(await readWhole(files, join(folder, MANIFEST))), folder)
@@ -94,23 +94,26 @@ export function manifestLine({ logId, segmentBytes }: Manifest): string {
   return `${line} ${checksum(line)}\n`;
 }
 
-/** Reads the line of the manifest. Throws when it is damaged or not ours. */
+/** Parses the manifest. Throws if it is corrupted or is not a manifest. */
 export function parseManifest(text: string, folder: string): Manifest {
   const [, line, version, id, segmentBytes, sum] =
     /^(dsys-wal (\d{1,9}) ([0-9a-f]{32}) (\d{1,10})) ([0-9a-f]{16})\n$/.exec(text) ?? [];
   if (/^dsys-wal \d+ /.test(text) && Number(text.split(' ')[1]) > FORMAT_VERSION)
-    throw new WalError('log-newer-version', `a later release wrote the log in ${folder}: upgrade @dsys/wal to open it`);
+    throw new WalError(
+      'log-newer-version',
+      `the log in ${folder} was written by a newer release; upgrade @dsys/wal to open it`,
+    );
   if (line === undefined || sum !== checksum(line)) {
     const damaged = text.startsWith('dsys-wal');
     throw new WalError(
       damaged ? 'log-damaged' : 'log-other-kind',
-      `${join(folder, MANIFEST)} is ${damaged ? 'damaged' : 'not what a log has there'}`,
+      `${join(folder, MANIFEST)} is ${damaged ? 'damaged' : 'not a log manifest'}`,
     );
   }
   const logId = new Uint8Array(LOG_ID_BYTES);
   for (let i = 0; i < LOG_ID_BYTES; i++) logId[i] = Number.parseInt(id!.slice(2 * i, 2 * i + 2), 16);
   if (version !== String(FORMAT_VERSION))
-    throw new WalError('log-other-kind', `the log has version ${version}, which never existed`);
+    throw new WalError('log-other-kind', `the log has the invalid format version ${version}`);
   return { logId, segmentBytes: Number(segmentBytes) };
 }
 

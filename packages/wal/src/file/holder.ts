@@ -4,7 +4,7 @@
  *
  *     another boot of the machine                     dead
  *     this boot, our pid namespace                    alive if a process has this pid and the start time in the file;
- *                                                     another process may have got the pid since
+ *                                                     the pid may have been reused
  *     this boot, another pid namespace (a container)  unknown: it counts as alive unless `takeOverLock` is set
  *     a system without /proc                          alive if a process has this pid
  */
@@ -29,10 +29,10 @@ export interface Holder {
   readonly isWorker?: boolean;
 }
 
-/** Whether a holder lives; `unknown` when this process can't see it. */
+/** Liveness of a holder. `unknown` means that it is not visible to this process. */
 export type Life = 'alive' | 'dead' | 'unknown';
 
-/** Reads the line of a lock file. Returns `null` when it is none. */
+/** Parses a lock file. Returns `null` if it is invalid. */
 export function parseHolder(text: string): Holder | null {
   let value: unknown;
   try {
@@ -57,9 +57,7 @@ export function parseHolder(text: string): Holder | null {
   };
 }
 
-/**
- * Whether a holder without a socket still runs, as far as `own` can see. A process in another container is `unknown`.
- */
+/** Checks whether the holder's process is running. A process in another container is `unknown`. */
 export function lifeOfProcess(
   holder: Holder,
   own: Holder,
@@ -118,13 +116,13 @@ export function thisProcess(): Holder {
 }
 
 /**
- * When a process started, in clock ticks since the machine's boot; '' when the system doesn't tell, `null` when there
- * is no such process.
+ * Returns a process's start time in clock ticks since boot, '' if the system does not report it, or `null` if the
+ * process does not exist.
  */
 function startOfProcess(pid: number): string | null {
   const stat = ifReadable(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
-  // The process's name stands in parentheses and may hold any character, so the fields are counted behind the last
-  // parenthesis. The start is field 22, and the first one there is field 3.
+  // The process name is in parentheses and may contain any character, so count fields after the last parenthesis. The
+  // first of those is field 3, and the start time is field 22.
   if (stat !== '') return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[22 - 3] ?? '';
   try {
     process.kill(pid, 0);

@@ -1,9 +1,8 @@
 /**
- * A log in files: `openLog` gives a `Storage`, `readLog` what it would find, `inspectLog` all that a folder holds.
+ * The file-based write-ahead log for Node.js. {@link openLog} opens a log for writing, {@link readLog} reads a closed
+ * log, and {@link inspectLog} lists everything in a log directory.
  *
- *     const log = await openLog('data/log');
- *     for await (const { position, bytes } of log.load()) …
- *     await log.append([record]);            // survives a power cut from here on
+ * @module
  */
 export { type InspectEvent, type InspectOptions, inspectLog } from './inspect.js';
 export type { FileLog } from './log.js';

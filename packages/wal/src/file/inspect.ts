@@ -9,7 +9,10 @@ import { nodeFiles } from './node-files.js';
 import { sourceOf } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
 
-/** The contents of a log's folder, in the order in which they are found. */
+/**
+ * An item yielded by {@link inspectLog}: first the log's metadata, then its records, marks and faults, then its end,
+ * and finally its snapshots.
+ */
 export type InspectEvent =
   | {
       readonly type: 'log';
@@ -23,19 +26,33 @@ export type InspectEvent =
   | { readonly type: 'end'; readonly end: WalkEnd }
   | {
       readonly type: 'snapshot';
-      readonly snapshot: SnapshotInfo /** The snapshot's fault; `null` when all of it verifies. */;
+      readonly snapshot: SnapshotInfo /** Description of the corruption, or `null` if none was found. */;
       readonly fault: string | null;
     };
 
+/** Options of {@link inspectLog}. */
 export interface InspectOptions {
-  /** Whether to verify all bytes of each snapshot, and not its last ones only. Default true. */
+  /**
+   * Whether to verify every block of each snapshot. If `false`, only the trailer is checked.
+   *
+   * @defaultValue `true`
+   */
   readonly verifySnapshots?: boolean;
 }
 
 /**
- * Reads all of a log and changes nothing: no lock is taken, nothing is cut. It gives every record that verifies, also
- * behind damage. If the log is in use, the last flushes may be missing or look torn. Rejects as `openLog` does for a
- * folder that is no log.
+ * Lists the contents of a log for diagnosis, without locking or modifying it. It yields every record with a valid
+ * checksum, including records after a corrupted region. If the log is in use, the latest flushes may be missing or
+ * appear torn. Rejects like {@link openLog} if the directory is not a log.
+ *
+ * @example
+ * ```ts
+ * import { inspectLog } from '@dsys/wal/file';
+ *
+ * for await (const event of inspectLog('data/log')) {
+ *   if (event.type === 'fault') console.log(event.fault.reason);
+ * }
+ * ```
  */
 export async function* inspectLog(folder: string, options: InspectOptions = {}): AsyncGenerator<InspectEvent> {
   const { verifySnapshots = true } = resolveOptions('inspectLog', options, { verifySnapshots: true });
@@ -53,7 +70,7 @@ export async function* inspectLog(folder: string, options: InspectOptions = {}):
     spareSegments: spares.length,
   };
 
-  // The walk reports events synchronously, and reads on only when they have been taken.
+  // `walkLog` reports events synchronously. For backpressure, delay its next read until they have been consumed.
   let events: WalkEvent[] = [];
   let wake: () => void = () => undefined;
   let goOn: () => void = () => undefined;

@@ -8,8 +8,8 @@ import type { Manifest } from './folder.js';
 import type { UsedSegment } from './scan.js';
 
 /**
- * Reads the records `start..upTo` of a log that was found good when it was opened. A bad record is therefore damage,
- * and is returned as a fault. A failed read throws.
+ * Reads the records `start..upTo` of a log that was verified when it was opened. An invalid record is therefore
+ * corruption, and is returned as a fault. I/O errors are thrown.
  */
 export async function* readRecords(
   files: FileSystem,

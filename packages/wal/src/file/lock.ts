@@ -1,22 +1,22 @@
 /**
- * Keeps a log to one owner. The file `lock` names the owner's process in one line of JSON, and the owner listens on a
- * socket beside it (`owner-liveness.ts`). A dead owner leaves both behind. The next process takes over only if neither the
- * socket nor the process check (`holder.ts`) shows a live owner. Earlier releases know only the file and look for its process, so they and this release still keep each
- * other out.
+ * The lock that gives a log a single owner. The file `lock` identifies the owner's process in one line of JSON, and the
+ * owner listens on a socket in the same directory (`owner-liveness.ts`). A dead owner leaves both behind. Another
+ * process takes over only if neither the socket nor the process check (`holder.ts`) shows a live owner. Earlier
+ * releases use only the file and the process check, so they and this release still exclude each other.
  *
  *     lock                     the owner
- *     lock-TOKEN.socket        the owner, or a process that wants to become it, answers here
+ *     lock-TOKEN.socket        the socket of the owner or of a contender
  *     lock-after-TOKEN         the process that may replace the dead owner with that token
- *     lock-TOKEN.tmp           an unfinished lock file, or a socket without a listener yet
+ *     lock-TOKEN.tmp           an incomplete lock file, or a socket without a listener yet
  *
- * The file is written under another name, synced, and then linked, since a power cut could otherwise leave it empty, as
- * it does in earlier releases. Several processes may race to take over. The winner is the one that creates
- * `lock-after-TOKEN`, named after the dead owner's random token. It then replaces the owner's file, if that is still
- * there. `lock-after-TOKEN` is itself a lock, and can be taken over in the same way.
+ * The file is written under a temporary name, synced, and then hard-linked, so that a power failure cannot leave it
+ * empty, as it can in earlier releases. If several processes race to take over, the winner is the process that creates
+ * `lock-after-TOKEN`, named after the dead owner's random token. It then replaces the owner's file, unless that has
+ * changed. `lock-after-TOKEN` is itself a lock and can be taken over in the same way.
  *
- * A node must be able to start on a full disk, since only then can it make room. So an open log keeps a little room for
- * the next lock. If that room is gone, `lock` is a symbolic link to the socket, which needs no block. Earlier releases
- * can't read through the link, and stay out.
+ * A node must be able to start on a full disk in order to free space. An open log therefore reserves a little space for
+ * the next lock. If that space is gone, `lock` is a symbolic link to the socket, which needs no data block. Earlier
+ * releases cannot read such a link and refuse to open the log.
  */
 import { join } from 'node:path';
 import { WalError } from '../errors.js';
@@ -27,14 +27,14 @@ import { bePresent, isPresent, socketName } from './owner-liveness.js';
 
 /** A lock that is held. */
 export interface Lock {
-  /** Gives the lock back. Does nothing when another process has taken it over. */
+  /** Releases the lock. Does nothing if another process has taken it over. */
   release(): Promise<void>;
 }
 
 const LOCK = 'lock';
 const TRIES = 8;
 
-/** Takes the lock of a folder. Rejects with `log-in-use`, or `log-full` where a full disk has no room for a lock. */
+/** Acquires a directory's lock. Rejects with `log-in-use`, or with `log-full` if there is no space for the lock. */
 export async function acquireLock(
   files: FileSystem,
   folder: string,
@@ -70,13 +70,13 @@ async function tryToAcquire(
     throw error;
   }
 
-  /** Creates this process's lock file under `name`, or takes over that of a dead process. */
+  /** Creates this process's lock file under `name`, or takes over the file of a dead process. */
   async function claim(name: string): Promise<void> {
     const target = join(folder, name);
     for (let tries = 0; tries < TRIES; tries++) {
       if (await create(target)) return;
       const holder = await readHolder(files, target);
-      if (holder === null) continue; // given back just now
+      if (holder === null) continue; // The lock was just released.
       await refuseAlive(folder, holder, own, takeOver && name === LOCK);
       const successor = `lock-after-${holder.token}`;
       if (successor === name) throw notOurs(target);
@@ -92,7 +92,7 @@ async function tryToAcquire(
     throw changesHands(folder);
   }
 
-  /** Returns `false` when the name is taken, or when its owner has removed the draft. */
+  /** Returns `false` if the name exists, or if the lock's owner removed the temporary file. */
   async function create(target: string): Promise<boolean> {
     const draft = join(folder, `lock-${own.token}.tmp`);
     try {
@@ -129,7 +129,7 @@ async function tryToAcquire(
     }
   }
 
-  /** Removes the file first, so that the owner answers as long as the file is there. */
+  /** Removes the lock file before closing the socket, so that the owner is reachable while the file exists. */
   async function release(): Promise<void> {
     try {
       if ((await readHolder(files, path))?.token === own.token) await removeIfThere(files, path);
@@ -146,8 +146,8 @@ export async function refuseInUse(files: FileSystem, folder: string, takeOver = 
 }
 
 /**
- * Removes the files of processes that died while they held or wanted the lock. Only the owner may do so. A socket that
- * answers stays, since a living process that was taken for dead could own the log beside this one.
+ * Removes the files of dead owners and contenders. Only the owner may call this. Live sockets are kept, because a live
+ * process that is mistaken for dead could become a second owner.
  */
 async function sweep(files: FileSystem, folder: string, own: string): Promise<void> {
   for (const name of await files.list(folder)) {
@@ -158,7 +158,7 @@ async function sweep(files: FileSystem, folder: string, own: string): Promise<vo
   }
 }
 
-/** The token of an owner whose file was lost. No process has it. */
+/** Placeholder token for a lock file whose contents were lost. No process has it. */
 const NOBODY = '0'.repeat(16);
 
 async function readHolder(files: FileSystem, target: string): Promise<Holder | null> {
@@ -170,7 +170,8 @@ async function readHolder(files: FileSystem, target: string): Promise<Holder | n
     if (errorCode(error) === 'ENXIO' || errorCode(error) === 'ENOENT') return readLinkedHolder(files, target);
     throw error;
   }
-  // Earlier releases didn't sync the file, so a power cut left it empty or full of zeros. Its owner ended with the power.
+  // Earlier releases did not sync the file, so a power failure could leave it empty or zeroed. Its owner died in that
+  // failure.
   if (bytes.every((byte) => byte === 0)) return { ...NO_PROCESS, token: NOBODY };
   const holder = parseHolder(new TextDecoder().decode(bytes));
   if (holder !== null) return holder;
@@ -203,7 +204,7 @@ async function refuseAlive(folder: string, holder: Holder, own: Holder, takeOver
   const advice =
     life === 'alive'
       ? 'Close it there first. If this directory is a copy of an open log, remove the `lock*` files from the copy'
-      : 'This process can’t see whether that one still runs: if it surely has ended, open with `takeOverLock: true`';
+      : 'This process cannot check whether that one is still running. If you are sure that it has exited, open with `takeOverLock: true`';
   throw new WalError('log-in-use', `${folder} is open in ${where} (${join(folder, LOCK)}). ${advice}.`);
 }
 
@@ -216,15 +217,15 @@ async function combinedLife(folder: string, holder: Holder, own: Holder): Promis
 }
 
 function noRoom(folder: string, cause: unknown): WalError {
-  const message = `the disk has no room for ${join(folder, LOCK)}: free some, 1 MiB is enough`;
+  const message = `not enough disk space to create ${join(folder, LOCK)}; free about 1 MiB`;
   return new WalError('log-full', message, { cause });
 }
 
 function notOurs(target: string): WalError {
-  return new WalError('log-in-use', `${target} is not a lock file of ours: if nothing has the log open, remove it`);
+  return new WalError('log-in-use', `${target} is not a valid lock file; if no process has the log open, remove it`);
 }
 
 function changesHands(folder: string): WalError {
   const path = join(folder, LOCK);
-  return new WalError('log-in-use', `${path} changes hands too fast: several processes want this log`);
+  return new WalError('log-in-use', `${path} keeps changing owner; several processes are competing for this log`);
 }

@@ -29,14 +29,11 @@ export interface FileLogParts extends Site {
   /** `null` for a new log. */
   readonly survey: Survey | null;
   readonly snapshots: FileSnapshots;
-  /** Segments of a damaged log that hold no record. They are freed together with the damage. */
+  /** Segments of a corrupted log that contain no valid record. They are freed with the corrupted data. */
   readonly strays?: readonly SegmentFile[];
 }
 
-/**
- * A log in files. `openLog` makes it. Its calls are those of `Storage`. `LogWriter` makes records durable and
- * `LogSegments` keeps track of their files; this class reads, compacts, handles damage, and closes.
- */
+/** A file-based {@link Storage}, created by {@link openLog}. */
 export class FileLog implements Storage {
   readonly maxRecordBytes: number;
   readonly maxAppendBytes: number;
@@ -47,12 +44,12 @@ export class FileLog implements Storage {
   private readonly writer: LogWriter;
   private damage: DamagedLog | null;
   private closing: Promise<void> | null = null;
-  /** How many compactions are under way, and when the last of them has ended. */
+  /** Number of compactions in progress, and a promise for the end of the last one. */
   private compactions = 0;
   private compaction: Promise<void> = Promise.resolve();
-  /** The disk was full when a compaction wanted to record its end: segments are freed after the next flush. */
+  /** Set if the disk was too full to record a compaction. Its segments are then freed after the next flush. */
   private owesFreeing = false;
-  /** The compaction that leaves the damage behind is under way. */
+  /** Whether the compaction that discards corrupted data is in progress. */
   private isHealing = false;
 
   /** Use `openLog`. */
@@ -106,8 +103,8 @@ export class FileLog implements Storage {
     if (this.writer.failure !== null) throw this.writer.failure;
     if (this.damage !== null) throw this.damage;
     const appended = this.writer.submit(records, essential);
-    if (this.compactions === 0) return await appended; // A promise that is returned as it is waits for two microtasks more.
-    // The records are durable before the earlier compaction has ended, but the caller is answered behind it.
+    if (this.compactions === 0) return await appended; // Returning the promise without `await` costs two more microtasks.
+    // To preserve call order, resolve only after the earlier compaction, even if the records are durable sooner.
     const before = this.compaction;
     const answer = await appended;
     await before;
@@ -117,16 +114,17 @@ export class FileLog implements Storage {
   async compact(upTo: Position, carry: readonly Uint8Array[]): Promise<Appended> {
     this.refuseWhenClosed();
     if (this.writer.failure !== null) throw this.writer.failure;
-    // This compaction waits for the one that leaves the damage behind. After that the log is sound.
+    // Wait for the compaction that repairs the log.
     if (this.isHealing) return this.compaction.then(() => this.compact(upTo, carry));
     const { tail } = this.parts;
     const { damage } = this;
     integerWithin('upTo', upTo, 1, tail.nextPosition);
     if (damage !== null) {
-      if (upTo !== damage.resumeAt) throw outOfRange('upTo', `${damage.resumeAt}, to leave the damage behind`, upTo);
+      if (upTo !== damage.resumeAt)
+        throw outOfRange('upTo', `${damage.resumeAt} (resumeAt), because the log is damaged`, upTo);
       tail.leaveSegment();
     }
-    // The carried records are submitted within this call, so that records of a later `append` lie behind them.
+    // Submit the carried records synchronously, so that they precede the records of any later `append`.
     const carried = this.writer.submit(carry, true, upTo > this.segments.start ? MARK_BYTES : 0);
     this.isHealing = damage !== null;
     const before = this.compaction;
@@ -183,7 +181,7 @@ export class FileLog implements Storage {
     return abandon ? Promise.resolve() : this.closing;
   }
 
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -195,11 +193,11 @@ export class FileLog implements Storage {
     await this.letGo();
   }
 
-  /** Closes the files and gives the lock back, once no write is under way. */
+  /** Waits for pending writes, then closes the files and releases the lock. */
   private async letGo(): Promise<void> {
     const { lock, snapshots } = this.parts;
     await this.writer.atRest();
-    await this.compaction; // or it would rename segments that the next owner has in use
+    await this.compaction; // Otherwise it could rename segments that the next owner is using.
     await snapshots.end();
     try {
       await this.segments.close();
@@ -212,12 +210,12 @@ export class FileLog implements Storage {
   private async letGoBefore(upTo: Position, carried: Promise<Appended>): Promise<Appended> {
     try {
       const appended = await carried;
-      // Only now are the records before `upTo` no longer needed, so only now may a mark say so.
+      // A mark may advance `start` only after the carried records are durable.
       if (upTo > this.segments.start) {
         this.segments.start = upTo;
         await this.writer.submit([], true).catch((error: unknown) => {
-          // The carried records are in the log, so the compaction can't be refused any more. The next flush writes the
-          // mark, and then frees.
+          // The carried records are already in the log, so the compaction cannot be rejected. The next flush writes the
+          // mark and frees the segments.
           if (errorCode(error) !== 'log-full') throw error;
           this.owesFreeing = true;
         });
@@ -241,7 +239,7 @@ export class FileLog implements Storage {
   }
 
   /**
-   * Frees the segments that a compaction on a full disk had to leave. The flush that has just ended has recorded that
+   * Frees the segments that a compaction on a full disk could not free. The flush that just completed has recorded that
    * compaction.
    */
   private freeOwed(): void {

@@ -3,10 +3,10 @@ import type { FileSystem } from './filesystem.js';
 import { acquireLock, type Lock } from './lock.js';
 import { nodeFiles } from './node-files.js';
 
-/** The files, locks, clock and randomness of the log. Tests give their own. */
+/** The file system, lock, clock and randomness that the log uses. Tests inject a fake. */
 export interface Machine {
   readonly files: FileSystem;
-  /** Keeps every other process out of a folder. */
+  /** Acquires exclusive ownership of a directory. */
   lock(folder: string, options: { readonly takeOver: boolean }): Promise<Lock>;
   /** Milliseconds, monotonic. */
   now(): number;
@@ -15,7 +15,7 @@ export interface Machine {
   random(bytes: number): Uint8Array;
 }
 
-/** The machine that this process runs on. */
+/** The real file system, clock and randomness. */
 export const thisMachine: Machine = {
   files: nodeFiles,
   lock: (folder, options) => acquireLock(nodeFiles, folder, options),

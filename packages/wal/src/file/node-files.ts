@@ -1,8 +1,8 @@
 /**
- * Node's file system. Where the system has `O_DSYNC`, a flush is one call: the write returns when its bytes are durable,
- * just as `write` and `fdatasync` would have it, and the event loop is left and entered once instead of twice (10 to
- * 15 % of a small flush, measured). On macOS only Node's `fdatasync` (`F_FULLFSYNC`) reaches the platter, and Windows
- * has no such flag, so there it is two calls.
+ * `FileSystem` implemented with `node:fs`. On Linux, a flush is a single `O_DSYNC` write. That is as durable as `write`
+ * followed by `fdatasync`, and saves an event-loop round trip (10 to 15 % of a small flush, measured). Other systems
+ * use both calls: on macOS only Node's `fdatasync` (`F_FULLFSYNC`) flushes the drive's cache, and Windows has no such
+ * flag.
  */
 import {
   close,
@@ -61,7 +61,7 @@ export const nodeFiles: FileSystem = {
   readSymlink: (path) => readSymlink(path),
   remove: (path) => unlinkFile(path),
   async syncFolder(folder) {
-    if (process.platform === 'win32') return; // Windows has no such call, and its journal keeps the order
+    if (process.platform === 'win32') return; // Windows cannot sync a directory; its journal preserves the order.
     const descriptor = await openFile(folder, constants.O_RDONLY);
     try {
       await sync(descriptor);
@@ -117,7 +117,7 @@ class NodeFile implements DiskFile {
   }
 }
 
-/** Writes all bytes. The system may write only a part at a time, and then the rest follows. An error ends it. */
+/** Writes all bytes, continuing after short writes. Stops at the first error. */
 function writeAll(
   descriptor: number,
   bytes: Uint8Array,
@@ -128,7 +128,7 @@ function writeAll(
   write(descriptor, bytes, at, bytes.length - at, position + at, (error, written) => {
     if (error !== null) done(error);
     else if (at + written === bytes.length) done(null);
-    else if (written === 0) done(new Error('the system wrote nothing and gave no error'));
+    else if (written === 0) done(new Error('the write returned 0 bytes without an error'));
     else writeAll(descriptor, bytes, at + written, position, done);
   });
 }

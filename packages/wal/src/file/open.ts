@@ -1,12 +1,11 @@
 /**
- * Opens a log: locks the folder, creates or surveys the log, makes the records that were read durable, and cuts a torn
- * tail. The order of the steps lets a crash at any moment leave a log that opens the same way again:
+ * Opens a log: locks the directory, then creates the log or runs crash recovery. Recovery is idempotent, so a crash at
+ * any step leaves a log that recovers in the same way:
  *
- *     1  segments behind the end (of a flush that was never completed) become spares
- *     2  the flushes that the log does not record as durable are written once more, as they were read. After a process
- *        died, or an fdatasync failed, they may stand in the system's memory and not on the disk, where no sync would
- *        put them any more: the pages count as clean
- *     3  a mark with a boot of our own ends the old log: what lies behind it in the segment never comes back
+ * 1. Segments after the end of the log, left by an incomplete flush, become spares.
+ * 2. Flushes that the log has not recorded as durable are rewritten as they were read. After a process crash or a
+ * failed `fdatasync`, they may exist only in the page cache, marked clean, where no sync would write them.
+ * 3. A mark with a new boot count terminates the old log, so that any data after it is permanently ignored.
  */
 import { dirname, join } from 'node:path';
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
@@ -38,24 +37,46 @@ import { type Survey, sourceOf, surveyLog } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
 import { LogTail, type TailOptions } from './tail.js';
 
-/** Options of `openLog`. The sizes are those of a new log. */
+/** Options of {@link openLog}. */
 export interface OpenLogOptions {
   /**
-   * Whether to create the log: `if-missing` (default), `never` (a missing one is `log-missing`: for a node that is known
-   * to have had one), or `always` (an existing one is `log-exists`).
+   * Whether to create the log. `'never'` rejects with `log-missing` if there is none; use it for a node that must
+   * already have a log. `'always'` rejects with `log-exists` if there is one.
+   *
+   * @defaultValue `'if-missing'`
    */
   readonly create?: 'if-missing' | 'never' | 'always';
-  /** Bytes of a segment of a new log: a multiple of 4096 from 16 KiB to 1 GiB. Default 16 MiB. An existing log keeps its own. */
+  /**
+   * Segment size of a new log in bytes: a multiple of 4,096, from 16 KiB to 1 GiB. An existing log keeps its segment
+   * size.
+   *
+   * @defaultValue 16 MiB
+   */
   readonly segmentBytes?: number;
-  /** Default 4 MiB, or what fits into a segment. */
+  /**
+   * Maximum record size in bytes. A record must fit in one segment.
+   *
+   * @defaultValue 4 MiB, or the largest record that fits in a segment if that is smaller
+   */
   readonly maxRecordBytes?: number;
-  /** How many freed segments are kept to be used again; others are removed. Default 4. */
+  /**
+   * Maximum number of freed segments kept for reuse. Further segments are deleted.
+   *
+   * @defaultValue 4
+   */
   readonly maxSpareSegments?: number;
-  /** After this long without a flush, the log records its durable frontier, in milliseconds. Default 10. */
+  /**
+   * Time in milliseconds without a flush after which the log records its durable frontier.
+   *
+   * @defaultValue 10
+   */
   readonly idleMs?: number;
   /**
-   * Whether to take over a lock whose holder this process can't see, as in another container. Set it only when the
-   * holder has surely ended. Default false.
+   * Whether to take over a lock whose owner cannot be checked, for example because it is in another container and the
+   * file system has no sockets. Set it only if the owner has exited. It never overrides an owner that is known to be
+   * alive.
+   *
+   * @defaultValue `false`
    */
   readonly takeOverLock?: boolean;
 }
@@ -69,21 +90,32 @@ const OPTION_NAMES: OptionNames<OpenLogOptions> = {
   takeOverLock: true,
 };
 
-/** The most that one call may append, for a size of segments. */
+/** Returns the maximum size of one append for a segment size. */
 function appendLimit(segmentBytes: number): number {
   return segmentBytes - RECORDS_OFFSET - MARK_BYTES - RECORD_HEADER_BYTES;
 }
 
 /**
- * Opens the log in a folder, and makes one there if there is none. Rejects with a `WalError`: `log-in-use`,
- * `log-other-kind`, `log-newer-version`, `log-missing`, `log-exists`, `log-full` (a new log found no room). A damaged log
- * opens: `status().damage` says so.
+ * Opens or creates the write-ahead log in a directory, and runs crash recovery. A corrupted log opens successfully:
+ * `status().damage` is set, and `load` throws. The log needs `fsync`, which Node's permission model disables.
+ *
+ * @throws WalError with the code `log-in-use`, `log-other-kind`, `log-newer-version`, `log-missing`, `log-exists`, or
+ * `log-full` if there is no space for a new log.
+ * @example
+ * ```ts
+ * import { openLog } from '@dsys/wal/file';
+ *
+ * const log = await openLog('data/log');
+ * for await (const { position, bytes } of log.load()) console.log(position, bytes);
+ * await log.append([new TextEncoder().encode('x = 1')]); // Durable when this resolves.
+ * await log.close();
+ * ```
  */
 export function openLog(folder: string, options: OpenLogOptions = {}): Promise<FileLog> {
   return openLogOn(thisMachine, folder, options);
 }
 
-/** Opens a log on any machine. */
+/** Like `openLog`, with an injected file system and clock for tests. */
 export async function openLogOn(machine: Machine, folder: string, options: OpenLogOptions): Promise<FileLog> {
   const {
     segmentBytes = 16 << 20,
@@ -104,7 +136,7 @@ export async function openLogOn(machine: Machine, folder: string, options: OpenL
   const before = await readFolder(files, path);
   const exists = before?.manifest != null;
   if (create === 'never' && !exists) throw new WalError('log-missing', `there is no log in ${path}`);
-  if (create === 'always' && exists) throw new WalError('log-exists', `there is a log in ${path} already`);
+  if (create === 'always' && exists) throw new WalError('log-exists', `a log already exists in ${path}`);
   if (before === null) await files.makeFolder(path);
   const lock = await machine.lock(path, { takeOver: takeOverLock });
   try {
@@ -121,7 +153,7 @@ export async function openLogOn(machine: Machine, folder: string, options: OpenL
   } catch (error) {
     await lock.release().catch(() => undefined);
     if (isNoRoom(error))
-      throw new WalError('log-full', `the disk has no room for the log in ${path}`, { cause: error });
+      throw new WalError('log-full', `not enough disk space for the log in ${path}`, { cause: error });
     throw error;
   }
 }
@@ -141,14 +173,13 @@ export interface Site {
 }
 
 /**
- * A log is as durable as the names of all folders above it. The caller may have made those a moment ago, without a sync,
- * so a new log syncs each of them up to the root.
+ * Syncs every ancestor directory of a new log. The caller may have just created them without a sync, and the log is
+ * lost if any of their entries is.
  */
 async function syncFoldersAbove(files: FileSystem, folder: string): Promise<void> {
   for (let path = dirname(folder); ; path = dirname(path)) {
     await files.syncFolder(path).catch((error: unknown) => {
-      // These errors come for folders that this process may not read, and for read-only file systems. Such folders
-      // can't be new.
+      // These errors indicate an unreadable directory or a read-only file system. Such a directory cannot be new.
       if (!['EACCES', 'EPERM', 'EINVAL', 'EROFS'].includes(errorCode(error) ?? '')) throw error;
     });
     if (path === dirname(path)) return;
@@ -161,8 +192,8 @@ async function makeSnapshots(files: FileSystem, folder: string): Promise<void> {
 }
 
 /**
- * Writes the manifest under another name. The log exists only once the manifest has its own name, so a crash before
- * that leaves no log.
+ * Writes the manifest under a temporary name. The log exists only once the manifest is renamed, so an earlier crash
+ * leaves no log.
  */
 async function draft(machine: Machine, folder: string, segmentBytes: number): Promise<Manifest> {
   const { files } = machine;
@@ -191,7 +222,10 @@ async function createLog(site: Site, contents: FolderContents): Promise<FileLog>
   await pool.provide();
   if (pool.ready < 2) {
     await pool.close();
-    throw new WalError('log-full', `${folder} has no room for two segments of ${manifest.segmentBytes} bytes`);
+    throw new WalError(
+      'log-full',
+      `not enough disk space in ${folder} for two segments of ${manifest.segmentBytes} bytes`,
+    );
   }
   const tail = new LogTail({ segmentBytes: manifest.segmentBytes, boot: 1, nextPosition: 1, place: null });
   const log = await started(site, pool, tail, null);
@@ -209,11 +243,14 @@ async function reopenLog(site: Site, contents: FolderContents): Promise<FileLog>
   const survey = await surveyLog(sourceOf(files, folder, manifest, contents.segments));
   const { end, damage } = survey;
   if (end.boot >= MAX_BOOT)
-    throw new WalError('log-failed', 'the log has been opened 2^32 times: compact it into a new one');
+    throw new WalError(
+      'log-failed',
+      'the log has been opened 2^32 times, which is the maximum; copy its records to a new log',
+    );
   const boot = end.boot + 1;
   const highest = contents.segments.at(-1)?.number ?? 0;
   if (damage !== null) {
-    // The log stays as it is until the caller has compacted it behind the damage.
+    // Leave a corrupted log unchanged until the caller compacts past the corruption.
     const pool = newPool(site, { nextNumber: highest + 1, spares: contents.spares });
     const tail = new LogTail({ segmentBytes, boot, nextPosition: damage.resumeAt, place: null });
     const strays = contents.segments.filter(({ number }) => !survey.segments.some((used) => used.number === number));
@@ -260,7 +297,7 @@ function snapshotsOf({ machine, folder }: Site): Promise<FileSnapshots> {
   return FileSnapshots.open(machine.files, join(folder, SNAPSHOTS));
 }
 
-/** Step 2. It writes the same bytes that are there, so a crash in the middle of it changes nothing. */
+/** Recovery step 2. It rewrites identical bytes, so it is safe to interrupt. */
 async function writeAgain(
   { machine, folder }: Site,
   { segments, unsettledFrom }: Survey,

@@ -1,12 +1,10 @@
 /**
- * Tells whether the owner of a log still lives, wherever it runs. The owner listens on a socket in the log's folder:
+ * Checks whether a log's owner is alive. The owner listens on a Unix socket in the log directory:
  *
  *     the owner works, is suspended, hangs            the system accepts the connection: alive
  *     its process or its worker thread has ended      refused, or the socket's file is gone: dead
  *
- * The owner need not renew anything, so an owner that stands still keeps its log. The answer holds across containers
- * too: they differ in process ids, boot ids and network namespaces, but a socket is found by its file, and they share
- * the folder.
+ * There is no lease to renew, so a paused owner keeps its log. The check also works across containers: their pids, boot IDs and network namespaces differ, but a socket is addressed by its file in the shared directory.
  *
  * A socket cannot be reached through a second mount by FUSE or NFS, and macOS refuses connections when the backlog is
  * full. A `dead` result is therefore confirmed by the process check in `holder.ts`.
@@ -25,7 +23,7 @@ const removeFile = promisify(unlink);
 
 /** The socket of an owner. */
 export interface Presence {
-  /** Ends the socket. Other processes then take the owner for dead. */
+  /** Closes the socket. Other processes then consider the owner dead. */
   end(): Promise<void>;
 }
 
@@ -35,8 +33,8 @@ export function socketName(token: string): string {
 }
 
 /**
- * Listens in a folder. Resolves to `null` when the system or the file system has no sockets, or when they can't be
- * reached. Rejects when the disk has no room for the socket's file.
+ * Listens on a socket in the directory. Resolves to `null` if sockets are unsupported or unreachable there. Rejects if
+ * the disk is full.
  */
 export async function bePresent(folder: string, token: string): Promise<Presence | null> {
   if (process.platform === 'win32') return null;
@@ -49,7 +47,7 @@ export async function bePresent(folder: string, token: string): Promise<Presence
     await address?.release();
   };
   try {
-    // The file gets its name only once this process listens. So a file without a listener belongs to a dead owner.
+    // Rename the socket only after listening, so that a socket file without a listener always means a dead owner.
     const draft = `lock-${token}.tmp`;
     address = await addressOf(folder, draft);
     server = await listen(address.path);
@@ -59,7 +57,7 @@ export async function bePresent(folder: string, token: string): Promise<Presence
     );
     if (isNamed && (await isPresent(folder, token)) === 'alive') return { end };
     await end();
-    // The log's owner removes drafts when it begins, and may have removed this one. The second draft comes after that.
+    // A new owner removes temporary files once, and may have removed this one. The retry comes after that.
     return isNamed ? null : bePresent(folder, token);
   } catch (error) {
     await end();
@@ -68,7 +66,10 @@ export async function bePresent(folder: string, token: string): Promise<Presence
   }
 }
 
-/** Whether the owner with this token lives; `unknown` when this process may not ask. */
+/**
+ * Checks the socket of the owner with this token. Returns `unknown` if this process cannot connect, for example for
+ * lack of permission.
+ */
 export async function isPresent(folder: string, token: string): Promise<Life> {
   let address: Address | null = null;
   try {
@@ -90,7 +91,7 @@ interface Address {
   release(): Promise<void>;
 }
 
-/** A socket's address has room for 107 bytes on Linux and for 103 on macOS. Node silently cuts off longer ones. */
+/** A socket path is limited to 107 bytes on Linux and 103 on macOS. Node.js silently truncates longer paths. */
 const LONGEST_PATH = 103;
 
 async function addressOf(folder: string, name: string): Promise<Address> {
@@ -104,9 +105,10 @@ async function addressOf(folder: string, name: string): Promise<Address> {
 function listen(path: string): Promise<Server> {
   return new Promise((resolve, reject) => {
     const server = createServer((socket) => socket.destroy());
-    // Later errors concern callers that could not be accepted. The attempt alone has shown them that the owner lives.
+    // Later errors are failed accepts and can be ignored: connecting has already shown the client that the owner is
+    // alive.
     server.on('error', reject);
-    // Without `exclusive` the primary of a cluster would listen in the place of its worker, and outlive it.
+    // Without `exclusive`, a `node:cluster` primary would own the socket and outlive its worker.
     server.listen({ path, exclusive: true }, () => resolve(server));
     server.unref();
   });

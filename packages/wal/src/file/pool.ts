@@ -1,15 +1,14 @@
 /**
- * Keeps segments ready before they are needed. A flush that had to grow a file would also wait for the file system's
- * journal (1.4 times as long at one record a flush, measured), so files are made beforehand, full of zeros, and used
- * again once compaction has freed them:
+ * Preallocates and recycles segment files. A flush that grows a file also waits for the file system's journal (1.4
+ * times slower with one record per flush, measured), so files are zero-filled in advance and reused after compaction:
  *
  *     zeros written and synced ──► spare ──► header written, renamed: the next segment ──► in use ──► freed: spare again
  *
- * The pool keeps two segments ready. Only essential records may use the last one, so that a term and a vote find room
- * on a full disk.
+ * The pool keeps two segments ready. The last one is reserved for essential records, so that a term and a vote can be
+ * stored on a full disk.
  *
- * btrfs and ZFS write every byte to a new place, even when it replaces another. On their full disks a spare gives room
- * only once it is removed, so `makingRoom` removes one after the other.
+ * btrfs and ZFS are copy-on-write, so even an overwrite needs free space. There a spare provides space only when it is
+ * deleted, and `makingRoom` deletes spares one at a time.
  */
 import { join } from 'node:path';
 import { BLOCK_BYTES, encodeSegmentHeader, RECORDS_OFFSET, type Seed, segmentSeed } from '../format/segment.js';
@@ -28,7 +27,7 @@ export interface PoolOptions {
   readonly folder: string;
   readonly logId: Uint8Array;
   readonly segmentBytes: number;
-  /** Most freed files that are kept for later. Others are removed. */
+  /** Maximum number of freed files kept for reuse. Further files are deleted. */
   readonly maxSpares: number;
   /** The number of the next segment. */
   readonly nextNumber: number;
@@ -36,7 +35,7 @@ export interface PoolOptions {
 }
 
 const READY = 2;
-/** Larger pieces than those of a snapshot: a fast writer may wait for the segment. */
+/** Preallocation syncs in larger steps than a snapshot does, because a fast writer may be waiting for the segment. */
 const PIECE_BYTES = 4 * SYNC_BYTES;
 const ROOM_FOR_LOCK_BYTES = 512 * 1024;
 
@@ -44,7 +43,7 @@ export class SegmentPool {
   private readonly options: PoolOptions;
   private next: OpenSegment | null = null;
   private spares: string[];
-  /** Freed segments that must not be written yet, since a crash may still give them their old names back. */
+  /** Freed segments that must not be overwritten yet, because a crash could undo their rename. */
   private freed: string[] = [];
   private nextNumber: number;
   private spareCount: number;
@@ -52,7 +51,7 @@ export class SegmentPool {
   /** Whether a spare is being made the next segment. */
   private isActivating = false;
   private hasRoomForLock = false;
-  /** The disk had no room for another file when one was last made. */
+  /** Whether the last attempt to prepare a segment failed because the disk was full. */
   isFull = false;
 
   constructor(options: PoolOptions) {
@@ -79,7 +78,7 @@ export class SegmentPool {
     return next;
   }
 
-  /** Makes the missing segments ready. Resolves when they are, or when the disk is full. Any other error is final. */
+  /** Prepares segments until `wanted` are ready or the disk is full. Any other error is fatal. */
   provide(wanted: number = READY): Promise<void> {
     this.work ??= this.makeReady(wanted).finally(() => {
       this.work = null;
@@ -87,7 +86,7 @@ export class SegmentPool {
     return this.work;
   }
 
-  /** Takes a segment that is no longer needed. It is used again after `settleFreed`. */
+  /** Returns a segment to the pool. It can be reused after `settleFreed`. */
   async free({ name }: SegmentFile): Promise<void> {
     const { files, folder, maxSpares } = this.options;
     if (this.spares.length + this.freed.length >= maxSpares) return files.remove(join(folder, name));
@@ -104,7 +103,7 @@ export class SegmentPool {
     this.spares.push(...freed);
   }
 
-  /** Does work that needs a little room. If the disk has none, it removes spares until the work succeeds. */
+  /** Runs `work`. While it fails because the disk is full, deletes a spare and retries. */
   async makingRoom<T>(work: () => Promise<T>): Promise<T> {
     for (;;)
       try {
@@ -114,7 +113,7 @@ export class SegmentPool {
       }
   }
 
-  /** Removes a segment that was kept ready, to free its room. Returns `false` when there is none. */
+  /** Deletes one ready segment to free its space. Returns `false` if there is none. */
   async giveUp(): Promise<boolean> {
     const { files, folder } = this.options;
     let name = this.spares.pop();
@@ -169,8 +168,8 @@ export class SegmentPool {
   }
 
   /**
-   * Keeps a file whose removal makes room for a lock. XFS can't create any file on a full disk (256 KiB were enough,
-   * measured).
+   * Reserves space for the next lock in a placeholder file. XFS cannot create any file on a full disk (freeing 256 KiB
+   * was enough, measured).
    */
   private async keepRoomForLock(): Promise<void> {
     if (this.hasRoomForLock) return;
@@ -190,8 +189,8 @@ export class SegmentPool {
   }
 
   /**
-   * Makes a spare file the next segment. It writes the header first and renames the file then. Returns `false` when the
-   * disk is full.
+   * Turns a spare into the next segment by writing its header and then renaming it. Returns `false` if the disk is
+   * full.
    */
   private async activate(spare: string): Promise<boolean> {
     const { files, folder, logId, segmentBytes } = this.options;

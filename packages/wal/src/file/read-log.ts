@@ -9,25 +9,37 @@ import { nodeFiles } from './node-files.js';
 import { sourceOf, surveyLog } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
 
-/** A log that no process has open, as `openLog` would find it. */
+/** A read-only view of a closed log, as returned by {@link readLog}. */
 export interface ClosedLog {
+  /** Absolute path of the log directory. */
   readonly folder: string;
-  /** How often the log has been opened. */
+  /** Number of times that the log has been opened for writing. */
   readonly boot: number;
+  /** Position of the first record that has not been compacted. */
   readonly firstPosition: Position;
+  /** Position that the next record would get. */
   readonly nextPosition: Position;
-  /** Whether part of an unacknowledged flush lies behind the end. `openLog` will cut it off. */
+  /** Whether the log ends in a torn write, which `openLog` will truncate. */
   readonly isTorn: boolean;
-  /** The damage, if there is any. `load` throws it after the good records before it. */
+  /** The first corruption, or `null`. `load` throws it after yielding the intact records before it. */
   readonly damage: DamagedLog | null;
+  /** Read-only access to the log's snapshots. */
   readonly snapshots: Pick<SnapshotStore, 'read' | 'list'>;
-  /** As `Storage.load`. */
+  /** Yields the records in order, like `Storage.load`. */
   load(): AsyncIterable<StoredRecord>;
 }
 
 /**
- * Reads a log as a node would at its start, but changes nothing. Use it to look at a log before you start its node.
- * Rejects as `openLog` with `create: 'never'` does, and with `log-in-use` while the node runs.
+ * Reads a closed log as crash recovery would, without modifying it. Use it to check a log before you start its node.
+ * Rejects like {@link openLog} with `create: 'never'`, including `log-in-use` while the log is open.
+ *
+ * @example
+ * ```ts
+ * import { readLog } from '@dsys/wal/file';
+ *
+ * const log = await readLog('data/log');
+ * console.log(log.firstPosition, log.nextPosition, log.damage);
+ * ```
  */
 export async function readLog(folder: string): Promise<ClosedLog> {
   const path = pathOf(folder);
@@ -48,8 +60,8 @@ export async function readLog(folder: string): Promise<ClosedLog> {
       const upTo = (damage?.first ?? end.nextPosition) - 1;
       const fault = yield* readRecords(nodeFiles, path, manifest, segments, { start: end.start, upTo });
       if (damage !== null) throw damage;
-      // The survey found these records good a moment ago.
-      if (fault !== null) throw new WalError('log-damaged', `${path} has changed while it was read: ${fault.reason}`);
+      // The scan has just verified these records, so the files must have changed.
+      if (fault !== null) throw new WalError('log-damaged', `${path} changed while it was being read: ${fault.reason}`);
     },
   };
 }

@@ -1,4 +1,4 @@
-/** Reads a log from end to end, and finds its end and its damage. Changes nothing. */
+/** Scans a whole log to find its end and any corruption. Read-only. */
 import { join } from 'node:path';
 import { type Damage, DamagedLog, WalError } from '../errors.js';
 import { RECORD_HEADER_BYTES } from '../format/record.js';
@@ -20,7 +20,7 @@ export interface UsedSegment extends SegmentFile {
   end: number;
 }
 
-/** The beginning of a flush whose records no mark calls durable yet. */
+/** The start of a flush that no mark has recorded as durable yet. */
 interface FlushStart {
   readonly segment: SegmentFile;
   readonly offset: number;
@@ -32,7 +32,7 @@ export interface Survey {
   /** The segments with records that are still needed. */
   readonly segments: readonly UsedSegment[];
   readonly damage: DamagedLog | null;
-  /** Bytes from here on may be only in the system's memory, and not on the disk. */
+  /** Data from here on may exist only in the page cache. */
   readonly unsettledFrom: FlushStart | null;
 }
 
@@ -77,8 +77,8 @@ export async function surveyLog(source: LogSource): Promise<Survey> {
   // A crash during a compaction may have left some of the segments that it was freeing.
   while (segments.length > 1 && segments[1]!.first <= end.start) segments.shift();
   if (end.unreadable !== null && damage === null) {
-    const what = `${end.unreadable.name} can't be read where the log may end, so nothing was cut`;
-    throw new WalError('log-failed', `${what}: mend the disk, or restore the file`);
+    const what = `cannot read ${end.unreadable.name} near the end of the log, so the log was not truncated`;
+    throw new WalError('log-failed', `${what}; repair the disk or restore the file`);
   }
   return {
     end,
@@ -88,7 +88,7 @@ export async function surveyLog(source: LogSource): Promise<Survey> {
   };
 }
 
-/** Damage of a log without any record. A log that was once complete holds at least a mark. */
+/** Describes a log without any record. That is corruption, because a fully created log has at least one mark. */
 function nothingThere({ segments }: LogSource): Damage {
   const reason = segments.length === 0 ? 'there is no segment at all' : 'no segment holds a record';
   return {
@@ -107,8 +107,8 @@ function earlier(a: Damage | null, b: Damage): Damage {
 }
 
 /**
- * Chooses the position at which the log can resume. It lies above all positions that may have been acknowledged and
- * left no trace; a segment limits how many those can be.
+ * Computes `resumeAt`. It must be above every position that may have been acknowledged and then lost without a trace.
+ * The segment size bounds the number of such records.
  */
 function resumable(damage: Damage, end: WalkEnd, { segmentBytes }: LogSource): DamagedLog {
   const highest = Math.max(end.highestPosition, end.nextPosition - 1, damage.last);
@@ -130,8 +130,8 @@ async function readSegment(files: FileSystem, path: string, segmentBytes: number
     } catch (error) {
       if (errorCode(error) !== 'EIO') throw error;
     }
-    // Bad sectors are ordinary damage if they lie at or below the frontier. So the rest of the segment is read piece by
-    // piece.
+    // Bad sectors at or below the frontier are ordinary corruption, so read the segment block by block to recover the
+    // rest.
     let unreadableFrom: number | null = null;
     for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
       const piece = bytes.subarray(at, at + PIECE_BYTES);
@@ -150,5 +150,5 @@ async function readSegment(files: FileSystem, path: string, segmentBytes: number
 }
 
 function newer(path: string): WalError {
-  return new WalError('log-newer-version', `a later release wrote ${path}: upgrade @dsys/wal to open it`);
+  return new WalError('log-newer-version', `${path} was written by a newer release; upgrade @dsys/wal to open it`);
 }

@@ -5,7 +5,7 @@ import type { OpenSegment, SegmentPool } from './pool.js';
 import type { UsedSegment } from './scan.js';
 import type { Flush, LogTail } from './tail.js';
 
-/** The segments that hold the log. The tail takes new ones from the pool, and compactions give old ones back. */
+/** The segments in use. The tail takes new segments from the pool, and compaction returns old ones. */
 export class LogSegments {
   private readonly pool: SegmentPool;
   private readonly tail: LogTail;
@@ -13,7 +13,7 @@ export class LogSegments {
   used: readonly UsedSegment[];
   /** The first position that is still needed. */
   start: Position;
-  /** How many calls of `load` are reading: no segment is freed meanwhile. */
+  /** Number of active `load` calls. No segment is freed while it is nonzero. */
   readers = 0;
   /** Segments that the tail has left, and whose files are still open. */
   private left: OpenSegment[] = [];
@@ -29,7 +29,7 @@ export class LogSegments {
   }
 
   /**
-   * Lays records out at the end of the log. Returns whether they needed a new segment, which must be ready in the pool.
+   * Encodes records at the end of the log. Returns whether they started a new segment, which must be ready in the pool.
    */
   place(records: readonly Uint8Array[]): boolean {
     const { tail, pool } = this;
@@ -49,7 +49,9 @@ export class LogSegments {
     if (before !== null) this.left.push(before);
   }
 
-  /** Takes back a flush that found no room (see `LogTail.retreat`). The segments entered since go back to the pool. */
+  /**
+   * Rolls back a flush that ran out of space (see `LogTail.retreat`). Segments started since then return to the pool.
+   */
   async retreat(flush: Flush, isThere: boolean): Promise<void> {
     const { tail, pool } = this;
     const { segment } = flush.images[0]!;
@@ -61,7 +63,7 @@ export class LogSegments {
     await pool.takeBack(entered);
   }
 
-  /** Returns the segments that a durable flush has left behind. The caller closes their files. */
+  /** Returns the segments that this durable flush has completed. The caller closes their files. */
   leftBehind({ images }: Flush): readonly OpenSegment[] {
     if (this.left.length === 0) return this.left;
     const behind = this.left.filter(({ number }) => number < images.at(-1)!.segment.number);
@@ -76,7 +78,7 @@ export class LogSegments {
     for (const stray of this.strays.splice(0)) await pool.free(stray);
     while (this.readers === 0 && this.used.length > 1 && this.used[1]!.first <= this.start) {
       const oldest = this.used[0]!;
-      this.used = this.used.slice(1); // first: a `load` that begins now must not look for it
+      this.used = this.used.slice(1); // Before freeing, so that a concurrent `load` does not open it.
       await pool.free(oldest);
       freed++;
     }

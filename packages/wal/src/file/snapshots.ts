@@ -25,7 +25,7 @@ import { type DiskFile, errorCode, type FileSystem, isNoRoom, removeIfThere, SYN
 const SUFFIX = '.snap';
 const UNFINISHED = '.snap.tmp';
 
-/** Snapshots as files of a folder: written aside, synced, then given their name. */
+/** Stores snapshots as files. Each is written under a temporary name, synced, and then renamed. */
 export class FileSnapshots implements SnapshotStore {
   private readonly files: FileSystem;
   private readonly folder: string;
@@ -55,7 +55,7 @@ export class FileSnapshots implements SnapshotStore {
     this.refuseWhenEnded();
     const { files, folder, writing } = this;
     if (writing.has(name) || (await files.list(folder)).includes(`${name}${SUFFIX}`) || writing.has(name))
-      throw new WalError('snapshot-exists', `there is a snapshot "${name}" already`);
+      throw new WalError('snapshot-exists', `snapshot "${name}" already exists`);
     this.refuseWhenEnded();
     const path = join(folder, `${name}${UNFINISHED}`);
     const release = (): void => void writing.delete(name);
@@ -74,7 +74,7 @@ export class FileSnapshots implements SnapshotStore {
     }
   }
 
-  /** Ends all unfinished snapshots, since another process may soon own the folder. */
+  /** Aborts all unfinished snapshots, because another process may soon own the directory. */
   async end(): Promise<void> {
     this.isEnded = true;
     for (const writer of [...this.writing.values()]) await (await writer)?.abort();
@@ -102,7 +102,7 @@ export class FileSnapshots implements SnapshotStore {
         const sealed = new Uint8Array(length);
         const count = await file.read(sealed, offset);
         const block = count === length ? openSnapshotBlock(sealed, index) : null;
-        if (block === null) throw damaged(name, `its bytes ${offset}..${offset + length - 1} are bad`);
+        if (block === null) throw damaged(name, `checksum mismatch in bytes ${offset}..${offset + length - 1}`);
         const skipped = Math.max(0, from - index * SNAPSHOT_BLOCK_BYTES);
         if (skipped < block.length) yield block.subarray(skipped);
       }
@@ -169,10 +169,10 @@ class FileSnapshotWriter implements SnapshotWriter {
   /** Bytes written since the last sync. */
   private unsynced = 0;
   private state: 'open' | 'finished' | 'ended' = 'open';
-  /** Whether `finish` was called. It takes the chunks that came before, and later ones are refused. */
+  /** Whether `finish` has been called. Later chunks are rejected. */
   private isComplete = false;
   private discarding: Promise<void> | null = null;
-  /** Calls are carried out one after the other. */
+  /** Serializes the calls. */
   private queue: Promise<unknown> = Promise.resolve();
 
   constructor(parts: WriterParts) {
@@ -219,7 +219,7 @@ class FileSnapshotWriter implements SnapshotWriter {
 
   private async put(pieces: readonly Uint8Array[]): Promise<void> {
     const { file } = this.parts;
-    // Chunks may come without a wait, so only here is it known which of them is the first.
+    // Callers need not await `write`, so the first chunk can be identified only here.
     for (const piece of this.offset === 0 ? [encodeSnapshotHeader(), ...pieces] : pieces) {
       await file.write(piece, this.offset);
       this.offset += piece.length;
@@ -245,15 +245,15 @@ class FileSnapshotWriter implements SnapshotWriter {
   }
 
   private hasEnded(): WalError {
-    return new WalError('snapshot-failed', `writing "${this.parts.name}" has ended`);
+    return new WalError('snapshot-failed', `the writer of snapshot "${this.parts.name}" is closed`);
   }
 
-  /** Resolves for each caller once the file is gone: another writer, or another owner of the folder, may then use its name. */
+  /** Resolves, for every caller, once the file has been removed and its name can be reused. */
   private async discard(): Promise<void> {
     if (this.state !== 'finished') await (this.discarding ??= this.removeFile());
   }
 
-  /** After a failed write or sync it is not tried again. */
+  /** Removes the partial file. A failed write or sync is never retried. */
   private async removeFile(): Promise<void> {
     this.state = 'ended';
     const { files, file, path, release } = this.parts;
@@ -271,15 +271,18 @@ async function readTrailer(file: DiskFile): Promise<{ readonly bytes: number; re
   return decodeSnapshotTrailer(bytes, size);
 }
 
-const missing = (name: string): WalError => new WalError('snapshot-missing', `there is no such snapshot: "${name}"`);
+const missing = (name: string): WalError => new WalError('snapshot-missing', `snapshot "${name}" does not exist`);
 
 const damaged = (name: string, what: string): WalError =>
-  new WalError('snapshot-damaged', `snapshot "${name}" is damaged: ${what}. Take another, or get one from a peer`);
+  new WalError(
+    'snapshot-damaged',
+    `snapshot "${name}" is damaged: ${what}. Create a new snapshot, or fetch one from a peer`,
+  );
 
 function failed(name: string, error: unknown): WalError {
   const message = error instanceof Error ? error.message : String(error);
   const code = isNoRoom(error) ? 'log-full' : 'snapshot-failed';
-  return new WalError(code, `snapshot "${name}" could not be written: ${message}. Nothing of it is left`, {
+  return new WalError(code, `snapshot "${name}" could not be written: ${message}. The partial file was discarded`, {
     cause: error,
   });
 }

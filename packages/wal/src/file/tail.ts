@@ -1,12 +1,10 @@
 /**
- * The end of the log, where records are laid out and flushed. Records that come during a flush are encoded at once,
- * into the image of the next flush, so that the processor works while the disk does:
+ * The tail of the log, where records are encoded and flushed. Records that arrive during a flush are encoded immediately into the next flush's buffer (its image), so that encoding overlaps with I/O:
  *
  *     image in flight  │ old records │ mark │ r r r │ zeros │        image being gathered  │ r │ mark │ r r …
  *                      └ block                     block ┘                                 └ block
  *
- * An image begins and ends on a block's border. It repeats the earlier bytes of its first block, which are durable and
- * stay the same however the write is torn. It ends in at least 24 zeros, unless the segment ends there.
+ * An image is block-aligned. It repeats the durable bytes at the start of its first block, so a torn write cannot change them. It ends in at least 24 zeros, unless the segment ends there.
  */
 import { assert } from '@dsys/codec';
 import { bytesOnDisk, type Claims, MARK_BYTES, RECORD_HEADER_BYTES, writeData, writeMark } from '../format/record.js';
@@ -23,10 +21,11 @@ export interface Image {
   /** Offset of the next record within the image. */
   at: number;
   /**
-   * Offset of the mark within the image. The mark is written last, since it names the records that are durable by then.
+   * Offset of the mark in the image. The mark is encoded last, because it records the frontier at the time of the
+   * flush.
    */
   readonly markAt: number;
-  /** The position of the first record behind the mark. */
+  /** Position of the first record after the mark. */
   readonly position: number;
 }
 
@@ -54,7 +53,7 @@ const IMAGE_BYTES = 64 * 1024;
 const LARGEST_KEPT_IMAGE = 1024 * 1024;
 
 export class LogTail {
-  /** The boot of the records that are laid out now. */
+  /** Boot count written into new records. */
   boot: number;
   private readonly segmentBytes: number;
   private segment: OpenSegment | null = null;
@@ -85,7 +84,7 @@ export class LogTail {
     return this.gathering?.images ?? [];
   }
 
-  /** The place behind the last record that was laid out. */
+  /** The location after the last encoded record. */
   get end(): { readonly segment: OpenSegment | null; readonly offset: number } {
     return { segment: this.segment, offset: this.offset };
   }
@@ -102,8 +101,8 @@ export class LogTail {
   }
 
   /**
-   * Lays records out at the end of the log. Records that no longer fit go into a new segment from `next`, which is then
-   * returned. An empty list makes a flush that has only a mark.
+   * Encodes records at the end of the log. If they overflow the segment, it calls `next` for a new segment and returns
+   * it. An empty list creates a flush with only a mark.
    */
   place(records: readonly Uint8Array[], next: () => OpenSegment): OpenSegment | null {
     let entered: OpenSegment | null = null;
@@ -112,7 +111,7 @@ export class LogTail {
     for (const record of records) {
       const bytes = bytesOnDisk(record.length);
       if (!this.fits(bytes)) {
-        assert(entered === null, 'what one call appends fits into one segment');
+        assert(entered === null, 'one append fits in one segment');
         entered = this.enter(next());
       } else if (this.gathering === null) this.begin();
       const image = this.imageWithRoom(bytes);
@@ -126,10 +125,10 @@ export class LogTail {
     return entered;
   }
 
-  /** Completes the gathered flush with its marks and zeros. Send it off with `write`. */
+  /** Finalizes the pending flush by adding its marks and padding. Pass the result to `write`. */
   seal(claims: Claims): Flush {
     const flush = this.gathering!;
-    assert(flush !== null, 'only what has gathered is flushed');
+    assert(flush !== null, 'a flush is pending when it is sealed');
     for (const image of flush.images) {
       const { segment, base, markAt, position } = image;
       writeMark(image.bytes, image.view, markAt, { boot: this.boot, position }, claims, segment.seed);
@@ -165,9 +164,8 @@ export class LogTail {
   }
 
   /**
-   * Takes back a flush that found no room, and all records gathered behind it. The log ends again where that flush
-   * began. If part of it is on the disk, the next records get a higher boot, so that this part never counts, as after a
-   * restart.
+   * Rolls back a flush that ran out of space, and all records after it. If part of it reached the disk, later records
+   * get a higher boot count, so that recovery ignores that part.
    */
   retreat({ images }: Flush, isThere: boolean): void {
     const { segment, base, bytes, markAt, position } = images[0]!;
@@ -186,7 +184,7 @@ export class LogTail {
     return segment;
   }
 
-  /** Begins an image at the end of the segment, with room for the mark. */
+  /** Starts an image at the current offset, and reserves space for the mark. */
   private begin(): void {
     const segment = this.segment!;
     const base = roundDown(this.offset);
@@ -209,8 +207,8 @@ export class LogTail {
 }
 
 /**
- * Removes the first mark of a partly written flush, so that no record behind it counts. Returns whether the mark was
- * there.
+ * Erases the first mark of a partly written flush, which invalidates the records after it. Returns whether the mark was
+ * on disk.
  */
 export async function unwrite({ images }: Flush): Promise<boolean> {
   const { segment, base, bytes, markAt } = images[0]!;

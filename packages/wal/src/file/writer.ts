@@ -1,11 +1,11 @@
 /**
- * Group commit: many calls of `append` share one flush. Each call is a batch, and goes this way:
+ * Group commit: many `append` calls share one flush. Each call is a batch, which passes through these states:
  *
- *     submit ─► waiting ───────► gathered ─────► in flight ─────► answered
- *               no segment       laid out in     being written    durable
+ *     submit ─► waiting ───────► gathered ─────► in flight ─────► resolved
+ *               no segment       encoded in      being written    durable
  *               is ready yet     the tail
  *
- * Batches never overtake each other. A batch for which a segment is ready skips the first stop.
+ * Batches are never reordered. A batch skips the first state if a segment is ready.
  */
 import { checkRecords, recordTooLarge, WalError } from '../errors.js';
 import { bytesOnDisk } from '../format/record.js';
@@ -28,10 +28,10 @@ interface Batch {
   appended: Appended;
 }
 
-/** The flush under way. */
+/** The flush in progress. */
 interface InFlight {
   readonly flush: Flush;
-  /** The last position that was durable when the flush began: its mark says so. */
+  /** The durable frontier at the start of the flush, as recorded in its mark. */
   readonly frontier: Position;
   readonly batches: readonly Batch[];
   readonly since: number;
@@ -50,28 +50,28 @@ export class LogWriter {
   private readonly segments: LogSegments;
   private readonly compactions: Compactions;
   durable: Position;
-  /** The last position that a mark on the disk calls durable. */
+  /** The highest frontier recorded in a mark on disk. */
   recorded: Position;
   failure: WalError | null = null;
   /** A closed log writes only its pending records and its last marks. */
   isClosed = false;
-  /** Whether the last records were refused because the disk was full, and no room has been found since. */
+  /** Whether the last records were rejected because the disk was full, and no space has been found since. */
   refuses = false;
   flushes = 0;
   private isAbandoned = false;
-  /** Batches that wait for a segment to be made ready; the batches behind them wait too. */
+  /** Batches that are waiting for a segment, and all batches after them. */
   private waiting: Batch[] = [];
-  /** Batches in the flush that is being gathered, and in the one under way. */
+  /** Batches that are encoded for the next flush. */
   private gathered: Batch[] = [];
   private inFlight: InFlight | null = null;
   private isScheduled = false;
   private isProviding = false;
   /**
-   * Whether a flush has found no room. Until that is settled, no records are laid out and no segments made ready, since
-   * both would take room.
+   * Whether a flush has run out of space. Until that is resolved, no records are encoded and no segments are prepared,
+   * because both need space.
    */
   private isShort = false;
-  /** Whether the flush that found no room can't even be taken back, because that needs room too. */
+  /** Whether rolling back that flush has also run out of space. */
   private isStuck = false;
   private cancelIdle: (() => void) | null = null;
   /** When the last flush ended. */
@@ -92,14 +92,14 @@ export class LogWriter {
     return this.parts.tail.nextPosition - 1 - this.durable + waiting;
   }
 
-  /** How long the flush under way has taken so far. */
+  /** Elapsed time of the flush in progress. */
   get flushingMs(): number {
     return this.inFlight === null ? 0 : this.parts.machine.now() - this.inFlight.since;
   }
 
   /**
-   * Resolves once the records are durable; without any, the flush is a mark alone. `roomBehind` is how many bytes must be
-   * free behind the records.
+   * Resolves when the records are durable. An empty list writes only a mark. `roomBehind` is the number of bytes that
+   * must be free after the records.
    */
   submit(records: readonly Uint8Array[], essential: boolean, roomBehind = 0): Promise<Appended> {
     if (this.isAbandoned) throw closed();
@@ -108,7 +108,7 @@ export class LogWriter {
     return new Promise((resolve, reject) => {
       const batch: Batch = { records, essential, bytes, resolve, reject, appended: { first: 0, last: -1 } };
       if (!this.isShort && this.waiting.length === 0 && this.place(batch)) return;
-      // The batch waits for the disk, so its bytes are copied, as they are when a record is laid out.
+      // The batch has to wait, so copy its records: the caller may modify them after this returns.
       this.waiting.push({ ...batch, records: records.map((record) => record.slice()) });
       this.provide();
     });
@@ -129,7 +129,7 @@ export class LogWriter {
     return bytes;
   }
 
-  /** Lays a batch out, if there is room. After records that aren't essential, one segment must still be ready. */
+  /** Encodes a batch if there is space. A non-essential batch must leave one segment in reserve. */
   private place(batch: Batch): boolean {
     const { tail, pool } = this.parts;
     const needsNext = !tail.fits(batch.bytes);
@@ -145,7 +145,7 @@ export class LogWriter {
     return true;
   }
 
-  /** Gets segments ready, then lays out the batches that wait for them. */
+  /** Prepares segments, then encodes the batches that are waiting for them. */
   provide(): void {
     if (this.isProviding || this.isShort || this.failure !== null) return;
     this.isProviding = true;
@@ -168,11 +168,11 @@ export class LogWriter {
     while (this.waiting.length > 0 && this.place(this.waiting[0]!)) this.waiting = this.waiting.slice(1);
     if (this.waiting.length === 0) return;
     if (!pool.isFull) return this.provide();
-    // The batches behind the first are refused with it: no record may be durable before an earlier one.
+    // Reject the later batches too, because no record may become durable before an earlier one.
     this.refuse([]);
   }
 
-  /** Rejects these batches, and all that wait behind them, with `log-full`. */
+  /** Rejects these batches and all waiting ones with `log-full`. */
   private refuse(batches: readonly Batch[]): void {
     const refused = [...batches, ...this.waiting];
     this.waiting = [];
@@ -180,7 +180,7 @@ export class LogWriter {
     for (const { reject } of refused) reject(full());
   }
 
-  /** Batches of the same turn of the event loop share a flush. One flush is under way at a time. */
+  /** Schedules a flush in a microtask, so that batches submitted together share it. Only one flush runs at a time. */
   private schedule(): void {
     if (this.isScheduled || this.inFlight !== null) return;
     this.isScheduled = true;
@@ -217,9 +217,9 @@ export class LogWriter {
   };
 
   /**
-   * btrfs and ZFS write to a new place even in a preallocated segment, and may find no room. For essential records, a
-   * spare is removed and the whole flush written once more. Otherwise the flush is refused and taken back, so that none
-   * of its records appears after a restart.
+   * Handles `ENOSPC` during a flush, which copy-on-write file systems (btrfs, ZFS) can return even in a preallocated
+   * segment. For essential records, it deletes a spare and repeats the whole flush. Otherwise it rolls the flush back
+   * and rejects it, so that none of its records appears after a restart.
    */
   private async goOnWithoutRoom({ flush, batches }: InFlight): Promise<void> {
     const { tail, pool } = this.parts;
@@ -239,8 +239,8 @@ export class LogWriter {
   }
 
   /**
-   * Removes the flush from the disk, and waits for room where it must. Only then can the flush's callers be refused.
-   * Later records are refused at once.
+   * Erases the flush from disk, waiting for free space if necessary. Its callers can be rejected only after that. Later
+   * records are rejected immediately.
    */
   private async unwriteOnceThereIsRoom(flush: Flush): Promise<boolean> {
     const { machine, pool } = this.parts;
@@ -272,8 +272,8 @@ export class LogWriter {
   }
 
   /**
-   * Once the log has been idle for a while, a mark says that its last records are durable. A flush leaves the timer as
-   * it is, and the timer goes on for the time that is left: a new timer for each flush took 3 % of a busy node’s time (measured).
+   * Writes a mark that records the frontier once the log is idle. A flush does not reset the timer; the timer re-arms
+   * itself for the remaining time instead. A new timer per flush cost 3 % of a busy node's time (measured).
    */
   private markWhenIdle(afterMs: number): void {
     const { tail, machine, settings } = this.parts;
@@ -287,13 +287,13 @@ export class LogWriter {
     });
   }
 
-  /** Ends the log, since a failed write is never tried again. */
+  /** Puts the log into the failed state. A failed write is never retried. */
   fail(error: unknown): WalError {
     const message = error instanceof Error ? error.message : String(error);
-    const what = isNoRoom(error) ? 'the disk had no room for a segment that was there' : message;
+    const what = isNoRoom(error) ? 'the disk ran out of space in a preallocated segment' : message;
     this.failure ??= new WalError(
       'log-failed',
-      `the log has failed: ${what}. Open it again to see which records it has`,
+      `the log has failed: ${what}. Reopen it to recover the durable records`,
       {
         cause: error,
       },
@@ -310,14 +310,14 @@ export class LogWriter {
     for (const resolve of this.idleWaiters.splice(0)) resolve();
   }
 
-  /** Waits until all pending records are durable, and a mark says so. */
+  /** Waits until all pending records are durable and a mark has recorded that. */
   async settle(): Promise<void> {
     const { tail } = this.parts;
     const isSettled = this.recorded === tail.nextPosition - 1 && this.waiting.length === 0;
     if (this.failure !== null || isSettled) return;
-    await this.submit([], true).catch(() => undefined); // waits for what is pending …
+    await this.submit([], true).catch(() => undefined); // Flushes the pending records.
     if (this.failure === null && this.recorded < this.durable && tail.fits(0))
-      await this.submit([], true).catch(() => undefined); // … and says so
+      await this.submit([], true).catch(() => undefined); // Records the new frontier.
   }
 
   /** Rejects all pending records, and writes nothing more. */
@@ -327,7 +327,7 @@ export class LogWriter {
     this.rejectAll(closed());
   }
 
-  /** Resolves once no flush is under way. */
+  /** Resolves when no flush is in progress. */
   async atRest(): Promise<void> {
     this.cancelIdle?.();
     while (this.inFlight !== null) await new Promise<void>((resolve) => this.idleWaiters.push(resolve));
@@ -335,7 +335,7 @@ export class LogWriter {
 }
 
 function full(): WalError {
-  return new WalError('log-full', 'the disk has no room for more records: compact the log, or make room');
+  return new WalError('log-full', 'the disk is full; compact the log or free disk space');
 }
 
 export function closed(): WalError {

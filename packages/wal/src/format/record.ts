@@ -1,58 +1,60 @@
 /**
- * A record within a segment, padded with zeros to a multiple of 8:
+ * The record format. A record is padded with zeros to a multiple of 8 bytes:
  *
  *     0          8        12     16              23    24
  *     │ checksum │ length │ boot │ position, 56b │type │ payload …           │ zeros │
  *                └──────────────────── covered by the checksum ──────────────────────┘
  *
- * The checksum is XXH64, seeded with the segment's seed. `boot` counts the openings of the log. Each opening first
- * writes a mark with a higher boot, and a record belongs to the log only if its boot is that of the mark before it. So
- * a record behind a cut never comes back to life:
+ * The checksum is XXH64 with the segment's seed. `boot` counts how often the log has been opened. Each opening first
+ * writes a mark with a higher boot, and a record is valid only if its boot equals that of the preceding mark. A
+ * truncated record can therefore never reappear:
  *
- *     ┌ mark 4 ┬ A ┬ torn ┬ C (boot 4, whole) │     as the crash left it: C was never acknowledged, and is cut with it
- *     ┌ mark 4 ┬ A ┬ mark 5 ┬ B ┬ C (boot 4)  │     later: C follows B, fits exactly, has the right position, and is
- *                                                   refused: 4 is not 5
+ *     ┌ mark 4 ┬ A ┬ torn ┬ C (boot 4, intact) │    after the crash: C was never acknowledged, and is truncated
+ *     ┌ mark 4 ┬ A ┬ mark 5 ┬ B ┬ C (boot 4)   │    later: C follows B and has the right position, but the wrong boot
  *
- * A **mark** (40 bytes) begins each flush and each segment. It states two facts that were true before it was written:
- * all records up to `frontier` are durable, and no record before `start` is needed. Both stay true for ever, so a mark
- * that verifies counts wherever it lies, even behind a hole. Its position is that of the next record.
+ * A **mark** is a 40-byte metadata record that starts each flush and each segment. It states two facts that were true
+ * before it was written: all records up to `frontier` are durable, and no record before `start` is needed. Both remain
+ * true forever, so any mark with a valid checksum can be trusted, even after a gap. Its position is that of the next
+ * record.
  */
 import { xxh64Bytes } from '@dsys/hash';
 import { getU64, type Seed, setU64 } from './segment.js';
 
-/** Bytes in front of a payload. */
+/** Size of a record header in bytes. */
 export const RECORD_HEADER_BYTES = 24;
 
-/** The type of a caller's record. */
+/** Record type of application data. */
 export const DATA = 1;
-/** The type of a mark, which the log writes itself. */
+/** Record type of a mark: the metadata record that starts each flush and each segment. */
 export const MARK = 2;
 
 /** The payload of a mark: frontier and start, a u64 each. */
 export const MARK_PAYLOAD_BYTES = 16;
-/** A whole mark, as it is on disk. */
+/** Size of a mark on disk, in bytes. */
 export const MARK_BYTES: number = RECORD_HEADER_BYTES + MARK_PAYLOAD_BYTES;
 
 /** 2^53 − 1, as positions are JavaScript's safe integers. */
 export const MAX_POSITION: number = Number.MAX_SAFE_INTEGER;
 
-/** How often a log can be opened for writing: ten times a second for eleven years. */
+/** Maximum boot count: enough to open a log ten times per second for eleven years. */
 export const MAX_BOOT = 0xffff_ffff;
 
-/** Bytes that a record takes in a segment. */
+/** Returns the size of a record on disk, including its header and padding. */
 export function bytesOnDisk(payloadBytes: number): number {
   return (RECORD_HEADER_BYTES + payloadBytes + 7) & ~7;
 }
 
-/** Names a record. */
+/** The header fields that identify a record. */
 export interface RecordPlace {
+  /** Boot count of the log when the record was written. */
   readonly boot: number;
+  /** Position of the record in the log. */
   readonly position: number;
 }
 
 const sum = /* @__PURE__ */ new Uint32Array(2);
 
-/** Writes a caller's record at `at`, and returns the offset of its end. The bytes there need not be zero before. */
+/** Encodes a data record at offset `at`, and returns the offset after it. The target need not be zeroed. */
 export function writeData(
   target: Uint8Array,
   view: DataView,
@@ -70,7 +72,7 @@ export function writeData(
   return end;
 }
 
-/** The facts that a mark states. */
+/** The payload of a mark. */
 export interface Claims {
   /** All records up to this position are durable. */
   readonly frontier: number;
@@ -116,16 +118,21 @@ function seal(target: Uint8Array, view: DataView, at: number, end: number, seed:
 }
 
 /**
- * Reads records at given offsets. `read` fills the fields below; after a record that doesn't verify they mean nothing.
- * One reader serves a whole segment, so that reading allocates nothing.
+ * Decodes and verifies records at given offsets of a segment. `read` fills the public fields, which are meaningless if
+ * it returns `false`. One reader serves a whole segment, so reading does not allocate.
  */
 export class RecordReader {
+  /** The segment's contents. */
   readonly bytes: Uint8Array;
   private readonly view: DataView;
   private readonly seed: Seed;
+  /** Type of the current record: `DATA` or `MARK`. */
   type = 0;
+  /** Boot count of the current record. */
   boot = 0;
+  /** Position of the current record. */
   position = 0;
+  /** Payload length of the current record, in bytes. */
   length = 0;
   /** Offset of the next record. */
   end = 0;
@@ -156,21 +163,21 @@ export class RecordReader {
     return this.position >= 1 && this.position <= MAX_POSITION;
   }
 
-  /** The payload of the latest record, as a view. */
+  /** Returns the current record's payload as a view. */
   payload(): Uint8Array {
     const start = this.end - bytesOnDisk(this.length) + RECORD_HEADER_BYTES;
     return new Uint8Array(this.bytes.buffer, this.bytes.byteOffset + start, this.length);
   }
 
-  /** The claims of the latest mark. */
+  /** Returns the current mark's payload. */
   claims(): Claims {
     const at = this.end - MARK_PAYLOAD_BYTES;
     return { frontier: getU64(this.view, at), start: getU64(this.view, at + 8) };
   }
 
   /**
-   * Whether the bytes at `at` are blank. Each flush ends in at least 24 zeros or with the segment, so other bytes there
-   * are an unfinished flush or damage.
+   * Whether the header bytes at `at` are zero. Each flush ends with at least 24 zeros or at the end of the segment, so
+   * anything else indicates a torn write or corruption.
    */
   isBlank(at: number): boolean {
     const { bytes } = this;

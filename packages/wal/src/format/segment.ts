@@ -5,15 +5,13 @@
  *     0        8      12     16        32       40          48
  *     │ magic  │ ver. │ size │ log id  │ number │ checksum  │ zeros …  4096 │ records …            size │
  *
- * Segments are numbered 1, 2, 3 … and a number is used once. A freed file is used again under a new number, and still
- * holds its old bytes. So the checksum of every record is seeded with log and number (`segmentSeed`), and old records
- * never verify.
+ * Segments are numbered from 1, and numbers are not reused. A recycled file gets a new number but still contains its old records. Record checksums are seeded with the log ID and segment number (`segmentSeed`), so the old records fail verification.
  */
 import { requireOptions, wrongType } from '@dsys/codec';
 import { xxh64Bytes } from '@dsys/hash';
 import { integerWithin } from '../errors.js';
 
-/** Flushes are written in whole blocks. File systems write in this size, so they need not read a block first. */
+/** Flushes are aligned to this block size, so the file system need not read a block before writing it. */
 export const BLOCK_BYTES = 4096;
 
 /** Offset of the first record, in the second block. */
@@ -33,17 +31,20 @@ const HEADER_BYTES = 48;
 
 /** The contents of the first block. */
 export interface SegmentHeader {
+  /** Format version. */
   readonly version: number;
+  /** Segment size in bytes. */
   readonly segmentBytes: number;
   /** 16 random bytes that all segments of a log share. */
   readonly logId: Uint8Array;
+  /** Segment number, starting at 1. */
   readonly number: number;
 }
 
-/** The seed of a segment's checksums, in two lanes `[low, high]`. */
+/** The 64-bit seed of a segment's checksums, as `[low, high]` 32-bit words. */
 export type Seed = Uint32Array;
 
-/** XXH64 of the log's id and the segment's number (u64). */
+/** Returns a segment's checksum seed: XXH64 of the log ID and the segment number (u64). */
 export function segmentSeed(logId: Uint8Array, number: number): Seed {
   checkPlace(logId, number);
   const bytes = new Uint8Array(LOG_ID_BYTES + 8);
@@ -54,7 +55,7 @@ export function segmentSeed(logId: Uint8Array, number: number): Seed {
   return seed;
 }
 
-/** Refuses an invalid log id or number of a segment. */
+/** Validates a log ID and segment number. */
 function checkPlace(logId: Uint8Array, number: number): void {
   if (logId?.length !== LOG_ID_BYTES) throw wrongType('logId', `a Uint8Array of ${LOG_ID_BYTES} bytes`, logId);
   integerWithin('number', number, 0, Number.MAX_SAFE_INTEGER);
@@ -78,10 +79,13 @@ export function encodeSegmentHeader(header: Omit<SegmentHeader, 'version'>): Uin
   return bytes;
 }
 
-/** Why a block is not a valid header: `foreign` was never one, `newer` is from a later release, `bad` is damaged. */
+/**
+ * Why a header is invalid: it belongs to another format (`foreign`), was written by a newer release (`newer`), or is
+ * corrupted (`bad`).
+ */
 export type HeaderProblem = 'foreign' | 'newer' | 'bad';
 
-/** Reads the first block of a segment. Bytes behind the checksum are ignored. */
+/** Decodes a segment header. Bytes after the checksum are ignored. */
 export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | HeaderProblem {
   if (typeof bytes?.subarray !== 'function') throw wrongType('bytes', 'a Uint8Array', bytes);
   if (bytes.length < HEADER_BYTES) return 'bad';
@@ -105,7 +109,7 @@ export function setU64(view: DataView, at: number, value: number): void {
   view.setUint32(at + 4, Math.floor(value / 0x1_0000_0000), true);
 }
 
-/** Reads an integer of `setU64`. For a value above 2^53 − 1 it returns an inexact number that is also above. */
+/** Inverse of `setU64`. A value above 2^53 − 1 is rounded, but remains above that limit. */
 export function getU64(view: DataView, at: number): number {
   return view.getUint32(at + 4, true) * 0x1_0000_0000 + view.getUint32(at, true);
 }

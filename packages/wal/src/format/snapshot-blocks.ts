@@ -1,7 +1,5 @@
 /**
- * A snapshot's bytes in blocks, each with a checksum of its own, so that reading can begin at any block and still
- * verify every byte. The digest of the whole is a chain over those checksums, so it needs no second pass and no more
- * memory.
+ * The snapshot file format. Each block has a separate checksum, so a read can start at any block and still verify every byte. The snapshot's digest chains those checksums, so it needs no second pass or extra memory.
  *
  *     0        8      12       16     24         32
  *     │ magic  │ ver. │ block  │  0   │ checksum │ 64 KiB │ sum │ 64 KiB │ sum │ the rest │ sum │ trailer (32 bytes)
@@ -15,7 +13,7 @@ import { wrongType } from '@dsys/codec';
 import { xxh64Bytes } from '@dsys/hash';
 import { FORMAT_VERSION, getU64, setU64 } from './segment.js';
 
-/** Bytes of a snapshot that share a checksum. */
+/** Size of a checksummed snapshot block, in bytes. */
 export const SNAPSHOT_BLOCK_BYTES: number = 64 * 1024;
 export const SNAPSHOT_HEADER_BYTES = 32;
 export const SNAPSHOT_TRAILER_BYTES = 32;
@@ -24,19 +22,19 @@ const SUM_BYTES = 8;
 const HEADER_MAGIC = 'dsyssnap';
 const TRAILER_MAGIC = 'dsyssend';
 
-/** Checksum of a snapshot's contents, taken piece by piece. The size of the pieces makes no difference. */
+/** Computes a snapshot's checksum incrementally. The result does not depend on the chunk boundaries. */
 export class SnapshotDigest {
   private readonly block: Uint8Array<ArrayBuffer> = new Uint8Array(SNAPSHOT_BLOCK_BYTES + SUM_BYTES);
   private readonly view: DataView<ArrayBuffer> = new DataView(this.block.buffer);
   private filled = 0;
   private index = 0;
   private readonly chain = new Chain();
-  /** Bytes taken so far. */
+  /** Number of bytes processed so far. */
   bytes = 0;
 
   /**
-   * Takes the next bytes. `onBlock` gets each block that they complete, followed by its checksum, as in the file. It is
-   * a view that is valid only during the call.
+   * Adds a chunk. `onBlock` receives each completed block followed by its checksum, as stored in the file. The argument
+   * is a view that is valid only during the call.
    */
   update(chunk: Uint8Array, onBlock?: (sealed: Uint8Array) => void): void {
     checkChunk(chunk);
@@ -51,7 +49,7 @@ export class SnapshotDigest {
     this.bytes += chunk.length;
   }
 
-  /** Hands out the last block, and returns the digest as 16 hexadecimal digits. */
+  /** Emits the final block, and returns the digest as 16 hexadecimal digits. */
   finish(onBlock?: (sealed: Uint8Array) => void): string {
     if (this.filled > 0) this.seal(onBlock);
     return this.chain.finish(this.bytes);
@@ -68,14 +66,14 @@ export class SnapshotDigest {
   }
 }
 
-/** Refuses a value that is not a Uint8Array. */
+/** Throws unless the value is a Uint8Array. */
 export function checkChunk(chunk: Uint8Array): void {
   if (typeof chunk?.subarray !== 'function') throw wrongType('chunk', 'a Uint8Array', chunk);
 }
 
 /**
- * Returns the digest of `SnapshotDigest` for bytes that are all in memory. It needs no block of its own, and clearing
- * that block takes ten times as long as summing a small snapshot.
+ * Computes the same digest as `SnapshotDigest` for data that is already in memory. It avoids allocating a block buffer,
+ * which takes ten times as long as hashing a small snapshot.
  */
 export function snapshotChecksum(bytes: Uint8Array): string {
   const chain = new Chain();
@@ -86,7 +84,7 @@ export function snapshotChecksum(bytes: Uint8Array): string {
   return chain.finish(bytes.length);
 }
 
-/** The digest of a whole, from the checksums of its blocks. */
+/** Combines block checksums into the snapshot's digest. */
 class Chain {
   private readonly digest = new Uint32Array(2);
   private readonly scratch = new Uint8Array(8);
@@ -119,13 +117,13 @@ export function encodeSnapshotHeader(): Uint8Array {
   return sealed(bytes);
 }
 
-/** Returns the fault of a file's first bytes, in words; `null` when they begin a readable snapshot. */
+/** Validates a snapshot header. Returns a description of the problem, or `null`. */
 export function snapshotHeaderFault(bytes: Uint8Array): string | null {
-  if (!isSealed(bytes, SNAPSHOT_HEADER_BYTES, HEADER_MAGIC)) return 'its header is not that of a snapshot';
+  if (!isSealed(bytes, SNAPSHOT_HEADER_BYTES, HEADER_MAGIC)) return 'its header is invalid';
   const view = new DataView(bytes.buffer, bytes.byteOffset);
   const version = view.getUint32(8, true);
-  if (version > FORMAT_VERSION) return `a later release wrote it (version ${version})`;
-  return view.getUint32(12, true) === SNAPSHOT_BLOCK_BYTES ? null : 'its blocks have another size';
+  if (version > FORMAT_VERSION) return `it was written by a newer release (format version ${version})`;
+  return view.getUint32(12, true) === SNAPSHOT_BLOCK_BYTES ? null : 'its block size is not supported';
 }
 
 /** The last bytes of a snapshot's file. */
@@ -139,7 +137,7 @@ export function encodeSnapshotTrailer(byteCount: number, checksum: string): Uint
   return sealed(bytes);
 }
 
-/** Reads the last bytes of a file. Returns `null` when they are no trailer, or belong to a file of another length. */
+/** Decodes a trailer. Returns `null` if it is invalid or does not match the file size. */
 export function decodeSnapshotTrailer(
   bytes: Uint8Array,
   fileBytes: number,

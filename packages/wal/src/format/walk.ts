@@ -1,13 +1,9 @@
 /**
- * Reads a log from front to back, and finds its end and its damage. It goes from a segment to the next one if that
- * begins with a mark of the next position:
+ * Scans a log to find its end and any corruption. The scan continues into the next segment if that starts with a mark for the next position:
  *
  *     segment 7  │ mark ▸ 41 ▸ 42 │ mark ▸ 43 ▸ 44 │ blank ……      segment 8  │ mark(45) ▸ 45 ▸ 46 │ ✗ …
  *
- * Where no record follows, the walk searches all bytes behind for records that verify. If any mark, there or before,
- * calls the missing position durable, this is **damage**: the walk reports it, and goes on at the next good record.
- * Otherwise the log ends here. Bytes of an unfinished flush may follow, which are a **torn tail**. Records below
- * `start` were compacted, and may be bad or missing.
+ * If the next record is missing, the scan searches the rest of the log for valid records. If any mark records the missing position as durable, the log is **corrupted**: the scan reports a fault and resumes at the next valid record. Otherwise the log ends there, and any following data is a **torn write**. Records below `start` have been compacted and may be invalid or missing.
  */
 import { wrongType } from '@dsys/codec';
 import type { Damage } from '../errors.js';
@@ -16,23 +12,28 @@ import { decodeSegmentHeader, RECORDS_OFFSET, segmentSeed } from './segment.js';
 
 /** A segment's file. */
 export interface SegmentFile {
+  /** File name in the log directory. */
   readonly name: string;
+  /** Segment number. */
   readonly number: number;
 }
 
-/** The contents of a segment's file. They are shorter than a segment when the file was cut short. */
+/** The contents of a segment file. */
 export interface SegmentBytes {
+  /** The file's bytes. They are shorter than a segment if the file was truncated. */
   readonly bytes: Uint8Array;
   /**
-   * Offset of the first bytes that the disk couldn't read, which are filled with other values here. `null` when all
-   * were read.
+   * Offset of the first unreadable block, or `null` if the whole file was read. Unreadable blocks are replaced by
+   * filler bytes.
    */
   readonly unreadableFrom: number | null;
 }
 
-/** A log to be walked. */
+/** The input of {@link walkLog}. */
 export interface LogSource {
+  /** The log's 16-byte ID. */
   readonly logId: Uint8Array;
+  /** Segment size in bytes. */
   readonly segmentBytes: number;
   /** Sorted by number, the lowest first. */
   readonly segments: readonly SegmentFile[];
@@ -40,7 +41,7 @@ export interface LogSource {
   read(segment: SegmentFile): Promise<SegmentBytes>;
 }
 
-/** Damage, before the walk knows where the log ends. */
+/** A corrupted region. It has no `resumeAt`, because that depends on where the log ends. */
 export type Fault = Omit<Damage, 'resumeAt'>;
 
 /** The records, marks and faults of a log, in order. */
@@ -68,22 +69,27 @@ export type WalkEvent =
     }
   | { readonly type: 'fault'; readonly fault: Fault };
 
-/** The end of the log, and the facts that the walk has learnt. */
+/** The result of {@link walkLog}. */
 export interface WalkEnd {
-  /** Index among the segments, −1 when none holds a record. */
+  /** Index of the last segment in use, or −1 if no segment has a record. */
   readonly segmentIndex: number;
   /** Offset at which the next record would begin. */
   readonly offset: number;
+  /** Position of the first record found, which may be below `start`. */
   readonly firstPosition: number;
+  /** Position that the next record would get. */
   readonly nextPosition: number;
   /** The highest position seen anywhere, lost and torn ones included. */
   readonly highestPosition: number;
+  /** Boot count of the last record or mark. */
   readonly boot: number;
+  /** Highest durable frontier in any mark. */
   readonly frontier: number;
+  /** Highest compaction point in any mark. Earlier records are not needed. */
   readonly start: number;
-  /** Whether part of an unfinished flush lies behind the end. */
+  /** Whether the log ends in a torn write. */
   readonly torn: boolean;
-  /** The segment in which the bytes that decide where the log ends can't be read; `null` when all could. */
+  /** The segment with unreadable data where the log may end, or `null`. */
   readonly unreadable: SegmentFile | null;
 }
 
@@ -102,7 +108,7 @@ export async function walkLog(source: LogSource, visit: (event: WalkEvent) => vo
   const { segments, segmentBytes } = source;
   const seen = { frontier: 0, start: 1, highest: 0 };
   let first = 0;
-  /** The next position; 0 until the first mark has told it. */
+  /** The next expected position, or 0 before the first mark. */
   let position = 0;
   let boot = 0;
   let beginsWithFault = false;
@@ -138,8 +144,8 @@ export async function walkLog(source: LogSource, visit: (event: WalkEvent) => vo
     if (next !== undefined && next.number === segment.number + 1 && position > 0) {
       const opened = await openSegment(source, next);
       const continues = opened.reader.read(RECORDS_OFFSET) && follows(opened.reader, position, boot);
-      // Behind a torn tail, only a later boot can have continued the log. It cut the tail, and its mark did not fit
-      // into this segment.
+      // After a torn write, only a later boot can have continued the log: it truncated the tail, and its mark did not
+      // fit in this segment.
       if (continues && opened.reader.type === MARK && (blank || opened.reader.boot > boot)) {
         index++;
         current = opened;
@@ -159,7 +165,8 @@ export async function walkLog(source: LogSource, visit: (event: WalkEvent) => vo
     }
 
     const lostTo = resume !== null ? resume.position - 1 : Math.max(seen.frontier, isShort ? position : 0);
-    // Damage between two records loses none, but is reported too. Damage among compacted records is ignored.
+    // Corruption between two records loses nothing, but is still reported. Corruption among compacted records is
+    // ignored.
     const compacted = resume !== null ? resume.position <= seen.start : lostTo < seen.start && !isShort;
     if (!compacted) {
       const endOffset = resume?.index === index ? resume.at : Math.max(reader.bytes.length, at + 1);
@@ -231,7 +238,7 @@ async function openSegment(source: LogSource, segment: SegmentFile): Promise<Ope
   return { reader, unreadableFrom, headerFault: headerFault(bytes, source, segment) };
 }
 
-/** Returns the fault of a segment's first block, in words; `null` when it is good. */
+/** Validates a segment header. Returns a description of the problem, or `null`. */
 export function headerFault(bytes: Uint8Array, source: LogSource, segment: SegmentFile): string | null {
   const header = decodeSegmentHeader(bytes);
   if (header === 'newer') return 'a later release wrote this segment';
@@ -257,7 +264,7 @@ interface Learnt {
   highest: number;
 }
 
-/** Learns from the reader's current record, and returns the claims of a mark. */
+/** Updates `seen` from the current record, and returns the payload if it is a mark. */
 function learn(seen: Learnt, reader: RecordReader): Claims {
   if (reader.type === DATA) {
     seen.highest = Math.max(seen.highest, reader.position);
@@ -272,8 +279,8 @@ function learn(seen: Learnt, reader: RecordReader): Claims {
 const NO_CLAIMS: Claims = { frontier: 0, start: 1 };
 
 /**
- * Learns from every record that verifies behind a place, in this segment and in those after it, at any multiple of 8.
- * Returns the first record from which the log could go on.
+ * Searches every 8-byte offset after `from`, in this and all later segments, and updates `seen` from each valid record.
+ * Returns the first record at which the scan can resume.
  */
 async function lookAhead(source: LogSource, from: Place, here: RecordReader, seen: Learnt): Promise<Place | null> {
   let resume: Place | null = null;

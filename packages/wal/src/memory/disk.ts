@@ -1,12 +1,12 @@
 import { outOfRange, resolveOptions } from '@dsys/codec';
 /**
- * A log's disk in memory, as plain data that is driven by hand, for simulations and tests.
+ * A simulated disk for tests and simulations. The caller drives each step.
  *
  *     append ─► staged ── flush() ─► in flight ── flushed() ─► durable
- *                  └─ crash: lost       └─ crash: the first n survive, as you say
+ *                  └─ crash: lost       └─ crash: the first `survivors` records survive
  *
- * On a real disk, the sectors of a flush may arrive in any order. The log still keeps a prefix of the flush's records,
- * since it cuts everything behind a hole. So a single number describes what a crash does to a flush.
+ * A real disk may persist the sectors of a flush in any order, but recovery truncates the log at the first gap. One
+ * number is therefore enough to describe the effect of a crash on a flush.
  */
 import { checkRecords, DamagedLog, integerWithin, recordTooLarge, WalError } from '../errors.js';
 import type { Appended, AppendOptions, Position, StorageStatus, StoredRecord, TornTail } from '../storage.js';
@@ -14,17 +14,33 @@ import { MemorySnapshots } from './snapshots.js';
 
 /** Limits of a `MemoryDisk`. */
 export interface MemoryDiskOptions {
-  /** Largest record, in bytes. Default 4 MiB, as for files. */
+  /**
+   * Maximum record size in bytes.
+   *
+   * @defaultValue 4 MiB
+   */
   readonly maxRecordBytes?: number;
-  /** Most bytes of one call. Default: as much as fits into a segment of 16 MiB. */
+  /**
+   * Maximum size of one append in bytes, counting 32 extra bytes per record.
+   *
+   * @defaultValue 16 MiB minus 8 KiB
+   */
   readonly maxAppendBytes?: number;
 }
 
 /** The part of the flush in flight that survives a crash. */
 export interface CrashOptions {
-  /** How many records of the flush in flight reach the disk, from its first on. Default 0, all at most. */
+  /**
+   * Number of in-flight records that reach the disk, counted from the first. At most `inFlight`.
+   *
+   * @defaultValue 0
+   */
   readonly survivors?: number;
-  /** Whether snapshots survive that were being finished. Default false. */
+  /**
+   * Whether the snapshots of the in-flight flush survive.
+   *
+   * @defaultValue `false`
+   */
   readonly snapshotsSurvive?: boolean;
 }
 
@@ -37,7 +53,7 @@ const SMALL_BYTES = 1_024;
 let shared: Uint8Array<ArrayBuffer> = new Uint8Array(0);
 let sharedEnd = 0;
 
-/** Small records share memory: a `Uint8Array` in an `ArrayBuffer` of its own would take half a microsecond. */
+/** Copies a record. Small records share a buffer, because allocating an `ArrayBuffer` takes half a microsecond. */
 function copyOf(bytes: Uint8Array): Uint8Array {
   if (bytes.length > SMALL_BYTES) return bytes.slice();
   if (sharedEnd + bytes.length > shared.length) {
@@ -50,9 +66,27 @@ function copyOf(bytes: Uint8Array): Uint8Array {
   return copy;
 }
 
-/** A disk that keeps its records over `close`, `crash` and `open`. Every method is synchronous. */
+/**
+ * A synchronous simulated disk with fault injection: crashes, corruption, I/O errors and a full disk. Durable records
+ * survive `close`, `crash` and `open`. Use {@link openMemory} to access it as a {@link Storage}.
+ *
+ * @example
+ * ```ts
+ * import { MemoryDisk } from '@dsys/wal';
+ *
+ * const disk = new MemoryDisk();
+ * disk.open();
+ * disk.append([Uint8Array.of(1), Uint8Array.of(2)]);
+ * disk.flush();
+ * disk.crash({ survivors: 1 }); // A torn write: only the first record reaches the disk.
+ * disk.open();
+ * console.log(disk.load().records.length); // → 1
+ * ```
+ */
 export class MemoryDisk {
+  /** Maximum record size in bytes. */
   readonly maxRecordBytes: number;
+  /** Maximum size of one append in bytes, counting 32 extra bytes per record. */
   readonly maxAppendBytes: number;
   /** The snapshots. A finished one becomes durable with the next flush. */
   snapshots: MemorySnapshots = new MemorySnapshots();
@@ -67,7 +101,7 @@ export class MemoryDisk {
   /** Last position of the flush in flight; `durable` when there is none. */
   private issued: Position = 0;
   private compactions: readonly PendingCompaction[] = [];
-  /** Positions of rotten records, rising. */
+  /** Positions of corrupted records, in ascending order. */
   private rotten: readonly Position[] = [];
   private state: StorageStatus['state'] = 'closed';
   private boots = 0;
@@ -89,7 +123,7 @@ export class MemoryDisk {
     this.maxAppendBytes = integerWithin('maxAppendBytes', maxAppendBytes, 32, 1 << 30);
   }
 
-  /** How often the disk has been opened. */
+  /** Number of times that the disk has been opened. */
   get boot(): number {
     return this.boots;
   }
@@ -99,11 +133,11 @@ export class MemoryDisk {
   }
 
   /**
-   * Opens the log, as a process does at its start. It counts the boot, and cuts the log at a rotten record above the
-   * recorded frontier.
+   * Opens the log and runs crash recovery: increments the boot count, and truncates the log at the first corrupted
+   * record above the recorded frontier.
    */
   open(): void {
-    if (this.state !== 'closed') throw new WalError('log-in-use', 'this memory disk is open already');
+    if (this.state !== 'closed') throw new WalError('log-in-use', 'this memory disk is already open');
     const unrecorded = this.rotten.find((position) => position > this.recorded);
     if (unrecorded !== undefined) {
       this.cut(unrecorded);
@@ -118,7 +152,7 @@ export class MemoryDisk {
   }
 
   /**
-   * Returns the records that `Storage.load` gives, and the damage that it throws after them. The bytes are shared, not
+   * Returns the records that `Storage.load` would yield, and the error that it would then throw. The bytes are not
    * copied.
    */
   load(): { readonly records: StoredRecord[]; readonly damage: DamagedLog | null } {
@@ -127,28 +161,33 @@ export class MemoryDisk {
     return { records: this.records.slice(this.begin, this.begin + Math.max(0, to - this.start + 1)), damage };
   }
 
-  /** Every durable record that is not rotten, also behind damage. */
+  /** Returns every intact durable record, including records after a corrupted one. */
   inspect(): StoredRecord[] {
     const durable = this.records.slice(this.begin, this.begin + (this.durable - this.start + 1));
     return durable.filter(({ position }) => !this.rotten.includes(position));
   }
 
-  /** Stages records; they are copied. Throws a `WalError` `log-full`, `log-failed`, `log-damaged` or `log-closed`. */
+  /**
+   * Copies records and stages them for the next flush.
+   *
+   * @throws WalError with the code `log-full`, `log-failed`, `log-damaged` or `log-closed`.
+   */
   append(records: readonly Uint8Array[], options: AppendOptions = {}): Appended {
     const { essential = false } = resolveOptions('append', options, { essential: true });
     this.refuseUnless('open');
     this.checkSizes(records);
-    if (this.isFull && !essential) throw new WalError('log-full', 'the memory disk is full: compact, or free it');
+    if (this.isFull && !essential)
+      throw new WalError('log-full', 'the memory disk is full; compact the log or call setFull(false)');
     return this.stage(records);
   }
 
-  /** Stages the carried records. Once they are durable, the records before `upTo` are gone. */
+  /** Stages the `carry` records. The records before `upTo` are deleted when `carry` is durable. */
   compact(upTo: Position, carry: readonly Uint8Array[]): Appended {
     if (this.damaged === null) this.refuseUnless('open');
     else this.refuseUnless('damaged');
     integerWithin('upTo', upTo, 1, this.next);
     if (this.damaged !== null && upTo !== this.damaged.resumeAt)
-      throw outOfRange('upTo', `${this.damaged.resumeAt}, to leave the damage behind`, upTo);
+      throw outOfRange('upTo', `${this.damaged.resumeAt} (resumeAt), because the log is damaged`, upTo);
     this.checkSizes(carry);
     const carried = this.stage(carry);
     this.compactions = [...this.compactions, { upTo, carriedTo: carried.last }];
@@ -156,8 +195,8 @@ export class MemoryDisk {
   }
 
   /**
-   * Begins a flush of all staged records. Returns false when nothing is staged, or when a flush is in flight; then call
-   * it again later.
+   * Starts a flush of all staged records. Returns `false` if nothing is staged, the disk has failed, or a flush is
+   * already in flight.
    */
   flush(): boolean {
     if (this.flushing || this.failed !== null) return false;
@@ -189,13 +228,13 @@ export class MemoryDisk {
     if (this.state === 'open' && !this.flushing) this.recorded = this.durable;
   }
 
-  /** Closes the log tidily. Flush all staged records first. */
+  /** Closes the log cleanly. Flush any staged records first, or they are lost. */
   close(): void {
     this.settle();
     this.crash();
   }
 
-  /** Ends the log as a power cut or a killed process does. */
+  /** Simulates a power failure or a killed process. */
   crash(options: CrashOptions = {}): void {
     const { survivors = 0, snapshotsSurvive = false } = resolveOptions('crash', options, {
       survivors: true,
@@ -219,20 +258,21 @@ export class MemoryDisk {
     return this.flushing;
   }
 
-  /** Count of the records in flight. `crash` lets 0 to this many survive. */
+  /** Number of records in the in-flight flush, which is the maximum `survivors` of `crash`. */
   get inFlight(): number {
     return this.issued - this.durable;
   }
 
   /**
-   * Makes a durable record rot. Above the recorded frontier this looks like a torn tail, and is cut at the next `open`.
+   * Corrupts a durable record. Above the recorded frontier, this looks like a torn write and is truncated by the next
+   * `open`.
    */
   damage(position: Position): void {
     integerWithin('position', position, this.start, this.durable);
     this.rotten = [...new Set([...this.rotten, position])].sort((a, b) => a - b);
   }
 
-  /** Makes the disk full, so that it takes only essential records, or gives it room again. */
+  /** Sets whether the disk is full. A full disk accepts only essential records. */
   setFull(full: boolean): void {
     this.isFull = full;
   }
@@ -243,11 +283,12 @@ export class MemoryDisk {
   }
 
   /**
-   * Makes a separate disk in the same state, which shares the bytes. The cost depends only on the number of snapshots.
+   * Returns an independent disk in the same state. Record bytes are shared, so the cost does not depend on the size of
+   * the log.
    */
   clone(): MemoryDisk {
-    // The fields are copied one by one, since an exploration clones hundreds of thousands of disks and `Object.assign`
-    // takes six times as long.
+    // Copy the fields one by one: model checking clones hundreds of thousands of disks, and `Object.assign` is six
+    // times slower.
     const copy = new MemoryDisk({ maxRecordBytes: this.maxRecordBytes, maxAppendBytes: this.maxAppendBytes });
     copy.snapshots = this.snapshots.clone();
     copy.records = this.records;
@@ -271,7 +312,7 @@ export class MemoryDisk {
     return copy;
   }
 
-  /** As `Storage.status`; there are no segments, and no clock. */
+  /** Returns the status, like `Storage.status`. Segment counts, sizes and durations are always 0. */
   status(): StorageStatus {
     return {
       state: this.state,
@@ -306,7 +347,7 @@ export class MemoryDisk {
     return { first, last: first + records.length - 1 };
   }
 
-  /** Forgets every record from `from` on. */
+  /** Truncates the log at `from`. */
   private cut(from: Position): void {
     this.end = this.begin + Math.max(0, from - this.start);
     this.durable = Math.min(this.next - 1, Math.max(this.durable, from - 1));
@@ -315,7 +356,7 @@ export class MemoryDisk {
     this.rotten = this.rotten.filter((position) => position < from);
   }
 
-  /** Forgets every record before `upTo`. */
+  /** Deletes the records before `upTo`. */
   private drop(upTo: Position): void {
     if (upTo <= this.start) return;
     this.begin += upTo - this.start;
@@ -325,8 +366,8 @@ export class MemoryDisk {
       this.damaged = null;
       this.state = 'open';
     }
-    // The array is cut early, while dropped records are still young objects, since the garbage collector seldom looks
-    // at old ones.
+    // Shrink the array early, while the deleted records are still in the young generation, where they are cheap to
+    // collect.
     if (this.begin > 64 && this.begin > this.end - this.begin) {
       this.records = this.records.slice(this.begin, this.end);
       this.end -= this.begin;

@@ -23,11 +23,11 @@ export class MemorySnapshots {
   /** Begins a snapshot. Throws `snapshot-exists`. */
   begin(name: string): void {
     checkSnapshotName(name);
-    if (this.byName.has(name)) throw new WalError('snapshot-exists', `there is a snapshot "${name}" already`);
+    if (this.byName.has(name)) throw new WalError('snapshot-exists', `snapshot "${name}" already exists`);
     this.set(name, EMPTY);
   }
 
-  /** Adds bytes to a snapshot that was begun. The bytes are copied. */
+  /** Appends a copy of the chunk to an unfinished snapshot. */
   write(name: string, chunk: Uint8Array): void {
     checkChunk(chunk);
     const snapshot = this.get(name, 'writing');
@@ -71,7 +71,7 @@ export class MemorySnapshots {
     this.set(name, null);
   }
 
-  /** Makes a snapshot's bytes rot. */
+  /** Corrupts a durable snapshot. */
   damage(name: string): void {
     this.set(name, { ...this.get(name, 'durable'), damaged: true });
   }
@@ -82,24 +82,27 @@ export class MemorySnapshots {
     return false;
   }
 
-  /** A flush is issued, and takes the finished snapshots with it. The disk calls this method and the next two. */
+  /** Adds the finished snapshots to the flush that is starting. Called by the disk. */
   issue(): void {
     this.move('staged', 'issued');
   }
 
-  /** The flush has completed. */
+  /** Makes the snapshots of the completed flush durable. Called by the disk. */
   complete(): void {
     this.move('issued', 'durable');
   }
 
-  /** Forgets all snapshots that are not durable. Those in flight become durable if `issuedSurvive`. */
+  /**
+   * Discards all snapshots that are not durable. In-flight snapshots are kept if `issuedSurvive` is true. Called by the
+   * disk.
+   */
   crash(issuedSurvive: boolean): void {
     if (issuedSurvive) this.complete();
     this.byName = new Map([...this.byName].filter(([, { state }]) => state === 'durable'));
     this.isShared = false;
   }
 
-  /** Makes a copy that changes separately. */
+  /** Returns an independent copy. */
   clone(): MemorySnapshots {
     const copy = new MemorySnapshots();
     copy.byName = this.byName;
@@ -115,7 +118,7 @@ export class MemorySnapshots {
   private get(name: string, state: MemorySnapshot['state']): MemorySnapshot {
     checkSnapshotName(name);
     const snapshot = this.byName.get(name);
-    if (snapshot?.state !== state) throw new WalError('snapshot-missing', `there is no such snapshot: "${name}"`);
+    if (snapshot?.state !== state) throw new WalError('snapshot-missing', `snapshot "${name}" does not exist`);
     return snapshot;
   }
 

@@ -16,12 +16,29 @@ import { type CrashOptions, MemoryDisk } from './disk.js';
 /** Options of `openMemory`. */
 export interface MemoryStorageOptions {
   /**
-   * Called when a flush begins. The flush completes some microtasks after the promise has resolved. Default: at once.
+   * Simulates flush latency. It is called when a flush starts, and the flush completes shortly after the promise
+   * resolves.
+   *
+   * @defaultValue no delay
    */
   readonly flushTakes?: () => Promise<void>;
 }
 
-/** Opens a memory disk as a `Storage`. The disk outlives the storage, and can be opened again as after a restart. */
+/**
+ * Opens an in-memory {@link Storage} for tests and demos. The disk outlives the storage, so you can reopen it to
+ * simulate a restart.
+ *
+ * @example
+ * ```ts
+ * import { MemoryDisk, openMemory } from '@dsys/wal';
+ *
+ * const disk = new MemoryDisk();
+ * const storage = openMemory(disk);
+ * await storage.append([Uint8Array.of(1)]);
+ * storage.crash();
+ * for await (const { position } of openMemory(disk).load()) console.log(position);
+ * ```
+ */
 export function openMemory(disk: MemoryDisk = new MemoryDisk(), options: MemoryStorageOptions = {}): MemoryStorage {
   if (typeof disk?.open !== 'function') throw wrongType('disk', 'a MemoryDisk', disk);
   resolveOptions('openMemory', options, { flushTakes: true });
@@ -35,11 +52,9 @@ interface Waiter {
   readonly reject: (error: unknown) => void;
 }
 
-/**
- * A `Storage` over a `MemoryDisk`. It flushes by itself, one flush at a time. Each completes some microtasks after it
- * began.
- */
+/** A {@link Storage} on a {@link MemoryDisk}. It flushes automatically, one flush at a time, in microtasks. */
 export class MemoryStorage implements Storage {
+  /** The underlying disk, for fault injection. */
   readonly disk: MemoryDisk;
   readonly snapshots: SnapshotStore;
   private waiters: Waiter[] = [];
@@ -105,12 +120,12 @@ export class MemoryStorage implements Storage {
     else this.end(() => this.disk.close());
   }
 
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  /** Ends the storage as a killed process does. Unacknowledged calls reject with `log-closed`. */
+  /** Simulates a killed process. Pending calls reject with `log-closed`. */
   crash(options: CrashOptions = {}): void {
     requireOptions(options);
     if (!this.isClosed) this.end(() => this.disk.crash(options));
@@ -122,7 +137,7 @@ export class MemoryStorage implements Storage {
     this.hangsAt = this.disk.status().flushes + afterFlushes;
   }
 
-  /** Ends `hang`. The flush under way completes. */
+  /** Cancels `hang`, so that the pending flush completes. */
   unhang(): void {
     this.hangsAt = Number.POSITIVE_INFINITY;
     this.resume?.();
@@ -132,7 +147,7 @@ export class MemoryStorage implements Storage {
     this.isClosed = true;
     how();
     this.resume?.();
-    this.rejectAll(new WalError('log-closed', 'the log was closed before this was durable'));
+    this.rejectAll(new WalError('log-closed', 'the log was closed before the write was durable'));
   }
 
   /** Resolves once all records staged by now are durable. */
@@ -165,7 +180,7 @@ export class MemoryStorage implements Storage {
       }
     }
     this.pumping = false;
-    if (this.isClosed) this.rejectAll(new WalError('log-closed', 'the log was closed before this was durable'));
+    if (this.isClosed) this.rejectAll(new WalError('log-closed', 'the log was closed before the write was durable'));
     else if (this.waiters.length === 0) this.disk.settle();
   }
 

@@ -1,45 +1,45 @@
 import type { Storage } from '../storage.js';
 
 /**
- * One disk with one log on it, for one case of the suite. A harness leaves out the optional methods that it can't
- * offer. The cases that need them are then skipped, and name the missing method.
+ * One disk with one log, for one conformance test. Omit the optional methods that your storage cannot support; the
+ * tests that need them are skipped.
  */
 export interface StorageHarness {
-  /** Opens the log, as a process does when it starts; never twice without a `crash` or a `close` between. */
+  /** Opens the log. It is never called twice without a `crash` or `close` in between. */
   open(): Promise<Storage>;
-  /** Ends the latest storage as a power cut does. Any prefix of the unacknowledged records may survive. */
+  /** Simulates a power failure of the open storage. Any prefix of the unacknowledged records may survive. */
   crash?(): Promise<void>;
-  /** Spoils a durable record; called while the log is closed, after a tidy close. */
+  /** Corrupts a durable record. Called after the log has been closed cleanly. */
   damage?(position: number): Promise<void>;
   /** Makes the next flush fail with an I/O error. */
   failNextFlush?(): Promise<void>;
-  /** How many times a flush has been tried since `failNextFlush`, so that the suite notices a retry. */
+  /** Returns the number of flush attempts since `failNextFlush`, so that the suite can detect a retry. */
   flushesTried?(): number;
-  /** Takes away the room for more records, or gives it back. */
+  /** Fills the disk, or frees it again. */
   setFull?(full: boolean): Promise<void>;
-  /** Makes the disk hang after this many more flushes (default 0). Later flushes begin and don't end. */
+  /** Makes the disk hang after this many more flushes (0 by default). Later flushes never complete. */
   hang?(afterFlushes?: number): Promise<void>;
-  /** Spoils a finished snapshot; called while the log is open. */
+  /** Corrupts a finished snapshot. Called while the log is open. */
   damageSnapshot?(name: string): Promise<void>;
-  /** Called at the end of the case, also when it failed. */
+  /** Cleans up. Called after each test, even if it failed. */
   dispose?(): Promise<void>;
 }
 
 /** The optional methods of a harness. */
 export type HarnessAbility = 'crash' | 'damage' | 'failNextFlush' | 'setFull' | 'hang' | 'damageSnapshot';
 
-/** The storage broke a promise of the contract. */
+/** Thrown when a storage violates the `Storage` contract. */
 export class ConformanceError extends Error {
   override readonly name = 'ConformanceError';
   readonly code = 'not-conformant';
 }
 
-/** Fails the case with this promise unless `isSo`. */
+/** Fails the test with the given guarantee unless `isSo` is true. */
 export function holds(isSo: boolean, promise: string): asserts isSo {
-  if (!isSo) throw new ConformanceError(`a storage must keep this: ${promise}`);
+  if (!isSo) throw new ConformanceError(`the storage violates the guarantee: ${promise}`);
 }
 
-/** A record whose bytes follow from its number. */
+/** Returns deterministic test bytes derived from `number`. */
 export function record(number: number, byteCount = 16): Uint8Array {
   return Uint8Array.from({ length: byteCount }, (_, i) => (number * 31 + i * 7) & 0xff);
 }

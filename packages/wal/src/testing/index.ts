@@ -1,3 +1,7 @@
-/** A test suite for your own `Storage`: cases for any test runner, and the harness that they need. */
+/**
+ * Conformance suite for `Storage` implementations. It works with any test runner. Start with {@link storageCases}.
+ *
+ * @module
+ */
 export { ConformanceError, type HarnessAbility, type StorageHarness } from './harness.js';
 export { type StorageCase, storageCases } from './suite.js';

@@ -16,7 +16,7 @@ async function read(storage: Storage, name: string, from = 0): Promise<number[]>
 
 const names = async (storage: Storage): Promise<string> => (await storage.snapshots.list()).map((s) => s.name).join();
 
-/** The promises of every `SnapshotStore`. */
+/** Conformance tests for `SnapshotStore`. */
 export const snapshotCases: readonly CaseDraft[] = [
   {
     name: 'a snapshot comes back byte for byte, from any offset, after a restart',
@@ -43,7 +43,7 @@ export const snapshotCases: readonly CaseDraft[] = [
           'reading begins at the offset',
         );
       }
-      holds((await write(again, 'state-2', [whole])) === sum, 'the checksum is of the bytes, however they were cut');
+      holds((await write(again, 'state-2', [whole])) === sum, 'the checksum does not depend on chunk boundaries');
       await again.close();
     },
   },
@@ -57,13 +57,13 @@ export const snapshotCases: readonly CaseDraft[] = [
       await unfinished.write(record(2));
       await harness.crash!();
       const again = await harness.open();
-      holds((await names(again)) === 'old', 'only what was finished survives');
+      holds((await names(again)) === 'old', 'only finished snapshots survive a crash');
       await write(again, 'new', []);
-      holds((await names(again)) === 'new,old', 'its name is free again');
+      holds((await names(again)) === 'new,old', 'the name of an unfinished snapshot is reusable after a crash');
       await again.snapshots.remove('old');
       await harness.crash!();
       const third = await harness.open();
-      holds((await names(third)) === 'new', 'a removed snapshot stays away, an empty one is one');
+      holds((await names(third)) === 'new', 'removals and empty snapshots survive a crash');
       await third.close();
     },
   },
@@ -73,14 +73,17 @@ export const snapshotCases: readonly CaseDraft[] = [
     async run(harness) {
       const storage = await harness.open();
       for (const name of ['', '../x', 'a/b', '.hidden', 'x'.repeat(101)])
-        holds((await rejection(storage.snapshots.create(name))) === 'bad-option', `"${name}" is no name`);
+        holds((await rejection(storage.snapshots.create(name))) === 'bad-option', `"${name}" is rejected as a name`);
       const writer = await storage.snapshots.create('a');
-      holds((await rejection(storage.snapshots.create('a'))) === 'snapshot-exists', 'one writer a name');
+      holds((await rejection(storage.snapshots.create('a'))) === 'snapshot-exists', 'a name has at most one writer');
       await writer.abort();
       await write(storage, 'a', [record(1)]);
       holds((await rejection(storage.snapshots.create('a'))) === 'snapshot-exists', 'a snapshot is never overwritten');
-      holds((await rejection(read(storage, 'b'))) === 'snapshot-missing', 'a missing one is an error');
-      holds((await rejection(storage.snapshots.remove('b'))) === 'snapshot-missing', 'also when it is removed');
+      holds((await rejection(read(storage, 'b'))) === 'snapshot-missing', 'reading a missing snapshot is an error');
+      holds(
+        (await rejection(storage.snapshots.remove('b'))) === 'snapshot-missing',
+        'removing a missing snapshot is an error',
+      );
       await storage.close();
     },
   },

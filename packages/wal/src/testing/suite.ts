@@ -1,22 +1,18 @@
-/**
- * The promises of every `Storage`, as cases for any test runner:
- *
- *     for (const { name, skipped, run } of storageCases(makeHarness)) if (skipped === null) test(name, run);
- *
- * Each case makes a harness of its own, so that none depends on another. A case that fails throws a `ConformanceError`
- * with the broken promise.
- */
+/** Conformance tests for `Storage`. Each test creates a separate harness, so the tests are independent. */
 import { requireOptions, wrongType } from '@dsys/codec';
 import { type HarnessAbility, holds, loaded, record, rejection, type StorageHarness, shown } from './harness.js';
 import { snapshotCases } from './snapshots.js';
 
-/** A test of one promise. */
+/** One conformance test. */
 export interface StorageCase {
-  /** The promise as a sentence. */
+  /** The guarantee under test, as a test title. */
   readonly name: string;
-  /** Why the case can't run: a method that the harness lacks. `null` when it can. */
+  /** The reason for skipping the test (a missing harness method), or `null` if it applies. */
   readonly skipped: string | null;
-  /** Resolves when the promise was kept. Rejects with a `ConformanceError`, or with another error that occurred. */
+  /**
+   * Runs the test. Rejects with a {@link ConformanceError} on a violation, or with any error that the storage or
+   * harness throws.
+   */
   run(): Promise<void>;
 }
 
@@ -27,7 +23,22 @@ export interface CaseDraft {
   run(harness: StorageHarness): Promise<void>;
 }
 
-/** Returns the cases. `able` is a harness that only shows which optional methods it has; none is called. */
+/**
+ * Returns the conformance tests for a `Storage` implementation.
+ *
+ * @param makeHarness - Creates a new harness for each test.
+ * @param able - A sample harness, used only to detect which optional methods exist. None of them is called.
+ * @example
+ * ```ts
+ * import { type StorageHarness, storageCases } from '@dsys/wal/testing';
+ *
+ * declare function makeHarness(): Promise<StorageHarness>;
+ * declare function test(name: string, run: () => Promise<void>): void;
+ * for (const { name, skipped, run } of storageCases(makeHarness, await makeHarness())) {
+ *   if (skipped === null) test(name, run);
+ * }
+ * ```
+ */
 export function storageCases(
   makeHarness: () => Promise<StorageHarness>,
   able: Pick<StorageHarness, HarnessAbility>,
@@ -75,13 +86,13 @@ const logCases: readonly CaseDraft[] = [
       const storage = await harness.open();
       const calls = [[record(1)], [], [record(2), record(3)], [record(4)]];
       const given = await Promise.all(calls.map((records) => storage.append(records)));
-      holds(given[0]!.first === 1 && given[2]!.first === 2 && given[2]!.last === 3, 'positions go on without a gap');
-      holds(given[1]!.last === given[1]!.first - 1, 'of no records, last is first − 1');
+      holds(given[0]!.first === 1 && given[2]!.first === 2 && given[2]!.last === 3, 'positions are consecutive');
+      holds(given[1]!.last === given[1]!.first - 1, 'an empty append returns last = first − 1');
       holds(given[3]!.last === 4, 'calls are carried out in the order in which they were made');
       await storage.close();
       const again = await harness.open();
-      holds(same(await loaded(again), range(1, 4)), 'what was appended is there after a tidy close');
-      holds((await again.append([record(5)])).first === 5, 'positions go on after a restart');
+      holds(same(await loaded(again), range(1, 4)), 'appended records survive a clean close');
+      holds((await again.append([record(5)])).first === 5, 'positions continue after a restart');
       await again.close();
     },
   },
@@ -93,10 +104,7 @@ const logCases: readonly CaseDraft[] = [
       const sizes = [0, 1, 7, 8, 9, 4096, Math.min(storage.maxRecordBytes, storage.maxAppendBytes - 32)];
       for (const size of sizes) await storage.append([record(size & 0xff, size)]);
       const tooLarge = new Uint8Array(storage.maxRecordBytes + 1);
-      holds(
-        (await rejection(storage.append([tooLarge]))) === 'record-too-large',
-        'a record over the maximum is refused',
-      );
+      holds((await rejection(storage.append([tooLarge]))) === 'record-too-large', 'an oversized record is rejected');
       await storage.close();
       const again = await harness.open();
       const expected = sizes.map((size, i) => shown(i + 1, record(size & 0xff, size)));
@@ -148,12 +156,15 @@ const logCases: readonly CaseDraft[] = [
       await harness.crash!();
       const again = await harness.open();
       const found = await loaded(again);
-      holds(same(found, range(1, found.length)) && found.length >= 1, 'what a crash leaves is a prefix');
+      holds(
+        same(found, range(1, found.length)) && found.length >= 1,
+        'a crash leaves a prefix of the appended records',
+      );
       const { first } = await again.append([record(found.length + 1)]);
-      holds(first === found.length + 1, 'the log goes on where the prefix ends');
+      holds(first === found.length + 1, 'appends continue after the surviving prefix');
       await again.close();
       const third = await harness.open();
-      holds(same(await loaded(third), range(1, found.length + 1)), 'nothing that was cut comes back');
+      holds(same(await loaded(third), range(1, found.length + 1)), 'truncated records never reappear');
       await third.close();
     },
   },
@@ -167,7 +178,10 @@ const logCases: readonly CaseDraft[] = [
         boots.push(storage.boot);
         await harness.crash!();
       }
-      holds(boots[0]! >= 1 && boots[1]! > boots[0]! && boots[2]! > boots[1]!, 'boot rises with each opening');
+      holds(
+        boots[0]! >= 1 && boots[1]! > boots[0]! && boots[2]! > boots[1]!,
+        'the boot count increases with each open',
+      );
     },
   },
   {
@@ -178,14 +192,14 @@ const logCases: readonly CaseDraft[] = [
       for (let n = 1; n <= 9; n++) await storage.append([record(n)]);
       const carried = await storage.compact(8, [record(10), record(11)]);
       holds(carried.first === 10 && carried.last === 11, 'carried records get positions like any others');
-      holds(storage.status().firstPosition === 8, 'the first position is the one that was said');
+      holds(storage.status().firstPosition === 8, 'firstPosition equals upTo after compaction');
       holds(same(await loaded(storage), range(8, 11)), 'load begins at the first position');
       await storage.compact(3, []);
-      holds(storage.status().firstPosition === 8, 'a compaction never gives back');
+      holds(storage.status().firstPosition === 8, 'compaction never lowers firstPosition');
       await storage.close();
       const again = await harness.open();
       holds(same(await loaded(again), range(8, 11)), 'a compaction survives a restart');
-      holds((await again.append([record(12)])).first === 12, 'positions are not given out again');
+      holds((await again.append([record(12)])).first === 12, 'positions are not reused');
       await again.close();
     },
   },
@@ -218,16 +232,16 @@ const logCases: readonly CaseDraft[] = [
       await storage.append([record(1)]);
       await harness.failNextFlush!();
       holds((await rejection(storage.append([record(2)]))) === 'log-failed', 'an I/O error rejects the append');
-      holds((await rejection(storage.append([record(3)]))) === 'log-failed', 'and every later one');
-      holds((await rejection(storage.compact(1, []))) === 'log-failed', 'compactions too');
-      holds(storage.status().state === 'failed', 'the status says so');
+      holds((await rejection(storage.append([record(3)]))) === 'log-failed', 'appends after an I/O error are rejected');
+      holds((await rejection(storage.compact(1, []))) === 'log-failed', 'compactions after an I/O error are rejected');
+      holds(storage.status().state === 'failed', 'the state is failed after an I/O error');
       holds((harness.flushesTried?.() ?? 1) === 1, 'a failed flush is never tried again');
       await harness.crash!();
       const again = await harness.open();
       const found = await loaded(again);
       holds(
         same(found.slice(0, 1), range(1, 1)) && !found.includes(shown(2, record(3))),
-        'what was acknowledged is there',
+        'acknowledged records survive an I/O error',
       );
       await again.close();
     },
@@ -249,17 +263,20 @@ const logCases: readonly CaseDraft[] = [
         caught = error;
       }
       const { code, first, resumeAt } = (caught ?? {}) as { code?: string; first?: number; resumeAt?: number };
-      holds(code === 'log-damaged', 'damage never looks like the end of the log');
-      holds(first === 4 && same(found, range(1, 3)), 'the records before the damage are given, and its place named');
-      holds(resumeAt !== undefined && resumeAt > 6, 'the log can go on behind all that was lost');
-      holds((await rejection(broken.append([record(9)]))) === 'log-damaged', 'nothing is appended behind damage');
+      holds(code === 'log-damaged', 'corruption is never mistaken for the end of the log');
+      holds(
+        first === 4 && same(found, range(1, 3)),
+        'load yields the records before the corruption and reports its position',
+      );
+      holds(resumeAt !== undefined && resumeAt > 6, 'resumeAt is above every lost position');
+      holds((await rejection(broken.append([record(9)]))) === 'log-damaged', 'a corrupted log rejects appends');
       const { first: position } = await broken.compact(resumeAt, [record(50)]);
-      holds(position >= resumeAt, 'a compaction behind the damage is taken');
-      holds(broken.status().state === 'open', 'then the log is sound');
+      holds(position >= resumeAt, 'a corrupted log accepts a compaction at resumeAt');
+      holds(broken.status().state === 'open', 'the log is usable after that compaction');
       await broken.append([record(51)]);
       await broken.close();
       const sound = await harness.open();
-      holds((await loaded(sound)).length === 2, 'it holds what was carried, and what came after');
+      holds((await loaded(sound)).length === 2, 'the repaired log contains the carried records and later ones');
       await sound.close();
     },
   },
@@ -278,22 +295,19 @@ const logCases: readonly CaseDraft[] = [
         if (code === null) taken++;
       }
       holds(code === 'log-full', 'a full disk is log-full, not a failure');
-      holds(storage.status().full && storage.status().state === 'open', 'the status says so');
-      // Enough of them that no remainder of a file holds them by luck.
+      holds(storage.status().full && storage.status().state === 'open', 'the status reports a full disk');
+      // Enough records that they cannot fit into the rest of a segment by chance.
       for (let vote = 1; vote <= 100; vote++) {
         const done = storage.append([record(vote)], { essential: true });
-        holds((await rejection(done)) === null, 'a hundred small essential records find room');
-        holds((await done).first === taken + vote, 'nothing of a refused record is there');
+        holds((await rejection(done)) === null, 'a hundred small essential records fit on a full disk');
+        holds((await done).first === taken + vote, 'a rejected record uses no position');
       }
       await harness.setFull!(false);
       await storage.append([record(8, size)]);
-      holds(!storage.status().full, 'full is over when there is room');
+      holds(!storage.status().full, 'the full flag clears when space is available');
       await storage.close();
       const again = await harness.open();
-      holds(
-        (await loaded(again)).length === taken + 101,
-        'what was acknowledged is there, and what was refused is not',
-      );
+      holds((await loaded(again)).length === taken + 101, 'acknowledged records are present and rejected ones are not');
       await again.close();
     },
   },
@@ -305,9 +319,9 @@ const logCases: readonly CaseDraft[] = [
       const done = storage.append([record(1)]);
       await storage.close();
       await storage.close();
-      holds((await rejection(done)) === null, 'a tidy close waits');
-      holds((await rejection(storage.append([record(2)]))) === 'log-closed', 'a closed log takes nothing');
-      holds(storage.status().state === 'closed', 'the status says so');
+      holds((await rejection(done)) === null, 'close waits for pending appends');
+      holds((await rejection(storage.append([record(2)]))) === 'log-closed', 'a closed log rejects appends');
+      holds(storage.status().state === 'closed', 'the state is closed after close');
     },
   },
   {
@@ -320,7 +334,7 @@ const logCases: readonly CaseDraft[] = [
       const pending = rejection(storage.append([record(2)]));
       for (let i = 0; i < 20; i++) await null;
       await storage.close({ abandon: true });
-      holds((await pending) === 'log-closed', 'what was not acknowledged is rejected');
+      holds((await pending) === 'log-closed', 'abandoning the log rejects pending appends');
     },
   },
 ];
