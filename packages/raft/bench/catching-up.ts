@@ -1,20 +1,23 @@
-/** What it costs the others when a follower comes back that was away: three processes of `node-process.ts`, one of them stopped for a while. */
+/**
+ * Measures how a follower's catch-up affects the cluster. Runs three `node-process.ts` processes and pauses one of
+ * them.
+ */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
 import type { Progress } from './node-process.js';
 
-/** What the leader's clients got, and what it cost. */
+/** Throughput and cost during one phase. */
 export interface Stretch {
-  /** Commands. */
+  /** Commands per second. */
   readonly perSecond: number;
-  /** Processor time of the leader and its clients for one command, µs. */
+  /** CPU time of the leader and its clients per command, in µs. */
   readonly costUs: number;
   readonly tookMs: number;
 }
 
-/** One after the other. */
+/** The phases of one round, in order. */
 export interface CatchingUp {
   readonly withAll: Stretch;
   readonly without: Stretch;
@@ -22,11 +25,11 @@ export interface CatchingUp {
 }
 
 const AWAY = 'n3';
-/** It has all, but for what is on its way. */
+/** A follower that is at most this many entries behind has caught up. */
 const NEARLY = 1000;
 const STRETCH_MS = 1500;
 
-/** So many clients that never rest; in each round a follower is stopped until it lacks so many entries. */
+/** Runs closed-loop clients. Each round pauses a follower until it is `entries` behind. */
 export async function catchUp(
   folder: string,
   { clients, entries, rounds }: { readonly clients: number; readonly entries: number; readonly rounds: number },
@@ -43,7 +46,7 @@ export async function catchUp(
     leader.send({ clients });
     const away = children[ids.indexOf(AWAY)]!;
     const lacks = ({ lastIndex, matchIndex }: Progress): number => lastIndex - matchIndex[AWAY]!;
-    await until(leader, (now, first) => now.atMs - first.atMs > 3 * STRETCH_MS); // warm
+    await until(leader, (now, first) => now.atMs - first.atMs > 3 * STRETCH_MS); // Warm up.
     const seen: CatchingUp[] = [];
     for (let round = 0; round < rounds; round++) {
       const withAll = await until(leader, (now, first) => now.atMs - first.atMs > STRETCH_MS);
@@ -59,7 +62,7 @@ export async function catchUp(
   }
 }
 
-/** Looks now and then, until it is so. */
+/** Polls until the condition holds. */
 async function until(leader: ChildProcess, isSo: (now: Progress, first: Progress) => boolean): Promise<Stretch> {
   const first = await lookAt(leader);
   for (;;) {
@@ -78,10 +81,10 @@ async function lookAt(leader: ChildProcess): Promise<Progress> {
   return (await said) as Progress;
 }
 
-/** The next one. Rejects when the process ends instead. */
+/** Resolves with the child's next message. Rejects if the process exits first. */
 function messageOf(child: ChildProcess): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const onExit = (code: number | null): void => reject(new Error(`a node ended with ${code}`));
+    const onExit = (code: number | null): void => reject(new Error(`a node exited with code ${code}`));
     child.once('exit', onExit);
     child.once('message', (message) => {
       child.off('exit', onExit);

@@ -1,6 +1,6 @@
 /**
- * Messages and records as bytes: what one costs to encode and to decode, as a leader and its followers do all day. No peer
- * has this format; what the same bytes cost in msgpackr and JSON is in `npm run bench -- codec`.
+ * Measures encoding and decoding of messages and records. No other library has this format; `npm run bench -- codec`
+ * compares the codec with msgpackr and JSON.
  */
 import { Bench } from '@dsys/bench-kit';
 import { decodeMessage, decodeRecord, encodeMessage, encodeRecords, type LogEntry, type RaftMessage } from '@dsys/raft';
@@ -41,7 +41,7 @@ const result = (i: number): RaftMessage => ({
 
 for (const [title, make, share] of [
   ['a heartbeat', (i: number) => append(i, 0, 0), 1],
-  ['its answer', result, 1],
+  ['its response', result, 1],
   ['an append of 1 × 256 bytes', (i: number) => append(i, 1, 256), 1],
   ['an append of 16 × 256 bytes', (i: number) => append(i, 16, 256), 8],
   ['an append of 1 × 64 KiB', (i: number) => append(i, 1, 65_536), 64],

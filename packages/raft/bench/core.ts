@@ -1,6 +1,6 @@
 /**
- * The bare core: three nodes whose messages, disks and state machines are done at once, without bytes, executor or world.
- * How many steps a second that makes, how many commands, and what a step leaves to the collector.
+ * Measures the core alone: three nodes with instant messages, disks and state machines, and no codec, executor or
+ * simulator. Reports steps and commands per second, and allocation per step.
  */
 import { Bench } from '@dsys/bench-kit';
 import type { Input, Output } from '@dsys/core';
@@ -61,14 +61,14 @@ function cluster() {
   step(leader, { type: 'timeout' });
   settle();
   return {
-    /** So many batches of commands, one after the other; gives the steps that it took. */
+    /** Runs consecutive batches of commands, and returns the number of steps. */
     run(batches: number, size: number): number {
       const before = steps;
       const bytes = new Uint8Array(64);
       for (let n = 0; n < batches; n++) {
         step(leader, { type: 'propose', commands: Array.from({ length: size }, () => ({ ref: ++ref, bytes })) });
         settle();
-        // Often enough that nothing in the figures is a log of millions of entries.
+        // Compact often enough that a huge log does not distort the measurement.
         if (n % 1000 === 999) for (const id of IDS) step(id, { type: 'takeSnapshot' });
         settle();
       }

@@ -1,6 +1,6 @@
 /**
- * Work at once, ten and a hundred times the size. What a piece of it costs may not rise with the size; where it does, something
- * is copied or searched for each piece. `--quick` leaves the largest out.
+ * Runs each workload at 1, 10 and 100 times its size. The cost per item must not grow; if it does, something is copied
+ * or searched per item. `--quick` skips the largest size.
  */
 import { Bench } from '@dsys/bench-kit';
 import { type HistoryEvent, linearizable, register } from '@dsys/check';
@@ -11,12 +11,12 @@ import { MemoryDisk, openMemory } from '@dsys/wal';
 import { RUN, raftSystem } from '../sim/cluster.js';
 import { RaftNode } from '../src/driver/index.js';
 import { counter, fill, leads, ofEntries, ofSnapshot } from './stalls.js';
-import type { Standstill } from './watching.js';
+import type { Stall } from './watching.js';
 
 const TIMES = [1, 10, 100];
 const bench = new Bench('raft-growth', { from: import.meta.url });
 
-/** `piece` is what `measure` answers: µs for one of `size`. */
+/** Measures a workload at each size. `measure` returns µs per item. */
 async function grow(
   title: string,
   sizes: readonly number[],
@@ -25,7 +25,7 @@ async function grow(
   if (bench.skips(title)) return;
   const rows: Record<string, unknown>[] = [];
   let first: number | null = null;
-  await measure(sizes[0]!); // warm
+  await measure(sizes[0]!); // Warm up.
   for (const [i, size] of (bench.isQuick ? sizes.slice(0, 2) : sizes).entries()) {
     const us = await measure(size);
     first ??= us;
@@ -44,7 +44,7 @@ const took = async (work: () => unknown): Promise<number> => {
   return (performance.now() - from) * 1000;
 };
 
-await grow('entries that a node applies when it starts again', [10_000, 100_000, 1_000_000], async (size) => {
+await grow('entries applied at restart', [10_000, 100_000, 1_000_000], async (size) => {
   const disk = new MemoryDisk();
   const options = (machine: StateMachine) => ({
     cluster: 'growth',
@@ -68,13 +68,13 @@ await grow('entries that a node applies when it starts again', [10_000, 100_000,
   return us / size;
 });
 
-await grow('events of a simulated cluster of so many nodes', [3, 30, 100], (nodes) => {
+await grow('simulation events, by cluster size', [3, 30, 100], (nodes) => {
   const system = raftSystem({ nodes, monitors: [] });
-  const most = { operations: 1e9, maxEvents: 30_000, maxUs: 1e12, tailUs: 0 };
+  const most = { operations: 1e9, maxEvents: 30_000, maxUs: 1e12, recoveryUs: 0 };
   return took(() => simulate(system, { ...RUN, seed: 1, ...most })).then((us) => us / 30_000);
 });
 
-await grow('frames from each to each in memory, so many nodes', [4, 40, 200], async (size) => {
+await grow('all-to-all frames in memory, by cluster size', [4, 40, 200], async (size) => {
   const network = memoryNetwork({ delivery: 'manual' });
   const ids = Array.from({ length: size }, (_, i) => `n${i}`);
   const nodes = ids.map((id) => network.join(id));
@@ -90,11 +90,11 @@ await grow('frames from each to each in memory, so many nodes', [4, 40, 200], as
   return us / received;
 });
 
-const STEPS = 'the longest step between two turns of the event loop';
+const STEPS = 'longest event-loop stall';
 if (!bench.skips(STEPS)) {
   const rows: Record<string, unknown>[] = [];
-  const note = (work: string, { cpu, wall }: Standstill): void =>
-    void rows.push({ work, 'processor time, ms (wanted: 50)': cpu.toFixed(0), 'by the clock, ms': wall.toFixed(0) });
+  const note = (work: string, { cpu, wall }: Stall): void =>
+    void rows.push({ work, 'processor time, ms (target: 50)': cpu.toFixed(0), 'by the clock, ms': wall.toFixed(0) });
   for (const entries of bench.isQuick ? [10_000, 100_000] : [10_000, 100_000, 1_000_000]) {
     const { restart, resent } = await ofEntries(entries);
     note(`a start with ${entries.toLocaleString('en')} entries`, restart);
@@ -108,7 +108,7 @@ if (!bench.skips(STEPS)) {
   bench.table(STEPS, rows);
 }
 
-/** Twenty clients ask at once; whoever asked first is answered first. */
+/** Builds a history of twenty concurrent clients whose requests complete in order. */
 function history(operations: number): HistoryEvent[] {
   const events: HistoryEvent[] = [];
   let state: number | null = null;
@@ -123,7 +123,11 @@ function history(operations: number): HistoryEvent[] {
   return events;
 }
 
-await grow('operations of 20 clients on one register, judged', [10_000, 100_000, 1_000_000], async (size) => {
-  const events = history(size);
-  return (await took(() => linearizable(events, register))) / size;
-});
+await grow(
+  'linearizability check of 20 clients on one register, by operations',
+  [10_000, 100_000, 1_000_000],
+  async (size) => {
+    const events = history(size);
+    return (await took(() => linearizable(events, register))) / size;
+  },
+);

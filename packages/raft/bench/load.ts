@@ -1,10 +1,10 @@
-/** Clients that each have one command under way, and what they see. */
+/** A load generator with closed-loop clients. */
 import type { Pace } from '@dsys/bench-kit/served';
 import type { RaftNode } from '@dsys/raft/driver';
 
 export type { Pace };
 
-/** So many clients, until so many commands are applied, of 256 bytes each. Throws when one is not. */
+/** Applies this many 256-byte commands from this many clients. Throws if a command fails. */
 export async function load(node: RaftNode, clients: number, commands: number): Promise<Pace> {
   const command = new Uint8Array(256).fill(7);
   const took: number[] = [];
@@ -13,7 +13,7 @@ export async function load(node: RaftNode, clients: number, commands: number): P
     while (left-- > 0) {
       const since = performance.now();
       const { outcome } = await node.propose(command);
-      if (outcome !== 'applied') throw new Error(`a command was answered ${outcome}`);
+      if (outcome !== 'applied') throw new Error(`a command returned ${outcome}`);
       took.push(performance.now() - since);
     }
   };
@@ -25,7 +25,7 @@ export async function load(node: RaftNode, clients: number, commands: number): P
   return { perSecond, p50Ms: at(0.5), p99Ms: at(0.99) };
 }
 
-/** Takes commands and keeps nothing. */
+/** A state machine that discards its commands. */
 export const nothing = {
   apply: (entries: readonly unknown[]): Uint8Array[] => entries.map(() => EMPTY),
   async *snapshot(): AsyncGenerator<Uint8Array> {},

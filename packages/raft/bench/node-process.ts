@@ -1,21 +1,27 @@
-/** One of the three processes of `catching-up.ts`: a node over TCP with a disk in files. The one that leads is given clients, and says how it gets on. */
+/**
+ * One process of `catching-up.ts`: a node with TCP and a file log. The leader runs the clients and reports its
+ * progress.
+ */
 import { RaftNode } from '@dsys/raft/driver';
 import { openTcp } from '@dsys/transport/tcp';
 import { openMemory } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 import { load, nothing } from './load.js';
 
-/** Of the leader, as of now. */
+/** The leader's current progress. */
 export interface Progress {
   readonly atMs: number;
-  /** Processor time of its process, µs. */
+  /** CPU time of its process, in µs. */
   readonly cpuUs: number;
   readonly lastIndex: number;
-  /** By follower: what it has. */
+  /** The match index of each follower. */
   readonly matchIndex: Readonly<Record<string, number>>;
 }
 
-/** `idle`: never leads, and has its disk in memory, since that of the others is not its own as it would be on machines. */
+/**
+ * An `idle` node never leads. Its log is in memory, because in production it would not share a disk with the other
+ * nodes.
+ */
 const [id, folder, addresses, how] = process.argv.slice(2) as [string, string, string, 'idle' | 'busy'];
 const peers = new Map(Object.entries(JSON.parse(addresses) as Record<string, string>));
 const storage = how === 'idle' ? openMemory() : await openLog(folder);
@@ -24,7 +30,7 @@ const transport = await openTcp({ ...same, listen: peers.get(id)!, peers });
 const members = [...peers].map(([member, address]) => ({ id: member, address }));
 const node = await RaftNode.bootstrap({
   ...{ cluster: 'bench', id, members, transport, storage, stateMachine: nothing },
-  // Whoever leads shall go on doing so, however busy the machine is.
+  // Keep the leader stable, however busy the machine is.
   electionTimeoutMs: how === 'idle' ? { min: 30_000, max: 30_000 } : { min: 1500, max: 3000 },
 });
 

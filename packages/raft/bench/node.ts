@@ -1,11 +1,10 @@
 /**
- * Nodes that run, with clients that each have one request under way, of 256 bytes:
+ * Measures running nodes under closed-loop clients with 256-byte requests:
  *
- *     in one process    three nodes, network and disks in memory: driver, core, codecs, state machine and nothing else
- *     three processes   `examples/lin-kv` over TCP, `fdatasync` on each disk, clients in a process of their own; etcd in
- *                       turn with it, where that is installed, and the raw rate of the same disk
- *     one comes back    three processes of `node-process.ts`: what the leader's clients get while a follower fetches what it
- *                       has missed, beside what they got before
+ *     one process       three nodes with an in-memory network and storage
+ *     three processes   `examples/lin-kv` with TCP and `fdatasync`, and clients in a separate process; alternates
+ *                       with etcd, if installed, and with the raw rate of the same disk
+ *     catch-up          three `node-process.ts` processes: throughput during a follower's catch-up and before it
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -35,7 +34,7 @@ if (!bench.skips(IN_MEMORY)) bench.table(IN_MEMORY, await inMemory());
 const PROCESSES = 'three processes, TCP and fdatasync';
 if (!bench.skips(PROCESSES)) await inProcesses();
 const MISSED = quick ? 20_000 : 100_000;
-const BACK = `one of three processes comes back, ${MISSED} entries later`;
+const BACK = `one of three processes catches up on ${MISSED} entries`;
 if (!bench.skips(BACK)) bench.table(BACK, await comingBack());
 bench.end();
 
@@ -53,7 +52,7 @@ async function inMemory(): Promise<Record<string, unknown>[]> {
   const rows: Record<string, unknown>[] = [];
   for (const clients of [1, 64, 256, 4096]) {
     const commands = clients === 1 ? 5_000 : 60_000;
-    await load(leader, clients, commands); // warm
+    await load(leader, clients, commands); // Warm up.
     const paces: Pace[] = [];
     for (let round = 0; round < ROUNDS; round++) paces.push(await load(leader, clients, commands));
     rows.push({ clients, ...figures(paces) });

@@ -1,10 +1,10 @@
 /**
- * A simulated cluster of five with its disks, its codec, the history of its clients and, first, all monitors: events a second.
- * An event is what a schedule lets happen: a frame arrives, a flush completes, a client asks. Judging the history that a run
- * leaves is not counted in it; it has a table of its own.
+ * Measures events per second in a simulated five-node cluster with disks, codec and client history, with and without
+ * monitors. An event is a frame delivery, a completed flush or a client request. The linearizability check is measured
+ * separately.
  */
 import { Bench } from '@dsys/bench-kit';
-import { GENTLE, type HistoryEvent, type Profile, simulate } from '@dsys/sim';
+import { NO_FAULTS, type HistoryEvent, type Profile, simulate } from '@dsys/sim';
 import { RUN, raftSystem } from '../sim/cluster.js';
 import { judge } from '../sim/workload.js';
 
@@ -14,7 +14,7 @@ const watched = raftSystem({ name: 'raft-five', nodes: 5 });
 const unwatched = raftSystem({ name: 'raft-five', nodes: 5, monitors: [] });
 
 function run(system: typeof watched, profile?: Profile): readonly HistoryEvent[] {
-  const most = { operations: 1e9, maxEvents: EVENTS, maxUs: 1e12, tailUs: 0 };
+  const most = { operations: 1e9, maxEvents: EVENTS, maxUs: 1e12, recoveryUs: 0 };
   const { violation, history } = simulate(system, { ...RUN, seed: 1, ...(profile && { profile }), ...most });
   if (violation !== null) throw new Error(`${violation.invariant}: ${violation.detail}`);
   return history;
@@ -26,19 +26,19 @@ await bench.compare({
   unit: 'events',
   operations: EVENTS,
   contenders: [
-    { name: 'no faults, all monitors (wanted: 500,000/s)', run: () => void run(watched, GENTLE) },
-    { name: 'no faults, no monitor', run: () => void run(unwatched, GENTLE) },
+    { name: 'no faults, all monitors (target: 500,000/s)', run: () => void run(watched, NO_FAULTS) },
+    { name: 'no faults, no monitor', run: () => void run(unwatched, NO_FAULTS) },
     { name: 'harsh faults, all monitors', run: () => void run(watched) },
     { name: 'harsh faults, no monitor', run: () => void run(unwatched) },
   ],
 });
 
-const history = run(watched, GENTLE);
+const history = run(watched, NO_FAULTS);
 await bench.compare({
   title: `the history of ${history.length} lines that ${EVENTS} of these events leave, without faults`,
   unit: 'lines',
   operations: history.length,
-  contenders: [{ name: 'judged: linearizable', run: () => void judge(history) }],
+  contenders: [{ name: 'linearizability check', run: () => void judge(history) }],
   rounds: 3,
 });
 bench.end();

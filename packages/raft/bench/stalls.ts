@@ -1,4 +1,4 @@
-/** Much work that a node does at once: each function returns the longest step of all nodes that take part, in one process. */
+/** Workloads that could stall the event loop. Each returns the longest stall of all nodes, which share one process. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,12 +6,12 @@ import type { StateMachine } from '@dsys/core';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { RaftNode, type RestartOptions } from '../src/driver/index.js';
-import { type Standstill, watchLoop } from './watching.js';
+import { type Stall, watchLoop } from './watching.js';
 
 const memberOf = (n: number) => ({ id: `n${n}`, address: `10.0.0.${n}:1`, incarnation: 1 });
 const VOTERS = [memberOf(1)];
 
-/** Counts what comes, and has a state of so many MiB. */
+/** A state machine that counts commands and has a state of this many MiB. */
 export const counter = (mebibytes = 0): StateMachine & { applied: number; restored: number } => ({
   applied: 0,
   restored: 0,
@@ -32,14 +32,14 @@ export async function leads(node: RaftNode): Promise<void> {
   while ((await node.read()).outcome !== 'readable');
 }
 
-/** Commands of 16 bytes, one after the other. */
+/** Proposes consecutive 16-byte commands. */
 export async function fill(node: RaftNode, commands: number): Promise<void> {
   const command = new Uint8Array(16);
   for (let sent = 0; sent < commands; sent += 1000)
     await Promise.all(Array.from({ length: 1000 }, () => node.propose(command)));
 }
 
-/** Two nodes with disks in files, of which the second has not begun. */
+/** Runs two nodes with file logs. The second is not initialized. */
 async function onDisks<T>(
   work: (optionsOf: (n: number, more: Partial<RestartOptions>) => Promise<RestartOptions>) => Promise<T>,
 ): Promise<T> {
@@ -56,8 +56,8 @@ async function onDisks<T>(
   }
 }
 
-/** A node starts again and joins another to it: both have, or get, a log of so many entries. */
-export const ofEntries = (entries: number): Promise<{ restart: Standstill; resent: Standstill }> =>
+/** Restarts a node with a log of this many entries, and adds a second node. */
+export const ofEntries = (entries: number): Promise<{ restart: Stall; resent: Stall }> =>
   onDisks(async (optionsOf) => {
     const more = { snapshotAfterBytes: null };
     const before = await RaftNode.bootstrap({ ...(await optionsOf(1, more)), members: VOTERS });
@@ -79,8 +79,8 @@ export const ofEntries = (entries: number): Promise<{ restart: Standstill; resen
     return { restart, resent };
   });
 
-/** A node takes a snapshot, and a node that joins is sent it. */
-export const ofSnapshot = (mebibytes: number): Promise<{ taken: Standstill; sent: Standstill }> =>
+/** Takes a snapshot and sends it to a joining node. */
+export const ofSnapshot = (mebibytes: number): Promise<{ taken: Stall; sent: Stall }> =>
   onDisks(async (optionsOf) => {
     const more = { stateMachine: counter(mebibytes), keepBytes: 0 };
     const first = await RaftNode.bootstrap({ ...(await optionsOf(1, more)), members: VOTERS });
@@ -91,7 +91,7 @@ export const ofSnapshot = (mebibytes: number): Promise<{ taken: Standstill; sent
     while (first.status().snapshotIndex === 0) await new Promise((resolve) => setTimeout(resolve, 1));
     const taken = taking();
     await first.close();
-    const leader = await RaftNode.restart(await optionsOf(1, more)); // Its log begins behind the snapshot now.
+    const leader = await RaftNode.restart(await optionsOf(1, more)); // The restart drops the entries that the snapshot covers.
     await leads(leader);
     const sending = watchLoop();
     const machine = counter();

@@ -1,16 +1,16 @@
-/** For how long a step of a node keeps all else in its process waiting. */
+/** Measures how long a node blocks the event loop. */
 import { readFileSync } from 'node:fs';
 
 /** The longest time between two turns of the event loop, ms. */
-export interface Standstill {
-  /** By the clock. On a busy machine that is mostly spent waiting for a processor. */
+export interface Stall {
+  /** Wall-clock time. On a busy machine, this is mostly time spent waiting for a CPU. */
   readonly wall: number;
-  /** Processor time of this thread. Where the system doesn't tell, that of all threads. */
+  /** CPU time of this thread, or of the whole process if the system does not report it per thread. */
   readonly cpu: number;
 }
 
 /** Watches the event loop until the function that it returns is called. */
-export function watchLoop(): () => Standstill {
+export function watchLoop(): () => Stall {
   const longest = { wall: 0, cpu: 0 };
   let turn = performance.now();
   let used = cpuMs();

@@ -1,14 +1,17 @@
-/** Clusters of one name that were begun apart: some first members are told other `members` than the rest. */
+/**
+ * Clusters with the same name that were bootstrapped separately, because the initial members had different `members`
+ * lists.
+ */
 import type { Monitor, System, World } from '@dsys/sim';
 import type { LogEntry, RaftOptions, RaftTypes } from '../src/index.js';
 import { raftSystem } from './cluster.js';
 import { votesAreDurable } from './elections.js';
 import { isSame } from './entries.js';
-import { Shelf } from './persistent-array.js';
+import { PersistentArray } from './persistent-array.js';
 import { stateOf } from './variants.js';
 import type { Op } from './workload.js';
 
-const SIGHTS = {
+const COVERAGE = {
   elected: 'a leader is elected',
   refused: 'a leader of another cluster is refused',
   settled: 'a node comes back and knows which cluster it is of',
@@ -16,52 +19,54 @@ const SIGHTS = {
   fallen: 'entries of one cluster fall for those of another',
 } as const;
 
-/** The entries of nodes that followed one leader, when they could be read. */
+/** The entries of the nodes that followed one leader, at the time of a read. */
 interface Reign {
   readonly leader: string;
   readonly term: number;
-  readonly entries: Shelf<LogEntry>;
+  readonly entries: PersistentArray<LogEntry>;
 }
 
-/** The law: no two nodes that follow one leader ever answer `readable` with different states. */
+/** Invariant: two nodes that follow the same leader never return `readable` with different states. */
 export const followersAreAlike: Monitor<RaftTypes, readonly Reign[]> = {
   name: 'who follows one leader has the same data',
   init: [],
-  sometimes: Object.values(SIGHTS),
+  sometimes: Object.values(COVERAGE),
   observe(reigns, event, report) {
     if (event.type !== 'stepped') return reigns;
     const { node, input, outputs } = event;
     const { leader, term, log, appliedIndex, settledNumber, snapshot } = stateOf(event.core);
-    if (input === null && settledNumber !== 0 && snapshot === null) report.sometimes(SIGHTS.settled);
+    if (input === null && settledNumber !== 0 && snapshot === null) report.sometimes(COVERAGE.settled);
     let isReadable = false;
     for (const output of outputs) {
       if (output.type === 'answer') isReadable ||= output.answer.outcome === 'readable';
       if (output.type !== 'event') continue;
-      if (output.event.type === 'role' && output.event.role === 'leader') report.sometimes(SIGHTS.elected);
-      if (output.event.type === 'otherCluster') report.sometimes(SIGHTS.refused);
-      if (output.event.type === 'configuration' && output.event.what === 'fallen') report.sometimes(SIGHTS.corrected);
+      if (output.event.type === 'role' && output.event.role === 'leader') report.sometimes(COVERAGE.elected);
+      if (output.event.type === 'otherCluster') report.sometimes(COVERAGE.refused);
+      if (output.event.type === 'configuration' && output.event.what === 'fallen') report.sometimes(COVERAGE.corrected);
     }
     if (outputs.some((output) => output.type === 'persist' && output.writes.some(({ type }) => type === 'truncate')))
-      report.sometimes(SIGHTS.fallen);
+      report.sometimes(COVERAGE.fallen);
     if (!isReadable || leader === null) return reigns;
     const reign = reigns.find((each) => each.leader === leader && each.term === term);
-    let entries = reign?.entries ?? new Shelf<LogEntry>();
+    let entries = reign?.entries ?? new PersistentArray<LogEntry>();
     for (let index = log.firstIndex; index <= appliedIndex; index++) {
       const known = entries.get(index);
       if (known === undefined) entries = entries.set(index, log.at(index));
       else if (!isSame(known, log.at(index)))
-        report.broken(`${node} follows ${leader} in term ${term}, can be read, and has another entry ${index}.`);
+        report.broken(
+          `${node} follows ${leader} in term ${term} and serves a read, but has a different entry ${index}.`,
+        );
     }
     return [...reigns.filter((each) => each !== reign), { leader, term, entries }];
   },
   fingerprint: () => '',
 };
 
-/** Some node leads, and nodes that follow one leader have applied the same. */
-function eachInOneMind(world: World<RaftTypes, Op>): string | null {
+/** Checks that there is a leader, and that nodes with the same leader have applied the same entries. */
+function checkEachConverged(world: World<RaftTypes, Op>): string | null {
   const nodes = [...world.nodes.values()].filter((node) => node.executor !== null && node.isUp);
   const states = nodes.map(({ executor, machine, work }) => ({ machine, work, ...stateOf(executor!.core) }));
-  if (!states.some(({ role }) => role === 'leader')) return 'Nobody leads.';
+  if (!states.some(({ role }) => role === 'leader')) return 'There is no leader.';
   const idle = states.filter(({ work }) => work === null);
   for (const a of idle)
     for (const b of idle)
@@ -71,8 +76,8 @@ function eachInOneMind(world: World<RaftTypes, Op>): string | null {
   return null;
 }
 
-/** `told` has the members with which each node begins. Logs stay long enough to be compared. */
-export function toldOtherwise(
+/** `told` has each node's initial member list. Logs are kept long enough to compare them. */
+export function mismatchedBootstrap(
   name: string,
   told: Readonly<Record<string, readonly string[]>>,
   options: Partial<RaftOptions> = {},
@@ -95,6 +100,6 @@ export function toldOtherwise(
       },
       initialClusterUid: 7_919 * (ids.indexOf(id) + 1) + start.boot,
     }),
-    atPeace: eachInOneMind,
+    checkAfterRecovery: checkEachConverged,
   };
 }

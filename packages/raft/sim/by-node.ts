@@ -1,14 +1,14 @@
 /**
- * A monitor's knowledge of one node. It is kept in an immutable list: with so few nodes, a record takes five times as
- * long to look up and to copy.
+ * A monitor's state for one node. It is kept in an immutable list, because with so few nodes a record is five times
+ * slower to look up and copy.
  */
 interface OfNode {
   readonly node: string;
 }
 
 /**
- * The name of a node's disk. Monitors that go by disks take a new disk for another node: acknowledgements of the former
- * one may still be counted.
+ * Returns the name of a node's disk. Monitors that track disks treat a new disk as another node, because the old disk's
+ * acknowledgements may still count.
  */
 export const diskName = (node: string, incarnation: number): string =>
   incarnation === 1 ? node : `${node}/${incarnation}`;
@@ -18,7 +18,7 @@ export function ofNode<T extends OfNode>(all: readonly T[], node: string): T | u
   return undefined;
 }
 
-/** The same list with `one` in the place of the entry of its node. */
+/** Returns the list with this node's entry replaced by `one`. */
 export function withNode<T extends OfNode>(all: readonly T[], one: T): readonly T[] {
   const copy = all.slice();
   let at = 0;

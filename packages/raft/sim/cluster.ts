@@ -1,20 +1,20 @@
-/** A Raft cluster as a system to be run in a world. */
+/** A Raft cluster as a system for the simulator. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, Profile, Range, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import type { Configuration, RaftOptions, RaftTypes } from '../src/index.js';
-import { inOneMind } from './convergence.js';
-import { preVoteSightings, quorumSightings, sightings, splitVotes } from './coverage.js';
+import { checkConverged } from './convergence.js';
+import { preVoteCoverage, quorumCoverage, coverage, splitVotes } from './coverage.js';
 import { oneLeaderATerm, votersKnowWhoVotes, votesAreDurable } from './elections.js';
 import { matchesRise, ownTermFirst, successorsAreHelped, timersAreSet } from './leader-monitors.js';
-import { leaseSightings, leasesAreKept, leasesBeginWithRounds } from './leases.js';
+import { leaseCoverage, leasesAreKept, leasesBeginWithRounds } from './leases.js';
 import { logsAgree } from './logs.js';
 import {
-  FOUNDERS,
+  INITIAL_MEMBERS,
   type MembersOp,
   majoritiesElect,
   memberOf,
-  memberSightings,
-  membersInOneMind,
+  memberCoverage,
+  checkMembersConverged,
   membersWorkload,
   oneChangeAtATime,
   POOL,
@@ -26,28 +26,28 @@ import { store } from './store.js';
 import { RAFT, stateOf } from './variants.js';
 import { workload as everything, type Op } from './workload.js';
 
-/** The parts of a cluster. */
+/** Options of a simulated cluster. */
 export interface ClusterOptions {
   readonly name?: string;
-  /** How many nodes. Default 3. */
+  /** Number of nodes. The default is 3. */
   readonly nodes?: number;
-  /** How many of the nodes, counted from the last, only learn. Default 0. */
+  /** Number of nodes, counted from the last, that are learners. The default is 0. */
   readonly learners?: number;
-  /** The clients' work. Default: read, write, compare, and ask twice. */
+  /** The client workload. The default has reads, writes, compare-and-set and retries. */
   readonly workload?: Workload<RaftTypes, Op>;
   /** Options that differ from `SMALL`, on all nodes or on one. */
   readonly options?: Partial<RaftOptions>;
   readonly optionsOf?: (id: string) => Partial<RaftOptions>;
-  /** Default: Raft without a fault. */
+  /** The protocol. The default is Raft without an injected bug. */
   readonly protocol?: Protocol<RaftTypes>;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly monitors?: readonly Monitor<RaftTypes, any>[];
-  /** More monitors, beside those. */
+  /** Additional monitors. */
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly more?: readonly Monitor<RaftTypes, any>[];
 }
 
-/** Everything is small, so that logs are compacted, snapshots sent in chunks, and windows full. */
+/** Small limits, so that runs exercise compaction, chunked snapshots and full windows. */
 const SMALL: Partial<RaftOptions> = {
   electionTimeoutMs: { min: 150, max: 300 },
   heartbeatMs: 40,
@@ -59,7 +59,7 @@ const SMALL: Partial<RaftOptions> = {
   uncommittedBytes: 2_000,
 };
 
-/** See the top of `cluster.ts`. */
+/** Returns a simulated cluster with fixed membership. */
 export function raftSystem({
   name = 'raft',
   nodes = 3,
@@ -95,22 +95,24 @@ export function raftSystem({
       busyForAReason,
       matchesRise,
       timersAreSet,
-      sightings,
+      coverage,
       splitVotes,
-      ...(options.preVote === false ? [] : [preVoteSightings]),
-      ...(options.checkQuorum === false ? [] : [quorumSightings]),
-      ...((options.leaseReads ?? null) === null ? [] : [leaseSightings, leasesAreKept, leasesBeginWithRounds]),
+      ...(options.preVote === false ? [] : [preVoteCoverage]),
+      ...(options.checkQuorum === false ? [] : [quorumCoverage]),
+      ...((options.leaseReads ?? null) === null ? [] : [leaseCoverage, leasesAreKept, leasesBeginWithRounds]),
       ...more,
     ],
-    atPeace: inOneMind,
+    checkAfterRecovery: checkConverged,
   };
 }
 
-/** Five nodes of which three begin, or others, and clients that change the members. */
+/**
+ * Returns a simulated cluster whose clients change the membership. By default, three of five nodes are initial members.
+ */
 export function membersSystem({
   name = 'raft-members',
   nodes = POOL,
-  bootstrap = { voters: FOUNDERS.map(memberOf), outgoing: null, learners: [] },
+  bootstrap = { voters: INITIAL_MEMBERS.map(memberOf), outgoing: null, learners: [] },
   workload = membersWorkload(),
   options = {},
   protocol = RAFT,
@@ -121,7 +123,7 @@ export function membersSystem({
   readonly workload?: Workload<RaftTypes, MembersOp>;
   readonly bootstrap?: Configuration;
 } = {}): System<RaftTypes, MembersOp> {
-  const founders = [...bootstrap.voters, ...bootstrap.learners].map(({ id }) => id);
+  const initialMembers = [...bootstrap.voters, ...bootstrap.learners].map(({ id }) => id);
   return {
     name,
     protocol,
@@ -129,7 +131,7 @@ export function membersSystem({
     options: (id, { disk }) => ({
       ...SMALL,
       incarnation: disk,
-      bootstrap: founders.includes(id) && disk === 1 ? bootstrap : null,
+      bootstrap: initialMembers.includes(id) && disk === 1 ? bootstrap : null,
       seed: nodes.indexOf(id),
       ...options,
     }),
@@ -149,18 +151,18 @@ export function membersSystem({
       majoritiesElect,
       membersAreOfTheLog,
       outsidersKeepQuiet,
-      ...((options.leaseReads ?? null) === null ? [] : [leaseSightings, leasesAreKept, leasesBeginWithRounds]),
-      sightings,
-      memberSightings,
+      ...((options.leaseReads ?? null) === null ? [] : [leaseCoverage, leasesAreKept, leasesBeginWithRounds]),
+      coverage,
+      memberCoverage,
       ...more,
     ],
-    atPeace: membersInOneMind,
+    checkAfterRecovery: checkMembersConverged,
   };
 }
 
 /**
- * How clusters are run. There are as many clients as sessions. Faults leave room for elections between them, and
- * clients think for a while, so that few requests are in vain.
+ * Default run settings. There is one client per session. Faults leave time for elections between them, and clients
+ * pause between requests, so that few requests fail.
  */
 export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   scaleUs: 200_000,
@@ -169,19 +171,19 @@ export const RUN: Omit<SimulateOptions, 'seed' | 'record'> = {
   thinkUs: 100_000,
   tolerated: { spacing: [50, 150, 400, 1_000] },
   maxUs: 100_000_000,
-  tailUs: 4_000_000,
+  recoveryUs: 4_000_000,
 };
 
-/** `min..max` ms, for mixes of faults. */
+/** A range in ms, for fault profiles. */
 export const ms = (min: number, max: number): Range => [1_000 * min, 1_000 * max];
 
-/** The same as `RUN`, where each seed has one of these mixes of faults, and the rest as drawn. */
+/** Like `RUN`, but each seed uses one of these fault profiles and randomizes the rest. */
 export const runOf = (
   mixes: readonly Partial<Profile>[],
   { tolerated, ...options }: typeof RUN = {},
 ): Omit<SimulateOptions, 'seed' | 'record'> => ({
   ...RUN,
-  tailUs: 2_000_000,
+  recoveryUs: 2_000_000,
   ...options,
   tolerated: { ...RUN.tolerated, ...tolerated, mixes },
 });

@@ -5,14 +5,16 @@ import { hasQuorum } from '../src/quorum.js';
 import { stateOf } from './variants.js';
 import type { Op } from './workload.js';
 
-/** Clients go on asking, so followers may be behind by so many entries. */
-const UNDER_WAY = 32;
+/** Clients keep sending requests, so followers may lag by this many entries. */
+const MAX_LAG = 32;
 
 /**
- * Faults have ended a while ago: a majority runs, and all running nodes follow one leader and have its entries. Returns
- * the first fault, or null.
+ * Checks convergence after the fault-free phase: a majority is running, and all running nodes follow one leader and
+ * have its entries. Returns the first violation, or null.
  */
-export const inOneMind: NonNullable<System<RaftTypes, Op>['atPeace']> = (world: World<RaftTypes, Op>) => {
+export const checkConverged: NonNullable<System<RaftTypes, Op>['checkAfterRecovery']> = (
+  world: World<RaftTypes, Op>,
+) => {
   const nodes = [...world.nodes.values()].filter((node) => node.executor !== null && node.isUp);
   if (2 * nodes.length <= world.nodes.size) return `Only ${nodes.map(({ id }) => id).join(' and ')} run.`;
   const states = nodes.map((node) => stateOf(node.executor!.core));
@@ -26,10 +28,10 @@ export const inOneMind: NonNullable<System<RaftTypes, Op>['atPeace']> = (world: 
     const end = Math.min(state.log.lastIndex, leader.log.lastIndex);
     if (end >= state.log.baseIndex && end >= leader.log.baseIndex && state.log.termAt(end) !== leader.log.termAt(end))
       return `${state.id} and ${leader.id} have different entries at ${end}.`;
-    if (state.doubt !== null) return `${state.id} is still in doubt.`;
+    if (state.doubt !== null) return `${state.id} is still recovering from corruption.`;
     if ((leader.progress.get(state.id)?.doubt ?? null) !== null)
-      return `${leader.id} takes ${state.id} for one in doubt.`;
-    if (state.appliedIndex < leader.commitIndex - UNDER_WAY)
+      return `${leader.id} still treats ${state.id} as recovering.`;
+    if (state.appliedIndex < leader.commitIndex - MAX_LAG)
       return `${state.id} is behind: ${states.map(shown).join('; ')}.`;
   }
   for (const node of nodes)
@@ -43,13 +45,13 @@ export const inOneMind: NonNullable<System<RaftTypes, Op>['atPeace']> = (world: 
 };
 
 /**
- * The same where some nodes are not there to help. The remaining nodes must come right if they are a quorum of every
- * configuration that may be in force.
+ * Checks convergence when some nodes are unavailable. The remaining nodes must converge if they are a quorum of every
+ * configuration that may be in effect.
  */
-export function amongThoseWho<Op>(
+export function amongAvailable<Op>(
   stay: (node: SimNode<RaftTypes>) => boolean,
-  atPeace: NonNullable<System<RaftTypes, Op>['atPeace']>,
-): NonNullable<System<RaftTypes, Op>['atPeace']> {
+  checkAfterRecovery: NonNullable<System<RaftTypes, Op>['checkAfterRecovery']>,
+): NonNullable<System<RaftTypes, Op>['checkAfterRecovery']> {
   return (world) => {
     const nodes = new Map([...world.nodes].filter(([, node]) => stay(node)));
     for (const { executor } of nodes.values()) {
@@ -59,7 +61,7 @@ export function amongThoseWho<Op>(
       const possible = s.configurations.filter((each) => each.index >= index);
       if (!possible.every(({ configuration }) => hasQuorum(configuration, (id) => nodes.has(id)))) return null;
     }
-    return atPeace({ nodes } as unknown as typeof world);
+    return checkAfterRecovery({ nodes } as unknown as typeof world);
   };
 }
 

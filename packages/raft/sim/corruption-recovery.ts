@@ -1,9 +1,9 @@
-/** A monitor of nodes whose disks have lost durable records: its law, and the sights that some seeds must show. */
+/** The invariant and coverage assertions for corruption recovery. */
 import type { Monitor, Report } from '@dsys/sim';
 import type { RaftEvent, RaftMessage, RaftState, RaftTypes } from '../src/index.js';
 import { stateOf } from './variants.js';
 
-const SIGHTS = {
+const COVERAGE = {
   damaged: 'a disk has lost what was durable',
   voteLost: 'a damaged disk has lost its term',
   refused: 'a node in doubt refuses a vote',
@@ -24,11 +24,11 @@ interface Known extends End {
   readonly term: number;
   /** The highest index that it knew to be committed and had on its disk. */
   readonly hadIndex: number;
-  /** The last index that was left when the disk was damaged. */
+  /** The last index that survived the corruption. */
   readonly leftIndex: number;
-  /** Where the logs of all nodes ended when this node was last started. */
+  /** The end of each node's log when this node last started. */
   readonly ends: Readonly<Record<string, End>>;
-  /** The term in which a leader named the entry that makes the node whole. */
+  /** The term in which a leader chose the repair point. */
   readonly namedIn: number;
 }
 
@@ -47,13 +47,13 @@ const UNKNOWN: Known = {
 };
 
 /**
- * A node in doubt votes for nobody, stands for nothing, acknowledges no entry and confirms no leader. The rules for the
- * end of its doubt are in `docs/decisions/0030-raft-corruption-recovery.md`.
+ * A recovering node does not vote, campaign, acknowledge entries or confirm a leader.
+ * `docs/decisions/0030-raft-corruption-recovery.md` has the rules for ending recovery.
  */
-export const doubtIsKept: Monitor<RaftTypes, Nodes> = {
+export const recoveryIsSafe: Monitor<RaftTypes, Nodes> = {
   name: 'a node in doubt claims nothing',
   init: {},
-  sometimes: Object.values(SIGHTS),
+  sometimes: Object.values(COVERAGE),
   observe(nodes, event, report) {
     if (event.type !== 'stepped') return nodes;
     const { node, input, outputs } = event;
@@ -65,19 +65,19 @@ export const doubtIsKept: Monitor<RaftTypes, Nodes> = {
       ends = Object.fromEntries(
         Object.entries(nodes).map(([id, { lastIndex, lastTerm }]) => [id, { lastIndex, lastTerm }]),
       );
-      if (before.inDoubt && !inDoubt) report.broken(`${node} was in doubt, and a crash has made it whole.`);
-      if (inDoubt) report.sometimes(before.inDoubt ? SIGHTS.crashed : SIGHTS.damaged);
-      if (inDoubt && s.term < before.term) report.sometimes(SIGHTS.voteLost);
+      if (before.inDoubt && !inDoubt) report.broken(`${node} lost its recovery state in a crash.`);
+      if (inDoubt) report.sometimes(before.inDoubt ? COVERAGE.crashed : COVERAGE.damaged);
+      if (inDoubt && s.term < before.term) report.sometimes(COVERAGE.voteLost);
       if (inDoubt && !before.inDoubt) leftIndex = s.doubt!.keptIndex;
     }
-    if (inDoubt && s.role !== 'follower') report.broken(`${node} is in doubt, and a ${s.role}.`);
+    if (inDoubt && s.role !== 'follower') report.broken(`${node} is recovering, but is a ${s.role}.`);
     for (const output of outputs) {
       if (output.type === 'event' && output.event.type === 'damage') {
         if (output.event.what === 'repairing') namedIn = s.term;
         seeRepair(node, s, output.event, { ...before, ends, leftIndex, namedIn }, report);
       }
       if (!inDoubt) continue;
-      if (output.type === 'install' && input !== null) report.sometimes(SIGHTS.bySnapshot);
+      if (output.type === 'install' && input !== null) report.sometimes(COVERAGE.bySnapshot);
       if (output.type === 'send') checkClaim(node, output.message, report);
     }
     if (input?.type === 'receive') checkTrust(nodes, node, s, input.from, report);
@@ -96,11 +96,11 @@ function checkClaim(node: string, message: RaftMessage, report: Report): void {
     message.type === 'requestVote' ||
     message.type === 'preVote' ||
     message.type === 'appendEntries' ||
-    // A node in doubt may refuse an append of an earlier term, in round 0.
+    // A recovering node may reject AppendEntries from an earlier term, with round 0.
     (message.type === 'appendEntriesResult' && (message.result.matched || message.round > 0)) ||
     ((message.type === 'vote' || message.type === 'preVoteResult') && message.granted);
-  if (claims) report.broken(`${node} is in doubt, and says ${JSON.stringify(message)}.`);
-  if (message.type === 'vote') report.sometimes(SIGHTS.refused);
+  if (claims) report.broken(`${node} is recovering, but sends ${JSON.stringify(message)}.`);
+  if (message.type === 'vote') report.sometimes(COVERAGE.refused);
 }
 
 function seeRepair(
@@ -111,22 +111,23 @@ function seeRepair(
   report: Report,
 ): void {
   if (what === 'repairing') {
-    // The leader's own log ended behind this entry already: then it proves nothing about what came since.
+    // An entry that the leader already had proves nothing about what happened since.
     const { lastIndex, lastTerm } = ends[s.leader!] ?? UNKNOWN;
     if (lastTerm === s.term && index <= lastIndex)
-      report.broken(`${node} shall be whole with entry ${index}, which ${s.leader} had before it asked.`);
+      report.broken(`The repair point of ${node} is entry ${index}, which ${s.leader} had before the request.`);
   }
   if (what !== 'repaired') return;
-  report.sometimes(SIGHTS.repaired);
-  if (hadIndex > leftIndex) report.sometimes(SIGHTS.fetched);
-  // A later leader counts none of the node's answers until the entry is there that this leader names.
-  if (namedIn !== s.term) report.broken(`${node} is whole in term ${s.term} by the word of the leader of ${namedIn}.`);
+  report.sometimes(COVERAGE.repaired);
+  if (hadIndex > leftIndex) report.sometimes(COVERAGE.fetched);
+  // A later leader does not count the node until it has that leader's repair point.
+  if (namedIn !== s.term)
+    report.broken(`${node} ends recovery in term ${s.term} with a repair point from term ${namedIn}.`);
   if (s.votedFor === null) report.broken(`${node} may have voted in term ${s.term}, and would vote in it again.`);
 }
 
-/** A leader takes no node for whole that is in doubt. */
+/** Checks that a leader does not treat a recovering node as repaired. */
 function checkTrust(nodes: Nodes, node: string, { role, progress }: RaftState, from: string, report: Report): void {
   const other = nodes[from];
   if (role === 'leader' && other?.inDoubt === true && progress.get(from)?.soundBoot === other.boot)
-    report.broken(`${node} takes ${from} for whole, which is in doubt.`);
+    report.broken(`${node} treats ${from} as repaired, but it is still recovering.`);
 }

@@ -1,11 +1,11 @@
-/** Events that should happen sometimes: seeds without any of them have proven nothing. */
+/** Coverage assertions: events that some runs must reach, or the simulation proves nothing. */
 import type { Monitor, Report } from '@dsys/sim';
 import type { RaftEvent, RaftState, RaftTypes } from '../src/index.js';
 import { hasQuorum } from '../src/quorum.js';
 import { ofNode, withNode } from './by-node.js';
 import { stateOf } from './variants.js';
 
-const SIGHTS = {
+const COVERAGE = {
   elected: 'a leader is elected',
   truncated: 'a log is truncated',
   taken: 'a snapshot is taken',
@@ -23,16 +23,16 @@ const SIGHTS = {
 /** The last durable index of each node. */
 type Durable = readonly { readonly node: string; readonly lastIndex: number }[];
 
-/** Breaks nothing. */
-export const sightings: Monitor<RaftTypes, Durable> = {
+/** Records coverage only. */
+export const coverage: Monitor<RaftTypes, Durable> = {
   name: 'what there is to be seen',
   init: [],
-  sometimes: Object.values(SIGHTS),
+  sometimes: Object.values(COVERAGE),
   only: ['answered', 'recover', 'persisted', 'refused', 'event', 'persist', 'answer'],
   observe(durable, event, report) {
     if (event.type === 'answered') {
       const { outcome } = event.answer;
-      if (outcome === 'superseded' || outcome === 'busy') report.sometimes(SIGHTS[outcome]);
+      if (outcome === 'superseded' || outcome === 'busy') report.sometimes(COVERAGE[outcome]);
       return durable;
     }
     if (event.type !== 'stepped') return durable;
@@ -40,8 +40,8 @@ export const sightings: Monitor<RaftTypes, Durable> = {
     const s = stateOf(core);
     const known = ofNode(durable, node);
     if (input === null && known !== undefined && s.durable.lastIndex > known.lastIndex)
-      report.sometimes(SIGHTS.survived);
-    if (input?.type === 'refused') report.sometimes(SIGHTS.diskFull);
+      report.sometimes(COVERAGE.survived);
+    if (input?.type === 'refused') report.sometimes(COVERAGE.diskFull);
     for (let i = 0; i < outputs.length; i++) {
       const output = outputs[i]!;
       switch (output.type) {
@@ -49,11 +49,11 @@ export const sightings: Monitor<RaftTypes, Durable> = {
           seeEvent(output.event, report);
           break;
         case 'persist':
-          if (output.writes.some(({ type }) => type === 'truncate')) report.sometimes(SIGHTS.truncated);
+          if (output.writes.some(({ type }) => type === 'truncate')) report.sometimes(COVERAGE.truncated);
           break;
         case 'answer':
           if (output.answer.outcome === 'readable')
-            report.sometimes(s.role === 'leader' ? SIGHTS.leaderRead : SIGHTS.followerRead);
+            report.sometimes(s.role === 'leader' ? COVERAGE.leaderRead : COVERAGE.followerRead);
           break;
         default:
       }
@@ -66,10 +66,10 @@ export const sightings: Monitor<RaftTypes, Durable> = {
 
 function seeEvent(event: RaftEvent, report: Report): void {
   if (event.type === 'snapshot') {
-    if (event.what !== 'failed') report.sometimes(SIGHTS[event.what]);
+    if (event.what !== 'failed') report.sometimes(COVERAGE[event.what]);
   } else if (event.type !== 'role') return;
-  else if (event.role === 'leader') report.sometimes(SIGHTS.elected);
-  else if (event.reason === 'disk hangs') report.sometimes(SIGHTS.diskHangs);
+  else if (event.role === 'leader') report.sometimes(COVERAGE.elected);
+  else if (event.reason === 'disk hangs') report.sometimes(COVERAGE.diskHangs);
 }
 
 const SPLIT = 'a vote is split';
@@ -79,7 +79,7 @@ interface Candidates {
   readonly nodes: readonly string[];
 }
 
-/** Sees when two nodes stand for election in one term. */
+/** Records when two nodes campaign in one term. */
 export const splitVotes: Monitor<RaftTypes, Candidates> = {
   name: 'who stands for election',
   init: { term: 0, nodes: [] },
@@ -104,8 +104,8 @@ export const splitVotes: Monitor<RaftTypes, Candidates> = {
 
 const REFUSED = 'a pre-vote is refused';
 
-/** For clusters that ask before they stand. */
-export const preVoteSightings: Monitor<RaftTypes, null> = {
+/** Coverage for clusters with pre-vote. */
+export const preVoteCoverage: Monitor<RaftTypes, null> = {
   name: 'who is refused a vote beforehand',
   init: null,
   sometimes: [REFUSED],
@@ -124,10 +124,8 @@ export const preVoteSightings: Monitor<RaftTypes, null> = {
 
 const NO_MAJORITY = 'a leader steps down since it hears no majority';
 
-/**
- * For clusters whose leaders check that they are heard: a leader that no majority hears sends no more heartbeats (R27).
- */
-export const quorumSightings: Monitor<RaftTypes, null> = {
+/** For clusters with check-quorum: a leader without contact with a majority stops sending heartbeats (R27). */
+export const quorumCoverage: Monitor<RaftTypes, null> = {
   name: 'a leader that hears no majority steps down',
   init: null,
   sometimes: [NO_MAJORITY],
@@ -153,5 +151,5 @@ function checkHeard(
   const now = heartbeatAt - settings.heartbeatMs;
   const since = now - settings.electionTimeoutMs.max;
   if (!hasQuorum(configuration, (id) => id === self || progress.get(id)!.heardAt > since))
-    report.broken(`${self} leads on, and has heard no majority since ${since}; now it is ${now}.`);
+    report.broken(`${self} is still leader at ${now}, without contact with a majority since ${since}.`);
 }

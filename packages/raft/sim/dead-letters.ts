@@ -1,24 +1,23 @@
 /**
- * Drops frames that can't matter any more, for exploration on a network that only grows: each frame that stays on its
- * way doubles the states to visit. A frame is dead if it changes nothing, now or later, even when its receiver crashes.
- * So the receiver's *durable* state decides.
+ * Prunes frames that can no longer have an effect, for model checking with a monotonic network, where each remaining
+ * frame doubles the state space. A frame is dead if it changes nothing now or later, even if its receiver crashes, so
+ * the receiver's *durable* state decides.
  *
- * Every request may yet be answered with a later term, once its receiver has one. Among the requests on a link that can
- * do nothing else, the first is as good as all. And none is of use to a sender that has the last term there is on its
- * own disk.
+ * Any request can still trigger a response with a later term. Among the requests on a link that can do nothing else,
+ * keeping the first is enough. None is needed if the sender has already stored the highest term of the search.
  */
 import type { Frame, World } from '@dsys/sim';
 import type { AppendEntries, AppendEntriesResult, RaftMessage, RaftState, RaftTypes } from '../src/index.js';
 import { RAFT, stateOf } from './variants.js';
 
 export interface LettersOptions {
-  /** A node may still crash, and lose the state that is not on its disk. */
+  /** Whether a node may still crash and lose its volatile state. */
   readonly mayCrash: boolean;
   /** No later term is visited. */
   readonly lastTerm: number;
 }
 
-/** Takes the dead frames out of the network. */
+/** Removes the dead frames from the network. */
 export function dropDeadLetters<Op>(world: World<RaftTypes, Op>, options: LettersOptions): void {
   const durableTerm = (id: string): number => {
     const { executor } = world.nodes.get(id)!;
@@ -40,7 +39,7 @@ const isRequest = (frame: Frame): boolean => {
   return type === 'requestVote' || type === 'appendEntries';
 };
 
-/** Whether the frame has the least term among the requests on its link, and is the first of that term. */
+/** Returns whether the frame is the first request of the lowest term on its link. */
 function isFirst(frame: Frame, frames: readonly Frame[]): boolean {
   const { term } = messageIn(frame);
   return !frames.some((other) => {
@@ -52,16 +51,16 @@ function isFirst(frame: Frame, frames: readonly Frame[]): boolean {
 
 const isBefore = (a: Frame, b: Frame): boolean => rankOf(a) < rankOf(b) || (rankOf(a) === rankOf(b) && a.id < b.id);
 
-/** Asking for votes comes first: each term has it, and its text has no names. */
+/** Vote requests rank first, because every term has one and its fingerprint has no node names. */
 const rankOf = (frame: Frame): number => (messageIn(frame).type === 'requestVote' ? 0 : 1);
 
-/** Whether the frame is dead, but for the term with which it may be answered. */
+/** Returns whether the frame is dead, apart from the term that a response could carry. */
 function isDeadTo(to: Readonly<RaftState>, frame: Frame, frames: readonly Frame[], mayCrash: boolean): boolean {
   const message = messageIn(frame);
   if (message.term !== to.durable.term) return message.term < to.durable.term;
   switch (message.type) {
     case 'requestVote':
-      // Another node has the vote, or the sender was told that it has it.
+      // The vote went to another node, or the grant was already sent.
       if (to.durable.votedFor !== frame.from) return to.durable.votedFor !== null;
       return frames.some((each) => each.from === frame.to && each.to === frame.from && isGrant(each, message.term));
     case 'vote':
@@ -81,13 +80,13 @@ function isGrant(frame: Frame, term: number): boolean {
 }
 
 /**
- * Whether the node is a candidate in a term that is on its disk. If it is not, it never will be: a candidate begins
- * another term.
+ * Returns whether the node is a candidate in its durable term. If not, it never will be, because a new candidacy starts
+ * a new term.
  */
 const isCandidate = (s: Readonly<RaftState>): boolean => s.role === 'candidate' && s.term === s.durable.term;
 const leads = (s: Readonly<RaftState>): boolean => s.role === 'leader' && s.term === s.durable.term;
 
-/** Whether everything in the append is here, durable, and was answered. */
+/** Returns whether all entries in the message are already durable and acknowledged. */
 function isKnown(message: AppendEntries, from: string, s: Readonly<RaftState>): boolean {
   const { prevLogIndex, entries, commitIndex, round } = message;
   const end = prevLogIndex + entries.length;
@@ -96,8 +95,8 @@ function isKnown(message: AppendEntries, from: string, s: Readonly<RaftState>): 
 }
 
 /**
- * Whether this refuses an entry that has matched since. Old acknowledgements are not dead: a leader that probes goes on
- * by any of them.
+ * Returns whether this rejects an entry that has matched since. Old acknowledgements are not dead, because any of them
+ * ends a probe.
  */
 function isOld({ round, result }: AppendEntriesResult, from: string, s: Readonly<RaftState>): boolean {
   const progress = s.progress.get(from);
@@ -109,7 +108,7 @@ function isOld({ round, result }: AppendEntriesResult, from: string, s: Readonly
   );
 }
 
-/** Frames of all forks share their bytes. */
+/** Caches decoded messages. All forks share a frame's bytes. */
 const READ = /* @__PURE__ */ new WeakMap<Uint8Array, RaftMessage>();
 
 function messageIn({ bytes }: Frame): RaftMessage {

@@ -6,7 +6,10 @@ import { stateOf } from './variants.js';
 
 type Elected = readonly (readonly [term: number, node: string])[];
 
-/** Election Safety (Raft §5.2). A node that is elected a second time in a term forgot its vote, or said it too early: that is a breach, too. */
+/**
+ * Election Safety (Raft §5.2). Electing the same node twice in a term is also a violation, because it lost its vote or
+ * sent it too early.
+ */
 export const oneLeaderATerm: Monitor<RaftTypes, Elected> = {
   name: 'at most one leader is elected in a term',
   init: [],
@@ -24,10 +27,7 @@ export const oneLeaderATerm: Monitor<RaftTypes, Elected> = {
   fingerprint: (elected, rename) => elected.map(([term, node]) => `${term}${rename(node)}`).join(),
 };
 
-/**
- * This is apart from the loop over outputs: most steps elect no leader, and a closure in the loop would cost each of
- * them.
- */
+/** Kept out of the loop over outputs, because a closure there would slow down every step. */
 function elect(elected: Elected, term: number, node: string, report: Report): Elected {
   const other = elected.find(([of]) => of === term)?.[1];
   if (other === undefined) return [...elected, [term, node] as const].sort(([a], [b]) => a - b);
@@ -35,7 +35,7 @@ function elect(elected: Elected, term: number, node: string, report: Report): El
   return elected;
 }
 
-/** A node that has voted and knows no voters is of no use any more (R19). */
+/** A node that has voted must have a configuration, or it can never make progress (R19). */
 export const votersKnowWhoVotes: Monitor<RaftTypes, null> = {
   name: 'whoever has voted knows who votes',
   init: null,
@@ -44,7 +44,7 @@ export const votersKnowWhoVotes: Monitor<RaftTypes, null> = {
     if (event.type !== 'stepped' || event.input !== null) return null;
     const { configuration, durable, doubt } = stateOf(event.core);
     if (durable.votedFor !== null && doubt === null && configuration.voters.length === 0)
-      report.broken(`${event.node} comes back with its vote for ${durable.votedFor}, and knows of no voters.`);
+      report.broken(`${event.node} restarts with a vote for ${durable.votedFor}, but without a configuration.`);
     return null;
   },
 };
@@ -54,7 +54,7 @@ interface Ballot {
   readonly votedFor: string | null;
 }
 
-/** A node's vote on its disk, as its writes and their completions tell, and the vote that it has sent. */
+/** A node's durable vote, as derived from its writes, and the vote that it has sent. */
 interface Voter {
   readonly node: string;
   readonly durable: Ballot;
@@ -68,8 +68,8 @@ const NEW: Voter = { node: '', durable: NEVER, writes: [], said: NEVER };
 type Voters = readonly Voter[];
 
 /**
- * One vote a term, said when it is durable (Raft §5.2; a candidate's own among them). The law doesn't fit variants
- * whose core is told too early that a write is durable.
+ * A node votes once per term and sends the vote only after it is durable, including a candidate's own vote (Raft §5.2).
+ * This does not apply to variants whose core is notified of durability too early.
  */
 export const votesAreDurable: Monitor<RaftTypes, Voters> = {
   name: 'a vote is durable before it is said, and one a term',
@@ -86,13 +86,12 @@ export const votesAreDurable: Monitor<RaftTypes, Voters> = {
     const before = ofNode(voters, node) ?? NEW;
     let { durable, writes, said } = before;
     if (input === null) {
-      // `recover` says which part of a flush has survived.
+      // `recover` shows which part of a flush has survived.
       const { term, votedFor, doubt } = (event.core as unknown as { state: Ballot & { readonly doubt: unknown } })
         .state;
-      // A damaged disk may have forgotten votes. `oneLeaderATerm` finds out whether that does harm.
+      // A corrupted disk may have lost votes. The election safety monitor detects any harm.
       if (doubt !== null) said = NEVER;
-      if (term < said.term)
-        report.broken(`${node} has said something of term ${said.term}, and comes back in ${term}.`);
+      if (term < said.term) report.broken(`${node} sent a message in term ${said.term}, but restarts in term ${term}.`);
       durable = { term, votedFor };
       writes = [];
     } else if (input.type === 'persisted' && writes.length > 0) {
@@ -119,10 +118,10 @@ export const votesAreDurable: Monitor<RaftTypes, Voters> = {
       const { term } = message;
       if (durable.term !== term || durable.votedFor !== votedFor)
         report.broken(
-          `${node} speaks for ${votedFor} in term ${term}; on its disk are term ${durable.term} and ${durable.votedFor}.`,
+          `${node} votes for ${votedFor} in term ${term}, but its disk has term ${durable.term} and vote ${durable.votedFor}.`,
         );
       if (said.term === term && said.votedFor !== votedFor)
-        report.broken(`In term ${term} ${node} has spoken for ${said.votedFor} and for ${votedFor}.`);
+        report.broken(`In term ${term}, ${node} voted for both ${said.votedFor} and ${votedFor}.`);
       if (term > said.term) said = { term, votedFor };
     }
     if (durable === before.durable && writes === before.writes && said === before.said) return voters;

@@ -1,18 +1,18 @@
 /**
- * All entries that were ever written, and those that were committed. The monitors of logs go by them.
+ * The history of all written and committed entries, for the log monitors.
  *
- *     written     by index and term: what it says, and the term of the entry before it
- *     committed   by index: of which term, and in which term that was first known
+ *     written     by index and term: the entry, and the term of the previous entry
+ *     committed   by index: the entry's term, and the term in which it was first committed
  *
- * If entries of equal index and term are equal, and so are those before them, then whole logs are (Raft §5.3).
+ * If entries with equal index and term are equal and have equal predecessors, then Log Matching holds (Raft §5.3).
  */
 import type { LogEntry, RaftLog } from '../src/index.js';
-import type { Shelf } from './persistent-array.js';
+import type { PersistentArray } from './persistent-array.js';
 
 /** An entry that some node has written. */
 export interface Written {
   readonly entry: LogEntry;
-  /** The term of the entry before; null where the log began here when it was seen. */
+  /** The term of the previous entry, or null if the log started here when it was observed. */
   readonly prevTerm: number | null;
 }
 
@@ -22,10 +22,10 @@ export interface Place {
 }
 
 /** All entries that were written at each index. */
-export type WrittenShelf = Shelf<readonly Written[]>;
+export type WrittenEntries = PersistentArray<readonly Written[]>;
 
-export const writtenAt = (shelf: WrittenShelf, { index, term }: Place): Written | undefined =>
-  shelf.get(index)?.find(({ entry }) => entry.term === term);
+export const writtenAt = (entriesSeen: WrittenEntries, { index, term }: Place): Written | undefined =>
+  entriesSeen.get(index)?.find(({ entry }) => entry.term === term);
 
 /** Whether two entries are equal, perhaps as copies. */
 export function isSame(a: LogEntry, b: LogEntry): boolean {
@@ -35,31 +35,31 @@ export function isSame(a: LogEntry, b: LogEntry): boolean {
   return true;
 }
 
-/** Whether a log that ends with `last` has that entry. True where nobody has seen the log that far back. */
-export function hasBehind(shelf: WrittenShelf, last: Place, { index, term }: Place): boolean {
+/** Returns whether a log that ends with `last` contains the entry. True if the log was never observed that far back. */
+export function hasBehind(entriesSeen: WrittenEntries, last: Place, { index, term }: Place): boolean {
   let at = last;
   while (at.index > index) {
-    // A leader appends to what it has: entries of one term are all in one log.
+    // A leader only appends, so all entries of one term are in one log.
     if (at.term === term) return true;
-    const prevTerm = writtenAt(shelf, at)?.prevTerm;
+    const prevTerm = writtenAt(entriesSeen, at)?.prevTerm;
     if (prevTerm === undefined || prevTerm === null) return true;
     at = { index: at.index - 1, term: prevTerm };
   }
   return at.index === index && at.term === term;
 }
 
-/** The place at `index` in a log that ends with `last`, behind it; null where nobody has seen it. */
-export function placeBehind(shelf: WrittenShelf, last: Place, index: number): Place | null {
+/** Returns the entry at `index` in a log that ends with `last`, or null if it was never observed. */
+export function placeBehind(entriesSeen: WrittenEntries, last: Place, index: number): Place | null {
   let at = last;
   while (at.index > index) {
-    const prevTerm = writtenAt(shelf, at)?.prevTerm ?? null;
+    const prevTerm = writtenAt(entriesSeen, at)?.prevTerm ?? null;
     if (prevTerm === null) return null;
     at = { index: at.index - 1, term: prevTerm };
   }
   return at;
 }
 
-/** The term of this log's entry, or base; null where the log does not tell. */
+/** Returns the term of the entry or base at `index`, or null if it is outside the log. */
 export function termIn(log: RaftLog, index: number): number | null {
   return index < log.baseIndex || index > log.lastIndex ? null : log.termAt(index);
 }

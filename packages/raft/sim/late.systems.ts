@@ -1,15 +1,15 @@
-/** Clusters whose nodes hear late of one another: reads, leases and snapshots. `npm run sim -- NAME` runs one of them. */
+/** Clusters with long message delays, for reads, leases and snapshots. `npm run sim -- NAME` runs one of them. */
 
 import type { SystemModule, Workload } from '@dsys/sim';
 import type { RaftTypes } from '../src/index.js';
 import { ms, RUN, raftSystem, runOf, SHOW } from './cluster.js';
-import { inOneMind } from './convergence.js';
+import { checkConverged } from './convergence.js';
 import { stateOf } from './variants.js';
 import { judge, type Op, readers } from './workload.js';
 
 const QUICK = { latencyUs: ms(0.2, 2), flushUs: ms(0.2, 2), applyUs: ms(0.01, 0.1), bandwidth: null, hungDisk: null };
 
-/** Nodes are cut off for longer than an election takes, and all else is quick: the time between two leaders matters. */
+/** Partitions outlast an election and everything else is fast, to test the handover between two leaders. */
 const CUT_OFF = {
   latencyUs: ms(0.2, 3),
   flushUs: ms(0.2, 2),
@@ -24,7 +24,7 @@ const CUT_OFF = {
   stalledLink: { ofNode: true, everyUs: ms(1_000, 2_000), forUs: ms(800, 1_500) },
 };
 
-/** Commands are as long as a snapshot: a node that lacks two of them is sent a snapshot. */
+/** Commands are as large as a snapshot, so a node that is missing two of them receives a snapshot. */
 const long: Workload<RaftTypes, Op> = {
   ...readers,
   input(op, ref, diskOf) {
@@ -41,8 +41,8 @@ const long: Workload<RaftTypes, Op> = {
 
 export const systems: Readonly<Record<string, SystemModule>> = {
   /**
-   * Reads on all nodes, while answers come late and clocks jump: a node that led a moment ago has yet to hear of the
-   * next leader.
+   * Reads on all nodes, with delayed responses and clock jumps, so that a deposed leader does not know of its successor
+   * yet.
    */
   'raft-reads': {
     system: raftSystem({
@@ -53,14 +53,15 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     options: runOf(
       [
         {},
-        // A follower stands as soon as its clock has jumped; it is elected between two heartbeats of a leader that it reaches late.
+        // A follower campaigns as soon as its clock jumps, and wins between two heartbeats of a leader that it is slow
+        // to reach.
         {
           ...QUICK,
           crash: null,
           jump: { everyUs: ms(100, 400), forUs: ms(1, 1), ms: [200, 400] },
           slowLink: { everyUs: ms(100, 400), forUs: ms(200, 1_000), byUs: ms(50, 200) },
         },
-        // A follower hears the answer to a question from before it was started again.
+        // A follower receives the response to a request from before its restart.
         {
           ...QUICK,
           crash: { everyUs: ms(20, 100), forUs: ms(1, 3) },
@@ -73,13 +74,13 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Lease reads: sound while clocks drift within their bound, and none jumps. */
+  /** Lease reads, with clocks that drift within their bound and never jump. */
   'raft-leases': {
     system: raftSystem({
       name: 'raft-leases',
       options: { leaseReads: { maxDriftPpm: 200_000 } },
     }),
-    // Two clocks may differ most if one is a tenth slow and the other a tenth fast: 1 − 0.2 is less than 0.9 / 1.1.
+    // The worst case is one clock 10 % slow and another 10 % fast: 1 − 0.2 is less than 0.9 / 1.1.
     options: {
       ...RUN,
       tolerated: { ...RUN.tolerated, clocks: false, driftPpm: 100_000 },
@@ -88,9 +89,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /**
-   * Lease reads where the next leader is elected long before the last one gives up, and no node asks before it stands.
-   */
+  /** Lease reads without pre-vote, where a new leader is elected long before the old one steps down. */
   'raft-leases-wide': {
     system: raftSystem({
       name: 'raft-leases-wide',
@@ -106,9 +105,9 @@ export const systems: Readonly<Record<string, SystemModule>> = {
       [
         {},
         { ...CUT_OFF, driftPpm: 100_000, slowLink: null },
-        // A leader hears old answers, and its lease rests on them.
+        // A leader's lease is based on delayed responses.
         { ...CUT_OFF, driftPpm: 0, slowLink: { everyUs: ms(200, 800), forUs: ms(1_000, 3_000), byUs: ms(150, 400) } },
-        // A node that hears the leader late, or not at all, stands for election while others hear it.
+        // A node with a slow or broken link to the leader campaigns while other nodes still reach the leader.
         {
           ...CUT_OFF,
           partition: { everyUs: ms(1_000, 3_000), forUs: ms(500, 1_500) },
@@ -119,8 +118,8 @@ export const systems: Readonly<Record<string, SystemModule>> = {
       {
         tolerated: { clocks: false, driftPpm: 100_000 },
         scaleUs: 600_000,
-        tailUs: 4_000_000,
-        giveUpUs: 1_500_000,
+        recoveryUs: 4_000_000,
+        clientTimeoutUs: 1_500_000,
         stay: false,
         thinkUs: 40_000,
       },
@@ -129,14 +128,14 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Lease reads on machines that are suspended: their clocks stand still, and the others elect another leader meanwhile. */
+  /** Lease reads with system suspends: a node's clock stops while the other nodes elect a new leader. */
   'raft-suspended': {
     system: raftSystem({
       name: 'raft-suspended',
       workload: readers,
       options: { leaseReads: { maxDriftPpm: 0 } },
     }),
-    // Links stand still longer than a suspension lasts: the node that wakes up hears nothing of its successor for a while.
+    // Link outages outlast the suspend, so the resumed node does not learn of its successor for a while.
     options: runOf(
       [
         {
@@ -160,7 +159,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Three nodes that keep next to nothing of their logs: a node that was away is sent a snapshot, in many chunks. */
+  /** Three nodes with aggressive compaction, so a node that was down receives a snapshot in many chunks. */
   'raft-snapshots': {
     system: raftSystem({
       name: 'raft-snapshots',
@@ -192,8 +191,8 @@ export const systems: Readonly<Record<string, SystemModule>> = {
   },
 
   /**
-   * Three nodes whose snapshots take longer to send than until the next one is due: a node that was away must catch up
-   * all the same.
+   * Three nodes whose snapshot transfers take longer than the snapshot interval. A node that was down must still catch
+   * up.
    */
   'raft-feeding': {
     system: {
@@ -201,11 +200,11 @@ export const systems: Readonly<Record<string, SystemModule>> = {
         name: 'raft-feeding',
         options: { snapshotAfterBytes: 100, chunkBytes: 10 },
       }),
-      atPeace(world) {
+      checkAfterRecovery(world) {
         for (const { executor } of world.nodes.values())
           for (const [id, { sending }] of executor === null ? [] : stateOf(executor.core).progress)
             if (sending !== null) return `${id} is sent a snapshot, and another one, and so on.`;
-        return inOneMind(world);
+        return checkConverged(world);
       },
     },
     options: runOf(
@@ -217,8 +216,8 @@ export const systems: Readonly<Record<string, SystemModule>> = {
   },
 
   /**
-   * Three nodes whose leaders are cut off and go on taking commands: their logs get longer than the part that the
-   * others have committed, and a snapshot of that part ends in the middle of them.
+   * Three nodes whose partitioned leaders keep accepting commands. Their logs grow past the committed prefix, so a
+   * snapshot ends in the middle of them.
    */
   'raft-tails': {
     system: raftSystem({
@@ -236,7 +235,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
         uncommittedBytes: 10_000,
       },
     }),
-    // Clients soon ask somebody else.
+    // Clients quickly try another node.
     options: runOf(
       [
         {
@@ -247,7 +246,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
           partition: { everyUs: ms(100, 500), forUs: ms(200, 600) },
         },
       ],
-      { scaleUs: 50_000, thinkUs: 10_000, giveUpUs: 30_000 },
+      { scaleUs: 50_000, thinkUs: 10_000, clientTimeoutUs: 30_000 },
     ),
     show: SHOW,
   },

@@ -1,4 +1,4 @@
-/** Monitors of leaders: their beliefs about followers, their first commits, and their successors; and of timers. */
+/** Monitors of a leader's replication progress, first commit and leadership transfers, and of timers. */
 import type { Output } from '@dsys/core';
 import type { Monitor } from '@dsys/sim';
 import type { RaftTypes } from '../src/index.js';
@@ -9,8 +9,8 @@ interface Belief {
   readonly leader: string;
   readonly of: string;
   /**
-   * The belief holds in this term, under the members of this entry, and since the follower's disk was damaged last.
-   * Otherwise it begins anew.
+   * The recorded progress is valid for this term and configuration, and since the follower's last corruption. Otherwise
+   * it is reset.
    */
   readonly term: number;
   readonly members: number;
@@ -18,7 +18,7 @@ interface Belief {
   readonly matchIndex: number;
 }
 
-/** `matchIndex` increases monotonically, and the next entry to send is behind it (Raft Figure 2; R16). */
+/** `matchIndex` increases monotonically, and `nextIndex` stays above it (Raft Figure 2; R16). */
 export const matchesRise: Monitor<RaftTypes, readonly Belief[]> = {
   name: 'what a follower has matched stays so',
   init: [],
@@ -44,18 +44,18 @@ export const matchesRise: Monitor<RaftTypes, readonly Belief[]> = {
     const belief = { leader: event.node, of: from, term, members, soundBoot, matchIndex };
     return at === -1 ? [...beliefs, belief] : beliefs.with(at, belief);
   },
-  // The cores have the present beliefs; former ones are left out.
+  // The cores hold the current progress, so the fingerprint omits earlier values.
   fingerprint: () => '',
 };
 
-/** Where a leadership began. */
+/** The start of a leader's term. */
 interface Reign {
   readonly node: string;
   readonly term: number;
   readonly commitIndex: number;
 }
 
-/** Copies are counted of entries of the leader's own term alone: until one of those is committed, nothing more is (Raft §5.4.2; R2). */
+/** A leader commits nothing until it commits an entry of its own term (Raft §5.4.2; R2). */
 export const ownTermFirst: Monitor<RaftTypes, readonly Reign[]> = {
   name: 'a leader commits an entry of its own term first',
   init: [],
@@ -74,15 +74,15 @@ export const ownTermFirst: Monitor<RaftTypes, readonly Reign[]> = {
   },
 };
 
-/** A node that was told to lead, and the term. */
+/** The target of a TimeoutNow message, and its term. */
 interface Successor {
   readonly node: string;
   readonly term: number;
 }
 
 /**
- * Thesis §3.10: a leader that hands over takes nothing new, or its successor would never have all; and the successor
- * says that it was told to stand, or nodes that hear the leader pass it over (R39).
+ * Thesis §3.10: a leader accepts no proposals during a transfer, or the target could never catch up. The target flags
+ * its vote request, or nodes with a live leader would ignore it (R39).
  */
 export const successorsAreHelped: Monitor<RaftTypes, readonly Successor[]> = {
   name: 'who is to lead is helped to',
@@ -94,9 +94,9 @@ export const successorsAreHelped: Monitor<RaftTypes, readonly Successor[]> = {
     if (input?.type === 'propose' && role === 'leader' && transfer !== null) {
       const last = waiting.at(-1);
       const isTaken = last !== undefined && input.commands.some(({ ref }) => ref === last.ref);
-      // The transfer may have begun in this step, behind the proposal.
+      // The transfer may have started in this step, after the proposal.
       if (isTaken && !outputs.some((output) => output.type === 'event' && output.event.type === 'transfer'))
-        report.broken(`${node} hands over to ${transfer.to}, and takes entry ${last.index}.`);
+        report.broken(`${node} appends entry ${last.index} during a transfer to ${transfer.to}.`);
     }
     if (input?.type === 'receive' && input.message.type === 'timeoutNow')
       return outputs.some(isCandidacy) ? withNode(successors, { node, term }) : successors;
@@ -105,7 +105,7 @@ export const successorsAreHelped: Monitor<RaftTypes, readonly Successor[]> = {
     if (role === 'candidate' && ofNode(successors, node)?.term === term)
       for (const output of outputs)
         if (output.type === 'send' && output.message.type === 'requestVote' && !output.message.transfer)
-          report.broken(`${node} was told to lead, and stands in term ${term} as if nobody had.`);
+          report.broken(`${node} received TimeoutNow, but campaigns in term ${term} without the transfer flag.`);
     return successors;
   },
 };
@@ -113,18 +113,21 @@ export const successorsAreHelped: Monitor<RaftTypes, readonly Successor[]> = {
 const isCandidacy = (output: Output<RaftTypes>): boolean =>
   output.type === 'event' && output.event.type === 'role' && output.event.role === 'candidate';
 
-/** Most times in a row that a timer may go off and be due again at once: one step may leave work to the next. */
+/**
+ * Maximum number of consecutive times that a timer may fire and be due again immediately. A step may defer work to the
+ * next.
+ */
 const AGAIN = 10;
 
 interface Alarm {
   readonly node: string;
-  /** The deadline after the timer last went off. */
+  /** The deadline after the timer last fired. */
   readonly deadline: number | null;
-  /** How often in a row the timer went off and was set to the same time, while nothing else happened. */
+  /** How many consecutive times the timer fired and kept the same deadline, with no other input. */
   readonly count: number;
 }
 
-/** A timer that went off is set anew, or the node does nothing else any more. */
+/** A timer that fires must be reset, or the node would spin. */
 export const timersAreSet: Monitor<RaftTypes, readonly Alarm[]> = {
   name: 'a timer that went off is set anew',
   init: [],
@@ -137,7 +140,7 @@ export const timersAreSet: Monitor<RaftTypes, readonly Alarm[]> = {
       return before === undefined || before.count === 0 ? alarms : withNode(alarms, { ...before, count: 0 });
     const deadline = event.core.deadline();
     const count = before?.deadline === deadline ? before.count + 1 : 0;
-    if (count === AGAIN) report.broken(`A timer of ${node} goes off over and over.`);
+    if (count === AGAIN) report.broken(`A timer of ${node} fires endlessly.`);
     return withNode(alarms, { node, deadline, count });
   },
   fingerprint: () => '',

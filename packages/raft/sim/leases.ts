@@ -1,4 +1,7 @@
-/** The law behind leases (thesis §6.4.1): a node that has heard a leader votes for no other for a while. */
+/**
+ * The invariant that leases depend on (thesis §6.4.1): after contact with a leader, a node votes for no other node for
+ * a while.
+ */
 import type { Input } from '@dsys/core';
 import type { Monitor } from '@dsys/sim';
 import type { RaftState, RaftTypes } from '../src/index.js';
@@ -8,7 +11,7 @@ import { stateOf } from './variants.js';
 const BY_LEASE = 'a leader answers a read at once, by its lease';
 
 /** For clusters with leases. */
-export const leaseSightings: Monitor<RaftTypes, null> = {
+export const leaseCoverage: Monitor<RaftTypes, null> = {
   name: 'who reads by a lease',
   init: null,
   sometimes: [BY_LEASE],
@@ -21,8 +24,8 @@ export const leaseSightings: Monitor<RaftTypes, null> = {
 };
 
 /**
- * For clusters with leases whose clocks don't jump: an answer comes late, and says nothing about the time since its
- * round began (R11).
+ * For clusters with leases and without clock jumps: a lease runs from the start of a round, not from a delayed response
+ * (R11).
  */
 export const leasesBeginWithRounds: Monitor<RaftTypes, null> = {
   name: 'a lease begins before any round that no majority has answered',
@@ -39,7 +42,7 @@ export const leasesBeginWithRounds: Monitor<RaftTypes, null> = {
   },
 };
 
-/** When a node last heard the leader of its term, by its own clock, and its vote. */
+/** A node's last contact with the leader of its term, by its own clock, and its vote. */
 interface Follower {
   readonly node: string;
   readonly heardAt: number;
@@ -51,8 +54,8 @@ interface Follower {
 const NEW: Follower = { node: '', heardAt: Number.NEGATIVE_INFINITY, heardFrom: null, term: 0, votedFor: null };
 
 /**
- * For clusters with leases whose clocks don't jump. The law holds over crashes too. A node that was told to stand gets
- * votes at once (R10).
+ * For clusters with leases and without clock jumps. The invariant also holds across crashes. The target of a transfer
+ * gets votes immediately (R10).
  */
 export const leasesAreKept: Monitor<RaftTypes, readonly Follower[]> = {
   name: 'who hears a leader helps nobody else to power',
@@ -65,10 +68,10 @@ export const leasesAreKept: Monitor<RaftTypes, readonly Follower[]> = {
     const before = ofNode(followers, node) ?? { ...NEW, node };
     const isNew = input !== null && votedFor !== null && (votedFor !== before.votedFor || term !== before.term);
     const isSoon = now - before.heardAt < settings.electionTimeoutMs.min;
-    // An only voter may vote for itself: no lease of another node counts on it.
+    // A single voter may vote for itself, because no other node's lease depends on it.
     const isAlone = s.configuration.voters.length === 1 && s.configuration.outgoing === null;
     if (isNew && isSoon && !isAlone && votedFor !== before.heardFrom && votedFor !== leader && !isHandedOver(s, input))
-      report.broken(`${node} votes for ${votedFor} at ${now}, and has heard a leader at ${before.heardAt}.`);
+      report.broken(`${node} votes for ${votedFor} at ${now}, but had contact with a leader at ${before.heardAt}.`);
     const heard = hasHeard(s, input) ? { heardAt: now, heardFrom: leader } : before;
     if (heard.heardAt === before.heardAt && votedFor === before.votedFor && term === before.term) return followers;
     const { heardAt, heardFrom } = heard;
@@ -77,12 +80,12 @@ export const leasesAreKept: Monitor<RaftTypes, readonly Follower[]> = {
   fingerprint: () => '',
 };
 
-/** Whether an append, or a part of a snapshot, came from the leader of the term. */
+/** Returns whether the input is AppendEntries or InstallSnapshot from the current leader. */
 const hasHeard = ({ leader }: Readonly<RaftState>, input: Input<RaftTypes> | null): boolean =>
   input?.type === 'receive' &&
   input.from === leader &&
   (input.message.type === 'appendEntries' || input.message.type === 'installSnapshot');
 
-/** Whether leadership was handed over: the candidate says so, or is this node itself. */
+/** Returns whether the election is part of a transfer to the sender or to this node. */
 const isHandedOver = ({ isSuccessor }: Readonly<RaftState>, input: Input<RaftTypes>): boolean =>
   isSuccessor || (input.type === 'receive' && input.message.type === 'requestVote' && input.message.transfer);

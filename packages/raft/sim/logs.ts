@@ -1,12 +1,12 @@
-/** The laws of logs: the other four properties of Figure 3, and that a quorum has committed entries on disk. */
+/** The log invariants: the other four properties of Figure 3, and that committed entries are durable on a quorum. */
 import type { Monitor, Report } from '@dsys/sim';
 import type { Member, RaftRecord, RaftState, RaftTypes } from '../src/index.js';
 import { diskName, ofNode, withNode } from './by-node.js';
-import { hasBehind, isSame, type Place, placeBehind, termIn, type WrittenShelf, writtenAt } from './entries.js';
-import { Shelf } from './persistent-array.js';
+import { hasBehind, isSame, type Place, placeBehind, termIn, type WrittenEntries, writtenAt } from './entries.js';
+import { PersistentArray } from './persistent-array.js';
 import { stateOf } from './variants.js';
 
-/** A node as it was when it last stepped. */
+/** A node's state after its last step. */
 interface Seen {
   readonly node: string;
   readonly role: RaftState['role'];
@@ -31,8 +31,8 @@ interface Elected {
 
 interface Logs {
   readonly nodes: readonly Seen[];
-  readonly written: WrittenShelf;
-  readonly committed: Shelf<Committed>;
+  readonly written: WrittenEntries;
+  readonly committed: PersistentArray<Committed>;
   readonly elected: readonly Elected[];
 }
 
@@ -48,13 +48,13 @@ const FRESH: Seen = {
 };
 
 /**
- * Leader Append-Only, Log Matching, Leader Completeness and State Machine Safety (Raft Figure 3), and that an entry is
- * committed only once a majority of the voters in the leader's configuration has it on disk. Leader Completeness goes
- * by the term in which an entry was committed: a leader of an earlier term may be elected later.
+ * Checks Leader Append-Only, Log Matching, Leader Completeness and State Machine Safety (Raft Figure 3), and that an
+ * entry is committed only once it is durable on a majority of the leader's configuration. Leader Completeness uses the
+ * term in which an entry was committed, because a leader of an earlier term can be elected later in time.
  */
 export const logsAgree: Monitor<RaftTypes, Logs> = {
   name: 'logs agree, and what is committed stays',
-  init: { nodes: [], written: new Shelf(), committed: new Shelf(), elected: [] },
+  init: { nodes: [], written: new PersistentArray(), committed: new PersistentArray(), elected: [] },
   only: ['stepped'],
   observe(logs, event, report) {
     if (event.type !== 'stepped') return logs;
@@ -124,14 +124,14 @@ const isSeen = (s: RaftState, before: Seen, durable: Place): boolean =>
   s.log.lastTerm === before.lastTerm &&
   durable === before.durable;
 
-function durableOf(written: WrittenShelf, { log, durable, doubt }: RaftState, before: Seen): Place {
+function durableOf(written: WrittenEntries, { log, durable, doubt }: RaftState, before: Seen): Place {
   const index = durable.lastIndex;
-  // Acknowledgements from before a disk was damaged may have been counted, and a leader that hears them late may still
+  // Acknowledgements from before a corruption may have been counted, and a leader that receives them late may still
   // count them.
   if (doubt !== null && index < before.durable.index) return before.durable;
   const term = termIn(log, index);
-  // The durable entries are in front of a snapshot that is not durable yet. The disk keeps them, but for those of
-  // another history behind its end.
+  // The durable entries precede a snapshot that is not durable yet. The disk keeps them, except for divergent entries
+  // after the snapshot's index.
   if (term === null && before.durable.index > log.baseIndex)
     return placeBehind(written, before.durable, log.baseIndex) ?? NOWHERE;
   if (term === null || (index === before.durable.index && term === before.durable.term)) return before.durable;
@@ -140,13 +140,13 @@ function durableOf(written: WrittenShelf, { log, durable, doubt }: RaftState, be
 
 /** Log Matching: an entry of this index and term is the same everywhere, and follows the same entry. */
 function writeDown(
-  shelf: WrittenShelf,
+  entriesSeen: WrittenEntries,
   node: string,
   { log }: RaftState,
   records: readonly RaftRecord[],
   report: Report,
-): WrittenShelf {
-  let written = shelf;
+): WrittenEntries {
+  let written = entriesSeen;
   for (const record of records) {
     if (record.type !== 'entries') continue;
     for (const entry of record.entries) {
@@ -166,11 +166,11 @@ function writeDown(
 }
 
 /**
- * Durable entries come back, unless the disk is damaged. And the first entry behind the base of the log has followed
- * that base before.
+ * Checks that durable entries survive a restart unless the disk is corrupted, and that the first entry has followed the
+ * log's base before.
  */
 function checkRecovered(
-  shelf: WrittenShelf,
+  entriesSeen: WrittenEntries,
   node: string,
   { log, doubt }: RaftState,
   durable: Place,
@@ -180,24 +180,27 @@ function checkRecovered(
     report.broken(`${node} has lost entry ${durable.index} of term ${durable.term}, which was durable, in a crash.`);
   if (log.lastIndex === log.baseIndex) return;
   const { index, term } = log.at(log.firstIndex);
-  const prevTerm = writtenAt(shelf, { index, term })?.prevTerm ?? log.base.term;
+  const prevTerm = writtenAt(entriesSeen, { index, term })?.prevTerm ?? log.base.term;
   if (prevTerm !== log.base.term)
     report.broken(
       `Entry ${index} of term ${term} follows one of term ${prevTerm}; ${node} comes back with it behind one of ${log.base.term}.`,
     );
 }
 
-/** A successor has the whole log before it is told to stand (thesis §3.10), unless it has left this leader. */
+/**
+ * Checks that a transfer target has the whole log before TimeoutNow (thesis §3.10), unless it no longer follows this
+ * leader.
+ */
 function checkSuccessor(nodes: Logs['nodes'], node: string, s: RaftState, to: string, report: Report): void {
   const { incarnation } = s.configuration.voters.find(({ id }) => id === to)!;
   const { term, durable } = ofNode(nodes, diskName(to, incarnation)) ?? FRESH;
   if (term <= s.term && durable.index < s.log.lastIndex)
-    report.broken(`${node} tells ${to} to lead, which has entries up to ${durable.index} of ${s.log.lastIndex}.`);
+    report.broken(`${node} sends TimeoutNow to ${to}, which has entries up to ${durable.index} of ${s.log.lastIndex}.`);
 }
 
-/** State Machine Safety; and no state machine is ahead of its own log, or it would be after a crash. */
+/** Checks State Machine Safety, and that no state machine is ahead of its durable log. */
 function checkApplied(
-  committed: Shelf<Committed>,
+  committed: PersistentArray<Committed>,
   node: string,
   { durable }: RaftState,
   { index: upTo, entries }: { readonly index: number; readonly entries: readonly { readonly index: number }[] },
@@ -223,7 +226,7 @@ function checkLeader(node: string, s: RaftState, before: Seen, report: Report): 
 }
 
 /** A new leader has all entries that were committed before its term. */
-function checkComplete(committed: Shelf<Committed>, node: string, s: RaftState, report: Report): void {
+function checkComplete(committed: PersistentArray<Committed>, node: string, s: RaftState, report: Report): void {
   for (let index = committed.length - 1; index > 0; index--) {
     const known = committed.get(index);
     if (known === undefined || known.by >= s.term) continue;
@@ -235,15 +238,15 @@ function checkComplete(committed: Shelf<Committed>, node: string, s: RaftState, 
   }
 }
 
-/** The commit index has risen: notes the entries that are committed for the first time, and compares the rest. */
+/** Records newly committed entries and compares the others, when the commit index advances. */
 function commit(
-  shelf: Shelf<Committed>,
+  entriesSeen: PersistentArray<Committed>,
   node: string,
   { log, commitIndex, term }: RaftState,
   from: number,
   report: Report,
-): Shelf<Committed> {
-  let committed = shelf;
+): PersistentArray<Committed> {
+  let committed = entriesSeen;
   for (let index = Math.max(from, log.baseIndex) + 1; index <= commitIndex; index++) {
     const known = committed.get(index);
     const mine = log.termAt(index);
@@ -256,7 +259,7 @@ function commit(
 
 /** The highest entry that is newly committed is on the disks of a majority. */
 function checkQuorum(
-  written: WrittenShelf,
+  written: WrittenEntries,
   nodes: Logs['nodes'],
   first: Committed,
   halves: readonly (readonly Member[])[],
@@ -265,7 +268,7 @@ function checkQuorum(
 ): void {
   for (const half of halves) {
     const count = half.filter(({ id, incarnation }) => {
-      // A leader counts a damaged disk only until it has heard of the damage.
+      // A leader counts a corrupted disk only until it learns of the corruption.
       if ((progress.get(id)?.doubt ?? null) !== null) return false;
       const { durable } = ofNode(nodes, diskName(id, incarnation)) ?? FRESH;
       return durable.index >= first.index && hasBehind(written, durable, first);
@@ -278,8 +281,8 @@ function checkQuorum(
 }
 
 /**
- * The voters that decided when the log ended at `index`: the step that commits a change of members may append the next
- * one.
+ * Returns the voter sets in effect when the log ended at `index`. The step that commits one configuration may append
+ * the next.
  */
 function halvesAt({ configurations }: RaftState, index: number): readonly (readonly Member[])[] {
   const { configuration } = configurations.findLast((each) => each.index <= index) ?? configurations[0]!;
@@ -287,8 +290,8 @@ function halvesAt({ configurations }: RaftState, index: number): readonly (reado
   return outgoing === null ? [voters] : [voters, outgoing];
 }
 
-/** Leaders of later terms that were elected before have the entry too. */
-function checkLater(written: WrittenShelf, elected: readonly Elected[], first: Committed, report: Report): void {
+/** Checks that already elected leaders of later terms also have the entry. */
+function checkLater(written: WrittenEntries, elected: readonly Elected[], first: Committed, report: Report): void {
   for (let i = elected.length - 1; i >= 0 && i >= elected.length - 16; i--) {
     const { node, term, last } = elected[i]!;
     if (term > first.by && (last.index < first.index || !hasBehind(written, last, first)))

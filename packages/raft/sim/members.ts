@@ -1,4 +1,4 @@
-/** Clients that also change the members and hand leadership over, and the monitors of that. */
+/** A workload with membership changes and leadership transfers, and its monitors. */
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, Report, System, Workload, World } from '@dsys/sim';
 import type { Configuration, Member, RaftEvent, RaftState, RaftTypes } from '../src/index.js';
@@ -15,26 +15,26 @@ export type MembersOp =
 
 /** The nodes that may be members. */
 export const POOL: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
-/** The nodes that begin. */
-export const FOUNDERS: readonly string[] = POOL.slice(0, 3);
+/** The initial members. */
+export const INITIAL_MEMBERS: readonly string[] = POOL.slice(0, 3);
 
 /** The member with this id and its first disk. */
 export const memberOf = (id: string): Member => ({ id, incarnation: 1, address: id });
 
 /**
- * How often in a hundred requests clients ask for something other than `of` does. In peace they don't: the cluster must
- * come to rest.
+ * The percentage of requests that are changes or transfers instead of operations of `of`. There are none in the
+ * fault-free phase, so that the cluster can converge.
  */
 interface Unrest {
   readonly changes?: number;
   readonly transfers?: number;
   readonly pool?: readonly string[];
-  /** The least number of voters in a target, which has up to four. */
+  /** The minimum number of voters in a target. The maximum is four. */
   readonly leastVoters?: number;
   readonly of?: Workload<RaftTypes, Op>;
 }
 
-/** Clients that change members, and hand leadership over. */
+/** Clients that change the membership and transfer leadership. */
 export const membersWorkload = ({
   changes = 6,
   transfers = 2,
@@ -67,7 +67,7 @@ export const membersWorkload = ({
   },
 });
 
-/** A target of up to four voters, and now and then a learner. */
+/** Returns a random target of up to four voters, sometimes with a learner. */
 function drawTarget(random: Random, pool: readonly string[], leastVoters: number): MembersOp {
   const drawn = pool.slice();
   for (let i = drawn.length - 1; i > 0; i--) {
@@ -82,13 +82,13 @@ function drawTarget(random: Random, pool: readonly string[], leastVoters: number
   };
 }
 
-/** Registers are linearizable, under any members. */
+/** Checks that the registers are linearizable across membership changes. */
 export const judgeMembers = (history: readonly HistoryEvent[]): Judgement =>
   judge(history.filter(({ f }) => f !== 'change' && f !== 'transfer'));
 
 /**
- * Thesis §4.1, and the conditions that make it sound: the last configuration is committed, so is an entry of the
- * leader's own term (R1), and majorities meet (R13).
+ * Checks the conditions for a safe membership change (thesis §4.1): the previous configuration and an entry of the
+ * leader's term are committed (R1), and the quorums intersect (R13).
  */
 export const oneChangeAtATime: Monitor<RaftTypes, null> = {
   name: 'one change of membership at a time',
@@ -131,8 +131,8 @@ interface Campaign {
 }
 
 /**
- * Raft §5.2 and §6, counted anew: a majority of the voters elects, and a majority of the former voters while they
- * decide too.
+ * Recounts the votes (Raft §5.2, §6): a leader needs a majority of the voters, and of the outgoing voters during joint
+ * consensus.
  */
 export const majoritiesElect: Monitor<RaftTypes, readonly Campaign[]> = {
   name: 'who leads was elected by all majorities that it needs',
@@ -164,7 +164,7 @@ export const majoritiesElect: Monitor<RaftTypes, readonly Campaign[]> = {
     campaigns.map(({ node, term, by }) => `${rename(node)}${term}${by.map(rename).sort().join()}`).join(';'),
 };
 
-const SIGHTS = {
+const COVERAGE = {
   changed: 'members change',
   joint: 'a joint configuration is in force',
   leftLater: 'a joint configuration is left by a later leader',
@@ -177,19 +177,16 @@ const SIGHTS = {
   told: 'a node that was left out hears that this is so',
 } as const;
 
-/**
- * Breaks nothing. Its state is the index of the newest committed configuration: a node that learns of that one hears of
- * the present members.
- */
-export const memberSightings: Monitor<RaftTypes, number> = {
+/** Records coverage only. Its state is the index of the latest committed configuration. */
+export const memberCoverage: Monitor<RaftTypes, number> = {
   name: 'what there is to be seen of members',
   init: 0,
-  sometimes: Object.values(SIGHTS),
+  sometimes: Object.values(COVERAGE),
   only: ['answered', 'event'],
   observe(newest, event, report) {
     if (event.type === 'answered') {
       const { outcome } = event.answer;
-      if (outcome in SIGHTS) report.sometimes(SIGHTS[outcome as keyof typeof SIGHTS]);
+      if (outcome in COVERAGE) report.sometimes(COVERAGE[outcome as keyof typeof COVERAGE]);
       return newest;
     }
     if (event.type !== 'stepped' || event.input === null) return newest;
@@ -208,35 +205,36 @@ export const memberSightings: Monitor<RaftTypes, number> = {
 
 function seeEvent(s: RaftState, event: RaftEvent, newest: number, report: Report): void {
   if (event.type === 'transfer') {
-    if (event.what === 'begun' && s.transfer?.ref === null) report.sometimes(SIGHTS.leaves);
+    if (event.what === 'begun' && s.transfer?.ref === null) report.sometimes(COVERAGE.leaves);
     return;
   }
   if (event.type !== 'configuration') return;
   const { what, index, configuration } = event;
-  if (what === 'fallen') report.sometimes(SIGHTS.fallen);
+  if (what === 'fallen') report.sometimes(COVERAGE.fallen);
   else if (what === 'committed') {
-    // A leader that leaves knows it anyway.
-    if (s.role !== 'leader' && index === newest && !allIds(configuration).includes(s.id)) report.sometimes(SIGHTS.told);
+    // A removed leader already knows.
+    if (s.role !== 'leader' && index === newest && !allIds(configuration).includes(s.id))
+      report.sometimes(COVERAGE.told);
   } else if (s.role === 'leader') {
     const before = s.configurations.findLast((each) => each.index < index)!;
-    if (configuration.outgoing !== null) report.sometimes(SIGHTS.joint);
-    if (before.configuration.outgoing !== null && before.index < s.termStartIndex) report.sometimes(SIGHTS.leftLater);
+    if (configuration.outgoing !== null) report.sometimes(COVERAGE.joint);
+    if (before.configuration.outgoing !== null && before.index < s.termStartIndex) report.sometimes(COVERAGE.leftLater);
     const learned = before.configuration.learners.map(({ id }) => id);
-    if (configuration.voters.some(({ id }) => learned.includes(id))) report.sometimes(SIGHTS.promoted);
+    if (configuration.voters.some(({ id }) => learned.includes(id))) report.sometimes(COVERAGE.promoted);
   }
 }
 
 const allIds = ({ voters, outgoing, learners }: Configuration): string[] =>
   [...voters, ...(outgoing ?? []), ...learners].map(({ id }) => id);
 
-/** Clients go on asking, so followers may be behind by so many entries. */
-const UNDER_WAY = 32;
+/** Clients keep sending requests, so followers may lag by this many entries. */
+const MAX_LAG = 32;
 
 /**
- * Faults have ended a while ago. All voters run, follow one leader and have its entries, unless leadership or members
- * change at this very moment. Other nodes may be behind, but have no other entries than the rest.
+ * Checks convergence after the fault-free phase. All voters are running, follow one leader and have its entries, unless
+ * a transfer or membership change is in progress. Other nodes may lag, but must not diverge.
  */
-export const membersInOneMind: NonNullable<System<RaftTypes, MembersOp>['atPeace']> = (
+export const checkMembersConverged: NonNullable<System<RaftTypes, MembersOp>['checkAfterRecovery']> = (
   world: World<RaftTypes, MembersOp>,
 ) => {
   const nodes = [...world.nodes.values()];
@@ -246,12 +244,12 @@ export const membersInOneMind: NonNullable<System<RaftTypes, MembersOp>['atPeace
   if (states.some(({ transfer, isSuccessor, change }) => transfer !== null || isSuccessor || change !== null))
     return null;
   const leader = states.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term)[0];
-  if (leader === undefined) return `Nobody leads: ${states.map(shown).join('; ')}.`;
+  if (leader === undefined) return `There is no leader: ${states.map(shown).join('; ')}.`;
   if (leader.commitIndex < leader.termStartIndex) return `${leader.id} leads, and has committed nothing.`;
   if (leader.configuration.outgoing !== null) return `${leader.id} does not leave its joint configuration.`;
   const { index } = leader.configurations.at(-1)!;
   if (index <= leader.commitIndex && !leader.configuration.voters.some(({ id }) => id === leader.id))
-    return `${leader.id} has left, and leads on.`;
+    return `${leader.id} was removed, but is still leader.`;
   for (const state of states) {
     const end = Math.min(state.commitIndex, leader.log.lastIndex);
     if (end >= state.log.baseIndex && end >= leader.log.baseIndex && state.log.termAt(end) !== leader.log.termAt(end))
@@ -261,7 +259,7 @@ export const membersInOneMind: NonNullable<System<RaftTypes, MembersOp>['atPeace
       continue;
     if (state.term !== leader.term || state.leader !== leader.id)
       return `${state.id} does not follow ${leader.id}: ${states.map(shown).join('; ')}.`;
-    if (state.appliedIndex < leader.commitIndex - UNDER_WAY)
+    if (state.appliedIndex < leader.commitIndex - MAX_LAG)
       return `${state.id} is behind: ${states.map(shown).join('; ')}.`;
   }
   return null;

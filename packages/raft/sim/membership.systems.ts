@@ -2,12 +2,19 @@
 
 import type { SystemModule } from '@dsys/sim';
 import { membersSystem, ms, RUN, raftSystem, runOf, SHOW } from './cluster.js';
-import { amongThoseWho } from './convergence.js';
-import { doubtIsKept } from './corruption-recovery.js';
+import { amongAvailable } from './convergence.js';
+import { recoveryIsSafe } from './corruption-recovery.js';
 import { votesAreDurable } from './elections.js';
-import { FOUNDERS, judgeMembers, membersInOneMind, membersWorkload, POOL } from './members.js';
+import { INITIAL_MEMBERS, judgeMembers, checkMembersConverged, membersWorkload, POOL } from './members.js';
 import { questionsAreTheirOwn } from './requests.js';
-import { nobodyIsAnsweredMore, nobodyIsToldMore, ofTwoReleases, QUICK, RELEASES, RESTARTS } from './versions.js';
+import {
+  noUnreadableResponses,
+  noUnreadableMessages,
+  withMixedReleases,
+  QUICK,
+  RELEASES,
+  RESTARTS,
+} from './versions.js';
 import { newDisksAreNamed } from './wiped.js';
 import { judge, readers } from './workload.js';
 
@@ -26,7 +33,7 @@ const churn = membersSystem({
 });
 
 export const systems: Readonly<Record<string, SystemModule>> = {
-  /** A pool of five, of which three begin; clients change the members, and hand leadership over. */
+  /** A pool of five nodes with three initial members. Clients change the membership and transfer leadership. */
   'raft-members': {
     system: membersSystem(),
     options: RUN,
@@ -34,7 +41,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Members change and leadership is handed over while reads go by leases. */
+  /** Membership changes and leadership transfers with lease reads. */
   'raft-members-leases': {
     system: membersSystem({
       name: 'raft-members-leases',
@@ -49,13 +56,13 @@ export const systems: Readonly<Record<string, SystemModule>> = {
   },
 
   /**
-   * A pool of four whose members change more often than anything else happens, while leaders come and go; in half of
-   * the seeds one node is gone for good in the end.
+   * A pool of four nodes with very frequent membership and leader changes. In half of the seeds, one node fails
+   * permanently at the end.
    */
   'raft-churn': {
     system: {
       ...churn,
-      atPeace: amongThoseWho(({ isUp }) => isUp, membersInOneMind),
+      checkAfterRecovery: amongAvailable(({ isUp }) => isUp, checkMembersConverged),
     },
     options: runOf(
       [
@@ -79,15 +86,15 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Leadership is handed over all the time, under load, while reads go by leases. */
+  /** Constant leadership transfers under load, with lease reads. */
   'raft-handover': {
     system: membersSystem({
       name: 'raft-handover',
-      nodes: FOUNDERS,
-      workload: membersWorkload({ changes: 2, transfers: 8, pool: FOUNDERS, of: readers }),
+      nodes: INITIAL_MEMBERS,
+      workload: membersWorkload({ changes: 2, transfers: 8, pool: INITIAL_MEMBERS, of: readers }),
       options: { electionTimeoutMs: { min: 200, max: 250 }, leaseReads: { maxDriftPpm: 10_000 } },
     }),
-    // The next leader is soon elected, and the last one may hear of it late.
+    // The next leader is elected quickly, and the previous one may learn of it late.
     options: runOf(
       [
         {},
@@ -107,17 +114,17 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** A pool of five, of which one loses its disk, over and over; clients name the new one when they change members. */
+  /** A pool of five nodes, one of which repeatedly loses its disk. Membership changes use its latest incarnation. */
   'raft-wiped': {
-    // With two voters no disk may be lost. Snapshots are many, and come at once, also to a node that has its next disk
-    // by then.
+    // Two voters cannot tolerate a lost disk. Snapshots are frequent and fast, and can reach a node that already has
+    // its next disk.
     system: membersSystem({
       name: 'raft-wiped',
       workload: membersWorkload({ changes: 12, leastVoters: 3 }),
       options: { snapshotAfterBytes: 300, chunkBytes: 4_000 },
       more: [newDisksAreNamed],
     }),
-    // Some disks are lost before anybody has named them, and others when they have voted.
+    // Some disks are lost before they become members, and others after they have voted.
     options: runOf(
       [
         { wipe: { nodes: 1, everyUs: ms(2_000, 8_000), forUs: ms(1, 100) } },
@@ -136,15 +143,15 @@ export const systems: Readonly<Record<string, SystemModule>> = {
   },
 
   /**
-   * Three nodes, of which one gets a new disk all the time, each of them named at once: answers to the last disk come
-   * when the next one asks.
+   * Three nodes, one of which constantly gets a new disk that becomes a member immediately. Responses for the old
+   * incarnation arrive while the new one has requests pending.
    */
   'raft-swaps': {
-    // A change names each member with the disk that it has by then.
+    // A change lists each member with its current incarnation.
     system: membersSystem({
       name: 'raft-swaps',
-      nodes: FOUNDERS,
-      workload: membersWorkload({ changes: 30, transfers: 0, pool: FOUNDERS, leastVoters: 3, of: readers }),
+      nodes: INITIAL_MEMBERS,
+      workload: membersWorkload({ changes: 30, transfers: 0, pool: INITIAL_MEMBERS, leastVoters: 3, of: readers }),
       options: { electionTimeoutMs: { min: 100, max: 200 }, heartbeatMs: 30 },
       more: [newDisksAreNamed, questionsAreTheirOwn],
     }),
@@ -169,20 +176,20 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Three nodes, of which the disk of one rots, over and over: never a committed entry on a majority. */
+  /** Three nodes, one of which suffers repeated corruption. A committed entry is never lost on a majority. */
   'raft-damage': {
-    // One of the nodes keeps all of its log: its followers get lost entries back as entries, and never as a snapshot.
+    // One node never compacts, so it repairs its followers with entries instead of snapshots.
     system: raftSystem({
       name: 'raft-damage',
       optionsOf: (id) => (id === 'n1' ? { snapshotAfterBytes: null } : {}),
-      more: [doubtIsKept],
+      more: [recoveryIsSafe],
     }),
-    // Broken: a node goes on from what damage has left, as if nothing more had been there.
+    // Injected bug: a node continues from a corrupted log without repair.
     variants: {
       careless: raftSystem({ name: 'raft-careless', options: { acceptLoss: true } }),
     },
-    // In two thirds of the seeds a disk rots every other moment, and is back at once: leaders have yet to hear of the
-    // last time.
+    // In two thirds of the seeds, corruption and restarts are so frequent that the leader does not know of the previous
+    // one yet.
     options: runOf(
       [
         {},
@@ -201,23 +208,20 @@ export const systems: Readonly<Record<string, SystemModule>> = {
           slowLink: { everyUs: ms(50, 200), forUs: ms(200, 1_000), byUs: ms(50, 300) },
         },
       ],
-      // A node that has lost its whole log at the last moment gets it back at a pace.
-      { tolerated: { rot: 1 }, clients: 4, tailUs: 8_000_000 },
+      // A node that has just lost its whole log catches up at a throttled rate.
+      { tolerated: { rot: 1 }, clients: 4, recoveryUs: 8_000_000 },
     ),
     judge,
     show: SHOW,
   },
 
-  /**
-   * Three nodes whose state machines are durable by themselves, while the disk of one rots: its state machine may have
-   * more than is left of the log.
-   */
+  /** Three nodes with durable state machines. One suffers corruption, so its state machine may be ahead of its log. */
   'raft-durable': {
     system: {
-      ...raftSystem({ name: 'raft-durable', more: [doubtIsKept] }),
+      ...raftSystem({ name: 'raft-durable', more: [recoveryIsSafe] }),
       isMachineDurable: true,
     },
-    // In half of the seeds a disk is full when it has just been damaged.
+    // In half of the seeds, a disk is full right after its corruption.
     options: runOf(
       [
         {
@@ -241,38 +245,38 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Three nodes that are started as this release and as the next, there and back. */
+  /** Three nodes that are repeatedly upgraded and rolled back. */
   'raft-versions': {
-    system: ofTwoReleases(
+    system: withMixedReleases(
       raftSystem({
         name: 'raft-versions',
         protocol: RELEASES.newer,
         options: QUICK,
-        more: [votesAreDurable, nobodyIsToldMore],
+        more: [votesAreDurable, noUnreadableMessages],
       }),
     ),
-    // In most seeds nodes are started as another release all the time, and their earlier messages come late.
+    // In most seeds, nodes constantly switch releases, and their earlier messages arrive late.
     options: runOf([{}, ...RESTARTS], { scaleUs: 50_000 }),
     judge,
     show: SHOW,
   },
 
-  /** Four nodes that are started as this release and as the next, while members change. */
+  /** Four nodes that are upgraded and rolled back during membership changes. */
   'raft-upgrades': {
-    system: ofTwoReleases(
+    system: withMixedReleases(
       membersSystem({
         name: 'raft-upgrades',
         nodes: FOUR,
         workload: membersWorkload({ changes: 25, pool: FOUR }),
         protocol: RELEASES.newer,
         options: QUICK,
-        more: [votesAreDurable, nobodyIsAnsweredMore],
+        more: [votesAreDurable, noUnreadableResponses],
       }),
     ),
     options: runOf(
       [
         ...RESTARTS,
-        // A node that is away for a while finds other members, and another version.
+        // A node that was down returns to a different membership and version.
         {
           ...RESTARTS[0],
           crash: { everyUs: ms(60, 250), forUs: ms(1, 10) },

@@ -1,16 +1,16 @@
 /**
- * An array that is never changed in place: `set` gives another that shares all but one block, and one list of blocks, with
- * it. So the state of a monitor can be forked for nothing, and still grows by one in constant time:
+ * A persistent array: `set` returns a new array that shares all but one block and one block list with the old one. So a
+ * monitor's state can be forked at no cost, and appending stays cheap.
  *
- *     lists ──► list ──► block           of 32 blocks, of 32 values: with a million values `set` copies about 1,000 places
+ *     lists ──► list ──► block        32 blocks of 32 values; with a million values, `set` copies about 1,000 slots
  */
 const BLOCK = 32;
 const LIST = BLOCK * BLOCK;
 
 type Block<T> = readonly (T | undefined)[];
 
-/** See the top of `persistent-array.ts`. Indices from 0. */
-export class Shelf<T> {
+/** An immutable array with structural sharing. Indices start at 0. */
+export class PersistentArray<T> {
   private readonly lists: readonly (readonly Block<T>[])[];
   /** One more than the highest index that was set. */
   readonly length: number;
@@ -25,7 +25,7 @@ export class Shelf<T> {
     return this.lists[Math.floor(index / LIST)]?.[Math.floor(index / BLOCK) % BLOCK]?.[index % BLOCK];
   }
 
-  set(index: number, value: T): Shelf<T> {
+  set(index: number, value: T): PersistentArray<T> {
     const at = Math.floor(index / LIST);
     const lists = this.lists.slice();
     while (lists.length <= at) lists.push([]);
@@ -36,7 +36,7 @@ export class Shelf<T> {
     block[index % BLOCK] = value;
     list[inList] = block;
     lists[at] = list;
-    return new Shelf(lists, Math.max(this.length, index + 1));
+    return new PersistentArray(lists, Math.max(this.length, index + 1));
   }
 
   /** The values that were set, in order. */

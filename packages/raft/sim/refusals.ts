@@ -3,8 +3,7 @@ import type { RaftTypes } from '../src/index.js';
 import { stateOf } from './variants.js';
 
 /**
- * A leader whose disk has room takes a command again once nothing waits any more: otherwise it would be busy for ever
- * (R22).
+ * A leader with free disk space must accept commands once nothing is uncommitted, or it would be busy forever (R22).
  */
 export const busyForAReason: Monitor<RaftTypes, null> = {
   name: 'who is busy has something that waits',

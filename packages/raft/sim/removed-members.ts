@@ -1,4 +1,4 @@
-/** Monitors of members and of removed members: the log decides who they are, and removed members disturb nobody. */
+/** Monitors of membership: the log determines the configuration, and removed members do not disrupt the cluster. */
 import type { Monitor, Report } from '@dsys/sim';
 import type { Configuration, RaftEvent, RaftState, RaftTypes } from '../src/index.js';
 import { stateOf } from './variants.js';
@@ -7,8 +7,8 @@ import { stateOf } from './variants.js';
 type Committed = Readonly<Record<number, string>>;
 
 /**
- * The last configuration in the log is in force, committed or not (Raft §6); a committed configuration is the same
- * everywhere.
+ * The last configuration in the log is in effect, committed or not (Raft §6), and a committed configuration is the same
+ * on all nodes.
  */
 export const membersAreOfTheLog: Monitor<RaftTypes, Committed> = {
   name: 'who takes part is what the log says',
@@ -20,7 +20,7 @@ export const membersAreOfTheLog: Monitor<RaftTypes, Committed> = {
     const { log, configurations } = s;
     const { index } = configurations.at(-1)!;
     if (index > log.lastIndex || (index > log.baseIndex && log.at(index).kind !== 'configuration'))
-      report.broken(`${node} goes by the members of entry ${index}, which is none of its log.`);
+      report.broken(`${node} uses the configuration of entry ${index}, which is not in its log.`);
     if (input === null) checkAll(committed, node, s, report);
     let known = committed;
     for (const output of outputs) {
@@ -48,8 +48,8 @@ function checkAll(committed: Committed, node: string, s: RaftState, report: Repo
 type Led = Readonly<Record<string, number | undefined>>;
 
 /**
- * A removed member deposes no leader by its answers, and does not stand once it knows that it is out (R29, thesis
- * §4.2.3); a leader that has left, and hands over in vain, leads no longer (R31).
+ * A removed member's responses do not depose a leader, and it does not campaign once it knows of its removal (R29,
+ * thesis §4.2.3). A removed leader steps down if its transfer fails (R31).
  */
 export const outsidersKeepQuiet: Monitor<RaftTypes, Led> = {
   name: 'who takes no part disturbs nobody',
@@ -58,16 +58,15 @@ export const outsidersKeepQuiet: Monitor<RaftTypes, Led> = {
     if (event.type !== 'stepped') return led;
     const { node, input, outputs } = event;
     const s = stateOf(event.core);
-    // A leader that steps down in its own term does so by its clock, and not because of a message that has come in that
-    // moment.
+    // A leader that steps down within its term does so on a timer, not because of a message.
     const isDeposed = led[node] !== undefined && s.role !== 'leader' && s.term > led[node];
     if (isDeposed && input?.type === 'receive' && !isIn(s.configuration, input.from)) {
       const { type } = input.message;
       if (type === 'appendEntriesResult' || type === 'installSnapshotResult' || type === 'vote' || type === 'readIndex')
-        report.broken(`${node} led, until ${input.from}, which takes no part, said ${type}.`);
+        report.broken(`${node} was deposed by ${type} from the non-member ${input.from}.`);
     }
-    // A leader that was asked to hand over gives an answer, and goes on until it may leave. A leader whose disk is full
-    // leads on.
+    // A requested transfer returns a result, and the leader continues until it may leave. A leader with a full disk
+    // also remains leader.
     const wasAsked = outputs.some(({ type }) => type === 'answer');
     for (const output of outputs) if (output.type === 'event') checkEvent(s, output.event, wasAsked, report);
     const now = s.role === 'leader' ? s.term : undefined;
@@ -85,12 +84,12 @@ function checkEvent(s: RaftState, event: RaftEvent, wasAsked: boolean, report: R
     role === 'leader' &&
     !votes(s.configuration, node)
   )
-    report.broken(`${node} has left, handed over in vain, and leads on.`);
+    report.broken(`${node} was removed and its transfer failed, but it is still leader.`);
   if (event.type !== 'role' || event.role === 'follower' || event.role === 'leader') return;
-  // Where a change is not committed, the configuration before may still be in force elsewhere.
+  // While a change is uncommitted, other nodes may still use the previous configuration.
   const { index } = s.configurations.findLast((each) => each.index <= s.commitIndex) ?? s.configurations[0]!;
   if (!s.configurations.some((each) => each.index >= index && votes(each.configuration, node)))
-    report.broken(`${node} knows that it was left out, and stands for election.`);
+    report.broken(`${node} knows that it was removed, but campaigns.`);
 }
 
 const votes = ({ voters, outgoing }: Configuration, node: string): boolean =>

@@ -1,4 +1,4 @@
-/** A monitor of the questions that followers ask before they read (thesis §6.4), and of the leader's answers. */
+/** A monitor of followers' ReadIndex requests and the leader's responses (thesis §6.4). */
 import type { Monitor, Report } from '@dsys/sim';
 import type { RaftState, RaftTypes, ReadIndex } from '../src/index.js';
 import { memberOf } from '../src/quorum.js';
@@ -6,7 +6,10 @@ import { stateOf } from './variants.js';
 
 type Stepped = Extract<Parameters<Monitor<RaftTypes>['observe']>[1], { readonly type: 'stepped' }>;
 
-/** Each start of each disk counts its questions anew: an answer to one start means nothing to the next (R8, R43). */
+/**
+ * Request numbers restart with each boot and incarnation, so a response is valid only for the boot that sent the
+ * request (R8, R43).
+ */
 export const questionsAreTheirOwn: Monitor<RaftTypes, null> = {
   name: 'each start of a node asks for itself',
   init: null,
@@ -18,12 +21,12 @@ export const questionsAreTheirOwn: Monitor<RaftTypes, null> = {
     if (message.type !== 'readIndexResult') return null;
     const isOwn = message.asker === s.identity.incarnation && message.boot === s.boot;
     if (!isOwn && event.outputs.some((output) => output.type === 'answer' && output.answer.outcome === 'readable'))
-      report.broken(`${event.node} reads by a word for disk ${message.asker}, boot ${message.boot}.`);
+      report.broken(`${event.node} reads with a response for incarnation ${message.asker}, boot ${message.boot}.`);
     return null;
   },
 };
 
-/** A leader answers a question, or keeps it until a round is over. */
+/** Checks that a leader either responds to a request or keeps it for the next round. */
 function checkHeard(
   { id, role, term, configuration, reads }: Readonly<RaftState>,
   from: string,
@@ -47,5 +50,5 @@ function checkHeard(
       output.message.boot === boot &&
       output.message.number === number,
   );
-  if (!isKept && !isAnswered) report.broken(`${id} passes over question ${number} of ${from}.`);
+  if (!isKept && !isAnswered) report.broken(`${id} ignores request ${number} from ${from}.`);
 }

@@ -1,7 +1,7 @@
 import type { Monitor } from '@dsys/sim';
 import type { RaftTypes } from '../src/index.js';
 
-/** A command of a session has one result, however often it is asked for (thesis §6.3). */
+/** A command in a session has one result, however often it is retried (thesis §6.3). */
 export const oneResult: Monitor<RaftTypes, Readonly<Record<string, readonly [key: string, value: string]>>> = {
   name: 'a command of a session has one result',
   init: {},

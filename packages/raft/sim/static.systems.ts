@@ -1,7 +1,7 @@
 /** Clusters whose members stay the same. `npm run sim -- NAME` runs one of them. */
 
 import type { SystemModule } from '@dsys/sim';
-import { toldOtherwise } from './bootstrap-mismatch.js';
+import { mismatchedBootstrap } from './bootstrap-mismatch.js';
 import { ms, RUN, raftSystem, runOf, SHOW } from './cluster.js';
 import { judge } from './workload.js';
 
@@ -19,26 +19,23 @@ const TOLD = runOf([
 ]);
 
 export const systems: Readonly<Record<string, SystemModule>> = {
-  /** One node: its own disk is its only memory. */
+  /** A single node, whose disk is the only copy. */
   'raft-one': {
     system: raftSystem({ name: 'raft-one', nodes: 1 }),
-    // In every other seed a crash comes while the disk is at work, the first time too.
+    // In half of the seeds, crashes happen during writes, including the first.
     options: runOf([{}, { flushUs: ms(5, 80), crash: { everyUs: ms(1, 250), forUs: ms(1, 30) } }]),
     judge,
     show: SHOW,
   },
 
-  /**
-   * Two nodes: neither is a majority alone, and a fault that keeps one from voting for the other keeps both waiting for
-   * ever.
-   */
+  /** Two nodes. Neither is a majority alone, so any bug that prevents a vote blocks the cluster forever. */
   'raft-two': {
     system: raftSystem({
       name: 'raft-two',
       nodes: 2,
       options: { electionTimeoutMs: { min: 60, max: 150 }, heartbeatMs: 20 },
     }),
-    // In most seeds elections, disks, latencies and crashes are of one magnitude, from the first write on.
+    // In most seeds, elections, flushes, latencies and crashes have similar time scales, from the first write on.
     options: runOf(
       [
         {},
@@ -49,7 +46,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
           crash: { everyUs: ms(100, 800), forUs: ms(50, 600) },
           partition: { everyUs: ms(100, 800), forUs: ms(100, 600) },
         },
-        // A disk is full before it has anything, and a node that has just voted crashes.
+        // A disk is full before its first write, and a node crashes right after voting.
         {
           flushUs: ms(20, 50),
           fullDisk: { everyUs: ms(1, 20), forUs: ms(200, 600) },
@@ -71,7 +68,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Three voters, and two that only learn. */
+  /** Three voters and two learners. */
   'raft-learners': {
     system: raftSystem({ name: 'raft-learners', nodes: 5, learners: 2 }),
     options: RUN,
@@ -79,7 +76,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Raft as in the paper, that never asks before it stands: terms rise quickly, and leaders are many. */
+  /** Raft as in the paper, without pre-vote. Terms rise quickly, and leaders change often. */
   'raft-plain': {
     system: raftSystem({
       name: 'raft-plain',
@@ -90,7 +87,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Halfway through a change to pre-vote: one of two nodes asks before it stands. */
+  /** Halfway through enabling pre-vote: only one of two nodes uses it. */
   'raft-mixed': {
     system: raftSystem({
       name: 'raft-mixed',
@@ -103,8 +100,8 @@ export const systems: Readonly<Record<string, SystemModule>> = {
   },
 
   /**
-   * Three nodes that crash as often as they elect, and send one entry at a time: a leader finds the work of another
-   * half done (Raft Figure 8).
+   * Three nodes that crash as often as they elect, and send one entry at a time, so leaders find partly replicated
+   * entries (Raft Figure 8).
    */
   'raft-few': {
     system: raftSystem({
@@ -119,7 +116,7 @@ export const systems: Readonly<Record<string, SystemModule>> = {
         snapshotAfterBytes: 1_000,
       },
     }),
-    // Latencies, disks, crashes and elections are of one magnitude; and when all that has ended, one node may be gone for good.
+    // Latencies, flushes, crashes and elections have similar time scales. One node may fail permanently at the end.
     options: runOf(
       [
         {
@@ -143,15 +140,15 @@ export const systems: Readonly<Record<string, SystemModule>> = {
   },
 
   /**
-   * Three nodes that ask before they stand, of which one stays away in the end. The two that are left must find a
-   * leader, in any state. Only the end of a run shows that, so the museum's are short.
+   * Three nodes with pre-vote, one of which stays down at the end. The other two must elect a leader from any state.
+   * Only the end of a run shows this, so the mutation tests use short runs.
    */
   'raft-last': {
     system: raftSystem({
       name: 'raft-last',
       options: { electionTimeoutMs: { min: 50, max: 150 }, heartbeatMs: 20 },
     }),
-    // `scaleUs` is small: the museum ends a run after so many of it.
+    // `scaleUs` is small because the mutation tests limit a run to a multiple of it.
     options: runOf(
       [
         {
@@ -169,15 +166,15 @@ export const systems: Readonly<Record<string, SystemModule>> = {
           slowLink: { everyUs: ms(50, 200), forUs: ms(100, 500), byUs: ms(20, 100) },
         },
       ],
-      { clients: 3, scaleUs: 20_000, tailUs: 1_000_000 },
+      { clients: 3, scaleUs: 20_000, recoveryUs: 1_000_000 },
     ),
     judge,
     show: SHOW,
   },
 
   /**
-   * Three nodes that each would give their cluster another number, and crash while the first of them leads: the number
-   * that is committed has to win, and no node may be left behind.
+   * Three nodes with different initial cluster UIDs that crash during the first leader's term. The committed UID must
+   * win, and no node may be left behind.
    */
   'raft-numbered': {
     system: raftSystem({
@@ -206,9 +203,9 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** A cluster of one, and two nodes that were told to begin with it where they should have joined. */
+  /** A single-node cluster, and two nodes that were bootstrapped with it instead of joining. */
   'raft-begun-twice': {
-    system: toldOtherwise('raft-begun-twice', {
+    system: mismatchedBootstrap('raft-begun-twice', {
       n1: ['n1'],
       n2: ['n1', 'n2', 'n3'],
       n3: ['n1', 'n2', 'n3'],
@@ -217,9 +214,9 @@ export const systems: Readonly<Record<string, SystemModule>> = {
     show: SHOW,
   },
 
-  /** Five first members, no two of which were told the same members. */
+  /** Five initial members, all with different member lists. */
   'raft-told-otherwise': {
-    system: toldOtherwise('raft-told-otherwise', {
+    system: mismatchedBootstrap('raft-told-otherwise', {
       n1: ['n1', 'n2', 'n3'],
       n2: ['n1', 'n2', 'n3', 'n4', 'n5'],
       n3: ['n2', 'n3', 'n4'],

@@ -1,7 +1,7 @@
 /**
- * The state machine of simulated clusters: a few registers, and tokens of sessions, of which each must arrive once. It
- * runs inside the package's own session machine; the sessions are open from the beginning, one a client, since requests
- * of a world's clients may not depend on earlier answers.
+ * The state machine of simulated clusters: a few registers, and per-session tokens that must each be applied once. It
+ * runs inside the session machine. One session per client is open from the start, because simulated requests cannot
+ * depend on earlier responses.
  */
 import type { Entry } from '@dsys/core';
 import type { Machine } from '@dsys/sim';
@@ -11,14 +11,14 @@ import { encodeCommand, type SessionMachine, type SynchronousMachine, sessionMac
 export const KEYS = 6;
 export const SESSIONS = 8;
 
-/** Values are `1..255`; 0 stands for none. */
+/** Values are `1..255`, and 0 means none. */
 export type Command =
   | { readonly f: 'write'; readonly key: number; readonly value: number }
   | { readonly f: 'cas'; readonly key: number; readonly from: number; readonly to: number }
   | { readonly f: 'add'; readonly session: number; readonly sequence: number };
 
 const CODE = { write: 1, cas: 2, add: 3 } as const;
-/** A client asks again at once or never: later tokens need not be known any longer. */
+/** A client retries immediately or never, so only this many recent tokens are kept. */
 const TOKENS = 16;
 const NOTHING: Uint8Array = new Uint8Array(0);
 
@@ -47,7 +47,7 @@ export function bytesOf(command: Command): Uint8Array {
 export function store(): Machine {
   const machine = sessionMachine(new Registers());
   const open = encodeCommand({ type: 'open' });
-  // These entries are from before the log begins: a session is named by the index of the entry that opened it.
+  // These entries precede the log. A session's ID is the index of the entry that opened it.
   machine.apply(Array.from({ length: SESSIONS }, (_, i) => ({ index: i + 1, timeMs: 0, bytes: open })));
   return machine;
 }
@@ -67,7 +67,7 @@ class Registers implements SynchronousMachine {
     return entries.map(({ bytes }) => this.applyOne(bytes));
   }
 
-  /** Throws for a token that was there before: a node that fails of itself ends the run. */
+  /** Throws on a duplicate token, which fails the node and so ends the run. */
   private applyOne(bytes: Uint8Array): Uint8Array {
     const first = bytes[1] ?? 0;
     const second = bytes[2] ?? 0;

@@ -1,10 +1,10 @@
 /**
- * Raft treats all nodes alike, so states that differ only in the names of nodes count as one: with three nodes,
- * exploration visits one state of six.
+ * Symmetry reduction. Raft treats all nodes the same, so states that differ only in node names count as one. With three
+ * nodes, the model checker visits one state in six.
  *
- * Nodes get new names in the order of their looks: role, term, log, frames on their way from and to the node, and so
- * on. Where two look alike, both orders are tried and the least text is taken. This is sound with any looks, since
- * texts are equal only where one state is the other in other names. Looks that tell nodes apart save orders to try.
+ * Nodes are renamed in the order of a name-independent signature: role, term, log, in-flight frames and so on. For
+ * equal signatures, all orders are tried and the smallest fingerprint is used. This is sound for any signature, because
+ * fingerprints are equal only for states that are renamings of each other. A more precise signature only saves work.
  */
 
 import { permutations } from '@dsys/check';
@@ -14,10 +14,10 @@ import type { NodeId } from '@dsys/transport';
 import type { RaftTypes } from '../src/index.js';
 import { stateOf } from './variants.js';
 
-/** The text of a state, which is the same for the same state in other names. */
-export function fingerprintOfAlike<Op>(world: World<RaftTypes, Op>): string {
+/** Returns a fingerprint that is the same under any renaming of the nodes. */
+export function symmetricFingerprint<Op>(world: World<RaftTypes, Op>): string {
   const looks = new Map<NodeId, string>();
-  for (const node of world.nodes.values()) looks.set(node.id, looksOf(world, node));
+  for (const node of world.nodes.values()) looks.set(node.id, signatureOf(world, node));
   const ids = [...looks.keys()].sort((a, b) =>
     looks.get(a)! < looks.get(b)! ? -1 : looks.get(a)! > looks.get(b)! ? 1 : 0,
   );
@@ -29,8 +29,8 @@ export function fingerprintOfAlike<Op>(world: World<RaftTypes, Op>): string {
   return least!;
 }
 
-/** The looks of a node as text, without names, so that renaming doesn't change them. */
-function looksOf<Op>(world: World<RaftTypes, Op>, { id, executor, state, disk }: SimNode<RaftTypes>): string {
+/** Returns a node's signature, which contains no names. */
+function signatureOf<Op>(world: World<RaftTypes, Op>, { id, executor, state, disk }: SimNode<RaftTypes>): string {
   let sent = 0;
   let coming = 0;
   for (const { from, to } of world.network.inOrder())
@@ -43,7 +43,7 @@ function looksOf<Op>(world: World<RaftTypes, Op>, { id, executor, state, disk }:
   return `${role} ${term} ${whose(votedFor)} ${whose(leader)} ${log.lastIndex} ${log.lastTerm} ${commitIndex} ${durable.term} ${durable.lastIndex} ${inFlight.length} ${votes.length} ${onWay}`;
 }
 
-/** All orders in which nodes that look alike may come; the others stay where they are. */
+/** Returns all orders that permute only nodes with equal signatures. */
 function ordersOf(ids: readonly NodeId[], looks: (id: NodeId) => string): NodeId[][] {
   let orders: NodeId[][] = [[]];
   for (let from = 0; from < ids.length; ) {
@@ -57,7 +57,7 @@ function ordersOf(ids: readonly NodeId[], looks: (id: NodeId) => string): NodeId
   return orders;
 }
 
-/** One function for each order: nodes and frames keep their texts by it. */
+/** One function per order, because nodes and frames cache their fingerprints by that function. */
 const RENAMINGS = /* @__PURE__ */ new Map<string, Rename>();
 
 function renaming(order: readonly NodeId[]): Rename {

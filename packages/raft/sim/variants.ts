@@ -1,14 +1,14 @@
-/** Raft with faults that seeds and exploration must find. */
+/** Raft with injected bugs, which simulation and model checking must find. */
 import type { CoreOf, Output, Protocol } from '@dsys/core';
-import { coreBehind, intercept } from '@dsys/core/testing';
+import { unwrapCore, intercept } from '@dsys/core/testing';
 import { applyCommitted } from '../src/commit.js';
 import { type RaftCore, type RaftState, type RaftTypes, raft } from '../src/index.js';
 import { majority } from '../src/quorum.js';
 
-/** Raft without a fault. */
+/** Raft without an injected bug. */
 export const RAFT: Protocol<RaftTypes> = /* @__PURE__ */ raft({ cluster: 'sim' });
 
-/** Broken: a node that comes back has forgotten its vote. */
+/** Bug: a restarted node has lost its vote. */
 export const forgetful: Protocol<RaftTypes> = {
   ...RAFT,
   recover(options, recovery, records, now) {
@@ -20,23 +20,20 @@ export const forgetful: Protocol<RaftTypes> = {
   },
 };
 
-/** Broken: a node takes a write of its term and vote for durable as soon as it has asked for it. */
+/** Bug: a node treats a write of its term and vote as durable as soon as it requests it. */
 export const hasty: Protocol<RaftTypes> = /* @__PURE__ */ afterwards((core, outputs, now) => {
   const last = outputs.findLast((output) => output.type === 'persist');
   if (last?.type !== 'persist' || last.writes.some(({ type }) => type !== 'hardState')) return outputs;
   return [...outputs, ...core.step({ type: 'persisted', id: last.id, position: 0 }, now)];
 });
 
-/**
- * Broken (R2): a leader commits every entry that a majority has, entries of former terms by themselves too (Raft
- * §5.4.2, Figure 8).
- */
+/** Bug (R2): a leader commits any entry that a majority has, even from an earlier term (Raft §5.4.2, Figure 8). */
 export const careless: Protocol<RaftTypes> = /* @__PURE__ */ afterwards((core, outputs, now) => {
   const index = commonTo(core.state, majority(core.state.configuration.voters.length));
   return index === null ? outputs : committing(core, index, outputs, now);
 });
 
-/** Broken (R12): a leader takes one node less than a majority for enough. */
+/** Bug (R12): a leader's quorum is one node short. */
 export const lax: Protocol<RaftTypes> = /* @__PURE__ */ afterwards((core, outputs, now) => {
   const index = commonTo(core.state, majority(core.state.configuration.voters.length) - 1);
   return index === null || core.state.log.termAt(index) !== core.state.term
@@ -45,8 +42,8 @@ export const lax: Protocol<RaftTypes> = /* @__PURE__ */ afterwards((core, output
 });
 
 /**
- * The highest index that so many voters have on disk, as this leader knows; null where this node doesn't lead, or
- * nothing is new.
+ * Returns the highest index that this many voters are known to have on disk. Returns null if this node is not the
+ * leader or the index is already committed.
  */
 function commonTo(
   { role, configuration, progress, id: self, durable, commitIndex }: Readonly<RaftState>,
@@ -68,7 +65,7 @@ function committing(core: RaftCore, index: number, outputs: Output<RaftTypes>[],
   return more;
 }
 
-/** Raft with something done after each step of the right core, which may change its outputs. */
+/** Wraps Raft with a hook that runs after each step and may change its outputs. */
 function afterwards(
   act: (core: RaftCore, outputs: Output<RaftTypes>[], now: number) => Output<RaftTypes>[],
 ): Protocol<RaftTypes> {
@@ -78,4 +75,4 @@ function afterwards(
 }
 
 /** The state of any of these cores. */
-export const stateOf = (core: CoreOf<RaftTypes>): Readonly<RaftState> => (coreBehind(core) as RaftCore).state;
+export const stateOf = (core: CoreOf<RaftTypes>): Readonly<RaftState> => (unwrapCore(core) as RaftCore).state;

@@ -1,34 +1,34 @@
 /**
- * Nodes that are started as this release and as the next one, in any order; the monitor checks that no node is told
- * something that it can't read.
+ * Nodes that switch between this release and the next in any order. The monitor checks that no node is sent a format
+ * that it cannot read.
  */
 import { below, type Input, seededRandom, split } from '@dsys/core';
 import type { Monitor, NodeStart, Profile, Report, SimNode, System } from '@dsys/sim';
 import type { RaftMessage, RaftOptions, RaftState, RaftTypes, Version } from '../src/index.js';
 import { allMembers } from '../src/quorum.js';
 import { type MockUpgrade, mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
-import { AT_FIRST } from '../src/version.js';
+import { INITIAL_VERSION } from '../src/version.js';
 import { ofNode, withNode } from './by-node.js';
 import { ms } from './cluster.js';
-import { amongThoseWho } from './convergence.js';
+import { amongAvailable } from './convergence.js';
 import { stateOf } from './variants.js';
 
 /**
- * The older release ignores frames that were on their way to the newer one. `nobodyIsToldMore` checks that no node
- * *sends* it a frame that it can't read.
+ * The older release ignores frames that were in flight to the newer one. The monitor checks that no node *sends* it a
+ * frame that it cannot read.
  */
 export const RELEASES: MockUpgrade = /* @__PURE__ */ mockUpgrade({ cluster: 'sim' });
 
 /** The software that an operator wants a node to run from this start on. */
 type Plan = 'newer' | 'newer, speaking version 1' | 'older';
 
-/** The draw takes the disk's last position too, which differs from seed to seed. */
+/** The random choice includes the disk's last position, which differs between seeds. */
 function planOf(id: string, { boot, records }: NodeStart): Plan {
   const drawn = below(split(seededRandom(1), `${id} ${boot} ${records.at(-1)?.position}`), 20);
   return drawn < 12 ? 'newer' : drawn < 14 ? 'newer, speaking version 1' : 'older';
 }
 
-/** Older software that is refused by its disk gives way to the newer one, which prepares the way back. */
+/** If the older release rejects the storage, the newer one starts instead and prepares the rollback. */
 const software: NonNullable<System<RaftTypes>['software']> = (id, start) =>
   planOf(id, start) === 'older' && !needsNewer(start.records) ? RELEASES.older : RELEASES.newer;
 
@@ -46,7 +46,7 @@ const RESTART: Partial<Profile> = {
   partition: null,
 };
 
-/** Little happens but that nodes are started, as another release each time; and their earlier messages come late. */
+/** Profiles with few faults other than restarts into another release, and delayed messages from before them. */
 export const RESTARTS: readonly Partial<Profile>[] = [
   { ...RESTART, partition: { everyUs: ms(500, 2_000), forUs: ms(50, 200) } },
   { ...RESTART, slowLink: { everyUs: ms(100, 400), forUs: ms(100, 500), byUs: ms(5, 60) } },
@@ -62,7 +62,7 @@ export const RESTARTS: readonly Partial<Profile>[] = [
 /** Elections take no longer than the time between two starts. */
 export const QUICK: Partial<RaftOptions> = { electionTimeoutMs: { min: 40, max: 100 }, heartbeatMs: 15 };
 
-const SIGHTS = {
+const COVERAGE = {
   raised: 'the version is raised',
   lowered: 'the version is lowered',
   said: 'a message of version 2 is delivered',
@@ -73,10 +73,10 @@ const SIGHTS = {
 } as const;
 
 /**
- * The highest version that a node's software reads, whether the node has ever spoken version 2, and the version on its
+ * The highest version that a node's release reads, whether the node has ever written version 2, and the version on its
  * disk.
  */
-interface Speaker {
+interface NodeVersions {
   readonly node: string;
   readonly highest: number;
   readonly hasSpoken: boolean;
@@ -85,80 +85,88 @@ interface Speaker {
 
 type Matters = (s: RaftState, input: Input<RaftTypes> | null, to: string, message: RaftMessage) => boolean;
 
-const tellingNoMore = (matters: Matters): Monitor<RaftTypes, readonly Speaker[]> => ({
+const readableMonitor = (matters: Matters): Monitor<RaftTypes, readonly NodeVersions[]> => ({
   name: 'nobody is told what it can’t read',
   init: [],
-  sometimes: Object.values(SIGHTS),
-  observe(speakers, event, report) {
-    if (event.type !== 'stepped') return speakers;
+  sometimes: Object.values(COVERAGE),
+  observe(nodeVersions, event, report) {
+    if (event.type !== 'stepped') return nodeVersions;
     const { node, input, outputs } = event;
     const s = stateOf(event.core);
-    const before = ofNode(speakers, node);
+    const before = ofNode(nodeVersions, node);
     if (input === null) {
       const promised = Math.max(...s.versions.map(({ readable }) => readable));
       if (promised > s.highestVersion) report.broken(`${node} has promised to read ${promised}, and reads less now.`);
-      if (s.version.spoken === 2) report.sometimes(SIGHTS.read);
-      if (s.highestVersion === 2 && s.settings.maxVersion === 1) report.sometimes(SIGHTS.wayBack);
-      if (s.highestVersion === 1 && before?.hasSpoken === true) report.sometimes(SIGHTS.back);
-    } else if (input.type === 'receive' && input.message.version === 2) report.sometimes(SIGHTS.said);
+      if (s.version.spoken === 2) report.sometimes(COVERAGE.read);
+      if (s.highestVersion === 2 && s.settings.maxVersion === 1) report.sometimes(COVERAGE.wayBack);
+      if (s.highestVersion === 1 && before?.hasSpoken === true) report.sometimes(COVERAGE.back);
+    } else if (input.type === 'receive' && input.message.version === 2) report.sometimes(COVERAGE.said);
     for (const output of outputs) {
       if (output.type === 'event' && output.event.type === 'version') {
-        if (output.event.what === 'refused') report.sometimes(SIGHTS.stuck);
+        if (output.event.what === 'refused') report.sometimes(COVERAGE.stuck);
         else if (output.event.what === 'appended' && s.role === 'leader') {
-          report.sometimes(output.event.spoken === 2 ? SIGHTS.raised : SIGHTS.lowered);
-          checkStep(speakers, s, output.event, report);
+          report.sometimes(output.event.spoken === 2 ? COVERAGE.raised : COVERAGE.lowered);
+          checkStep(nodeVersions, s, output.event, report);
         }
       }
       if (output.type !== 'send' || output.message.version === undefined) continue;
       for (const to of [output.to].flat())
-        if ((ofNode(speakers, to)?.highest ?? 1) < output.message.version && matters(s, input, to, output.message))
+        if ((ofNode(nodeVersions, to)?.highest ?? 1) < output.message.version && matters(s, input, to, output.message))
           report.broken(
-            `${node} says ${output.message.type} of version ${output.message.version} to ${to}, which runs older software.`,
+            `${node} sends ${output.message.type} in version ${output.message.version} to ${to}, which runs the older release.`,
           );
     }
     const { index } = s.version;
     if (index > s.log.lastIndex || (index > s.log.baseIndex && s.log.at(index).kind !== 'version'))
-      report.broken(`${node} speaks as entry ${index} says, which has fallen.`);
-    if (s.role === 'leader' && s.missedVersion > 0) report.broken(`${node} leads, and says that it can't follow.`);
+      report.broken(`${node} uses the version of entry ${index}, which was truncated.`);
+    if (s.role === 'leader' && s.missedVersion > 0)
+      report.broken(`${node} is the leader, but reports an unsupported version.`);
     const hasSpoken = before?.hasSpoken === true || s.version.spoken === 2;
-    const disk = s.versions.findLast(({ index }) => index <= s.durable.lastIndex) ?? before?.disk ?? AT_FIRST;
-    if (before?.highest === s.highestVersion && before.hasSpoken === hasSpoken && before.disk === disk) return speakers;
-    return withNode(speakers, { node, highest: s.highestVersion, hasSpoken, disk });
+    const disk = s.versions.findLast(({ index }) => index <= s.durable.lastIndex) ?? before?.disk ?? INITIAL_VERSION;
+    if (before?.highest === s.highestVersion && before.hasSpoken === hasSpoken && before.disk === disk)
+      return nodeVersions;
+    return withNode(nodeVersions, { node, highest: s.highestVersion, hasSpoken, disk });
   },
-  fingerprint: (speakers, rename) =>
-    speakers
+  fingerprint: (nodeVersions, rename) =>
+    nodeVersions
       .map(
         ({ node, highest, hasSpoken, disk }) => `${rename(node)}${highest}${hasSpoken}${disk.spoken}${disk.readable}`,
       )
       .join(),
 });
 
-/** A leader takes a step when the disks of all members allow it. */
-function checkStep(speakers: readonly Speaker[], s: RaftState, { spoken, readable }: Version, report: Report): void {
+/** Checks that a leader changes the version only when the disks of all members allow it. */
+function checkStep(
+  nodeVersions: readonly NodeVersions[],
+  s: RaftState,
+  { spoken, readable }: Version,
+  report: Report,
+): void {
   for (const { id } of allMembers(s.configuration)) {
-    const disk = ofNode(speakers, id)?.disk ?? AT_FIRST;
+    const disk = ofNode(nodeVersions, id)?.disk ?? INITIAL_VERSION;
     if (spoken > disk.readable)
-      report.broken(`${s.id} speaks version ${spoken}; the disk of ${id} does not say that it must be read.`);
-    if (readable < disk.spoken) report.broken(`${s.id} forgets version ${disk.spoken}, which ${id} may speak.`);
+      report.broken(`${s.id} writes version ${spoken}, but the disk of ${id} does not require reading it.`);
+    if (readable < disk.spoken)
+      report.broken(`${s.id} drops support for version ${disk.spoken}, which ${id} may still write.`);
   }
 }
 
-/** A node that runs older software is told nothing that it can’t read. */
-export const nobodyIsToldMore: Monitor<RaftTypes, readonly Speaker[]> = tellingNoMore(() => true);
+/** A node that runs the older release is never sent a format that it cannot read. */
+export const noUnreadableMessages: Monitor<RaftTypes, readonly NodeVersions[]> = readableMonitor(() => true);
 
 const QUESTIONS: readonly RaftMessage['type'][] = ['preVote', 'requestVote', 'readIndex'];
 
 /**
- * The same where members change. A node that was away while it was removed may have missed that the version was
- * lowered. Its questions and late acknowledgements may be lost. Leaders know better, and an answer has the version of
- * its question.
+ * The same invariant with membership changes. A node that was removed while it was down may have missed a rollback, so
+ * its requests and late acknowledgements are exempt. A leader's messages are not, and a response must use the version
+ * of its request.
  */
-export const nobodyIsAnsweredMore: Monitor<RaftTypes, readonly Speaker[]> = tellingNoMore(
+export const noUnreadableResponses: Monitor<RaftTypes, readonly NodeVersions[]> = readableMonitor(
   ({ role }, input, to, { type }) =>
     role === 'leader' || (input?.type === 'receive' && input.from === to && !QUESTIONS.includes(type)),
 );
 
-/** Whether the node can't follow until it is started as the newer release again. */
+/** Returns whether the node cannot follow until it is upgraded again. */
 function isLeftBehind({ executor }: SimNode<RaftTypes>): boolean {
   if (executor === null) return false;
   const { missedVersion, highestVersion } = stateOf(executor.core);
@@ -166,9 +174,9 @@ function isLeftBehind({ executor }: SimNode<RaftTypes>): boolean {
 }
 
 /** The same cluster, whose nodes are started as either release. */
-export const ofTwoReleases = <Op>(cluster: System<RaftTypes, Op>): System<RaftTypes, Op> => ({
+export const withMixedReleases = <Op>(cluster: System<RaftTypes, Op>): System<RaftTypes, Op> => ({
   ...cluster,
   software,
   options: (id, start) => ({ ...cluster.options(id, start), ...versionOptions(id, start) }),
-  atPeace: amongThoseWho((node) => !isLeftBehind(node), cluster.atPeace!),
+  checkAfterRecovery: amongAvailable((node) => !isLeftBehind(node), cluster.checkAfterRecovery!),
 });

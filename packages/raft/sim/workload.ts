@@ -1,21 +1,21 @@
-/** The requests of clients in simulated clusters, and the judgement on their answers. */
+/** The client workload of simulated clusters, and the check of its history. */
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Workload } from '@dsys/sim';
 import { decodeResult, type RaftTypes } from '../src/index.js';
 import { bytesOf, type Command, KEYS, SESSIONS, valueIn } from './store.js';
 
-/** Commands are proposed; reads are asked for on any node, and read its state machine once it answers `readable`. */
+/** Commands are proposed. A read goes to any node, and reads its state machine once the node returns `readable`. */
 export type Op = Command | { readonly f: 'read'; readonly key: number };
 
-/** So few values that a `cas` finds the one that it expects now and then, and so many that an old value shows. */
+/** Few enough values that a `cas` sometimes succeeds, and enough that a stale value is detected. */
 const VALUES = 12;
 
 export const workload: Workload<RaftTypes, Op> = {
   next(random, client, count) {
     const place = client % SESSIONS;
     const pair = count >> 1;
-    // The second of a pair asks for the same command again, whether the first succeeded or not.
+    // The second of a pair repeats the command, whether or not the first succeeded.
     if ((pair + place) % 4 === 0) return { f: 'add', session: place + 1, sequence: 2 * pair + 1 };
     const key = below(random, KEYS);
     const kind = below(random, 10);
@@ -52,7 +52,7 @@ export const workload: Workload<RaftTypes, Op> = {
   },
 };
 
-/** Clients that mostly read, of two keys, and never write the same twice in a while: an old value shows. */
+/** Clients that mostly read two keys and rarely repeat a value, so that stale reads are detected. */
 export const readers: Workload<RaftTypes, Op> = {
   ...workload,
   next(random) {
@@ -76,7 +76,7 @@ function resultOf(op: Op, result: Uint8Array): ReturnType<Workload<RaftTypes, Op
   }
 }
 
-/** Registers are linearizable, each by itself. Tokens of sessions are looked after by the state machine and a monitor. */
+/** Checks each register for linearizability. The state machine and a monitor check the session tokens. */
 export const judge = (history: readonly HistoryEvent[]): Judgement =>
   linearizable(
     history.filter(({ f }) => f !== 'add'),

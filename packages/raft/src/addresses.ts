@@ -1,32 +1,35 @@
 /**
- * An address may lead another machine somewhere else. A node listens at one address and is reached at another, and `0.0.0.0` and
- * `127.0.0.1` are only good for the first:
+ * Checks of advertised addresses. A node listens on one address and advertises another to its peers. `0.0.0.0` and
+ * `127.0.0.1` are valid listen addresses, but other machines cannot use them to reach the node:
  *
- *     0.0.0.0:7001     listens on every interface; a node that dials it reaches its own machine
- *     127.0.0.1:7001   listens for the own machine, and leads there
- *     10.0.0.1:7001    leads to one machine, from everywhere
+ *     0.0.0.0:7001     listens on every interface; connecting to it reaches the caller's own machine
+ *     127.0.0.1:7001   listens on loopback; connecting to it reaches the caller's own machine
+ *     10.0.0.1:7001    reaches the same machine from everywhere
  */
 import { wrongType } from '@dsys/codec';
 import type { Member } from './configuration.js';
 
 const HOST = /^(?:[a-z][a-z\d+.-]*:\/\/)?(?:[^@/]*@)?(\[[^\]]*\]|[^:/]*)/i;
 
-/** The host of an address, which may be a `URL` too. */
+/** Returns the host part of an address or URL. */
 const hostOf = (address: string): string =>
   (HOST.exec(String(address))?.[1] ?? '').replace(/^\[|\]$/g, '').toLowerCase();
 
-/** `0.0.0.0`, or `::` in any spelling, with or without an IPv4 address in it. */
+/** Matches the wildcard address: `0.0.0.0`, its IPv4-mapped form, or any notation of `::`. */
 const isEveryInterface = (host: string): boolean => /^(?:::ffff:)?0\.0\.0\.0$|^[0:]*::[0:]*$|^(?:0+:){7}0+$/.test(host);
 
-/** Whether the address leads every machine to itself: `127.0.0.1:7001`, `localhost:7001`, `0.0.0.0:7001`, `[::1]:7001`. */
+/**
+ * Returns whether the address is a loopback or wildcard address, such as `localhost:7001`, `[::1]:7001` or
+ * `0.0.0.0:7001`.
+ */
 export function isLocalAddress(address: string): boolean {
   const host = hostOf(address);
   return isEveryInterface(host) || /^(?:::ffff:)?127(?:\.\d{1,3}){3}$|^[0:]*:0*1$|^(?:.+\.)?localhost\.?$/.test(host);
 }
 
 /**
- * The address in the form that other nodes are told. An address of every interface becomes that of the own machine,
- * where dialling it leads.
+ * Returns the address to advertise to other nodes. A wildcard host such as `0.0.0.0` is replaced by the loopback
+ * address, which is where connecting to it would lead. Other addresses are unchanged.
  */
 export function advertisedAddress(address: string): string {
   const host = hostOf(address);
@@ -35,7 +38,11 @@ export function advertisedAddress(address: string): string {
   return address.replace(host, own);
 }
 
-/** Names the members that not all others can reach, and the remedy; null where each address leads everywhere. */
+/**
+ * Detects a member list that mixes local and remote addresses, so that some members cannot reach others.
+ *
+ * @returns A message that names the affected members and the remedy, or `null` if there is no problem.
+ */
 export function checkAddresses(members: readonly Pick<Member, 'id' | 'address'>[]): string | null {
   if (!Array.isArray(members)) throw wrongType('members', 'an array of members', members);
   const own = members.filter(({ address }) => isLocalAddress(address));
@@ -43,5 +50,5 @@ export function checkAddresses(members: readonly Pick<Member, 'id' | 'address'>[
   if (own.length === 0 || far === undefined) return null;
   const { id } = own[0]!;
   const names = own.map((member) => `${member.id} (${member.address})`).join(', ');
-  return `Only the own machine reaches ${names}, and ${far.id} (${far.address}) may be another machine. Name an address that all machines reach: dsys raft add ${id}=HOST:PORT`;
+  return `Only the local machine can reach ${names}, but ${far.id} (${far.address}) may be on another machine. Use an address that all machines can reach: dsys raft add ${id}=HOST:PORT`;
 }

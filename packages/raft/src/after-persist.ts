@@ -1,13 +1,13 @@
-/** The messages that wait for the disk: those that claim a term, a vote or a place in the log leave here, or later. */
+/** Sends the messages that must wait for a durable write: votes, vote requests and acknowledgements. */
 import { applyCommitted, maybeCommit } from './commit.js';
 import { removeOutdated } from './compaction.js';
-import { askForVotes } from './election.js';
+import { requestVotes } from './election.js';
 import { maybeInstall } from './install-snapshot.js';
-import { matchIndexHere, sayVote, tellMatch } from './send.js';
+import { matchIndexHere, sendVote, acknowledge } from './send.js';
 import type { Outputs, RaftState, Saved } from './state.js';
 
-/** A write is durable: sends the messages that it allows. `before` is the state of the disk until now. */
-export function speak(s: RaftState, before: Saved, now: number, out: Outputs): void {
+/** Sends the messages that a completed write allows. `before` is the durable state before that write. */
+export function sendAfterPersist(s: RaftState, before: Saved, now: number, out: Outputs): void {
   const { durable } = s;
   if (durable.snapshotIndex > before.snapshotIndex) {
     maybeInstall(s, out);
@@ -16,11 +16,11 @@ export function speak(s: RaftState, before: Saved, now: number, out: Outputs): v
   if (durable.term === s.term) {
     const isVoteNew = before.term !== durable.term || before.votedFor !== durable.votedFor;
     if (isVoteNew && durable.votedFor !== null) {
-      if (durable.votedFor !== s.id) sayVote(s, durable.votedFor, out);
-      else if (s.role === 'candidate') askForVotes(s, now, out);
+      if (durable.votedFor !== s.id) sendVote(s, durable.votedFor, out);
+      else if (s.role === 'candidate') requestVotes(s, now, out);
     }
     if (s.role === 'leader') maybeCommit(s, now, out);
-    else if (s.leader !== null && isNews(s)) tellMatch(s, out);
+    else if (s.leader !== null && isNews(s)) acknowledge(s, out);
   }
   applyCommitted(s, now, out);
 }

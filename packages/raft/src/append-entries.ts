@@ -1,50 +1,51 @@
 /**
- * The follower's half of replication (Figure 2, AppendEntries): it checks the leader's entry before the new ones, drops
- * entries of its own that conflict, and acknowledges those that are durable.
+ * The follower's side of log replication (Figure 2, AppendEntries): it runs the consistency check, truncates
+ * conflicting entries, and acknowledges entries once they are durable.
  */
 import { assert } from '@dsys/codec';
-import { giveUpReceiving } from '@dsys/core/snapshots';
+import { abortReceiving } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { foundedOtherwise, isFirstUnproven, isOtherFirst, relearnNumber } from './cluster-uid.js';
+import { foreignUidIndex, isFirstUnproven, isOtherFirst, relearnUid } from './cluster-uid.js';
 import { decodeVersion } from './codec/version.js';
 import { learnCommit } from './commit.js';
 import { truncateLog } from './durability.js';
-import { sayCapacity } from './entry-size-limit.js';
-import { hearLeader } from './follower.js';
+import { reportSizeLimit } from './entry-size-limit.js';
+import { onLeaderContact } from './follower.js';
 import { appendEntry } from './membership.js';
 import type { AppendEntries } from './message.js';
-import { matchIndexHere, sayInDoubt, send, tellMatch } from './send.js';
+import { matchIndexHere, sendInDoubt, send, acknowledge } from './send.js';
 import type { Outputs, RaftState } from './state.js';
 import { isTooNew } from './version.js';
 
-/** An append of this term's leader. Heartbeats are checked like all others (R15). */
+/** Handles AppendEntries from the current leader. Heartbeats go through the same consistency check. */
 export function onAppendEntries(s: RaftState, from: NodeId, message: AppendEntries, now: number, out: Outputs): void {
-  hearLeader(s, from, message.round, now, out);
-  const foreignIndex = foundedOtherwise(s);
+  onLeaderContact(s, from, message.round, now, out);
+  const foreignIndex = foreignUidIndex(s);
   if (foreignIndex !== null) truncateLog(s, foreignIndex, out);
   const { log } = s;
   const { prevLogIndex, prevLogTerm } = message;
-  // Entries up to the base are committed, and so in every leader's log (Raft §5.4.3): they need no comparison.
+  // Entries up to the log's base are committed, so every leader has them (Raft §5.4.3) and they need no check.
   const fits = prevLogIndex < log.baseIndex || log.matches(prevLogIndex, prevLogTerm);
   if (!fits || (prevLogIndex === 1 && isFirstUnproven(s))) return refuse(s, from, message, out);
   const end = prevLogIndex + takeEntries(s, message, out);
   if (end > s.agreedIndex) s.agreedIndex = end;
   if (s.commitIndex > s.agreedIndex) s.agreedIndex = s.commitIndex;
   learnCommit(s, message.commitIndex, now, out);
-  relearnNumber(s);
-  // A snapshot that another leader began to send is not needed any more, and its part on the disk is removed.
-  if (s.receiving !== null && s.receiving.point.index <= s.commitIndex) giveUpReceiving(s, out);
-  // The answer leaves at once if nothing waits for the disk, or if the leader asks whether it is still heard. Otherwise
-  // `persisted` sends it.
+  relearnUid(s);
+  // A partial snapshot from another leader is obsolete at this point, so remove it from the disk.
+  if (s.receiving !== null && s.receiving.point.index <= s.commitIndex) abortReceiving(s, out);
+  // Respond immediately if no write is pending, or if the leader started a new heartbeat round. Otherwise the response
+  // is sent on `persisted`.
   if (s.durable.term !== s.term) return;
-  sayCapacity(s, now, out);
-  if (s.heardRound > s.answeredRound || matchIndexHere(s) === s.agreedIndex) tellMatch(s, out);
+  reportSizeLimit(s, now, out);
+  if (s.heardRound > s.answeredRound || matchIndexHere(s) === s.agreedIndex) acknowledge(s, out);
 }
 
 /**
- * Takes the new entries. An append that comes late or twice has entries that the log has already, perhaps with newer
- * ones behind them: so entries fall only by a real conflict (R14). Returns how many entries of the append are in the
- * log now. An entry with a version that this software doesn't read is not taken, nor is any entry behind it.
+ * Appends the new entries, and returns how many of the message's entries are in the log afterwards.
+ *
+ * The log is truncated only on a real conflict, because a delayed or duplicated message can carry entries that already
+ * have newer entries after them. Appending stops at an entry that requires an unsupported format version.
  */
 function takeEntries(s: RaftState, { entries }: AppendEntries, out: Outputs): number {
   const { log } = s;
@@ -67,16 +68,16 @@ function takeEntries(s: RaftState, { entries }: AppendEntries, out: Outputs): nu
 }
 
 /**
- * A refusal claims only that the round was heard, so it leaves at once. It says where the logs may agree: see
- * `onConflict` in `replication.ts`.
+ * Rejects the message, with a hint about where the logs may match (see `onConflict` in `replication.ts`). A rejection
+ * acknowledges only the round, so it does not wait for the disk.
  */
 function refuse(s: RaftState, from: NodeId, { prevLogIndex, prevLogTerm }: AppendEntries, out: Outputs): void {
-  assert(prevLogIndex > s.commitIndex, 'a leader has everything that is committed');
+  assert(prevLogIndex > s.commitIndex, 'a leader has every committed entry');
   const conflictIndex = prevLogIndex === 1 ? 0 : s.log.findTermAtMost(prevLogIndex, prevLogTerm);
   s.answeredRound = s.heardRound;
   const conflictTerm = s.log.termAt(conflictIndex);
   const result = { matched: false, rejectedIndex: prevLogIndex, conflictTerm, conflictIndex } as const;
-  if (s.doubt !== null) return sayInDoubt(s, result, out);
+  if (s.doubt !== null) return sendInDoubt(s, result, out);
   send(out, from, {
     type: 'appendEntriesResult',
     term: s.term,

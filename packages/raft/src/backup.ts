@@ -1,10 +1,10 @@
 /**
- * A backup: the records of a node that has just taken a snapshot, and the snapshot.
+ * The backup file format: the records of a node that has just taken a snapshot, followed by that snapshot.
  *
- *     envelope "raft": count │ identity │ hardState │ snapshot        each a record, behind its length
- *     the snapshot's bytes, as many as its record says
+ *     envelope "raft": count │ identity │ hardState │ snapshot        length-prefixed records
+ *     snapshot data, of the size given in the snapshot record
  *
- * It is read as a survivor is: its records go to `recoverFromSurvivor`, which makes a new cluster of them.
+ * A backup is restored like a survivor's disk: `recoverFromSurvivor` builds a new cluster from its records.
  */
 import { type BackupFormat, openBackupFile, sealBackupHead } from '@dsys/core/snapshots';
 import type { StoredRecord } from '@dsys/wal';
@@ -13,35 +13,35 @@ import { readDisk } from './disk.js';
 import type { Identity } from './record.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 
-/** A backup whose head has been read. */
+/** A backup whose header has been read. Returned by {@link openBackup}. */
 export interface Backup {
-  /** The node that was asked for it. */
+  /** The node that created the backup. */
   readonly from: Identity;
-  /** The backup holds everything up to the end of this snapshot. */
+  /** Metadata of the snapshot in the backup. */
   readonly snapshot: SnapshotPoint;
-  /** The records for `recoverFromSurvivor`. */
+  /** The records to pass to {@link recoverFromSurvivor}. */
   readonly records: readonly StoredRecord[];
   /**
-   * The snapshot's bytes. Reading throws `WrongBackup` at the end when they are not those that were backed up: read to
-   * the end before you use them.
+   * The snapshot data. If it is corrupted, the iterator throws {@link WrongBackup} at the end, so read all of it before
+   * you use it.
    */
   readonly bytes: AsyncIterable<Uint8Array>;
 }
 
-/** A file that is no whole backup. */
+/** Thrown when a file is not a complete, valid backup. */
 export class WrongBackup extends Error {
   override readonly name: string = 'WrongBackup';
   readonly code = 'raft-wrong-backup';
 
   constructor(what: string, options?: { readonly cause?: unknown }) {
-    super(`This is no whole backup: ${what}. Take another one.`, options);
+    super(`Invalid backup: ${what}. Use another backup.`, options);
   }
 }
 
-/** Three lists of 1,024 members with their addresses fit. */
+/** The size limit fits three lists of 1,024 members with their addresses. */
 const HEAD = { kind: 'raft', version: 1, maxHeadBytes: 2 << 20 } as const;
 
-/** Made for each file, so that a bundle which opens none has no reader. */
+/** A function rather than a constant, so that bundlers can drop the reader when it is unused. */
 const formatOf = (): BackupFormat<Pick<Backup, 'from' | 'snapshot'>> => ({
   ...HEAD,
   read(records) {
@@ -51,7 +51,7 @@ const formatOf = (): BackupFormat<Pick<Backup, 'from' | 'snapshot'>> => ({
   wrong: (what, options) => new WrongBackup(what, options),
 });
 
-/** The head of a backup, which stands before the snapshot's bytes. */
+/** Encodes the header of a backup file, which precedes the snapshot data. */
 export function encodeBackupHead(from: Identity, snapshot: SnapshotPoint): Uint8Array<ArrayBuffer> {
   const records = encodeRecords([
     { type: 'identity', identity: from },
@@ -62,8 +62,18 @@ export function encodeBackupHead(from: Identity, snapshot: SnapshotPoint): Uint8
 }
 
 /**
- * Begins to read a backup, in chunks of any size. Rejects with `WrongBackup`, and with the error of a chunk that can't
- * be read.
+ * Reads the header of a backup that `RaftNode.backup` created.
+ *
+ * @param chunks - The backup file, in chunks of any size. Errors from this iterable are passed on.
+ * @throws {@link WrongBackup} if the header is invalid.
+ * @example
+ * ```ts
+ * import { openBackup } from '@dsys/raft';
+ *
+ * declare const file: AsyncIterable<Uint8Array>;
+ * const backup = await openBackup(file);
+ * console.log(backup.from.cluster, backup.snapshot.index);
+ * ```
  */
 export async function openBackup(chunks: AsyncIterable<Uint8Array>): Promise<Backup> {
   const { head, records, bytes } = await openBackupFile(chunks, formatOf());

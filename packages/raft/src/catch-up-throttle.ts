@@ -1,32 +1,32 @@
 /**
- * How fast a leader feeds a follower that was away. At full speed the other followers would wait, since the same leader
- * reads, encodes and sends the missing entries.
+ * Throttles replication to a lagging follower. Unthrottled catch-up would delay the other followers, because the same
+ * leader reads, encodes and sends the missing entries.
  *
- *     committed   ├── a heartbeat's time ──┤├── and the next ──┤
- *     sent to it  ├── a quarter more, or a part of a window ───┤        so it comes nearer in any case
+ *     committed   ├── heartbeat interval ──┤├── next interval ──┤
+ *     sent        ├── 25 % more, or a share of the window ──────┤        so the follower always gains
  *
- * Where nothing was committed for so long, no other follower can be slowed, or the others wait for this very one. Then
- * it gets as much as its window takes.
+ * If nothing was committed in the last interval, either the cluster is idle or it is waiting for this follower. In both
+ * cases only the flow-control window limits the rate.
  */
 import type { Progress } from './progress.js';
 import type { RaftState } from './state.js';
 
 /**
- * Entries sent, relative to those committed. Below 1 the follower would never catch up; more than 1 slows the others.
+ * Ratio of bytes sent to bytes committed. It must exceed 1 for the follower to catch up; higher values slow the others.
  */
 const BEYOND_COMMITTED = 1.25;
-/** A learner that is to vote gets so many times as much, since a change of members waits for it. */
+/** Rate multiplier for a learner that is being promoted, because a membership change is waiting for it. */
 const AWAITED = 2;
 /**
- * The least share of a window in each heartbeat's time, however little is committed. By default that is 4.4 MB a second.
- * Where all nodes share two busy processor cores, the others keep 0.97 of their rate (the median of 12 rounds); with twice
- * as much they kept 0.74, and the follower was back in half the time.
+ * Minimum share of the window that is sent per heartbeat interval, which is 4.4 MB/s by default. With all nodes on two
+ * busy cores, the cluster keeps 97 % of its throughput (median of 12 rounds). At twice this share it keeps 74 %, and
+ * catch-up takes half the time.
  */
 const LEAST_SHARE = 0.0625;
 
 /**
- * A stretch of a heartbeat's time: when it began, the commit index then, and the bytes that a lagging follower may be
- * sent in it.
+ * The current throttle interval: its start time, the commit index at that time, and the bytes that a lagging follower
+ * may be sent during it.
  */
 export interface Pace {
   readonly since: number;
@@ -34,18 +34,18 @@ export interface Pace {
   readonly bytes: number;
 }
 
-/** The pace of a leader that begins, and knows no rate of commits yet. */
+/** The pace of a new leader, which has not measured a commit rate yet. */
 export const unpaced = (commitIndex: number, now: number): Pace => ({
   since: now,
   commitIndex,
   bytes: Number.POSITIVE_INFINITY,
 });
 
-/** Whether the log is so short that no follower would be held back. */
+/** Returns whether the log is too short for any follower to be throttled. */
 export const isPaceMoot = ({ log, settings }: RaftState): boolean =>
   log.bytesBetween(log.baseIndex, log.lastIndex) <= LEAST_SHARE * settings.windowBytes;
 
-/** Leader, with each round: begins a new stretch where the last is over. */
+/** Starts a new throttle interval if the last one has ended. The leader calls this every round. */
 export function maybeSetPace(s: RaftState, now: number): void {
   const { log, commitIndex, settings } = s;
   if (now - s.pace.since < settings.heartbeatMs) return;
@@ -59,8 +59,8 @@ export function maybeSetPace(s: RaftState, now: number): void {
 }
 
 /**
- * Sets how far a follower may be sent entries in this stretch. A follower that lacks no more than one stretch takes is
- * not held back.
+ * Sets the last index that a follower may be sent in this interval. A follower whose backlog fits the budget is not
+ * throttled.
  */
 export function keepPace(s: RaftState, progress: Progress): void {
   const { log, pace, commitIndex } = s;
@@ -72,8 +72,8 @@ export function keepPace(s: RaftState, progress: Progress): void {
 }
 
 /**
- * Whether a change of members waits for this learner. The change gives a learner up after some rounds, so each round
- * must be much shorter than the last.
+ * Returns whether a membership change is waiting for this learner. The change fails after a fixed number of catch-up
+ * rounds, so each round must be much shorter than the previous one.
  */
 const isAwaited = ({ change, progress }: RaftState, one: Progress): boolean =>
   change?.catchUps.some(({ id }) => progress.get(id) === one) === true;

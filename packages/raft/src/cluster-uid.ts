@@ -1,73 +1,70 @@
 /**
- * The number of a cluster: it tells two clusters of one name apart. Their logs begin with the same index and term, so that
- * equal index and term would be taken for equal entries (Raft §5.3 holds within one cluster).
+ * The cluster UID (`clusterNumber` in the state) distinguishes two clusters with the same name. Their logs start with
+ * the same index and term, so without it the Log Matching property (Raft §5.3) would wrongly equate their entries.
  *
  *     index    1                2                       3
- *              configuration    version 1/1, repeated   command …      the time of entry 2 says the number: 48392
+ *              configuration    version 1/1, repeated   command …      the time of entry 2 encodes the UID
  *                               └ by the first leader
  *
- * A leader says the number with each round. A node that knows it to be committed has *settled* on it, and refuses
- * leaders with another one. The number travels in fields that the first release reads too. Why that is enough is in
- * `docs/decisions/0050-raft-cluster-uid.md`.
+ * A leader encodes the UID in every round number. Once a node knows that the UID's entry is committed, the UID is
+ * *settled*, and the node rejects leaders with a different one. The UID travels in fields that the first release, which
+ * has no UIDs, can also read. `docs/decisions/0050-raft-cluster-uid.md` has the safety argument.
  */
 import type { NodeId } from '@dsys/transport';
 import type { LogEntry } from './entry.js';
 import type { AppendEntries, InstallSnapshot, TimeoutNow } from './message.js';
 import type { Outputs, RaftState } from './state.js';
 
-/** Numbers are `1..MOST_NUMBERS`; 0 stands for none. */
-export const MOST_NUMBERS: number = 2 ** 20 - 1;
-/** Rounds from here on say a number. A leader without one would need centuries to count so far. */
+/** The highest UID. UIDs start at 1, and 0 means none. */
+export const MAX_CLUSTER_UID: number = 2 ** 20 - 1;
+/** Rounds from this value on encode a UID. A leader without a UID would need centuries to reach it. */
 const NUMBERED = 2 ** 52;
-/** Rounds that a leader has in a term. */
+/** Number of rounds available to a leader in one term. */
 const ROUNDS = 2 ** 32;
-/**
- * Longest leap of a log's time, ms, where the log has more than its first entry: its client sessions age by that much.
- */
-const MOST_AGEING_MS = 2 ** 16;
+/** Maximum jump of the log time, in ms, when an existing log gets a UID. Client sessions age by this much. */
+const MAX_TIME_JUMP_MS = 2 ** 16;
 
 /**
- * The number that follows from the time of the entry which repeats the version in force. In a new cluster that time was
- * drawn.
+ * Derives the UID from the time of the entry that repeats the current version. In a new cluster, that time is random.
  */
-export const numberOf = (timeMs: number): number => 1 + ((timeMs - 1) % MOST_NUMBERS);
+export const uidFromTime = (timeMs: number): number => 1 + ((timeMs - 1) % MAX_CLUSTER_UID);
 
-/** By how much the first leader moves the log's time on, so that the entry that it appends says a number that was drawn. */
-export const leapOf = (drawn: number, isNew: boolean): number => (isNew ? drawn : 1 + (drawn % MOST_AGEING_MS));
+/** Returns how far the leader advances the log time so that its next entry encodes a random UID. */
+export const timeJumpOf = (drawn: number, isNew: boolean): number => (isNew ? drawn : 1 + (drawn % MAX_TIME_JUMP_MS));
 
-/** The round before a leader's first. */
+/** Returns the round number that precedes a leader's first round. */
 export const roundBefore = (clusterNumber: number): number =>
   clusterNumber === 0 ? 0 : NUMBERED + clusterNumber * ROUNDS;
 
-/** The number that a leader says with this round: 0 for none, as in the first release. */
-export const numberIn = (round: number): number => (round < NUMBERED ? 0 : Math.floor((round - NUMBERED) / ROUNDS));
+/** Returns the UID that a round number encodes, or 0 if it has none. */
+export const uidInRound = (round: number): number => (round < NUMBERED ? 0 : Math.floor((round - NUMBERED) / ROUNDS));
 
-/** Whether a leader has used up most of its rounds: one more term gives it new ones. */
+/** Returns whether a leader has almost run out of round numbers. A new term resets them. */
 export const isOutOfRounds = (round: number): boolean => round >= NUMBERED && round % ROUNDS > ROUNDS - 2 ** 24;
 
-/** The end of a snapshot's name. */
-export const endOfName = (clusterNumber: number): string => (clusterNumber === 0 ? '' : `-c${clusterNumber}`);
+/** Returns the suffix that stores the UID in a snapshot name. */
+export const uidSuffix = (clusterNumber: number): string => (clusterNumber === 0 ? '' : `-c${clusterNumber}`);
 
-/** The number that a snapshot's name ends with, or 0. */
-export function numberInName(name: string): number {
+/** Returns the UID in a snapshot name, or 0. */
+export function uidInName(name: string): number {
   const number = Number(/-c([1-9]\d{0,6})$/.exec(name)?.[1] ?? 0);
-  return number <= MOST_NUMBERS ? number : 0;
+  return number <= MAX_CLUSTER_UID ? number : 0;
 }
 
-/** The number in the log up to `at`: from its entries, or from the snapshot that stands for them. */
-export const numberAt = (s: RaftState, at: number): number =>
+/** Returns the UID in effect at index `at`, from the log entries or the snapshot. */
+export const uidAt = (s: RaftState, at: number): number =>
   s.versions.findLast(({ index }) => index <= at)?.clusterNumber ?? 0;
 
-/** The commit index has risen. Settles on the number if its entry is committed. */
-export function settleNumber(s: RaftState): void {
+/** Settles the UID if its entry is committed. Called when the commit index advances. */
+export function settleUid(s: RaftState): void {
   if (s.settledNumber === s.version.clusterNumber) return;
-  const number = numberAt(s, s.commitIndex);
+  const number = uidAt(s, s.commitIndex);
   if (number !== 0) s.settledNumber = number;
 }
 
 /**
- * Whether a leader's message is of another cluster: then the node believes nothing in it, not even its term. A node
- * that has not settled follows any leader, and within a term only the leader that it heard first.
+ * Returns whether a leader's message comes from another cluster. If so, the node ignores all of it, including its term.
+ * A node without a settled UID follows any leader, but within one term only the first leader that contacts it.
  */
 export function isOfOtherCluster(
   s: RaftState,
@@ -76,26 +73,26 @@ export function isOfOtherCluster(
   now: number,
   out: Outputs,
 ): boolean {
-  const number = numberIn(message.round);
+  const number = uidInRound(message.round);
   if (number === s.version.clusterNumber) return false;
   const isSettled = s.settledNumber !== 0;
   const isOther =
     number === 0
       ? isSettled && message.type === 'appendEntries' && deniesCommitted(s, message)
-      : isSettled || (message.term === s.term && isHeardOtherwise(s, number));
+      : isSettled || (message.term === s.term && hasLeaderWithOtherUid(s, number));
   if (isOther) refuseLeader(s, from, number, now, out);
   return isOther;
 }
 
-/** Whether this term has a leader with another number: this node, or one that it has heard. */
-function isHeardOtherwise({ role, version, heardRound }: RaftState, number: number): boolean {
-  const heard = role === 'leader' ? version.clusterNumber : numberIn(heardRound);
+/** Returns whether this term already has a leader with a different UID: this node, or the leader that it follows. */
+function hasLeaderWithOtherUid({ role, version, heardRound }: RaftState, number: number): boolean {
+  const heard = role === 'leader' ? version.clusterNumber : uidInRound(heardRound);
   return heard !== 0 && heard !== number;
 }
 
 /**
- * A leader of the first release says no number. A leader whose log lacks entries that are committed here can't be of
- * this cluster (Raft §5.4.3).
+ * Detects a foreign leader that sends no UID, as in the first release. A leader whose log conflicts with an entry that
+ * is committed here cannot belong to this cluster (Raft §5.4.3).
  */
 function deniesCommitted({ log, commitIndex, term }: RaftState, message: AppendEntries): boolean {
   const { prevLogIndex, prevLogTerm, entries } = message;
@@ -106,7 +103,7 @@ function deniesCommitted({ log, commitIndex, term }: RaftState, message: AppendE
   return prevLogIndex < commitIndex && entries.some((entry) => isOther(entry.index, entry.term));
 }
 
-/** Notes a leader that was refused, and emits an event once for each. */
+/** Records a rejected leader, and emits an event unless it is the same leader as last time. */
 function refuseLeader(s: RaftState, id: NodeId, clusterNumber: number, now: number, out: Outputs): void {
   const { stranger } = s;
   if (stranger === null || stranger.id !== id || stranger.clusterNumber !== clusterNumber)
@@ -115,24 +112,25 @@ function refuseLeader(s: RaftState, id: NodeId, clusterNumber: number, now: numb
 }
 
 /**
- * Follower: where this log has another number than the leader, the leader's log lacks the entry that says it, and all
- * entries behind that. Returns the index of that entry, or null.
+ * On a follower whose UID differs from the leader's, returns the index of the entry that assigned the UID. The leader
+ * has neither that entry nor any later one. Returns null if there is no mismatch.
  */
-export function foundedOtherwise(s: RaftState): number | null {
-  const number = numberIn(s.heardRound);
+export function foreignUidIndex(s: RaftState): number | null {
+  const number = uidInRound(s.heardRound);
   const { clusterNumber } = s.version;
   if (number === 0 || clusterNumber === 0 || number === clusterNumber) return null;
   return s.versions.find((each) => each.clusterNumber === clusterNumber)!.index;
 }
 
 /**
- * Follower: each first member made entry 1 by itself, from the members that it was told. So its index and term prove
- * nothing, and the leader is asked for the entry itself, until an entry behind it is committed.
+ * Returns whether a follower still has to compare entry 1 with the leader's. Each initial member creates that entry
+ * from its own `members` option, so a matching index and term prove nothing. The follower requests the entry itself
+ * until a later entry is committed.
  */
 export const isFirstUnproven = (s: RaftState): boolean =>
-  numberIn(s.heardRound) !== 0 && s.agreedIndex === 0 && s.commitIndex === 0;
+  uidInRound(s.heardRound) !== 0 && s.agreedIndex === 0 && s.commitIndex === 0;
 
-/** Whether the leader's first entry has other members than this node was told. */
+/** Returns whether the leader's first entry lists different members than this node's first entry. */
 export function isOtherFirst(s: RaftState, { index, bytes }: LogEntry): boolean {
   if (index !== 1 || !isFirstUnproven(s)) return false;
   const own = s.log.at(1).bytes;
@@ -140,17 +138,17 @@ export function isOtherFirst(s: RaftState, { index, bytes }: LogEntry): boolean 
 }
 
 /**
- * Follower: the first release takes snapshots that forget the number. Once an entry of the leader's own term is
- * committed, the entry that says the number is too.
+ * Recovers the UID from the leader after a snapshot by the first release has dropped it. Once an entry of the leader's
+ * term is committed, so is the entry that assigned the UID.
  */
-export function relearnNumber(s: RaftState): void {
-  const clusterNumber = numberIn(s.heardRound);
+export function relearnUid(s: RaftState): void {
+  const clusterNumber = uidInRound(s.heardRound);
   if (clusterNumber === 0 || s.version.clusterNumber !== 0) return;
-  if (s.log.termAt(s.commitIndex) === s.term) takeNumber(s, clusterNumber);
+  if (s.log.termAt(s.commitIndex) === s.term) adoptUid(s, clusterNumber);
 }
 
-/** Takes over the number of this cluster. Its entry is in front of those that the log still has. */
-export function takeNumber(s: RaftState, clusterNumber: number): void {
+/** Adopts a UID whose entry has already been compacted. */
+export function adoptUid(s: RaftState, clusterNumber: number): void {
   s.versions = s.versions.map((each) => ({ ...each, clusterNumber }));
   s.version = s.versions.at(-1)!;
   s.settledNumber = clusterNumber;

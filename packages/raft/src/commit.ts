@@ -1,11 +1,11 @@
 /**
- * Commits entries, hands them to the state machine, and answers callers whose entries came to nothing.
+ * Commits entries, passes them to the state machine, and responds to proposals whose entries were lost.
  *
- *     applied ≤ handed ≤ min(committed, durable here) ≤ last
+ *     appliedIndex ≤ handedIndex ≤ min(commitIndex, durable index) ≤ last index
  */
 import { assert } from '@dsys/codec';
 import type { Ref } from '@dsys/core';
-import { numberIn, settleNumber } from './cluster-uid.js';
+import { uidInRound, settleUid } from './cluster-uid.js';
 import { maybeTakeSnapshot } from './compaction.js';
 import type { LogEntry } from './entry.js';
 import { configurationsCommitted } from './membership.js';
@@ -14,9 +14,11 @@ import { quorumIndex } from './quorum.js';
 import { dropFirst, type Outputs, type RaftState } from './state.js';
 
 /**
- * Leader: commits the entries that a quorum has on disk, this node's own disk included. Counting replicas is sound only
- * for entries of the leader's own term: an older entry on a majority can still be overwritten by a later leader (Raft
- * §5.4.2, Figure 8). With an entry of the term everything before it is committed.
+ * On the leader, commits the entries that a quorum has on disk. The leader counts only its own durable entries.
+ *
+ * Counting replicas is safe only for entries of the current term, because a later leader can still overwrite an older
+ * entry that is stored on a majority (Raft §5.4.2, Figure 8). Committing an entry of the current term commits all
+ * earlier entries.
  */
 export function maybeCommit(s: RaftState, now: number, out: Outputs): void {
   const { progress, id: self, durable } = s;
@@ -26,48 +28,48 @@ export function maybeCommit(s: RaftState, now: number, out: Outputs): void {
   if (index > s.commitIndex && s.log.termAt(index) === s.term) commitUpTo(s, index, now, out);
 }
 
-/** The last entry that a peer has on disk; 0 while its word can't be relied on. */
+/** Returns a peer's match index, or 0 while the peer is recovering from corruption. */
 const countedMatch = (progress: Progress | undefined): number =>
   progress === undefined || progress.doubt !== null ? 0 : progress.matchIndex;
 
-/**
- * Follower: the leader says up to where entries are committed. As far as they are known to be in this log, they are
- * committed here too.
- */
+/** On a follower, advances the commit index to the leader's, but only as far as the two logs are known to match. */
 export function learnCommit(s: RaftState, commitIndex: number, now: number, out: Outputs): void {
   const index = Math.min(commitIndex, s.agreedIndex);
-  // The first entry alone doesn't tell of which cluster it is, so it is committed with the next.
-  if (index === 1 && numberIn(s.heardRound) !== 0) return;
+  // The first entry does not identify its cluster, so it is committed only together with the second.
+  if (index === 1 && uidInRound(s.heardRound) !== 0) return;
   if (index > s.commitIndex) commitUpTo(s, index, now, out);
 }
 
 function commitUpTo(s: RaftState, index: number, now: number, out: Outputs): void {
-  assert(index > s.commitIndex, 'the commit index never falls');
+  assert(index > s.commitIndex, 'the commit index never decreases');
   assert(index <= s.log.lastIndex, 'only stored entries are committed');
   const before = s.commitIndex;
   s.commitIndex = index;
-  settleNumber(s);
+  settleUid(s);
   if (s.leading !== null) s.leading.stuckSince = index < s.log.lastIndex ? now : null;
   configurationsCommitted(s, before, out);
   if (s.orphans.length > 0) answerSuperseded(s, out);
   applyCommitted(s, now, out);
 }
 
-/** Most entries that one step hands out. After a restart a long log is committed at once, and the rest follows with each `applied`. */
-const MOST_HANDED = 4096;
+/**
+ * Maximum number of entries applied per step. After a restart, a long log is committed at once; the rest follows on
+ * each `applied`.
+ */
+const MAX_APPLY_BATCH = 4096;
 
 /**
- * Hands the state machine the entries that are committed and durable here, each once and in order (R21). With an entry
- * that is not durable, it would be ahead of its own log after a crash.
+ * Passes entries that are committed and locally durable to the state machine, once each and in order. Applying an entry
+ * that is not durable could leave the state machine ahead of its log after a crash.
  */
 export function applyCommitted(s: RaftState, now: number, out: Outputs): void {
   const { log } = s;
   const upTo = Math.min(s.commitIndex, s.durable.lastIndex);
-  // While a snapshot waits to be installed, the log has no entries in front of it any more.
+  // While a snapshot is waiting to be installed, the entries that it covers are already gone from the log.
   if (upTo <= s.handedIndex || s.handedIndex < log.baseIndex) return;
   const entries: LogEntry[] = [];
   const refs: (Ref | null)[] = [];
-  const end = Math.min(upTo, s.handedIndex + MOST_HANDED);
+  const end = Math.min(upTo, s.handedIndex + MAX_APPLY_BATCH);
   let met = 0;
   for (let index = s.handedIndex + 1; index <= end; index++) {
     const entry = log.at(index);
@@ -84,8 +86,8 @@ export function applyCommitted(s: RaftState, now: number, out: Outputs): void {
   maybeTakeSnapshot(s, now, out);
 }
 
-/** The entries that `applyCommitted` has left for later steps, and their bytes. */
-export function heldBackIn({ log, commitIndex, durable, handedIndex }: RaftState): {
+/** Returns the number and size of the entries that `applyCommitted` has deferred to later steps. */
+export function applyBacklogOf({ log, commitIndex, durable, handedIndex }: RaftState): {
   readonly entries: number;
   readonly bytes: number;
 } | null {
@@ -94,16 +96,13 @@ export function heldBackIn({ log, commitIndex, durable, handedIndex }: RaftState
   return { entries: upTo - handedIndex, bytes: log.bytesBetween(handedIndex, upTo) };
 }
 
-/** The ref of an entry from a former leadership that is committed after all, or null. */
+/** Returns the ref of a proposal from an earlier term of this node that was committed after all, or null. */
 function takeOrphan(s: RaftState, { index, term }: LogEntry): Ref | null {
   const at = s.orphans.findIndex((orphan) => orphan.index === index && orphan.term === term);
   return at === -1 ? null : s.orphans.splice(at, 1)[0]!.ref;
 }
 
-/**
- * Answers callers whose entry lost its place to one that is committed: their command was not applied, and never will
- * be.
- */
+/** Responds `superseded` to proposals whose index now holds a different committed entry. They will never be applied. */
 function answerSuperseded(s: RaftState, out: Outputs): void {
   const { log, commitIndex } = s;
   s.orphans = s.orphans.filter(({ index, term, ref }) => {
@@ -113,7 +112,7 @@ function answerSuperseded(s: RaftState, out: Outputs): void {
   });
 }
 
-/** Answers callers whose entry has an unknown fate: a snapshot took its place, or it has taken too long. */
+/** Responds `unknown` to proposals that timed out or whose index a snapshot has covered. */
 export function answerUnknown(
   s: RaftState,
   which: (orphan: RaftState['orphans'][number]) => boolean,

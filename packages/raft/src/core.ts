@@ -1,38 +1,39 @@
 /**
- * A node: hands each input to the part that deals with it. Each part is in a file of its own, here with its section of
- * the paper:
+ * The Raft state machine. It dispatches each input to the module that handles it:
  *
- *     election.ts      votes and the asking for them            §5.2, §5.4.1, thesis §9.6
- *     leader.ts       what a leader begins, takes and gives up
- *     replication.ts   the leader's half, append-entries.ts the follower's          §5.3
- *     progress.ts      what the leader knows of a peer
- *     catch-up-throttle.ts        how fast the leader feeds a peer that was away
- *     commit.ts        what is committed and applied            §5.3, §5.4.2
- *     membership-change.ts      the members: membership-plan.ts has the way there, membership.ts the configuration in force   §6, thesis §4
- *     leadership-transfer.ts  leadership handed over                   thesis §3.10
- *     upgrading.ts     which version is spoken: version.ts has the way there
- *     reads.ts         reads without an entry                   thesis §6.4
- *     compaction.ts    snapshots taken, snapshots.ts sent, install-snapshot.ts received     §7
- *     durability.ts    what is on disk, and on its way there
- *     corruption-recovery.ts         what a damaged disk has lost, follower-repair.ts the leader's help
- *     after-persist.ts         the messages that wait for the disk
+ *     election.ts              pre-vote and elections                          §5.2, §5.4.1, thesis §9.6
+ *     leader.ts                becoming leader, proposals, stepping down
+ *     replication.ts           log replication on the leader                   §5.3
+ *     append-entries.ts        log replication on a follower                   §5.3
+ *     progress.ts              the leader's state per follower
+ *     catch-up-throttle.ts     rate limit for lagging followers
+ *     commit.ts                committing and applying entries                 §5.3, §5.4.2
+ *     membership*.ts           membership changes                              §6, thesis §4
+ *     leadership-transfer.ts   leadership transfer                             thesis §3.10
+ *     upgrading.ts, version.ts format version negotiation
+ *     reads.ts                 ReadIndex and lease reads                       thesis §6.4
+ *     compaction.ts            taking snapshots                                §7
+ *     snapshots.ts             sending snapshots                               §7
+ *     install-snapshot.ts      receiving snapshots                             §7
+ *     durability.ts            durable and in-flight writes
+ *     after-persist.ts         messages that wait for a durable write
+ *     corruption-recovery.ts   recovery from a corrupted log (the leader's side is in follower-repair.ts)
  *
- * A step changes the state. At its end it writes the changes that the disk was not yet asked to hold.
- *
- * Comments cite pitfalls of Raft by number, such as (R8): `docs/raft-mutation-report.md` lists them.
+ * A step mutates the state in memory, and ends by requesting a write of all changes that are not yet persisted or in
+ * flight.
  */
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { speak } from './after-persist.js';
+import { sendAfterPersist } from './after-persist.js';
 import { onAppendEntries } from './append-entries.js';
 import { isOfOtherCluster } from './cluster-uid.js';
-import { answerUnknown, applyCommitted, heldBackIn, learnCommit } from './commit.js';
+import { answerUnknown, applyCommitted, applyBacklogOf, learnCommit } from './commit.js';
 import { onSnapshotted, removeOutdated, takeSnapshot } from './compaction.js';
-import { maybeEndDoubt, onDoubtResult } from './corruption-recovery.js';
+import { maybeFinishRepair, onDoubtResult } from './corruption-recovery.js';
 import { onPersisted, onRefused, persistChanges, retryRefused } from './durability.js';
 import {
-  isDisturbing,
+  isDisruptive,
   onElectionTimeout,
   onPreVote,
   onPreVoteResult,
@@ -40,12 +41,12 @@ import {
   onTimeoutNow,
   onVote,
 } from './election.js';
-import { hearCapacity } from './entry-size-limit.js';
+import { recordSizeLimit } from './entry-size-limit.js';
 import { fingerprintState } from './fingerprint.js';
 import { becomeFollower } from './follower.js';
 import { onInDoubt } from './follower-repair.js';
 import { onInstallSnapshot, onSnapshotWritten } from './install-snapshot.js';
-import { giveNumber, onLeaderTimeout, propose } from './leader.js';
+import { assignUid, onLeaderTimeout, propose } from './leader.js';
 import { stateWith } from './leader-state.js';
 import { followTransfer, transfer } from './leadership-transfer.js';
 import { cancelChange, changeMembers, settleMembership } from './membership-change.js';
@@ -58,11 +59,11 @@ import type {
   RaftMessage,
   TimeoutNow,
 } from './message.js';
-import { becomeSound, type Progress } from './progress.js';
+import { markRepaired, type Progress } from './progress.js';
 import { memberOf } from './quorum.js';
 import {
   answerReady,
-  askLeader,
+  requestReadIndex,
   confirmReads,
   endLease,
   onRead,
@@ -73,22 +74,37 @@ import {
   refuseReadIndex,
   wantsRound,
 } from './reads.js';
-import { hearPeer, onAppendResult, replicate, sendHeartbeats } from './replication.js';
-import { send, tellMatch } from './send.js';
+import { onPeerResponse, onAppendResult, replicate, sendHeartbeats } from './replication.js';
+import { send, acknowledge } from './send.js';
 import { onInstallSnapshotResult, onSnapshotRead } from './snapshots.js';
 import { cloneState, type Outputs, type RaftState } from './state.js';
 import type { RaftTypes } from './types.js';
-import { hearVersion, settleVersion } from './upgrading.js';
-import { speakInVersion } from './version.js';
+import { recordVersion, settleVersion } from './upgrading.js';
+import { applyWriteVersion } from './version.js';
 
-/** See the top of `core.ts`. Made by the protocol's `recover`. */
+/**
+ * One Raft node as a deterministic state machine without I/O. Each step consumes an input and returns outputs for a
+ * driver to execute, such as messages to send and records to persist. The `recover` method of the {@link raft} protocol
+ * creates it.
+ *
+ * @example
+ * ```ts
+ * import type { RaftCore } from '@dsys/raft';
+ *
+ * declare const core: RaftCore;
+ * const outputs = core.step({ type: 'timeout' }, core.deadline());
+ * console.log(core.state.role, outputs.length);
+ * ```
+ */
 export class RaftCore implements CoreOf<RaftTypes> {
   private readonly s: RaftState;
 
+  /** Wraps an existing state. Use the protocol's `recover` method to create a core from storage. */
   constructor(state: RaftState) {
-    this.s = stateWith(state); // A copy by `{ ...state }` lacks the leader's fields.
+    this.s = stateWith(state); // A copy made with `{ ...state }` has lost the getters for the leader's fields.
   }
 
+  /** Processes one input at time `now`, in ms, and returns the outputs. */
   step(input: Input<RaftTypes>, now: number): Output<RaftTypes>[] {
     const { s } = this;
     const out: Outputs = [];
@@ -96,15 +112,16 @@ export class RaftCore implements CoreOf<RaftTypes> {
     if (s.role === 'leader') {
       if (s.isSettling) settleMembership(s, now, out);
       if (s.reads.length > 0) serveReads(s, now, out);
-    } else if (s.asked.length > 0) askLeader(s, now, out);
+    } else if (s.asked.length > 0) requestReadIndex(s, now, out);
     if (s.transfer !== null) followTransfer(s, now, out);
-    if (s.doubt !== null && maybeEndDoubt(s, out) && s.leader !== null) tellMatch(s, out);
+    if (s.doubt !== null && maybeFinishRepair(s, out) && s.leader !== null) acknowledge(s, out);
     if (s.outdated.length > 0) removeOutdated(s, out);
     persistChanges(s, now, out);
-    speakInVersion(s, input, out);
+    applyWriteVersion(s, input, out);
     return out;
   }
 
+  /** Returns the time, in ms, at which the core needs its next `timeout` input. */
   deadline(): number {
     const { s } = this;
     let at: number;
@@ -119,19 +136,27 @@ export class RaftCore implements CoreOf<RaftTypes> {
     return at;
   }
 
-  heldBack(): { readonly entries: number; readonly bytes: number } | null {
-    return heldBackIn(this.s);
+  /** Returns the committed entries that have not been passed to the state machine yet, or `null` if there are none. */
+  applyBacklog(): { readonly entries: number; readonly bytes: number } | null {
+    return applyBacklogOf(this.s);
   }
 
-  /** The whole state, for monitors and drawings. Never change it. */
+  /** @deprecated Use `applyBacklog`. */
+  heldBack(): { readonly entries: number; readonly bytes: number } | null {
+    return this.applyBacklog();
+  }
+
+  /** The complete state, for invariant checks and visualizations. Do not modify it. */
   get state(): Readonly<RaftState> {
     return this.s;
   }
 
+  /** Returns an independent copy of this core. */
   clone(): this {
     return new RaftCore(cloneState(this.s)) as this;
   }
 
+  /** Returns a string that is equal for cores that behave identically, for model checking. */
   fingerprint(now: number, rename?: Rename): string {
     return fingerprintState(this.s, now, rename);
   }
@@ -147,7 +172,7 @@ function take(s: RaftState, input: Input<RaftTypes>, now: number, out: Outputs):
       return onTimeout(s, now, out);
     case 'persisted': {
       const before = onPersisted(s, input.id, input.position);
-      if (before !== null) speak(s, before, now, out);
+      if (before !== null) sendAfterPersist(s, before, now, out);
       return;
     }
     case 'refused':
@@ -183,10 +208,11 @@ function onTimeout(s: RaftState, now: number, out: Outputs): void {
   if (s.role === 'leader') {
     onLeaderTimeout(s, now, out);
     if (s.role === 'leader') settleVersion(s, now, out);
-    if (s.role === 'leader') giveNumber(s, now, out);
+    if (s.role === 'leader') assignUid(s, now, out);
   } else if (now >= s.electionAt) onElectionTimeout(s, now, out);
   if (s.retryAt !== null && now >= s.retryAt) {
-    // The disk may be full of this very log: nothing is applied any more, so the policy would never ask for a snapshot.
+    // The log itself may have filled the disk. Nothing more is applied then, so the size threshold would never trigger
+    // a snapshot.
     if (s.settings.snapshotAfterBytes !== null && now >= s.takeAgainAt) takeSnapshot(s, out);
     retryRefused(s);
   }
@@ -195,9 +221,9 @@ function onTimeout(s: RaftState, now: number, out: Outputs): void {
 }
 
 /**
- * A message of an earlier term gets a refusal, one of a later term makes a follower (Raft §5.1). The exceptions are a
- * pre-vote and the answer that grants it, which speak of a term that may never be, and a request for votes that would
- * disturb a leader.
+ * A message with an earlier term is rejected, and a message with a later term makes this node a follower (Raft §5.1).
+ * There are two exceptions: pre-votes and granted pre-vote responses, whose term is hypothetical, and vote requests
+ * that would disrupt a live leader.
  */
 function receive(s: RaftState, from: NodeId, message: RaftMessage, now: number, out: Outputs): void {
   if (isOfFormerDisk(s, from, message) || isOfOutsider(s, from, message)) return;
@@ -206,12 +232,12 @@ function receive(s: RaftState, from: NodeId, message: RaftMessage, now: number, 
   if (message.type === 'preVote') return onPreVote(s, from, message, now, out);
   if (message.type === 'preVoteResult' && message.granted) return onPreVoteResult(s, from, message, out);
   if (term < s.term) return refuseStale(s, from, message, now, out);
-  // This holds in the node's own term too, which it may have learned from another node: a lease may rest on its silence
-  // (R11).
-  if (message.type === 'requestVote' && isDisturbing(s, from, message, now)) return;
+  // This also applies in the node's current term, which it may have learned from another node: a lease may depend on
+  // this node not voting.
+  if (message.type === 'requestVote' && isDisruptive(s, from, message, now)) return;
   if (term > s.term) {
-    // A leader of the later term names itself. Then term and leader are one change, and callers that waited here learn
-    // where to go.
+    // If the sender is the leader of the later term, change term and leader together, so that waiting callers get a
+    // leader hint.
     const leader = isLeaders(message) && message.type !== 'timeoutNow' ? from : null;
     becomeFollower(s, term, leader, leader === null ? 'higher term' : 'heard a leader', now, out);
   }
@@ -227,7 +253,7 @@ function receive(s: RaftState, from: NodeId, message: RaftMessage, now: number, 
     case 'vote':
       return onVote(s, from, message, now, out);
     case 'preVoteResult':
-      return; // A refusal. Its term was all that it had to say.
+      return; // A rejection. Only its term matters.
     case 'installSnapshot':
       return isImpostor(s, from) ? undefined : onInstallSnapshot(s, from, message, now, out);
     case 'readIndex':
@@ -245,19 +271,19 @@ function receive(s: RaftState, from: NodeId, message: RaftMessage, now: number, 
   }
 }
 
-/** Messages that only the leader of a term sends, with its round. */
+/** Returns whether only a leader sends this type of message. These messages carry a round number. */
 const isLeaders = (message: RaftMessage): message is AppendEntries | InstallSnapshot | TimeoutNow =>
   message.type === 'appendEntries' || message.type === 'installSnapshot' || message.type === 'timeoutNow';
 
-/** Whether the message is from before its sender's disk was replaced: then it counts for nothing (R43). */
+/** Returns whether the message comes from an earlier incarnation of its sender, in which case it is ignored. */
 function isOfFormerDisk(s: RaftState, from: NodeId, { incarnation }: RaftMessage): boolean {
   const member = memberOf(s.configuration, from);
   return member !== null && incarnation < member.incarnation;
 }
 
 /**
- * Whether a node outside the leader's configuration sends an answer, or a question about a read, of a later term. That
- * does not raise the leader's term (R29).
+ * Returns whether a non-member sent the leader a response or read request with a later term. Such a message must not
+ * depose the leader, or a removed node could disrupt the cluster.
  */
 function isOfOutsider(s: RaftState, from: NodeId, { type, term }: RaftMessage): boolean {
   if (s.role !== 'leader' || term <= s.term || memberOf(s.configuration, from) !== null) return false;
@@ -265,14 +291,14 @@ function isOfOutsider(s: RaftState, from: NodeId, { type, term }: RaftMessage): 
 }
 
 /**
- * Whether a node that is no member speaks as the leader of a term that this node leads. From a member that would be a
- * breach of the protocol.
+ * Returns whether a non-member claims to lead the term that this node leads. From a member, this would be a protocol
+ * violation.
  */
 const isImpostor = (s: RaftState, from: NodeId): boolean =>
   s.role === 'leader' && memberOf(s.configuration, from) === null;
 
 /**
- * Refuses a request of an earlier term. The sender learns this term, and stands back; the refusal claims nothing else.
+ * Rejects a request from an earlier term. The response carries only the current term, which makes the sender step down.
  */
 function refuseStale(s: RaftState, from: NodeId, message: RaftMessage, now: number, out: Outputs): void {
   const { term } = s;
@@ -283,13 +309,14 @@ function refuseStale(s: RaftState, from: NodeId, message: RaftMessage, now: numb
     case 'appendEntries':
     case 'installSnapshot': {
       const result = { matched: false, rejectedIndex: 0, conflictTerm: 0, conflictIndex: 0 } as const;
-      // The sender may lead this term by now. Without a start, the refusal ends no doubt.
+      // The sender may lead this term by now. Boot 0 keeps it from concluding that this node has recovered from
+      // corruption.
       const nothing = { boot: 0, round: 0, speaks: s.speaks, result } as const;
       return send(out, from, { type: 'appendEntriesResult', term, incarnation, ...nothing });
     }
     case 'readIndex':
       return refuseReadIndex(s, from, message, out);
-    default: // Answers that come late.
+    default: // Ignore late responses.
   }
 }
 
@@ -303,30 +330,30 @@ function onResult(
   const progress = s.progress.get(from);
   if (progress === undefined || progress.incarnation !== message.incarnation) return;
   if (message.type === 'inDoubt') return onInDoubt(s, from, progress, message, now, out);
-  if (message.type === 'appendEntriesResult' && hearCapacity(progress, message)) return;
+  if (message.type === 'appendEntriesResult' && recordSizeLimit(progress, message)) return;
   if (message.type === 'appendEntriesResult' && isOfBeforeDamage(progress, message)) return;
-  if (message.type === 'appendEntriesResult') hearVersion(progress, message);
-  hearPeer(s, progress, message.round, now);
+  if (message.type === 'appendEntriesResult') recordVersion(progress, message);
+  onPeerResponse(s, progress, message.round, now);
   if (message.type === 'appendEntriesResult') onAppendResult(s, from, progress, message.result, now, out);
   else if (onInstallSnapshotResult(s, progress, message, now, out)) replicate(s, now, out);
 }
 
 /**
- * Whether a member in doubt sent this answer before the damage. An answer from the start in doubt, or from a later one,
- * says that the member is whole.
+ * Returns whether a recovering member sent this response before its log was corrupted. A response from the boot that
+ * found the corruption, or from a later boot, shows that the member is repaired.
  */
 function isOfBeforeDamage(progress: Progress, { boot }: AppendEntriesResult): boolean {
   if (progress.doubt === null) return false;
   if (boot < progress.doubt.boot) return true;
-  becomeSound(progress, boot);
+  markRepaired(progress, boot);
   return false;
 }
 
-/** Leader: answers the reads that a quorum has confirmed, and begins the round that other reads wait for. */
+/** On the leader, completes the reads that a quorum has confirmed, and starts a round for the remaining reads. */
 function serveReads(s: RaftState, now: number, out: Outputs): void {
   confirmReads(s, out);
   if (!wantsRound(s)) return;
   sendHeartbeats(s, now, out);
   settleVersion(s, now, out);
-  confirmReads(s, out); // Needed where this node is its own quorum.
+  confirmReads(s, out); // Needed if this node alone is a quorum.
 }

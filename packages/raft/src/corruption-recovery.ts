@@ -1,33 +1,34 @@
 /**
- * A node whose disk has lost records that were durable. It may have voted, and acknowledged entries, and not know it.
- * So until it is whole again it makes no promise, and no other node counts its answers.
+ * Recovery of a node that has lost durable records. It may have forgotten votes and acknowledged entries. Until the
+ * leader has repaired its log, it does not vote and does not count toward any quorum. The state and the messages call
+ * this condition `doubt`.
  *
- *     damaged ──a leader is heard──► repairing ──the leader's entry, appended after it was asked,
+ *     damaged ──a leader responds──► repairing ──an entry that the leader appended after the request
  *                                                is committed by others and durable here──► repaired
  *
- * Why that is enough is in `docs/decisions/0030-raft-corruption-recovery.md`. In short: no leader of a later term can lack
- * that entry, since others than this node committed it; a candidate that this node voted for before the damage does
- * lack it. So the forgotten votes elect nobody any more, and the forgotten entries are in front of that one.
+ * This is safe because every later leader has that entry, since other nodes committed it, while a candidate that this
+ * node voted for before the corruption does not. So the forgotten votes can no longer elect a leader, and all forgotten
+ * entries precede that entry. `docs/decisions/0030-raft-corruption-recovery.md` has the full argument.
  */
 import type { NodeId } from '@dsys/transport';
 import type { DoubtResult } from './message.js';
 import { isToThisBoot } from './send.js';
 import type { Outputs, RaftState } from './state.js';
 
-/** The state of a node in doubt. */
+/** The state of a node that is recovering from log corruption. */
 export interface Doubt {
-  /** The last entry that was left of the log. Lost entries were behind it. */
+  /** The last entry that survived the corruption. */
   readonly keptIndex: number;
   /**
-   * With this entry in its log, durable and committed, the node is whole. The leader of that term has named it, and it
-   * is good in no other term.
+   * The repair point: the node is repaired once this entry is durable and committed. The leader chooses it, and it is
+   * valid only in that leader's term.
    */
   readonly point: { readonly index: number; readonly term: number; readonly leader: NodeId } | null;
 }
 
 /**
- * The leader of this term names the entry. An answer to the question of another boot means nothing: damage may have
- * come between.
+ * Records the repair point from the current leader. A response to another boot is ignored, because the log may have
+ * been corrupted again since.
  */
 export function onDoubtResult(s: RaftState, from: NodeId, message: DoubtResult, out: Outputs): void {
   if (s.doubt === null || !isToThisBoot(s, message) || from !== s.leader) return;
@@ -38,22 +39,23 @@ export function onDoubtResult(s: RaftState, from: NodeId, message: DoubtResult, 
   out.push({ type: 'event', event: { type: 'damage', what: 'repairing', index } });
 }
 
-/** At the end of a step: is that entry here, durable and committed? */
-export function maybeEndDoubt(s: RaftState, out: Outputs): boolean {
+/** Ends the recovery if the repair point is durable and committed. Called at the end of each step. */
+export function maybeFinishRepair(s: RaftState, out: Outputs): boolean {
   const point = s.doubt?.point ?? null;
   if (point === null || s.commitIndex < point.index || s.durable.lastIndex < point.index) return false;
-  // A later leader names an entry of its own, and counts no answer of this node until that entry is here.
+  // A later leader chooses a new repair point, and does not count this node until it has that entry.
   if (point.term !== s.term || s.durable.term !== s.term || !hasPoint(s, point)) return false;
   s.doubt = null;
-  // The node may have voted in this term and forgotten it. The term has a leader, so its vote is for that one.
+  // The node may have forgotten a vote in this term. The term has a leader, so record the vote for that leader.
   if (s.votedFor === null) s.votedFor = point.leader;
   out.push({ type: 'event', event: { type: 'damage', what: 'repaired', index: point.index } });
   return true;
 }
 
 /**
- * A snapshot that ends in the same term ends in the same leader's log. For a snapshot that ends in another term nobody
- * can tell: the leader of that term names an entry of its own.
+ * Returns whether the log or the snapshot contains the repair point. A snapshot that ends in the same term comes from
+ * the same leader's log. A snapshot from another term proves nothing, and that term's leader chooses a new repair
+ * point.
  */
 function hasPoint(
   { log, durable, snapshot }: RaftState,

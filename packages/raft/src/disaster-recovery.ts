@@ -1,11 +1,11 @@
 /**
- * A new cluster from the disk of one survivor, where a majority is gone for good. Raft can't do this: the survivor may
- * lack entries that were committed without it, and has entries that nobody committed. So it is an explicit act, under a
- * new name, and says which entries it may lose. The new cluster refuses nodes of the old one, and these refuse its
- * disks.
+ * Builds a new cluster from one survivor's disk after the permanent loss of a majority. Raft cannot do this safely: the
+ * survivor may be missing committed entries, and may have entries that were never committed. So recovery is an explicit
+ * operation that requires a new cluster name and reports the affected entries. The old and new clusters reject each
+ * other's nodes and disks.
  *
- *     survivor        1 2 3 4 5 6 7              committed up to 5, as far as it knows
- *     new cluster     1 2 3 4 5 6 7 8            8: the survivor alone votes. 6 and 7 are committed now, whatever they were
+ *     survivor        1 2 3 4 5 6 7       committed up to 5, as far as it knows
+ *     new cluster     1 2 3 4 5 6 7 8     8 makes the survivor the only voter, which commits 6 and 7
  */
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { StoredRecord } from '@dsys/wal';
@@ -16,23 +16,34 @@ import { newestConfiguration } from './disk.js';
 import type { LogEntry } from './entry.js';
 import { checkGroup, type RaftGroup, withDefaults } from './options.js';
 import type { Identity, RaftRecord } from './record.js';
-import { checkRecords, ImpossibleLog, type Past, replay } from './replay.js';
+import { checkRecords, ImpossibleLog, type ReplayedState, replay } from './replay.js';
 import type { SnapshotPoint } from './snapshot-point.js';
-import { AT_FIRST, isSameVersion, type Version } from './version.js';
+import { INITIAL_VERSION, isSameVersion, type Version } from './version.js';
 
-/** Facts about the survivor, and the new cluster. */
+/** Options of {@link recoverFromSurvivor}. */
 export interface SurvivorOptions {
-  /** The new cluster: another name than the old one's. */
+  /** The new cluster. Its name must differ from the old one. */
   readonly to: RaftGroup;
-  /** Its only voter. Others can be added once it leads. */
+  /** The only voter of the new cluster. You can add more members once it is the leader. */
   readonly member: Member;
   /**
-   * The last index that the survivor's state machine has applied, where that is durable: it was committed. Default 0.
+   * The last index that the survivor's state machine has applied, if the state machine is durable. Entries up to this
+   * index are known to be committed.
+   *
+   * @defaultValue `0`
    */
   readonly appliedIndex?: number;
-  /** Records that were durable are lost on the survivor (`DamagedLog`). Default false. */
+  /**
+   * Whether the survivor has lost durable records (`DamagedLog`).
+   *
+   * @defaultValue `false`
+   */
   readonly isDamaged?: boolean;
-  /** Take the survivor even if its disk is damaged, or was damaged and the node is not whole again. Default false. */
+  /**
+   * Whether to accept a survivor whose log is corrupted or has not been fully repaired.
+   *
+   * @defaultValue `false`
+   */
   readonly acceptDamage?: boolean;
 }
 
@@ -44,45 +55,47 @@ const SURVIVOR_OPTION_NAMES: OptionNames<SurvivorOptions> = {
   acceptDamage: true,
 };
 
-/** The records of the new cluster's first node, and the entries that may be lost or newly committed. */
+/** The result of {@link recoverFromSurvivor}: the records of the new cluster's first node, and the entries at risk. */
 export interface RecoveryResult {
-  /** The records to append, through `encodeRecords`, to an empty log. */
+  /** The records to encode with {@link encodeRecords} and append to an empty log. */
   readonly records: readonly RaftRecord[];
-  /** The snapshot to copy under its name before the records are appended; null where there is none. */
+  /** The snapshot to copy, under its name, before appending the records. `null` if there is none. */
   readonly snapshot: SnapshotPoint | null;
-  /** The node that the records were of. */
+  /** The identity of the survivor. */
   readonly from: Identity;
-  /** The configuration of the old cluster, as far as the survivor knew it. */
+  /** The latest configuration of the old cluster that the survivor knew. */
   readonly formerConfiguration: Configuration | null;
-  /** The last entry that is kept. Entries that were committed behind it, without the survivor, are lost. */
+  /** The last entry that is kept. Later entries that were committed without the survivor are lost. */
   readonly kept: { readonly index: number; readonly term: number };
-  /** `from..to`: entries that may never have been committed, and are from now on. `null` where there are none. */
+  /**
+   * The inclusive range of entries that may never have been committed but are committed in the new cluster, or `null`.
+   */
   readonly newlyCommitted: { readonly from: number; readonly to: number } | null;
-  /** Whether the survivor was damaged: then entries that it had acknowledged may be missing. */
+  /** Whether the survivor's log was corrupted. If so, entries that it had acknowledged may be missing. */
   readonly wasDamaged: boolean;
 }
 
-/** The survivor's disk has lost durable records. */
+/** Thrown when the survivor has lost durable records and `acceptDamage` is not set. */
 export class DamagedSurvivor extends Error {
   override readonly name: string = 'DamagedSurvivor';
   readonly code = 'raft-damaged-survivor';
-  /** The last entry that is left of its log. */
+  /** The last entry that remains in the survivor's log. */
   readonly keptIndex: number;
 
   constructor(keptIndex: number) {
     super(
-      `The survivor's disk was damaged: of its log ${keptIndex === 0 ? 'nothing is left' : `entries up to ${keptIndex} are left`}, and committed ones may be lost that another node has. Take another survivor, or say acceptDamage: true.`,
+      `The survivor's log is corrupted: ${keptIndex === 0 ? 'nothing is left' : `entries up to ${keptIndex} are left`}, and another node may have committed entries that it has lost. Use another survivor, or pass acceptDamage: true.`,
     );
     this.keptIndex = keptIndex;
   }
 }
 
 /**
- * The entries of the old cluster, with a noop in the place of the one that gave it its number: the new cluster's first
- * leader draws another (`cluster-uid.ts`).
+ * Returns the old cluster's entries, with a no-op in place of the entry that assigned its UID. The new cluster's first
+ * leader assigns a new UID.
  */
-function withoutNumber({ snapshot, entries }: Past): LogEntry[] {
-  let version: Version = snapshot?.version ?? AT_FIRST;
+function withoutUid({ snapshot, entries }: ReplayedState): LogEntry[] {
+  let version: Version = snapshot?.version ?? INITIAL_VERSION;
   return entries.map((entry) => {
     if (entry.kind !== 'version') return entry;
     const before = version;
@@ -92,9 +105,23 @@ function withoutNumber({ snapshot, entries }: Past): LogEntry[] {
 }
 
 /**
- * Makes a new cluster of one voter from a survivor's records: `load` gives them, up to the damage if there is any. The old
- * cluster must never run again beside it. Throws `DamagedSurvivor`, `ImpossibleLog`, and `RangeError` or `TypeError` for bad
- * options.
+ * Builds a new single-voter cluster from a survivor's records or a backup, after the permanent loss of a majority.
+ * Committed entries that the survivor does not have are lost. The old cluster must never run again.
+ *
+ * @param stored - The records from `Storage.load`, up to any corruption, or from {@link openBackup}.
+ * @throws {@link DamagedSurvivor} if the log is corrupted and `acceptDamage` is not set.
+ * @throws {@link ImpossibleLog} if the records are inconsistent.
+ * @throws RangeError or TypeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { recoverFromSurvivor } from '@dsys/raft';
+ * import type { StoredRecord } from '@dsys/wal';
+ *
+ * declare const records: StoredRecord[];
+ * const member = { id: 'n1', incarnation: 1, address: '10.0.0.1:7001' };
+ * const result = recoverFromSurvivor(records, { to: { cluster: 'shop-2' }, member });
+ * console.log(`Entries after ${result.kept.index} are lost.`);
+ * ```
  */
 export function recoverFromSurvivor(stored: readonly StoredRecord[], options: SurvivorOptions): RecoveryResult {
   checkRecords('stored', stored);
@@ -109,18 +136,19 @@ export function recoverFromSurvivor(stored: readonly StoredRecord[], options: Su
   withDefaults({ bootstrap: sole });
   const past = replay(stored, isDamaged);
   const { identity, snapshot, entries, term: lastTerm } = past;
-  if (identity === null) throw new ImpossibleLog(stored.at(-1)?.position ?? 0, 'none of them says whose disk this is');
+  if (identity === null) throw new ImpossibleLog(stored.at(-1)?.position ?? 0, 'the log has no identity record');
   if (identity.cluster === cluster)
-    throw new RangeError(`to.cluster must be another than ${JSON.stringify(cluster)}: nodes of the old one could join`);
+    throw new RangeError(
+      `to.cluster must differ from ${JSON.stringify(cluster)}, or nodes of the old cluster could join`,
+    );
   const last = entries.at(-1) ?? snapshot ?? { index: 0, term: 0, timeMs: 0 };
   const wasDamaged = isDamaged || past.doubtIndex !== null;
   if (wasDamaged && !acceptDamage) throw new DamagedSurvivor(last.index);
-  // New entries at indices that the state machine already has would never reach it, and every other node would have
-  // them.
+  // This state machine would skip new entries at indices that it has already applied, and diverge from the other nodes.
   if (appliedIndex > last.index)
     throw outOfRange(
       'appliedIndex',
-      `at most ${last.index}: a state machine that has more must begin empty`,
+      `at most ${last.index} (if the state machine is ahead of the log, start with an empty one)`,
       appliedIndex,
     );
   const term = lastTerm + 1;
@@ -136,7 +164,7 @@ export function recoverFromSurvivor(stored: readonly StoredRecord[], options: Su
     { type: 'hardState', term, votedFor: null },
   ];
   if (snapshot !== null) records.push({ type: 'snapshot', snapshot });
-  records.push({ type: 'entries', entries: [...withoutNumber(past), change] });
+  records.push({ type: 'entries', entries: [...withoutUid(past), change] });
   const committed = Math.max(snapshot?.index ?? 0, appliedIndex);
   return {
     records,

@@ -1,42 +1,59 @@
-/** The state of a node as its disk has it, for people who look at the disk while the node doesn't run. */
+/** Inspects the storage of a stopped node. */
 import { resolveOptions } from '@dsys/codec';
 import type { StoredRecord } from '@dsys/wal';
 import { decodeConfiguration } from './codec/configuration.js';
 import type { Configuration } from './configuration.js';
 import type { Identity } from './record.js';
-import { checkRecords, type Past, replay } from './replay.js';
+import { checkRecords, type ReplayedState, replay } from './replay.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 
-/** A node as it would come back. The commit index is not on the disk: a leader says it. */
+/**
+ * The state that a node would recover from its storage. The commit index is not stored; a node learns it from the
+ * leader.
+ */
 export interface DiskState {
-  /** The node that has begun on this disk; null where none has. */
+  /** The node that initialized this storage, or `null` if it is uninitialized. */
   readonly identity: Identity | null;
+  /** The current term. */
   readonly term: number;
+  /** The node that received the vote in `term`, or `null`. */
   readonly votedFor: string | null;
-  /** Entries `firstIndex..lastIndex` are there, both included; without entries `firstIndex` is `lastIndex + 1`. */
+  /** The index of the first entry. It is `lastIndex + 1` if the log has no entries. */
   readonly firstIndex: number;
+  /** The index of the last entry, or of the snapshot if the log has no entries. */
   readonly lastIndex: number;
-  /** The term of the last entry, or of the snapshot where there is no entry. */
+  /** The term of the last entry, or of the snapshot if the log has no entries. */
   readonly lastTerm: number;
-  /** The snapshot with everything up to `firstIndex − 1`. */
+  /** The snapshot that covers all entries before `firstIndex`. */
   readonly snapshot: SnapshotPoint | null;
-  /** The newest configuration on the disk, committed or not, and the index of its entry. */
+  /** The latest stored configuration, whether or not it is committed. */
   readonly configuration: Configuration | null;
+  /** The index of the entry that holds `configuration`. */
   readonly configurationIndex: number;
-  /**
-   * Where durable records were lost, and no leader has made the node whole since: the last entry that was left. Else
-   * null.
-   */
+  /** The last entry that survived a corruption that has not been repaired yet, otherwise `null`. */
   readonly doubtIndex: number | null;
 }
 
 /**
- * Reads the records of `Storage.load`, up to the damage if there is any. Throws `ImpossibleLog` for records that
- * contradict one another, and `DecodeError` for bytes that are no record.
+ * Summarizes the storage of a stopped node.
+ *
+ * @param records - The records from `Storage.load`, up to any corruption.
+ * @param options - Set `isDamaged` if the storage reported corruption.
+ * @throws {@link ImpossibleLog} if the records are inconsistent.
+ * @throws DecodeError if a record is malformed.
+ * @example
+ * ```ts
+ * import { readDisk } from '@dsys/raft';
+ * import type { StoredRecord } from '@dsys/wal';
+ *
+ * declare const records: StoredRecord[];
+ * const { term, lastIndex } = readDisk(records);
+ * console.log(term, lastIndex);
+ * ```
  */
 export function readDisk(records: readonly StoredRecord[], options: { readonly isDamaged?: boolean } = {}): DiskState {
   checkRecords('records', records);
-  // `disks.map(readDisk)` hands each index on in the place of the options.
+  // `disks.map(readDisk)` passes the array index as the second argument.
   const { isDamaged = false } =
     typeof options === 'number' ? {} : resolveOptions('readDisk', options, { isDamaged: true });
   const past = replay(records, isDamaged);
@@ -55,11 +72,11 @@ export function readDisk(records: readonly StoredRecord[], options: { readonly i
   };
 }
 
-/** The newest configuration that these records know. */
+/** Returns the latest configuration in the entries or the snapshot. */
 export function newestConfiguration({
   entries,
   snapshot,
-}: Pick<Past, 'entries' | 'snapshot'>): Pick<DiskState, 'configuration' | 'configurationIndex'> {
+}: Pick<ReplayedState, 'entries' | 'snapshot'>): Pick<DiskState, 'configuration' | 'configurationIndex'> {
   const change = entries.findLast(({ kind }) => kind === 'configuration');
   if (change !== undefined)
     return { configuration: decodeConfiguration(change.bytes), configurationIndex: change.index };

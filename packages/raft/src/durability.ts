@@ -1,52 +1,53 @@
 /**
- * A node's state on the disk and on its way there, and the messages that it allows.
+ * Tracks which state is durable and which writes are in flight.
  *
- *     memory      term 5, votedFor n2, log ..12      what this node goes by
+ *     memory      term 5, votedFor n2, log ..12      what the node acts on
  *     in flight   term 5, votedFor n2, log ..12
  *                 term 5, votedFor n2, log ..9
- *     durable     term 4, votedFor n1, log ..9       what it may say
+ *     durable     term 4, votedFor n1, log ..9       what it may report to other nodes
  *
- * Nothing is queued. At the end of a step `persistChanges` compares memory with the last write, and writes the
- * differences. Refused writes are found again in the same way. When a write is durable, `speak` (`after-persist.ts`) derives
- * from memory and disk which messages may leave now: votes, requests for votes, acknowledgements, a node's own share of
- * a quorum.
+ * There is no write queue. At the end of a step, `persistChanges` compares memory with the last write and writes the
+ * difference. Rejected writes are retried by the same comparison. When a write becomes durable, `after-persist.ts`
+ * derives what is allowed from then on: votes, vote requests, acknowledgements, and counting this node toward a quorum.
  */
 import { assert } from '@dsys/codec';
 import type { Position } from '@dsys/wal';
-import { numberAt, numberInName } from './cluster-uid.js';
+import { uidAt, uidInName } from './cluster-uid.js';
 import { configurationsTruncated } from './membership.js';
 import type { RaftRecord } from './record.js';
 import { addMark, type Mark } from './replay.js';
 import { dropFirst, type InFlight, type Outputs, type RaftState, type Saved } from './state.js';
 import { versionsTruncated } from './version.js';
 
-/** The state of the disk once all writes under way are durable. */
+/** Returns the state that the disk will have once all in-flight writes are durable. */
 export const lastSaved = (s: RaftState): Saved =>
-  // The length is checked first: reading an array at −1 costs more than all the rest of a step's end.
+  // Check the length first: reading an array at index −1 costs more than the rest of `persistChanges`.
   s.inFlight.length === 0 ? s.durable : s.inFlight[s.inFlight.length - 1]!;
 
-/** Writes the parts of memory that the disk was not yet asked to hold. This ends each step. */
+/** Writes all changes that are neither durable nor in flight. Called at the end of each step. */
 export function persistChanges(s: RaftState, now: number, out: Outputs): void {
   if (s.isEssentialRefused && s.retryAt !== null) return;
   let last = lastSaved(s);
-  if (!last.isSound) last = persistWhatIsLeft(s, now, out);
-  if (isFounding(s, last)) last = persistFoundation(s, now, out);
+  if (!last.isSound) last = rewriteCorruptedLog(s, now, out);
+  if (isBootstrapping(s, last)) last = persistInitialEntry(s, now, out);
   if (s.snapshot !== null && last.snapshotIndex !== s.snapshot.index) last = persistSnapshot(s, last, now, out);
-  const isTold = last.term === s.term && last.votedFor === s.votedFor && last.hasIdentity;
-  const isDoubtTold = last.isInDoubt === (s.doubt !== null);
+  const isSaved = last.term === s.term && last.votedFor === s.votedFor && last.hasIdentity;
+  const isDoubtSaved = last.isInDoubt === (s.doubt !== null);
   const isComplete = last.lastIndex >= s.log.lastIndex || s.retryAt !== null;
-  if (!isTold || !isDoubtTold || !isComplete || owesNumber(s, last)) persistLog(s, last, !isComplete, now, out);
+  if (!isSaved || !isDoubtSaved || !isComplete || mustPersistUid(s, last)) persistLog(s, last, !isComplete, now, out);
 }
 
-/** Whether the number of the cluster is settled, and the disk has its entry but doesn't say yet that it is settled. */
-const owesNumber = (s: RaftState, last: Saved): boolean =>
-  s.settledNumber !== 0 && !last.hasNumber && numberAt(s, last.lastIndex) === s.settledNumber;
+/**
+ * Returns whether the cluster UID is settled and its entry is on disk, but the disk does not mark it as settled yet.
+ */
+const mustPersistUid = (s: RaftState, last: Saved): boolean =>
+  s.settledNumber !== 0 && !last.hasNumber && uidAt(s, last.lastIndex) === s.settledNumber;
 
 /**
- * Whether this node begins a cluster, and its disk does not have the first members yet. A node that has seen a later
- * term has begun before.
+ * Returns whether this node is bootstrapping and has not written the initial configuration yet. A stored later term
+ * shows that it was initialized before.
  */
-const isFounding = ({ settings, doubt, log }: RaftState, last: Saved): boolean =>
+const isBootstrapping = ({ settings, doubt, log }: RaftState, last: Saved): boolean =>
   settings.bootstrap !== null &&
   doubt === null &&
   log.baseIndex === 0 &&
@@ -55,10 +56,10 @@ const isFounding = ({ settings, doubt, log }: RaftState, last: Saved): boolean =
   last.term <= log.termAt(1);
 
 /**
- * Writes the first entry in front of any vote, as an essential write that finds room on a full disk. A node whose disk
- * had the vote alone would come back without members, and could neither begin anew nor go on (R19).
+ * Writes the first entry before any vote, as an essential write that succeeds even on a full disk. A node that had
+ * stored only the vote would restart without a configuration, and could neither bootstrap again nor continue.
  */
-function persistFoundation(s: RaftState, now: number, out: Outputs): Saved {
+function persistInitialEntry(s: RaftState, now: number, out: Outputs): Saved {
   const { term, votedFor } = s;
   const first = s.log.at(1);
   const writes: RaftRecord[] = [
@@ -72,12 +73,14 @@ function persistFoundation(s: RaftState, now: number, out: Outputs): Saved {
   return lastSaved(s);
 }
 
-/** Writes term, vote and entries. A write without entries is essential: it must find room on a full disk. */
+/**
+ * Writes the term, the vote and the entries. A write without entries is essential: it must succeed even on a full disk.
+ */
 function persistLog(s: RaftState, last: Saved, withEntries: boolean, now: number, out: Outputs): void {
   const { log } = s;
   const { lastIndex, writtenIndex, snapshotIndex } = last;
   let writes: RaftRecord[] = [];
-  const hasNumber = last.hasNumber || owesNumber(s, last);
+  const hasNumber = last.hasNumber || mustPersistUid(s, last);
   if (hasNumber && !last.hasNumber)
     writes.push({ type: 'identity', identity: s.identity }, { type: 'identity', identity: s.identity });
   if (!last.hasIdentity) writes.push({ type: 'identity', identity: s.identity });
@@ -96,7 +99,7 @@ function persistLog(s: RaftState, last: Saved, withEntries: boolean, now: number
   }
 }
 
-/** The entries `from..to` in records that the disk takes, where it says how large they may be. */
+/** Splits the entries `from..to` into records that fit the storage's size limit, if it has one. */
 function entriesWithin({ log, settings }: RaftState, from: number, to: number): RaftRecord[] {
   const records: RaftRecord[] = [];
   for (let first = from; first <= to; ) {
@@ -107,10 +110,10 @@ function entriesWithin({ log, settings }: RaftState, from: number, to: number): 
   return records;
 }
 
-/** Most bytes of entries in one write: entries that waited for a full disk may be more than a log takes at once. */
+/** Maximum entry bytes per write. A backlog from a full disk can exceed what the log accepts at once. */
 export const PERSIST_BYTES: number = 4 << 20;
 
-/** Writes the name of a new snapshot, and repeats everything that the records which it frees may have said. */
+/** Writes the record of a new snapshot, and repeats the state from the records that compaction frees. */
 function persistSnapshot(s: RaftState, last: Saved, now: number, out: Outputs): Saved {
   const snapshot = s.snapshot!;
   const { index } = snapshot;
@@ -121,27 +124,27 @@ function persistSnapshot(s: RaftState, last: Saved, now: number, out: Outputs): 
   if (s.doubt !== null || last.isInDoubt) writes.push(doubtRecord(s));
   let { lastIndex, writtenIndex } = last;
   if (lastIndex < index) {
-    // The log was replaced. The disk's entries behind the snapshot are of another history and must not follow it (R34).
-    // Its entries in front may have been acknowledged, and stay until the snapshot is there: a crash may cut this write
-    // in two.
+    // The snapshot replaced the log. Stored entries after the snapshot belong to another history and must be truncated.
+    // Earlier entries may have been acknowledged, so they stay until the snapshot record is written, because a crash
+    // can tear this write.
     if (writtenIndex > index) writes.push({ type: 'truncate', fromIndex: index + 1 });
     lastIndex = index;
     writtenIndex = index;
   }
   writes.push({ type: 'snapshot', snapshot });
-  // The record that says that the number is settled is freed only together with the number's entry. Then the snapshot's
-  // name says it.
-  const hasNumber = last.hasNumber || numberInName(snapshot.name) !== 0;
+  // The record that marks the UID as settled is freed only together with the UID's entry. From then on, the snapshot
+  // name carries the UID.
+  const hasNumber = last.hasNumber || uidInName(snapshot.name) !== 0;
   const saved = { lastIndex, writtenIndex, snapshotIndex: index, hasNumber, isEssential: true };
   issue(s, saved, writes, freeable(s, index), now, out);
   return lastSaved(s);
 }
 
 /**
- * The first write on a damaged disk takes the place of everything there. So it repeats everything that was left, and
- * says that the node is in doubt. `recover` keeps no more entries than one write takes.
+ * The first write after corruption replaces the whole log. It repeats everything that survived, and records that the
+ * node is recovering. `recover` keeps only as many entries as fit in one write.
  */
-function persistWhatIsLeft(s: RaftState, now: number, out: Outputs): Saved {
+function rewriteCorruptedLog(s: RaftState, now: number, out: Outputs): Saved {
   const { log, snapshot } = s;
   const { lastIndex } = log;
   const writes: RaftRecord[] = [
@@ -151,10 +154,10 @@ function persistWhatIsLeft(s: RaftState, now: number, out: Outputs): Saved {
   ];
   if (snapshot !== null) writes.push({ type: 'snapshot', snapshot });
   const snapshotIndex = snapshot?.index ?? 0;
-  // In memory some entries may stay in front of the snapshot's end; on disk they would follow it.
+  // Memory may still hold entries that the snapshot covers. They must not be written after the snapshot record.
   const from = Math.max(snapshotIndex, log.baseIndex) + 1;
   if (from <= lastIndex) writes.push(...entriesWithin(s, from, lastIndex));
-  const hasNumber = snapshot !== null && numberInName(snapshot.name) !== 0;
+  const hasNumber = snapshot !== null && uidInName(snapshot.name) !== 0;
   const saved = { lastIndex, writtenIndex: lastIndex, snapshotIndex, hasNumber, isEssential: true };
   issue(s, saved, writes, s.resumeAt, now, out);
   return lastSaved(s);
@@ -162,7 +165,7 @@ function persistWhatIsLeft(s: RaftState, now: number, out: Outputs): Saved {
 
 const doubtRecord = ({ doubt }: RaftState): RaftRecord => ({ type: 'doubt', keptIndex: doubt?.keptIndex ?? null });
 
-/** The position up to which records hold nothing but entries up to `index`, and facts that a compaction repeats. */
+/** Returns the position before which records hold only entries up to `index` and state that compaction repeats. */
 function freeable(s: RaftState, index: number): Position | null {
   let position: Position | null = null;
   for (const mark of s.marks) if (mark.index <= index) position = mark.position;
@@ -198,7 +201,7 @@ function issue(
   else out.push({ type: 'persist', id, writes });
 }
 
-/** All writes up to `id` are durable. Returns the state of the disk before that, or null where nothing is new. */
+/** Marks all writes up to `id` as durable. Returns the previous durable state, or null if nothing changed. */
 export function onPersisted(s: RaftState, id: number, position: Position): Saved | null {
   const before = s.durable;
   const { inFlight } = s;
@@ -213,9 +216,9 @@ export function onPersisted(s: RaftState, id: number, position: Position): Saved
 }
 
 /**
- * The disk was full for these writes and all behind them. Memory keeps its contents, and the node says nothing of them.
- * Essential writes are repeated at once, entries after a while: a follower's leader sends no more than its window
- * meanwhile.
+ * Handles a full disk, which rejected this write and all later ones. The changes stay in memory and are not
+ * acknowledged. Essential writes are retried immediately, and entries after a delay. Until then, the leader's
+ * flow-control window bounds a follower's backlog.
  */
 export function onRefused(s: RaftState, id: number, now: number): void {
   const kept = s.inFlight.filter((each) => each.id < id);
@@ -225,21 +228,21 @@ export function onRefused(s: RaftState, id: number, now: number): void {
   s.retryAt = now + s.settings.heartbeatMs;
 }
 
-/** Lets refused writes be tried again; `persistChanges` finds them. */
+/** Allows `persistChanges` to retry the rejected writes. */
 export function retryRefused(s: RaftState): void {
   s.retryAt = null;
   s.isEssentialRefused = false;
   if (lastSaved(s).lastIndex >= s.log.lastIndex) s.isFull = false;
 }
 
-/** The oldest write has been under way for too long: nothing that needs the disk can be promised. */
+/** Returns whether the oldest in-flight write has been pending for at least `hungDiskMs`. */
 export function isDiskHung(s: RaftState, now: number): boolean {
   return s.inFlight.length > 0 && now - s.inFlight[0]!.since >= s.settings.hungDiskMs;
 }
 
-/** Entries from `index` on fall: those of another leader take their place. */
+/** Removes the entries from `index` on, to replace them with another leader's entries. */
 export function truncateLog(s: RaftState, index: number, out: Outputs): void {
-  assert(index > s.commitIndex, 'what is committed never falls');
+  assert(index > s.commitIndex, 'committed entries are never truncated');
   assert(s.role !== 'leader', 'a leader never truncates its log');
   s.log.truncateFrom(index);
   forgetDurable(s, index - 1);
@@ -249,7 +252,10 @@ export function truncateLog(s: RaftState, index: number, out: Outputs): void {
   versionsTruncated(s, index, out);
 }
 
-/** Entries behind `lastIndex` that are on the disk, or on their way there, are not of this log any more (R17). */
+/**
+ * Lowers the durable and in-flight indices to `lastIndex`, so that a late write completion does not count for entries
+ * that replaced the written ones.
+ */
 export function forgetDurable(s: RaftState, lastIndex: number): void {
   if (s.durable.lastIndex > lastIndex) s.durable.lastIndex = lastIndex;
   for (const each of s.inFlight) if (each.lastIndex > lastIndex) each.lastIndex = lastIndex;

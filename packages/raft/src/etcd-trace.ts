@@ -1,24 +1,25 @@
 /**
- * A run in the words of somebody else's model: the events that the trace specification of etcd-io/raft reads
- * (`tla/Traceetcdraft.tla` there, their fields as in its `state_trace.go`), one JSON object a line, so that its TLA+ model
- * can judge steps of this core.
+ * Converts a run to the events that the TLA+ trace specification of etcd-io/raft reads, so that its model can check
+ * this implementation. The events are defined in that project's `tla/Traceetcdraft.tla` and `state_trace.go`, and are
+ * written as one JSON object per line.
  *
- *     step of the core                                events
- *     started, or back from its disk                  InitState
- *     a vote, an append or an answer came             Receive…, then BecomeFollower where it is of a later term
- *     stands for election                             BecomeCandidate
- *     says that it stands, its own vote being durable  SendRequestVoteResponse to itself, …Request to others, Ready, Receive…
- *     leads                                           BecomeLeader, and Replicate for each entry that it appends
- *     has all of its log on its own disk              SendAppendEntriesResponse to itself, Ready, Receive…
- *     commits, leading                                Commit
- *     sends anything                                  Send…, then Ready
+ *     step of the core                  events
+ *     start or restart                  InitState
+ *     message received                  Receive…, then BecomeFollower if the term is later
+ *     election started                  BecomeCandidate
+ *     own vote is durable               SendRequestVoteResponse to itself, …Request to others, Ready, Receive…
+ *     elected, or appending as leader   BecomeLeader, and Replicate for each entry
+ *     leader's log is durable           SendAppendEntriesResponse to itself, Ready, Receive…
+ *     leader commits                    Commit
+ *     message sent                      Send…, then Ready
  *
- * Messages that the model doesn't know are left out: pre-votes, reads, and all chunks but the last. The model has
- * changes of membership of its own kind, and those of a run are not told: so tell runs of a fixed set. The model also
- * takes some things for one that are two here. It makes a node's state durable when the node sends, so a run is told
- * faithfully as long as no node crashes with a write under way. It answers each append, so an answer that covers
- * several is told as that to the last one. It takes committed entries for durable, so a node that is back is told with
- * its highest commit index of before.
+ * The model differs from this implementation in several ways:
+ *
+ * - It has no pre-votes, reads or snapshot chunks. These are omitted, except for a snapshot's last chunk.
+ * - Its membership changes work differently and are not traced, so trace only runs with fixed membership.
+ * - It persists a node's state when the node sends. A trace is accurate only if no node crashes with a write in flight.
+ * - It responds to every AppendEntries. A response that covers several is traced as the response to the last.
+ * - It treats the commit index as durable. A restarted node is traced with its highest earlier commit index.
  *
  * @module
  */
@@ -29,20 +30,25 @@ import type { RaftMessage } from './message.js';
 import type { RaftState } from './state.js';
 import type { RaftTypes } from './types.js';
 
-/** One event, with etcd's names for fields and roles. Servers are called as here; nobody is "0". */
+/** One trace event, with etcd's field and role names. Node IDs are unchanged, and `"0"` means no node. */
 export interface EtcdEvent {
+  /** The event name, such as `BecomeLeader`. */
   readonly name: string;
+  /** The node on which the event happened. */
   readonly nid: NodeId;
+  /** The node's term, vote and commit index. */
   readonly state: { readonly term: number; readonly vote: string; readonly commit: number };
+  /** The node's role. */
   readonly role: 'StateFollower' | 'StateCandidate' | 'StateLeader';
-  /** The last index. */
+  /** The index of the last log entry. */
   readonly log: number;
-  /** The voters, and the former voters while both sets decide. */
+  /** The voters, and the outgoing voters during joint consensus. */
   readonly conf: readonly [readonly NodeId[], readonly NodeId[]];
+  /** The message that was sent or received. */
   readonly msg?: EtcdMessage;
 }
 
-/** A message, with etcd's names. */
+/** A message, with etcd's field names. */
 export interface EtcdMessage {
   readonly type: 'MsgApp' | 'MsgAppResp' | 'MsgVote' | 'MsgVoteResp' | 'MsgSnap';
   readonly term: number;
@@ -58,8 +64,8 @@ export interface EtcdMessage {
 }
 
 /**
- * The part of a state that the events tell. It is taken before and after each step, since a core's state changes in
- * place.
+ * The part of a core's state that the trace needs. Capture it before and after each step, because the state is mutated
+ * in place.
  */
 export interface EtcdView {
   readonly term: number;
@@ -67,12 +73,12 @@ export interface EtcdView {
   readonly role: EtcdEvent['role'];
   readonly commitIndex: number;
   readonly lastIndex: number;
-  /** Nothing is on its way to the disk. */
+  /** Whether no write is in flight. */
   readonly isDurable: boolean;
   readonly configuration: Configuration;
 }
 
-/** A pre-candidate is a follower to that model: no term has risen. */
+/** The model treats a pre-candidate as a follower, because its term has not changed. */
 const ROLES = {
   follower: 'StateFollower',
   preCandidate: 'StateFollower',
@@ -80,7 +86,7 @@ const ROLES = {
   leader: 'StateLeader',
 } as const;
 
-/** The view of a core's `state` as it is now. */
+/** Captures the current view of a core's state. */
 export const etcdView = (s: Readonly<RaftState>): EtcdView => ({
   term: s.term,
   votedFor: s.votedFor,
@@ -91,7 +97,7 @@ export const etcdView = (s: Readonly<RaftState>): EtcdView => ({
   configuration: s.configuration,
 });
 
-/** One step of one node. `input` is null where it started; `before` is then not looked at. */
+/** One step of one node. For a start or restart, `input` is `null` and `before` is ignored. */
 export interface EtcdStep {
   readonly id: NodeId;
   readonly input: Input<RaftTypes> | null;
@@ -100,14 +106,29 @@ export interface EtcdStep {
   readonly after: EtcdView;
 }
 
-/** Tells a run of all nodes, step by step in the order in which they happened. */
+/**
+ * Converts the steps of all nodes to trace events. Pass the steps in the order in which they happened.
+ *
+ * @example
+ * ```ts
+ * import type { RaftCore } from '@dsys/raft';
+ * import { EtcdTrace, etcdView } from '@dsys/raft/etcd-trace';
+ *
+ * declare const core: RaftCore;
+ * const trace = new EtcdTrace();
+ * const input = { type: 'timeout' } as const;
+ * const before = etcdView(core.state);
+ * const outputs = core.step(input, core.deadline());
+ * console.log(trace.lines({ id: 'n1', input, outputs, before, after: etcdView(core.state) }));
+ * ```
+ */
 export class EtcdTrace {
-  /** The highest commit index told of each node. */
+  /** The highest commit index traced for each node. */
   readonly #committed = new Map<NodeId, number>();
-  /** Up to where a leader has told that its own disk has its log. */
+  /** The highest index that each leader has been traced as acknowledging to itself. */
   readonly #ownMatch = new Map<NodeId, number>();
 
-  /** The events of one step. */
+  /** Returns the events of one step. */
   step({ id, input, outputs, before, after }: EtcdStep): EtcdEvent[] {
     const events: EtcdEvent[] = [];
     const tell = (name: string, view: EtcdView, msg?: EtcdMessage): void => {
@@ -122,7 +143,8 @@ export class EtcdTrace {
     if (received !== null) tell(`Receive${RPC[received.type]}`, before, received);
 
     const stoodBack = after.role === 'StateFollower' && before.role !== 'StateFollower';
-    // Granting a vote is part of receiving the request; the term that it came with is entered first, with no vote in it.
+    // In the model, the node first enters the new term without a vote, and grants the vote as part of receiving the
+    // request.
     if (after.role === 'StateFollower' && (after.term > before.term || stoodBack))
       tell('BecomeFollower', {
         ...before,
@@ -149,14 +171,17 @@ export class EtcdTrace {
     return events;
   }
 
-  /** The same as lines that the specification reads: those with the tag `trace`. Each ends in a line feed. */
+  /**
+   * Returns the events of one step as newline-terminated JSON lines with the tag `trace`, which the specification
+   * reads.
+   */
   lines(step: EtcdStep): string {
     return this.step(step)
       .map((event) => `${JSON.stringify({ tag: 'trace', event })}\n`)
       .join('');
   }
 
-  /** A candidate asks for votes once its own is durable: there it hears itself, too. */
+  /** A candidate requests votes once its own vote is durable. In the model, it also sends that vote to itself. */
   #ownVote(id: NodeId, outputs: readonly Output<RaftTypes>[], after: EtcdView, tell: Tell): boolean {
     const view: EtcdView = { ...after, role: 'StateCandidate' };
     const vote = bare('MsgVoteResp', after.term, id, id);
@@ -174,7 +199,7 @@ export class EtcdTrace {
     const isNew = before.role !== 'StateLeader' || after.term > before.term;
     if (isNew) {
       const view: EtcdView = { ...after, lastIndex: before.lastIndex, commitIndex: before.commitIndex };
-      // A single voter needs no other vote, and asks for none.
+      // A single voter sends no vote requests.
       if (!saidOwn && (stood || after.configuration.voters.length === 1)) {
         const candidate: EtcdView = { ...view, role: 'StateCandidate' };
         const vote = bare('MsgVoteResp', after.term, id, id);
@@ -243,7 +268,7 @@ const bare = (type: EtcdMessage['type'], term: number, from: NodeId, to: NodeId)
   rejectHint: 0,
 });
 
-/** The message as etcd has it, or null where its model has no such message. */
+/** Converts a message to etcd's form. Returns null if the model has no such message. */
 function messageOf(message: RaftMessage, from: NodeId, to: NodeId): EtcdMessage | null {
   const of = (type: EtcdMessage['type'], more: Partial<EtcdMessage>): EtcdMessage => ({
     ...bare(type, message.term, from, to),
@@ -256,7 +281,7 @@ function messageOf(message: RaftMessage, from: NodeId, to: NodeId): EtcdMessage 
       return of('MsgVoteResp', { reject: !message.granted });
     case 'appendEntries': {
       const { prevLogIndex, prevLogTerm, entries, commitIndex } = message;
-      // No append commits more than it reaches: the model has it so, and a receiver takes it so.
+      // Both the model and the receiver cap the commit index at the message's last entry.
       const commit = Math.min(commitIndex, prevLogIndex + entries.length);
       return of('MsgApp', { index: prevLogIndex, logTerm: prevLogTerm, entries: entries.length, commit });
     }
@@ -267,7 +292,7 @@ function messageOf(message: RaftMessage, from: NodeId, to: NodeId): EtcdMessage 
       return of('MsgAppResp', { reject: true, index: rejectedIndex, rejectHint: conflictIndex, logTerm: conflictTerm });
     }
     case 'installSnapshot':
-      // To that model a snapshot is one message, with all entries up to it.
+      // In the model, a snapshot is one message that contains all entries up to its index.
       return message.isLast ? of('MsgSnap', { entries: message.snapshot.index }) : null;
     case 'installSnapshotResult':
       return message.offset === null ? of('MsgAppResp', { index: message.index }) : null;

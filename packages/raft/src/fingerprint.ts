@@ -1,9 +1,11 @@
 /**
- * All state of a node that can affect its behaviour, as text. Times are relative to now, writes are numbered back from
- * the last, peers come in the order of their new names. Left out are times in entries (no core acts by them), positions
- * of records (they decide which records a compaction frees, and not the state that is left), the names of snapshots,
- * and the generator where no draw can matter. Times that are long past count as equal, and fields that no option looks
- * at are left out. Otherwise a world that only waits would never come back to an earlier state.
+ * The fingerprint of a node, for the model checker: all state that can affect behavior, as a string.
+ *
+ * The state is normalized so that an idle cluster returns to an earlier state. Times are relative to now, and expired
+ * times are equal. Write IDs are relative to the latest, and peers are sorted by their new names.
+ *
+ * Omitted are entry times, record positions (they affect only which records compaction frees), snapshot names, the
+ * random generator if the election timeout is fixed, and fields that the enabled options never read.
  */
 import type { Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -22,6 +24,7 @@ function shownDoubt({ doubt }: RaftState, named: (id: NodeId | null) => string):
   return ` ?${keptIndex}${point === null ? '' : `>${point.index}:${point.term}:${named(point.leader)}`}`;
 }
 
+/** Returns the fingerprint of a state at time `now`. */
 export function fingerprintState(s: RaftState, now: number, rename: Rename = asItIs): string {
   const named = (id: NodeId | null): string => (id === null ? '' : rename(id));
   const saved = (of: Saved): string =>
@@ -131,7 +134,7 @@ function following(s: RaftState, now: number): string {
 
 const shownPoint = ({ index, term, checksum }: SnapshotPoint): string => `${index}:${term}:${checksum}`;
 
-/** A time that matters only until it is `ms` ago. */
+/** Returns a relative time, clamped to `ms` in the past, after which it has no effect. */
 const past = (at: number, now: number, ms: number): number => Math.max(at - now, -ms);
 
 const relative = (at: number | null, now: number): string => (at === null ? '' : `${at - now}`);

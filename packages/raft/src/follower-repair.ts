@@ -1,16 +1,18 @@
 /**
- * The leader's half of a repair (see `corruption-recovery.ts`). A member in doubt is fed like any other, from the end of its present
- * log. Its match index goes back, which no answer of a sound member can do (R16). It counts for nothing
- * (`countedMatch`, `ackedRound`), and is told of an entry that was appended after it asked.
+ * The leader's side of corruption recovery (see `corruption-recovery.ts`). The leader replicates to a recovering member
+ * as usual, from the end of its remaining log, but resets its match index. The member counts toward no quorum
+ * (`countedMatch`, `ackedRound`) until it has the repair point, an entry that the leader appends after the member's
+ * request.
  */
 import type { NodeId } from '@dsys/transport';
 import { appendNoop } from './leader.js';
 import type { InDoubt } from './message.js';
-import { becomeDoubtful, noteHeard, type Progress } from './progress.js';
+import { markRecovering, recordResponse, type Progress } from './progress.js';
 import { onAppendResult, replicate } from './replication.js';
 import { send } from './send.js';
 import type { Outputs, RaftState } from './state.js';
 
+/** Handles the AppendEntries response of a recovering member, and sends it the repair point. */
 export function onInDoubt(
   s: RaftState,
   from: NodeId,
@@ -20,10 +22,10 @@ export function onInDoubt(
   out: Outputs,
 ): void {
   const { boot, result } = message;
-  // The message is from before the member was whole, or before it was started again.
+  // Ignore a message that was sent before the member was repaired or restarted.
   if (boot <= progress.soundBoot || (progress.doubt !== null && boot < progress.doubt.boot)) return;
-  noteHeard(progress, 0, now);
-  if (progress.doubt?.boot !== boot) beginAnew(s, progress, message, now, out);
+  recordResponse(progress, 0, now);
+  if (progress.doubt?.boot !== boot) startRepair(s, progress, message, now, out);
   const { term } = s;
   const { incarnation } = s.identity;
   send(out, from, {
@@ -38,10 +40,13 @@ export function onInDoubt(
   replicate(s, now, out);
 }
 
-/** Forgets everything that the member has acknowledged. The leader appends one entry for each start in doubt. */
-function beginAnew(s: RaftState, progress: Progress, { boot, result }: InDoubt, now: number, out: Outputs): void {
+/**
+ * Discards everything that the member has acknowledged, and appends a repair point. This happens once per boot of the
+ * member.
+ */
+function startRepair(s: RaftState, progress: Progress, { boot, result }: InDoubt, now: number, out: Outputs): void {
   appendNoop(s, now, out);
   const { lastIndex } = s.log;
   const nextIndex = result.matched ? result.matchIndex + 1 : result.rejectedIndex + 1;
-  becomeDoubtful(progress, { boot, index: lastIndex }, Math.max(1, Math.min(nextIndex, lastIndex)));
+  markRecovering(progress, { boot, index: lastIndex }, Math.max(1, Math.min(nextIndex, lastIndex)));
 }

@@ -1,19 +1,16 @@
-/** Being a follower: hearing a leader, waiting for one, giving leadership up. */
+/** The follower role: tracking the leader, the election timer, and stepping down. */
 import { assert } from '@dsys/codec';
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { sayRole } from './send.js';
+import { emitRole } from './send.js';
 import type { Outputs, RaftState } from './state.js';
 
-/**
- * Callers that wait for entries of a former leader are answered within so many election timeouts, if need be with
- * `unknown`.
- */
+/** Proposals that were pending when this node lost leadership return `unknown` after this many election timeouts. */
 const ORPHAN_TIMEOUTS = 2;
 
 /**
- * Becomes a follower, in this term or a later one. Callers that wait on a leader that ends are answered, or wait for
- * the entries that others commit.
+ * Becomes a follower in the current or a later term. If this node was the leader, its pending reads fail, and its
+ * pending proposals wait to see what the next leader commits.
  */
 export function becomeFollower(
   s: RaftState,
@@ -23,18 +20,18 @@ export function becomeFollower(
   now: number,
   out: Outputs,
 ): void {
-  assert(term >= s.term, 'a term never falls');
-  // A leader that leads again in a later term counts as another leader.
+  assert(term >= s.term, 'the term never decreases');
+  // The same node leading a later term counts as a new leader.
   const isChange = s.role !== 'follower' || s.leader !== leader || (leader !== null && term > s.term);
   if (s.role === 'leader') stopLeading(s, leader, now, out);
   if (term > s.term) enterTerm(s, term);
   s.role = 'follower';
   s.leader = leader;
   s.votes = [];
-  if (isChange) sayRole(s, reason, out);
+  if (isChange) emitRole(s, reason, out);
 }
 
-/** A later term: no vote in it yet, and nothing known of its leader (R5). */
+/** Enters a later term, and resets the vote and everything known about the leader. */
 export function enterTerm(s: RaftState, term: number): void {
   s.term = term;
   s.votedFor = null;
@@ -48,8 +45,8 @@ export function enterTerm(s: RaftState, term: number): void {
   s.capacityAt = 0;
 }
 
-/** A message of this term's leader came: an append or a part of a snapshot. */
-export function hearLeader(s: RaftState, from: NodeId, round: number, now: number, out: Outputs): void {
+/** Records an AppendEntries or InstallSnapshot message from the current leader. */
+export function onLeaderContact(s: RaftState, from: NodeId, round: number, now: number, out: Outputs): void {
   assert(s.role !== 'leader', 'a term has one leader');
   if (s.role !== 'follower' || s.leader !== from) {
     becomeFollower(s, s.term, from, 'heard a leader', now, out);
@@ -58,18 +55,18 @@ export function hearLeader(s: RaftState, from: NodeId, round: number, now: numbe
   }
   if (round > s.heardRound) s.heardRound = round;
   s.heardAt = now;
-  waitAnew(s, now);
+  resetElectionTimer(s, now);
 }
 
-/** Draws a new election timeout each time, so that nodes that stood together once don't do so for ever (Raft §5.2). */
-export function waitAnew(s: RaftState, now: number): void {
+/** Randomizes the election timeout on every reset, to avoid repeated split votes (Raft §5.2). */
+export function resetElectionTimer(s: RaftState, now: number): void {
   const { min, max } = s.settings.electionTimeoutMs;
   s.electionAt = now + (min === max ? min : min + below(s.random, max - min + 1));
 }
 
 /**
- * Whether a leader was heard within the least election timeout: then this node votes for no other (thesis §4.2.3 and
- * §9.6), or a node that hears badly would depose leaders all the time.
+ * Returns whether this node had contact with a leader within the minimum election timeout. If so, it votes for no other
+ * node (thesis §4.2.3, §9.6). Otherwise one node with a bad connection could keep deposing leaders.
  */
 export function hasLeader(s: RaftState, now: number): boolean {
   if (!s.settings.checkQuorum) return false;
@@ -81,9 +78,9 @@ function stopLeading(s: RaftState, successor: NodeId | null, now: number, out: O
   for (const each of s.waiting) s.orphans.push({ ...each, until });
   for (const { ref } of s.reads)
     if (ref !== null) out.push({ type: 'answer', ref, answer: { outcome: 'not-leader', hint: successor } });
-  // This node doesn't learn any more how the change of membership ends.
+  // This node will not learn the outcome of the membership change.
   if (s.change !== null) out.push({ type: 'answer', ref: s.change.ref, answer: { outcome: 'unknown' } });
   s.leading = null;
-  s.heardAt = now - s.settings.electionTimeoutMs.min; // It heard no leader: it was one.
-  waitAnew(s, now);
+  s.heardAt = now - s.settings.electionTimeoutMs.min; // It had no contact with another leader, so it may vote immediately.
+  resetElectionTimer(s, now);
 }

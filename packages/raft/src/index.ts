@@ -1,9 +1,8 @@
 /**
- * Raft as a value and a function, after Ongaro and Ousterhout (2014) and Ongaro's thesis: elections with pre-vote and
- * check-quorum, replication, linearizable reads on every node, snapshots. Runs under `@dsys/core`'s driver, in `@dsys/sim`'s
- * worlds and by hand.
+ * The Raft consensus algorithm: leader election, log replication, snapshots, membership changes and linearizable reads.
  *
- * Start reading at `core.ts`, then `election.ts` and `replication.ts`.
+ * This entry point has the protocol core ({@link raft}), which does no I/O, along with client sessions, codecs and
+ * recovery tools. To run a node in a service, use `RaftNode` from `@dsys/raft/driver`.
  *
  * @module
  */

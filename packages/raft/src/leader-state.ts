@@ -1,42 +1,45 @@
-/** The state that only a leader has: one field of a node's state, which is null on all others. */
+/** The leader's volatile state. It is one field of a node's state, and is null on other nodes. */
 import type { NodeId } from '@dsys/transport';
 import { type Pace, unpaced } from './catch-up-throttle.js';
 import type { RaftLog } from './log.js';
 import type { Progress } from './progress.js';
 import type { Change, PendingRead, RaftState, Waiting } from './state.js';
 
-/** The state of a leader, from the beginning of its leadership to the end. */
+/** The volatile state of a leader, for one term. */
 export interface Leading {
-  /** The progress of each peer, in the order of their ids. */
+  /** The replication progress of each peer, sorted by ID. */
   progress: Map<NodeId, Progress>;
-  /** How fast the leader feeds peers that lag. */
+  /** The rate limit for lagging peers. */
   pace: Pace;
+  /** When the next heartbeat is due, in ms. */
   heartbeatAt: number;
-  /** Since when entries wait and none was committed, ms; null where all are committed. */
+  /** Since when pending entries have made no commit progress, in ms. `null` if all entries are committed. */
   stuckSince: number | null;
-  /** The first entry of its term. Reads wait until it is committed (R7). */
+  /** The index of the first entry of this term. Reads wait until it is committed. */
   readonly termStartIndex: number;
-  /** The newest round, the newest that a quorum has answered, and when those between began. */
+  /** The latest heartbeat round. */
   round: number;
+  /** The latest round that a quorum has acknowledged. */
   quorumRound: number;
+  /** The start times of the rounds after `quorumRound`. */
   rounds: { readonly number: number; readonly since: number }[];
-  /** When the newest round that a quorum has answered began, ms; null before the first. */
+  /** The start time of `quorumRound`, in ms, from which the lease runs. `null` if there is none. */
   quorumSince: number | null;
-  /** Its entries' time goes on from `timeMs`, which was at `at`. */
+  /** The base of the log time: it was `timeMs` at local time `at`. */
   clock: { readonly timeMs: number; readonly at: number };
-  /** The change of membership that was asked for and is not done. */
+  /** The membership change in progress. */
   change: Change | null;
-  /** The last configuration may have to be followed by another, or a member that it leaves out to be told so. */
+  /** Whether the latest configuration may need a follow-up entry, or a removed member has yet to be notified. */
   isSettling: boolean;
-  /** A peer was told to stand in this term, so a lease holds no more (R10). */
+  /** Whether TimeoutNow was sent in this term, which invalidates the lease. */
   hasHandedOver: boolean;
-  /** Refs that wait for its entries, by index. */
+  /** Pending proposals, ordered by index. */
   waiting: Waiting[];
-  /** Reads that wait for a round. */
+  /** Reads that are waiting for a heartbeat round. */
   reads: PendingRead[];
 }
 
-/** The state of a leader that begins now, behind this log. */
+/** Returns the initial state of a new leader with this log. */
 export const leadingFrom = (
   { lastIndex, lastTimeMs }: Pick<RaftLog, 'lastIndex' | 'lastTimeMs'>,
   commitIndex: number,
@@ -53,7 +56,7 @@ export const leadingFrom = (
   quorumSince: null,
   clock: { timeMs: lastTimeMs, at: now },
   change: null,
-  isSettling: true, // A new leader ends the changes that its predecessors began.
+  isSettling: true, // A new leader completes its predecessor's membership change.
   hasHandedOver: false,
   waiting: [],
   reads: [],
@@ -64,8 +67,8 @@ const NOT_LEADING: Readonly<Leading> = { ...leadingFrom({ lastIndex: 0, lastTime
 const leadingOf = (s: object): Readonly<Leading> => (s as RaftState).leading ?? NOT_LEADING;
 
 /**
- * Lets the fields of `leading` be read from the state itself. Each has a getter of its own: getters that a loop makes
- * share the engine's type feedback, and steps take a tenth longer.
+ * Exposes the fields of `leading` on the state itself. The getters are written out because getters created in a loop
+ * share the engine's type feedback, which makes steps 10 % slower.
  */
 const READS_LEADING: Readonly<Leading> = {
   get progress() {
@@ -115,6 +118,6 @@ const READS_LEADING: Readonly<Leading> = {
   },
 };
 
-/** A state with these fields. */
+/** Adds the leader getters to a state. */
 export const stateWith = (fields: Omit<RaftState, keyof Leading>): RaftState =>
   Object.setPrototypeOf(fields, READS_LEADING) as RaftState;

@@ -1,27 +1,27 @@
-/** Being a leader: beginning, taking proposals, and giving up when that can't go on. */
+/** The leader role: starting a term, accepting proposals, and stepping down. */
 import { assert } from '@dsys/codec';
 import type { Command } from '@dsys/core';
-import { giveUpReceiving } from '@dsys/core/snapshots';
-import { isOutOfRounds, leapOf, roundBefore, takeNumber } from './cluster-uid.js';
+import { abortReceiving } from '@dsys/core/snapshots';
+import { isOutOfRounds, timeJumpOf, roundBefore, adoptUid } from './cluster-uid.js';
 import { encodeVersion } from './codec/version.js';
 import { isDiskHung } from './durability.js';
 import type { EntryKind } from './entry.js';
-import { withinCapacity } from './entry-size-limit.js';
+import { withinSizeLimits } from './entry-size-limit.js';
 import { becomeFollower } from './follower.js';
 import { leadingFrom } from './leader-state.js';
-import { endInVain, giveWay } from './leadership-transfer.js';
+import { failTransfer, transferOnFullDisk } from './leadership-transfer.js';
 import { ENTRY_OVERHEAD_BYTES } from './log.js';
 import { appendEntry } from './membership.js';
-import { beginRound, fitProgress, hearsQuorum, replicate, sendHeartbeats } from './replication.js';
-import { sayRole } from './send.js';
+import { beginRound, fitProgress, hasQuorumContact, replicate, sendHeartbeats } from './replication.js';
+import { emitRole } from './send.js';
 import type { Outputs, RaftState } from './state.js';
 import type { RaftAnswer } from './types.js';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /**
- * A quorum voted for this node. Entries of earlier leaders are committed only with an entry of this term behind them,
- * so the first entry is one that does nothing (Raft §8; R2, R7).
+ * Becomes leader after winning an election. The leader immediately appends a no-op, because entries from earlier terms
+ * can be committed only by an entry of the current term (Raft §8).
  */
 export function becomeLeader(s: RaftState, reason: string, now: number, out: Outputs): void {
   assert(s.role === 'candidate' && s.votedFor === s.id, 'a leader voted for itself');
@@ -29,13 +29,13 @@ export function becomeLeader(s: RaftState, reason: string, now: number, out: Out
   s.role = 'leader';
   s.leader = s.id;
   s.votes = [];
-  s.missedVersion = 0; // That version was not committed, or another node would lead.
+  s.missedVersion = 0; // That version was never committed, or this node could not have won.
   const leading = leadingFrom(s.log, s.commitIndex, now);
   s.leading = leading;
   fitProgress(s, s.log.lastIndex + 1, now);
-  if (s.transfer !== null) endInVain(s, now, out); // This node leads again.
-  giveUpReceiving(s, out);
-  sayRole(s, reason, out);
+  if (s.transfer !== null) failTransfer(s, now, out); // This node was re-elected, so its transfer failed.
+  abortReceiving(s, out);
+  emitRole(s, reason, out);
   appendFirst(s, now, out);
   leading.round = roundBefore(s.version.clusterNumber);
   leading.quorumRound = leading.round;
@@ -44,40 +44,38 @@ export function becomeLeader(s: RaftState, reason: string, now: number, out: Out
   replicate(s, now, out); // The first entry is the first heartbeat.
 }
 
-/**
- * Appends the entry that does nothing; in a new log, the entry that gives the cluster its number (`cluster-uid.ts`).
- */
+/** Appends the no-op. In a new log, appends the entry that assigns the cluster UID instead. */
 function appendFirst(s: RaftState, now: number, out: Outputs): void {
   const { drawnNumber } = s.settings;
-  if (drawnNumber !== null && s.log.lastIndex === 1) appendNumber(s, drawnNumber, now, out);
+  if (drawnNumber !== null && s.log.lastIndex === 1) appendUid(s, drawnNumber, now, out);
   else appendNoop(s, now, out);
 }
 
-function appendNumber(s: RaftState, drawnNumber: number, now: number, out: Outputs): void {
-  s.leading!.clock = { ...s.clock, timeMs: s.clock.timeMs + leapOf(drawnNumber, s.log.lastIndex === 1) };
+function appendUid(s: RaftState, drawnNumber: number, now: number, out: Outputs): void {
+  s.leading!.clock = { ...s.clock, timeMs: s.clock.timeMs + timeJumpOf(drawnNumber, s.log.lastIndex === 1) };
   appendOwn(s, 'version', encodeVersion(s.version), now, out);
 }
 
 /**
- * Leader of a log that is not new and has no number: takes the number of a member that knows one, or gives a new one
- * when all members have said that they know none. Members of the first release don't say, and their snapshots would
- * forget it.
+ * Gives an existing cluster without a UID one. The leader adopts a UID that a member knows, or assigns a new one once
+ * all members have reported that they know none. Members of the first release never report, and their snapshots would
+ * drop the UID.
  */
-export function giveNumber(s: RaftState, now: number, out: Outputs): void {
+export function assignUid(s: RaftState, now: number, out: Outputs): void {
   const { drawnNumber } = s.settings;
   if (s.version.clusterNumber !== 0 || drawnNumber === null) return;
   if (s.commitIndex < s.termStartIndex || s.transfer !== null || s.isFull) return;
   const said = Array.from(s.progress.values(), ({ clusterNumber }) => clusterNumber);
   const known = said.find((number) => number !== null && number !== 0);
-  if (known != null) takeNumber(s, known);
+  if (known != null) adoptUid(s, known);
   else if (said.includes(null)) return;
-  else appendNumber(s, drawnNumber, now, out);
+  else appendUid(s, drawnNumber, now, out);
   s.leading!.round = roundBefore(s.version.clusterNumber);
   beginRound(s, now);
   replicate(s, now, out);
 }
 
-/** Takes over the reads of this node that waited for another leader's word. */
+/** Takes over this node's reads that were waiting for the previous leader. */
 function adoptReads(s: RaftState): void {
   for (const { ref, since } of s.asked)
     s.leading!.reads.push({ ref, asked: null, round: s.round + 1, index: null, since });
@@ -85,20 +83,20 @@ function adoptReads(s: RaftState): void {
   s.askedNumber = 0;
 }
 
-/** Appends an entry of this leader. Its time goes on from that of the last entry before the leadership. */
+/** Appends an entry as leader. Its time continues from the last entry before this term. */
 export function appendOwn(s: RaftState, kind: EntryKind, bytes: Uint8Array, now: number, out: Outputs): void {
   const timeMs = s.clock.timeMs + (now - s.clock.at);
   s.leading!.stuckSince ??= now;
   appendEntry(s, { index: s.log.lastIndex + 1, term: s.term, kind, timeMs, bytes }, out);
 }
 
-/** Appends an entry that does nothing: once it is committed, so are the entries before it. */
+/** Appends a no-op. Committing it commits all earlier entries. */
 export const appendNoop = (s: RaftState, now: number, out: Outputs): void => appendOwn(s, 'noop', NO_BYTES, now, out);
 
-/** Appends the commands that fit, and sends them off; the leader's own disk works at the same time. */
+/** Appends the acceptable commands and replicates them in parallel with the leader's own disk write. */
 export function propose(s: RaftState, commands: readonly Command[], now: number, out: Outputs): void {
   const before = s.log.lastIndex;
-  const commandBytes = withinCapacity(s, s.settings.commandBytes);
+  const commandBytes = withinSizeLimits(s, s.settings.commandBytes);
   for (const { ref, bytes } of commands) {
     const refusal = refusalOf(s, bytes, commandBytes);
     if (refusal !== null) out.push({ type: 'answer', ref, answer: refusal });
@@ -110,7 +108,7 @@ export function propose(s: RaftState, commands: readonly Command[], now: number,
   if (s.log.lastIndex > before) replicate(s, now, out);
 }
 
-/** The reason to refuse a command; null where it can be appended. */
+/** Returns the reason to reject a command, or null if it can be appended. */
 function refusalOf(s: RaftState, bytes: Uint8Array, commandBytes: number): RaftAnswer | null {
   if (s.role !== 'leader') return { outcome: 'not-leader', hint: s.leader };
   const { uncommittedBytes } = s.settings;
@@ -122,21 +120,25 @@ function refusalOf(s: RaftState, bytes: Uint8Array, commandBytes: number): RaftA
   return isTooMuch ? { outcome: 'busy' } : null;
 }
 
-/** Whether half of the room for uncommitted entries is free. */
+/** Returns whether at least half of `uncommittedBytes` is free. */
 export function hasRoom({ role, isFull, log, commitIndex, settings }: RaftState): boolean {
   return (
     role !== 'leader' || (!isFull && log.bytesBetween(commitIndex, log.lastIndex) * 2 <= settings.uncommittedBytes)
   );
 }
 
-/** A leader that can't write, or that nobody hears, stands back: its heartbeats would keep others from leading (R27, R28). */
+/**
+ * A leader steps down if it cannot write or has lost its quorum, because its heartbeats would keep other nodes from
+ * electing a new leader.
+ */
 export function onLeaderTimeout(s: RaftState, now: number, out: Outputs): void {
   if (isDiskHung(s, now)) return becomeFollower(s, s.term, null, 'disk hangs', now, out);
-  // Reads put off the next heartbeat, and nothing else that is due.
-  if (s.isFull && s.transfer === null) giveWay(s, now, out);
+  // Reads postpone the next heartbeat, so this check must not depend on it.
+  if (s.isFull && s.transfer === null) transferOnFullDisk(s, now, out);
   if (now < s.heartbeatAt) return;
   if (isOutOfRounds(s.round)) return becomeFollower(s, s.term, null, 'no rounds left', now, out);
-  if (s.settings.checkQuorum && !hearsQuorum(s, now)) return becomeFollower(s, s.term, null, 'no quorum', now, out);
+  if (s.settings.checkQuorum && !hasQuorumContact(s, now))
+    return becomeFollower(s, s.term, null, 'no quorum', now, out);
   sendHeartbeats(s, now, out);
   replicate(s, now, out);
 }

@@ -1,11 +1,10 @@
 /**
- * Handing leadership over (thesis §3.10).
+ * Leadership transfer (thesis §3.10).
  *
- *     asked ─► nothing new is taken ─► the target has the whole log ─► timeoutNow ─► it stands at once ─► it leads
- *                                                                     said again with each round
+ *     request ─► proposals stop ─► target catches up ─► TimeoutNow, every round ─► target campaigns ─► target leads
  *
- * Nodes vote for the target without waiting the old leader out. So a lease is worth nothing from then on, to the end of
- * the term, even if the transfer fails (R10). Reads that ask a quorum go on.
+ * Nodes vote for the target without waiting for the old leader to time out. So the lease is invalid for the rest of the
+ * term, even if the transfer fails. ReadIndex reads continue.
  */
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -17,26 +16,30 @@ import { send } from './send.js';
 import type { Outputs, RaftState } from './state.js';
 import type { RaftAnswer } from './types.js';
 
-/** A caller asks for a transfer. A refusal is an ordinary answer. */
+/** Handles a transfer request. An invalid request gets a `refused` response. */
 export function transfer(s: RaftState, ref: Ref, to: NodeId, now: number, out: Outputs): void {
   const answer = (of: RaftAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   if (s.role !== 'leader') return answer({ outcome: 'not-leader', hint: s.leader });
   if (s.transfer !== null) return answer({ outcome: 'transferring', to: s.transfer.to });
-  if (to === s.id) return answer(refused('leads-already', `${to} leads already.`));
-  // Plain JavaScript may hand in an object that has no text, and a core that throws ends its node.
+  if (to === s.id) return answer(refused('leads-already', `${to} is already the leader.`));
+  // JavaScript callers can pass an object that cannot be converted to a string, and an exception here would stop the
+  // node.
   const name = typeof to === 'string' ? to : 'That';
   if (memberOf(s.configuration, to) === null)
-    return answer(refused('unknown-member', `${name} is no member: name one of the voters.`));
+    return answer(refused('unknown-member', `${name} is not a member: choose one of the voters.`));
   if (!s.configuration.voters.some(({ id }) => id === to))
-    return answer(refused('not-a-voter', `${to} does not vote, so it can't lead: name one of the voters.`));
+    return answer(
+      refused('not-a-voter', `${to} is not a voter, so it cannot become leader: choose one of the voters.`),
+    );
   begin(s, ref, to, now, out);
 }
 
 /**
- * Hands leadership to the voter with the longest log, since this node is no voter any more. A voter in doubt could not
- * stand, and needs a leader to be whole again: where no other is left, this node leads on.
+ * Transfers leadership to the most up-to-date voter, because this node is no longer a voter. A voter that is recovering
+ * from corruption cannot campaign and needs a leader for its repair, so if there is no other voter, this node remains
+ * leader.
  */
-export function handOver(s: RaftState, now: number, out: Outputs): void {
+export function transferAfterRemoval(s: RaftState, now: number, out: Outputs): void {
   let best: NodeId | null = null;
   let most = -1;
   for (const { id } of s.configuration.voters) {
@@ -49,10 +52,10 @@ export function handOver(s: RaftState, now: number, out: Outputs): void {
 }
 
 /**
- * Hands leadership to a voter that answers and whose disk has taken everything, since this node's disk is full: it can
- * take no proposal until it has room. Where all disks are full this node leads on, and answers reads.
+ * Transfers leadership because this node's disk is full. The target must be responsive and have the whole log on disk.
+ * If all disks are full, this node remains leader and keeps serving reads.
  */
-export function giveWay(s: RaftState, now: number, out: Outputs): void {
+export function transferOnFullDisk(s: RaftState, now: number, out: Outputs): void {
   const { configuration, progress, log, quorumRound } = s;
   const successor = configuration.voters.find(({ id }) => {
     const peer = progress.get(id);
@@ -66,15 +69,14 @@ function begin(s: RaftState, ref: Ref | null, to: NodeId, now: number, out: Outp
   out.push({ type: 'event', event: { type: 'transfer', what: 'begun', to } });
 }
 
-/** Called at the end of each step: tells the target to stand, or the caller how the transfer ended. */
+/** Sends TimeoutNow when the target is ready, or reports the outcome to the caller. Called at the end of each step. */
 export function followTransfer(s: RaftState, now: number, out: Outputs): void {
   const { ref, to, until, askedRound } = s.transfer!;
   if (s.role === 'leader') {
-    if (now >= until) return endInVain(s, now, out);
+    if (now >= until) return failTransfer(s, now, out);
     const { matchIndex, doubt } = s.progress.get(to)!;
     const isReady = matchIndex === s.log.lastIndex && doubt === null;
-    // The next round makes up for a lost message, and a late one is known by its round: see `onTimeoutNow` in
-    // `election.ts`.
+    // Resend once per round in case the message was lost. `onTimeoutNow` recognizes a late message by its round.
     if (!isReady || (askedRound !== null && askedRound >= s.round)) return;
     if (askedRound === null) out.push({ type: 'event', event: { type: 'transfer', what: 'asked', to } });
     s.leading!.hasHandedOver = true;
@@ -87,16 +89,13 @@ export function followTransfer(s: RaftState, now: number, out: Outputs): void {
   else if (now >= until) end(s, { outcome: 'not-transferred', leader: null }, out);
 }
 
-/**
- * The transfer took too long. A leader that is still a voter leads on; one that was only waiting to be replaced stands
- * back.
- */
-export function endInVain(s: RaftState, now: number, out: Outputs): void {
+/** Ends a failed transfer. A leader that is still a voter remains leader, and a removed leader steps down. */
+export function failTransfer(s: RaftState, now: number, out: Outputs): void {
   const { ref, to } = s.transfer!;
   out.push({ type: 'event', event: { type: 'transfer', what: 'failed', to } });
   if (ref !== null) return end(s, { outcome: 'not-transferred', leader: s.id }, out);
   s.transfer = null;
-  if (isVoterHere(s)) return; // This node only has a full disk.
+  if (isVoterHere(s)) return; // The transfer was only because of a full disk.
   becomeFollower(s, s.term, null, 'no voter any more', now, out);
 }
 

@@ -1,46 +1,50 @@
 /**
- * The log in memory: the entries behind a base, which is the last entry that was let go of (or nothing, at 0).
+ * The in-memory log: the entries after a base, which is the last compacted entry (or index 0).
  *
  *     index    7      8  9  10  11
  *            base     └─ entries ─┘       firstIndex 8, lastIndex 11
  *
- * Beside the entries it keeps running sums of their sizes, so that "bytes from here to there" is one subtraction. All
- * budgets (a follower's window, uncommitted bytes) are such differences: nothing is counted up that could fail to be
- * counted down (R22).
+ * The log keeps prefix sums of the entry sizes, so the size of any range is one subtraction. The flow-control window
+ * and the uncommitted bytes are computed this way, so there is no counter that could leak.
  */
 import { assert } from '@dsys/codec';
 import type { LogEntry } from './entry.js';
 
-/** Bytes that count for each entry beside its own, so that empty commands are bounded too. */
+/** Overhead charged per entry, so that size limits also bound the number of empty commands. */
 export const ENTRY_OVERHEAD_BYTES = 32;
 
-/** The size by which all budgets count. */
+/** Returns the size of an entry as all limits count it. */
 export const sizeOf = (entry: LogEntry): number => entry.bytes.length + ENTRY_OVERHEAD_BYTES;
 
-/** Where a log begins: an index and term that stand for all that came before. */
+/** The index, term and time of the last compacted entry. */
 export interface LogBase {
   readonly index: number;
   readonly term: number;
   readonly timeMs: number;
 }
 
-/** The base of a log that has everything. */
+/** The base of a log that has never been compacted. */
 export const NOTHING_BEFORE: LogBase = { index: 0, term: 0, timeMs: 0 };
 
-/** See the top of `log.ts`. Reading costs constant time but for `slice`, `batch` and `findTermAtMost`. */
+/**
+ * The in-memory log: the entries after the last compacted one. Reads take constant time, except for `slice` and the
+ * searches.
+ */
 export class RaftLog {
+  /** The last compacted entry. */
   base: LogBase;
-  /** Entry i is at `base.index + 1 + i`; terms never fall. */
+  /** Element i has index `base.index + 1 + i`. Terms never decrease. */
   private entries: LogEntry[] = [];
-  /** Bytes of all entries up to entry i, since the log was made. */
+  /** Element i is the total size of all entries up to entry i, including compacted ones. */
   private sums: number[] = [];
   private baseSum = 0;
 
+  /** Creates an empty log that continues after `base`. */
   constructor(base: LogBase = NOTHING_BEFORE) {
     this.base = base;
   }
 
-  /** Where the log begins: the last index that is not in it, 0 at first. */
+  /** The index of the last compacted entry, or 0. */
   get baseIndex(): number {
     return this.base.index;
   }
@@ -71,18 +75,20 @@ export class RaftLog {
   termAt(index: number): number {
     const i = index - this.base.index - 1;
     if (i === -1) return this.base.term;
-    assert(i >= 0 && i < this.entries.length, 'a term is asked of what the log has');
+    assert(i >= 0 && i < this.entries.length, 'the index of a requested term is in the log');
     return this.entries[i]!.term;
   }
 
   /** The entry at `index`: `firstIndex..lastIndex`. */
   at(index: number): LogEntry {
     const entry = this.entries[index - this.base.index - 1];
-    assert(entry !== undefined, 'an entry is asked of what the log has');
+    assert(entry !== undefined, 'a requested entry is in the log');
     return entry;
   }
 
-  /** Whether the log has, or had, this very entry: equal index and term say so (Raft §5.3, Log Matching). */
+  /**
+   * Returns whether the entry or base at `index` has this term, which identifies the entry (Raft §5.3, Log Matching).
+   */
   matches(index: number, term: number): boolean {
     return index >= this.base.index && index <= this.lastIndex && this.termAt(index) === term;
   }
@@ -93,7 +99,9 @@ export class RaftLog {
     return this.entries.slice(from - first, to - first + 1);
   }
 
-  /** The index of the last entry of a batch that begins at `from` and holds at most so much; one entry alone may exceed the bytes. */
+  /**
+   * Returns the last index of a batch that starts at `from` and fits both limits. A single entry may exceed `maxBytes`.
+   */
   batchEnd(from: number, maxBytes: number, maxEntries: number): number {
     const { sums } = this;
     const begin = from - this.base.index - 1;
@@ -105,15 +113,17 @@ export class RaftLog {
     return this.base.index + end;
   }
 
-  /** Bytes of the entries `after + 1..upTo`. */
+  /** Returns the total size of the entries `after + 1..upTo`. */
   bytesBetween(after: number, upTo: number): number {
     return this.sumAt(upTo) - this.sumAt(after);
   }
 
-  /** The highest index, at most `from`, whose term is at most `term`; never below the base. Terms never fall, so it is found by halving. */
+  /**
+   * Returns the highest index up to `from` whose term is at most `term`, but not below the base. Uses binary search.
+   */
   findTermAtMost(from: number, term: number): number {
     const { entries } = this;
-    let low = 0; // entries before this have such a term
+    let low = 0; // All entries before `low` have a term of at most `term`.
     let high = Math.min(from, this.lastIndex) - this.base.index;
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -123,7 +133,7 @@ export class RaftLog {
     return this.base.index + low;
   }
 
-  /** The lowest index such that the entries behind it, up to `upTo`, have at most so many bytes. */
+  /** Returns the lowest index such that the entries after it, up to `upTo`, fit in `bytes`. */
   keepFrom(upTo: number, bytes: number): number {
     let low = this.base.index;
     let high = upTo;
@@ -138,22 +148,22 @@ export class RaftLog {
   /** Appends the next entry. */
   append(entry: LogEntry): void {
     const { sums } = this;
-    assert(entry.index === this.lastIndex + 1, 'entries follow one another');
-    assert(entry.term >= this.lastTerm, 'terms in a log never fall');
+    assert(entry.index === this.lastIndex + 1, 'entries are consecutive');
+    assert(entry.term >= this.lastTerm, 'terms in a log never decrease');
     sums.push((sums.length === 0 ? this.baseSum : sums[sums.length - 1]!) + sizeOf(entry));
     this.entries.push(entry);
   }
 
-  /** The log ends before `index`. */
+  /** Removes the entries from `index` on. */
   truncateFrom(index: number): void {
     const length = index - this.base.index - 1;
-    assert(length >= 0, 'what was let go of is not truncated');
+    assert(length >= 0, 'compacted entries are never truncated');
     if (length >= this.entries.length) return;
     this.entries.length = length;
     this.sums.length = length;
   }
 
-  /** Lets go of everything up to `index`, which is in the log. */
+  /** Discards all entries up to `index`, which must be in the log. */
   trimTo(index: number): void {
     if (index <= this.base.index) return;
     const { term, timeMs } = this.at(index);
@@ -164,7 +174,7 @@ export class RaftLog {
     this.base = { index, term, timeMs };
   }
 
-  /** Empties the log, which goes on behind `base`. */
+  /** Empties the log, so that it continues after `base`. */
   restart(base: LogBase): void {
     const { index, term, timeMs } = base;
     this.baseSum = this.sumAt(this.lastIndex);
@@ -173,7 +183,7 @@ export class RaftLog {
     this.sums = [];
   }
 
-  /** The same log, to be changed apart; entries are shared. */
+  /** Returns an independent copy that shares the immutable entries. */
   clone(): RaftLog {
     const copy = new RaftLog(this.base);
     copy.entries = this.entries.slice();

@@ -1,38 +1,40 @@
 /**
- * Changing the members (Raft §6; thesis chapter 4): the leader's half. A caller asks for a target. Each step towards it
- * is an entry like others: in force when it is appended, gone when it falls, followed by the next when it is committed.
- * Any leader that finds a joint configuration committed leaves it (R33). Learners that were to be promoted stay
- * learners until somebody asks for the same target again.
+ * The leader's side of membership changes (Raft §6; thesis chapter 4). The caller specifies a target. Each step toward
+ * it is a configuration entry, and the next step follows once that entry is committed. Any leader that finds a
+ * committed joint configuration leaves it. After a leader change, learners that were being promoted remain learners
+ * until the request is repeated.
  *
- *     asked ─► new ones learn ─► they have caught up ─► joint, or at once ─► the target ─► committed: `changed`
+ *     request ─► add learners ─► learners catch up ─► joint consensus, if needed ─► target ─► committed: `changed`
  *
- * Caught up means (thesis §4.2.1): in less than an election timeout the member took all entries that the leader had
- * when the round began.
+ * A learner has caught up if it received, in less than an election timeout, all entries that the leader had at the
+ * start of a catch-up round (thesis §4.2.1).
  */
 import { assert } from '@dsys/codec';
 import type { Ref } from '@dsys/core';
 import { encodeConfiguration } from './codec/configuration.js';
 import type { Configuration, Member } from './configuration.js';
 import { appendOwn } from './leader.js';
-import { handOver } from './leadership-transfer.js';
+import { transferAfterRemoval } from './leadership-transfer.js';
 import { isVoterHere } from './membership.js';
 import { checkTarget, leaveJoint, nextStep, refused, type Target } from './membership-plan.js';
-import { fitProgress, replicate, takeLeave } from './replication.js';
+import { fitProgress, replicate, dropRemovedPeers } from './replication.js';
 import type { CatchUp, Change, Outputs, RaftState } from './state.js';
 import type { RaftAnswer } from './types.js';
 
-/** Most rounds before a member that has not caught up is given up (thesis §4.2.1). */
-const MOST_ROUNDS = 10;
-/** A new member that takes nothing for so many election timeouts is not there. */
+/** Maximum number of catch-up rounds before the change fails (thesis §4.2.1). */
+const MAX_ROUNDS = 10;
+/** The change fails if a learner makes no progress for this many election timeouts. */
 const STALLED_TIMEOUTS = 20;
 
-/** A caller asks for a target. A refusal is an ordinary answer. */
+/** Handles a membership change request. An invalid request gets a `refused` response. */
 export function changeMembers(s: RaftState, ref: Ref, target: Target, out: Outputs): void {
   const answer = (of: RaftAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   if (s.role !== 'leader') return answer({ outcome: 'not-leader', hint: s.leader });
   if (s.transfer !== null) return answer({ outcome: 'transferring', to: s.transfer.to });
   if (s.change !== null)
-    return answer(refused('change-under-way', 'Another change is under way: wait for its answer, or cancel it.'));
+    return answer(
+      refused('change-under-way', 'Another membership change is in progress: wait for it to finish, or cancel it.'),
+    );
   if (s.isFull) return answer({ outcome: 'busy' });
   const checked = checkTarget(target, s.configuration, s.identity);
   if ('outcome' in checked) return answer(checked);
@@ -41,33 +43,35 @@ export function changeMembers(s: RaftState, ref: Ref, target: Target, out: Outpu
   leading.isSettling = true;
 }
 
-/** Gives up a change whose last step is not yet taken. New learners stay. */
+/** Cancels a change whose last step is not in the log yet. New learners remain members. */
 export function cancelChange(s: RaftState, ref: Ref, out: Outputs): void {
   const answer = (of: RaftAnswer): void => void out.push({ type: 'answer', ref, answer: of });
   if (s.role !== 'leader') return answer({ outcome: 'not-leader', hint: s.leader });
-  if (s.change === null) return answer(refused('no-change', 'No change is under way here.'));
+  if (s.change === null) return answer(refused('no-change', 'No membership change is in progress on this node.'));
   if (s.change.isLast)
-    return answer(refused('change-under-way', 'Its last step is in the log already: wait for its answer.'));
+    return answer(
+      refused('change-under-way', 'The last step of the change is already in the log: wait for it to finish.'),
+    );
   endChange(s, { outcome: 'cancelled' }, out);
   answer({ outcome: 'cancelled' });
 }
 
-/** Leader, at the end of each step of the core: takes the next step of a change, if it is time. */
+/** Advances the membership change if its next step is due. The leader calls this at the end of each step. */
 export function settleMembership(s: RaftState, now: number, out: Outputs): void {
   const { index } = s.configurations.at(-1)!;
   if (index > s.commitIndex) return;
-  const isTold = takeLeave(s, now, out);
-  // Before an entry of its own term is committed, a configuration that is not known here may still win (R1).
+  const isDone = dropRemovedPeers(s, now, out);
+  // Until an entry of this term is committed, a configuration that this leader has not seen could still be committed.
   if (s.commitIndex < s.termStartIndex || s.transfer !== null || s.isFull) return;
   if (s.configuration.outgoing !== null) return enter(s, leaveJoint(s.configuration), now, out);
   if (s.change !== null && proceed(s, s.change, index, now, out)) return;
   if (s.change !== null) return;
-  // This node led without counting itself (thesis §4.2.2), and is not needed any more (R31).
-  if (!isVoterHere(s)) return handOver(s, now, out);
-  s.leading!.isSettling = !isTold;
+  // This node has led without counting itself (thesis §4.2.2). Its removal is committed, so it transfers leadership.
+  if (!isVoterHere(s)) return transferAfterRemoval(s, now, out);
+  s.leading!.isSettling = !isDone;
 }
 
-/** Takes the next step towards the target, if it can. Returns whether it did. */
+/** Takes the next step toward the target, if possible. Returns whether it did. */
 function proceed(s: RaftState, change: Change, index: number, now: number, out: Outputs): boolean {
   const step = nextStep(s.configuration, change.target);
   if (step === null) {
@@ -80,9 +84,9 @@ function proceed(s: RaftState, change: Change, index: number, now: number, out: 
   return true;
 }
 
-/** Appends a configuration, which is in force at once (R32). */
+/** Appends a configuration, which takes effect immediately. */
 function enter(s: RaftState, configuration: Configuration, now: number, out: Outputs): void {
-  assert(s.configurations.at(-1)!.index <= s.commitIndex, 'one change of membership at a time');
+  assert(s.configurations.at(-1)!.index <= s.commitIndex, 'one membership change at a time');
   appendOwn(s, 'configuration', encodeConfiguration(configuration), now, out);
   s.leading!.isSettling = true;
   fitProgress(s, s.log.lastIndex, now);
@@ -94,16 +98,16 @@ function endChange(s: RaftState, answer: RaftAnswer, out: Outputs): void {
   s.leading!.change = null;
 }
 
-/** Whether all these learners have caught up. Gives the change up where one can't. */
+/** Returns whether all these learners have caught up. Fails the change if one of them cannot. */
 function haveCaughtUp(s: RaftState, change: Change, learners: readonly Member[], now: number, out: Outputs): boolean {
   if (learners.length === 0) return true;
-  const older = learners.find(({ id }) => speaksLess(s, id));
+  const older = learners.find(({ id }) => hasOlderVersion(s, id));
   if (older !== undefined) {
     endChange(s, refusedOlder(s, older.id), out);
     return false;
   }
   const catchUps: CatchUp[] = [];
-  // The leader itself may be among them, if it was leaving and shall stay after all. It has its own log.
+  // The leader itself is a learner here if it was being removed and is now promoted again. It needs no catch-up.
   for (const { id } of learners)
     if (id !== s.id)
       catchUps.push(advance(s, change.catchUps.find((each) => each.id === id) ?? begin(s, id, now), now, out));
@@ -116,8 +120,8 @@ function haveCaughtUp(s: RaftState, change: Change, learners: readonly Member[],
   return catchUps.every(({ stage }) => stage === 'done');
 }
 
-/** Whether a member has said that it doesn't speak the version that the log demands. */
-function speaksLess({ progress, version }: RaftState, id: string): boolean {
+/** Returns whether a member has announced a lower format version than the log requires. */
+function hasOlderVersion({ progress, version }: RaftState, id: string): boolean {
   const speaks = progress.get(id)?.speaks ?? 0;
   return speaks > 0 && speaks < version.readable;
 }
@@ -126,7 +130,7 @@ function refusedOlder({ progress, version }: RaftState, id: string): RaftAnswer 
   const { speaks } = progress.get(id)!;
   return refused(
     'older-version',
-    `${id} speaks version ${speaks}, and the cluster ${version.readable}: start newer software there, and ask again; or leave it out. It stays a learner meanwhile.`,
+    `${id} supports format version ${speaks}, but the cluster requires ${version.readable}: upgrade it and retry, or leave it out. It remains a learner until then.`,
   );
 }
 
@@ -151,7 +155,7 @@ function advance(s: RaftState, before: CatchUp, now: number, out: Outputs): Catc
   if (progress.matchIndex < moved.endIndex || progress.doubt !== null)
     return now - moved.movedAt < STALLED_TIMEOUTS * max ? moved : told({ ...moved, stage: 'failed' }, out);
   if (now - moved.since < min) return told({ ...moved, stage: 'done' }, out);
-  if (moved.round === MOST_ROUNDS) return told({ ...moved, stage: 'failed' }, out);
+  if (moved.round === MAX_ROUNDS) return told({ ...moved, stage: 'failed' }, out);
   return told({ ...moved, round: moved.round + 1, endIndex: s.log.lastIndex, since: now }, out);
 }
 

@@ -1,13 +1,12 @@
 /**
- * The way from the configuration in force to the target (thesis §4.1 to §4.4), step by step. Each step waits until the
- * one before is committed.
+ * Plans the steps from the current configuration to a target (thesis §4.1 to §4.4). Each step waits until the previous
+ * one is committed.
  *
- *     {a b c}  ──►  {a b c} d learns  ──►  {b c d} and {a b c}  ──►  {b c d}        a is replaced by d
- *                   until it has the log   both decide: more than
- *                                          one voter differs
+ *     {a b c}  ──►  {a b c}, learner d  ──►  {b c d} and {a b c}  ──►  {b c d}        replacing a with d
+ *                   until d catches up       joint consensus
  *
- * With one voter more or less any two majorities share a node (§4.1), so no joint configuration is needed. A member
- * that comes back with another disk leaves first under its old incarnation: one id is never two members.
+ * If only one voter is added or removed, any two majorities overlap (§4.1), so joint consensus is not needed. A member
+ * that returns with a new disk is first removed under its old incarnation, so that one ID never means two members.
  */
 import { wrongType } from '@dsys/codec';
 import type { Configuration, Member } from './configuration.js';
@@ -17,26 +16,26 @@ import { memberOf } from './quorum.js';
 import type { Identity } from './record.js';
 import type { Refused } from './types.js';
 
-/** The members that a caller wants. */
+/** The desired membership. */
 export interface Target {
-  /** At least one. */
+  /** The voting members. There must be at least one. */
   readonly voters: readonly Member[];
-  /** None of the voters. */
+  /** The non-voting members. They must not also be voters. */
   readonly learners: readonly Member[];
 }
 
-/** One step on the way. */
+/** One step toward a target. */
 export interface TargetStep {
   readonly configuration: Configuration;
-  /** Learners that vote from this step on: they must have caught up before. */
+  /** Learners that become voters in this step. They must catch up first. */
   readonly promoted: readonly Member[];
-  /** This step reaches the target, or leads to a joint configuration that is then left for it. */
+  /** Whether this step reaches the target, or the joint configuration directly before it. */
   readonly isLast: boolean;
 }
 
 /**
- * Checks a target. Gives it sorted, with the known address of a member where none is given, or the reason why it can't
- * be.
+ * Validates a target. Returns it sorted and with missing addresses filled in from the current configuration, or the
+ * reason for rejecting it.
  */
 export function checkTarget(target: Target, from: Configuration, self: Identity): Configuration | Refused {
   let wanted: Configuration;
@@ -52,22 +51,23 @@ export function checkTarget(target: Target, from: Configuration, self: Identity)
     if (error instanceof RangeError || error instanceof TypeError) return refused('bad-member', error.message);
     throw error;
   }
-  if (wanted.voters.length === 0) return refused('no-voters', 'The target has no voters: name at least one.');
+  if (wanted.voters.length === 0) return refused('no-voters', 'The target has no voters: include at least one.');
   const fault = configurationFault(wanted);
   if (fault !== null)
-    return refused(
-      'voting-learner',
-      `${fault.found} is a voter and a learner in the target: name it in one of the two.`,
-    );
+    return refused('voting-learner', `${fault.found} is both a voter and a learner in the target: list it only once.`);
   for (const member of [...wanted.voters, ...wanted.learners]) {
     const refusal = refusalOf(member, from, self);
     if (refusal !== null) return refusal;
   }
   if (from.voters.every((voter) => isReplaced(voter, wanted)))
-    return refused('no-voters', 'Every voter gets another disk: replace some first, and the others when that is done.');
+    return refused(
+      'no-voters',
+      'The target replaces the disk of every voter: replace some of them first, and the rest afterwards.',
+    );
   return wanted;
 }
 
+/** Builds a `refused` response. */
 export const refused = (reason: Refused['reason'], message: string): Refused => ({
   outcome: 'refused',
   reason,
@@ -76,18 +76,18 @@ export const refused = (reason: Refused['reason'], message: string): Refused => 
 
 function refusalOf({ id, incarnation, address }: Member, from: Configuration, self: Identity): Refused | null {
   if (id === self.id && incarnation !== self.incarnation)
-    return refused(
-      'own-disk',
-      `${id} leads, and can't be given another disk meanwhile: transfer its leadership first.`,
-    );
+    return refused('own-disk', `${id} is the leader, so its disk cannot be replaced: transfer its leadership first.`);
   const known = memberOf(from, id);
   if (known !== null && incarnation < known.incarnation)
     return refused(
       'former-incarnation',
-      `${id} takes part as incarnation ${known.incarnation}: a disk of incarnation ${incarnation} is a former one. Start it anew with a higher one.`,
+      `${id} is a member with incarnation ${known.incarnation}, so incarnation ${incarnation} is outdated. Start it on empty storage with a higher incarnation.`,
     );
   if (address === '' && known?.incarnation !== incarnation)
-    return refused('no-address', `${id} is new and has no address: say where the others reach it.`);
+    return refused(
+      'no-address',
+      `${id} is new and has no address: specify the address at which the other nodes can reach it.`,
+    );
   return null;
 }
 
@@ -98,7 +98,7 @@ const withAddresses = (members: readonly Member[], from: Configuration): Member[
     return known?.incarnation === member.incarnation ? known : member;
   });
 
-/** The next step from a configuration that is not joint; null: it is the target. */
+/** Returns the next step from a non-joint configuration, or null if it already equals the target. */
 export function nextStep(from: Configuration, target: Configuration): TargetStep | null {
   const replaced = [...from.voters, ...from.learners].filter((member) => isReplaced(member, target));
   if (replaced.length > 0) {
@@ -128,9 +128,7 @@ export const leaveJoint = ({ voters, learners }: Configuration): Configuration =
   learners,
 });
 
-/**
- * The configuration `to` itself where at most one voter differs; otherwise the joint configuration that leads to it.
- */
+/** Returns `to` if at most one voter differs, and otherwise the joint configuration that leads to it. */
 const between = (from: Configuration, to: Configuration): Configuration =>
   differences(from.voters, to.voters) <= 1 ? to : { ...to, outgoing: from.voters };
 
@@ -138,7 +136,7 @@ const differences = (before: readonly Member[], after: readonly Member[]): numbe
   before.filter(({ id }) => find(after, id) === null).length +
   after.filter(({ id }) => find(before, id) === null).length;
 
-/** Whether the target has this member's id with another disk. */
+/** Returns whether the target has this member's ID with a different incarnation. */
 function isReplaced({ id, incarnation }: Member, { voters, learners }: Configuration): boolean {
   const wanted = find(voters, id) ?? find(learners, id);
   return wanted !== null && wanted.incarnation !== incarnation;

@@ -1,4 +1,7 @@
-/** Which configuration is in force: the last one in the log, committed or not (Raft §6). It falls with the log's tail. */
+/**
+ * Tracks the current configuration: the last one in the log, whether or not it is committed (Raft §6). Truncation rolls
+ * it back.
+ */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { decodeConfiguration } from './codec/configuration.js';
@@ -8,38 +11,36 @@ import { allMembers, isVoter, memberOf } from './quorum.js';
 import type { Outputs, RaftState } from './state.js';
 import { versionAppended } from './version.js';
 
-/** The configuration of a node that knows none yet. It has no majority. */
-export const NOBODY: Configuration = { voters: [], outgoing: null, learners: [] };
+/** The configuration of a node that has not received one yet. It has no quorum. */
+export const EMPTY_CONFIGURATION: Configuration = { voters: [], outgoing: null, learners: [] };
 
-/** Appends an entry: this leader's own, or one that another leader sent. */
+/** Appends an entry, as leader or as follower. */
 export function appendEntry(s: RaftState, entry: LogEntry, out: Outputs): void {
   s.log.append(entry);
-  heedEntry(s, entry, out);
+  applyMetadata(s, entry, out);
 }
 
-/** Takes up the configuration or the version that an entry of the log says, if it says one. */
-export function heedEntry(s: RaftState, entry: LogEntry, out: Outputs): void {
+/** Applies the configuration or version in an entry, if it has one. */
+export function applyMetadata(s: RaftState, entry: LogEntry, out: Outputs): void {
   if (entry.kind === 'version') versionAppended(s, entry, out);
   if (entry.kind !== 'configuration') return;
   const configuration = decodeConfiguration(entry.bytes);
   s.configurations = [...s.configurations, { index: entry.index, configuration }];
-  sayConfiguration('appended', entry.index, configuration, out);
+  emitConfiguration('appended', entry.index, configuration, out);
   enforce(s, out);
 }
 
-/** The entries from `index` on have fallen. */
+/** Rolls back the configurations in the truncated entries, from `index` on. */
 export function configurationsTruncated(s: RaftState, index: number, out: Outputs): void {
   if (s.configurations.at(-1)!.index < index) return;
   s.configurations = s.configurations.filter((each) => each.index < index);
-  assert(s.configurations.length > 0, 'the configuration of what is committed stays');
+  assert(s.configurations.length > 0, 'the committed configuration is never truncated');
   const last = s.configurations.at(-1)!;
-  sayConfiguration('fallen', last.index, last.configuration, out);
+  emitConfiguration('fallen', last.index, last.configuration, out);
   enforce(s, out);
 }
 
-/**
- * A snapshot has taken the place of the log up to its end. It brings the configuration that was in force there (R35).
- */
+/** Adopts the configuration of a snapshot that has replaced the log up to its index. */
 export function configurationsCovered(
   s: RaftState,
   { configuration, configurationIndex }: { readonly configuration: Configuration; readonly configurationIndex: number },
@@ -51,20 +52,20 @@ export function configurationsCovered(
   enforce(s, out);
 }
 
-/** The configuration in force at `index`, and where it is in the log. */
+/** Returns the configuration in effect at `index`, and the index of its entry. */
 export function configurationAt(s: RaftState, index: number): RaftState['configurations'][number] {
   let found = s.configurations[0]!;
   for (const each of s.configurations) if (each.index <= index) found = each;
   return found;
 }
 
-/** The log was trimmed. The configuration in force at its new base stays. */
+/** Drops the configurations of compacted entries, except the one in effect at the new base. */
 export function configurationsTrimmed(s: RaftState): void {
   const first = configurationAt(s, s.log.baseIndex);
   if (first !== s.configurations[0]) s.configurations = s.configurations.slice(s.configurations.indexOf(first));
 }
 
-/** Whether this node votes, in either half of the configuration. */
+/** Returns whether this node is a voter, in either half of a joint configuration. */
 export const isVoterHere = (s: RaftState): boolean => isVoterIn(s, s.configuration);
 
 function isVoterIn({ identity }: RaftState, configuration: Configuration): boolean {
@@ -73,16 +74,16 @@ function isVoterIn({ identity }: RaftState, configuration: Configuration): boole
 }
 
 /**
- * Whether this node may have to lead: as a voter, or as a voter of a configuration that may still be in force
- * elsewhere. A node that an uncommitted entry leaves out can be the only one whose log the others need. It leads
- * without counting itself, and leaves when that entry is committed (thesis §4.2.2).
+ * Returns whether this node may need to become leader: it is a voter in the current configuration, or in one that other
+ * nodes may still use. A node that an uncommitted entry removes can be the only node with an up-to-date log. It then
+ * leads without counting itself, and steps down once that entry is committed (thesis §4.2.2).
  */
 export function isNeededToLead(s: RaftState): boolean {
   const { index } = configurationAt(s, s.commitIndex);
   return s.configurations.some((each) => each.index >= index && isVoterIn(s, each.configuration));
 }
 
-/** All members, and those that may be members again if the log's tail falls, each once, in the order of their ids. */
+/** Returns the current members and the nodes that a truncation could make members again, sorted by ID. */
 export function possibleMembers(s: RaftState): Member[] {
   const members = new Map<NodeId, Member>();
   const { index } = configurationAt(s, s.commitIndex);
@@ -100,11 +101,13 @@ const isYetToJoin = ({ identity, role, configurations }: RaftState): boolean =>
 const byId = (a: { readonly id: NodeId }, b: { readonly id: NodeId }): number => (a.id < b.id ? -1 : 1);
 
 /**
- * Sets the transport's peers. A removed member stays among them until its removal is committed, and on a leader until it is told.
- * A node that has yet to join says nothing: the log that it is fed begins with members of long ago, and its leader need not be
- * among them. Nor does a node that has lost its whole log. Both go on with the peers that their transport was given.
+ * Updates the transport's peers. A removed member remains a peer until its removal is committed and, on the leader,
+ * until it has been notified.
+ *
+ * A node that is still joining keeps the peers that its transport was opened with, because the start of the log lists
+ * old members that may not include its leader. So does a node that has lost its whole log.
  */
-export function sayPeers(s: RaftState, out: Outputs): void {
+export function updatePeers(s: RaftState, out: Outputs): void {
   if (s.configuration.voters.length === 0 || isYetToJoin(s)) return;
   const peers = new Map<NodeId, string>();
   for (const [id, { leaving }] of s.progress) if (leaving !== null) peers.set(id, leaving.address);
@@ -112,24 +115,24 @@ export function sayPeers(s: RaftState, out: Outputs): void {
   out.push({ type: 'peers', peers: Array.from(peers, ([id, address]) => ({ id, address })).sort(byId) });
 }
 
-/** The commit index has risen from `before` to `s.commitIndex`. */
+/** Reports the configurations that were committed when the commit index advanced from `before`. */
 export function configurationsCommitted(s: RaftState, before: number, out: Outputs): void {
   if (s.configurations.at(-1)!.index <= before) return;
   let isNew = false;
   for (const { index, configuration } of s.configurations) {
     if (index <= before || index > s.commitIndex) continue;
-    sayConfiguration('committed', index, configuration, out);
-    isNew ||= index > 1; // The first configuration leaves nobody out.
+    emitConfiguration('committed', index, configuration, out);
+    isNew ||= index > 1; // The first configuration removes no member.
   }
   if (isNew) enforce(s, out);
 }
 
 function enforce(s: RaftState, out: Outputs): void {
   s.configuration = s.configurations.at(-1)!.configuration;
-  sayPeers(s, out);
+  updatePeers(s, out);
 }
 
-function sayConfiguration(
+function emitConfiguration(
   what: 'appended' | 'committed' | 'fallen',
   index: number,
   configuration: Configuration,

@@ -1,83 +1,87 @@
 /**
- * The messages between nodes. Requests have Raft's names (Figures 2 and 13; pre-vote: Ongaro's thesis §9.6; ReadIndex:
- * §6.4). The bytes of each frame name its cluster and group, and a frame of another one never reaches a core.
+ * The messages between nodes. Requests use Raft's names (Figures 2 and 13; thesis §9.6 for pre-vote and §6.4 for
+ * ReadIndex). Each frame also names its cluster and group, and the codec rejects frames for any other.
  */
 import type { LogEntry } from './entry.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 
-/** The fields of every message that tell of its sender. */
-interface Said {
-  /** The version in which its bytes are written. Absent: the first, which every node reads. */
+/** The fields that every message has. */
+interface MessageBase {
+  /** The format version of the encoded message. If absent, it is version 1, which every node reads. */
   readonly version?: number;
-  /** The sender's current term; in pre-votes the term that would follow. */
+  /** The sender's current term. In a pre-vote, the term in which it would campaign. */
   readonly term: number;
-  /** The sender's disk. Messages of a former incarnation count for nothing. */
+  /** The sender's incarnation. Messages from an earlier incarnation are ignored. */
   readonly incarnation: number;
 }
 
-/** Would you vote for me? Nobody's term rises for the asking. */
-export interface PreVote extends Said {
+/** Checks whether the receiver would vote for the sender. It does not change any node's term. */
+export interface PreVote extends MessageBase {
   readonly type: 'preVote';
   readonly lastIndex: number;
   readonly lastTerm: number;
 }
 
-/** `term` is that of the question where it is granted, and the answerer's own where it is refused. */
-export interface PreVoteResult extends Said {
+/** The response to {@link PreVote}. `term` is the request's term if granted, and the responder's term otherwise. */
+export interface PreVoteResult extends MessageBase {
   readonly type: 'preVoteResult';
   readonly granted: boolean;
 }
 
-/** Vote for me in this term. */
-export interface RequestVote extends Said {
+/** Requests a vote in this term. */
+export interface RequestVote extends MessageBase {
   readonly type: 'requestVote';
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** A leader that hands over asked for this election, so nodes that hear that leader need not wait it out. */
+  /**
+   * Whether the election is part of a leadership transfer, in which case nodes vote even if they have a live leader.
+   */
   readonly transfer: boolean;
 }
 
-/** Granted once it is durable; refusals say the answerer's term. */
-export interface Vote extends Said {
+/** The response to {@link RequestVote}. A granted vote is sent only once it is durable. */
+export interface Vote extends MessageBase {
   readonly type: 'vote';
   readonly granted: boolean;
 }
 
-/** A heartbeat is an append without entries; it is checked like any other (R15). */
-export interface AppendEntries extends Said {
+/** Replicates entries. A heartbeat has no entries, but goes through the same consistency check. */
+export interface AppendEntries extends MessageBase {
   readonly type: 'appendEntries';
   readonly prevLogIndex: number;
   readonly prevLogTerm: number;
-  /** The entries from `prevLogIndex + 1` on, without a gap. */
+  /** Consecutive entries, starting at `prevLogIndex + 1`. */
   readonly entries: readonly LogEntry[];
   readonly commitIndex: number;
   /**
-   * Counts the leader's rounds in its term. A follower that answers with this round still followed the leader when the
-   * round began.
+   * The leader's heartbeat round. A response with this round proves that the follower still accepted the leader after
+   * the round started.
    */
   readonly round: number;
 }
 
-/**
- * `matched`: the logs agree up to `matchIndex`, and all of that is durable here. Otherwise the result says where to try
- * next.
- */
-export interface AppendEntriesResult extends Said {
+/** The response to {@link AppendEntries}. */
+export interface AppendEntriesResult extends MessageBase {
   readonly type: 'appendEntriesResult';
   /**
-   * The answerer's start: entries that its disk has lost since are acknowledged no more. 0: the answer says only its
-   * term.
+   * The responder's boot count, which lets the leader ignore acknowledgements from before a corruption. If it is 0, the
+   * response acknowledges nothing.
    */
   readonly boot: number;
-  /** The highest round heard of this leader. */
+  /** The highest round received from this leader. */
   readonly round: number;
-  /** The highest version that the answerer would speak. */
+  /** The highest format version that the responder is willing to write. */
   readonly speaks: number;
+  /**
+   * If `matched`, the logs match up to `matchIndex` and those entries are durable. Otherwise, a hint about where to
+   * retry.
+   */
   readonly result:
     | { readonly matched: true; readonly matchIndex: number }
     /**
-     * `rejectedIndex` is the request's `prevLogIndex`. `conflictIndex`, at most that, is the highest at which the answerer's
-     * term is at most the request's `prevLogTerm`: above it nothing can agree. `conflictTerm` is its term there, 0 at 0.
+     * `rejectedIndex` is the request's `prevLogIndex`. `conflictIndex` is the highest index up to it at which the
+     * responder's term is at most the request's `prevLogTerm`; no later entry can match. `conflictTerm` is the term at
+     * that index, or 0 for index 0.
      */
     | {
         readonly matched: false;
@@ -88,7 +92,7 @@ export interface AppendEntriesResult extends Said {
 }
 
 /** One chunk of a snapshot (Figure 13). */
-export interface InstallSnapshot extends Said {
+export interface InstallSnapshot extends MessageBase {
   readonly type: 'installSnapshot';
   readonly snapshot: SnapshotPoint;
   readonly offset: number;
@@ -97,8 +101,11 @@ export interface InstallSnapshot extends Said {
   readonly round: number;
 }
 
-/** The follower goes on at `offset` of the snapshot at this index and term. `null`: it is installed, or not needed. */
-export interface InstallSnapshotResult extends Said {
+/**
+ * The response to {@link InstallSnapshot}. `offset` is the next byte that the follower needs, or `null` if the snapshot
+ * is installed or not needed.
+ */
+export interface InstallSnapshotResult extends MessageBase {
   readonly type: 'installSnapshotResult';
   readonly index: number;
   readonly snapshotTerm: number;
@@ -106,54 +113,58 @@ export interface InstallSnapshotResult extends Said {
   readonly round: number;
 }
 
-/** A follower asks where a linearizable read may take place. */
-export interface ReadIndex extends Said {
+/** A follower's request for the index at which it can serve a linearizable read. */
+export interface ReadIndex extends MessageBase {
   readonly type: 'readIndex';
-  /**
-   * The count of starts of the asker's disk, and the question's number in this start: a reply from before a restart
-   * answers nothing (R8).
-   */
+  /** The sender's boot count, so that a response to a request from before a restart is ignored. */
   readonly boot: number;
+  /** The sequence number of the request within this boot. */
   readonly number: number;
 }
 
-/** All reads of the asker up to this number, from this boot, may take place once `index` is applied; `null`: ask again. */
-export interface ReadIndexResult extends Said {
+/**
+ * The response to {@link ReadIndex}. All reads of this boot up to `number` are safe once `index` is applied. If `index`
+ * is `null`, the follower must retry.
+ */
+export interface ReadIndexResult extends MessageBase {
   readonly type: 'readIndexResult';
-  /** The asker's incarnation: boots are counted on a disk, and its next one begins again (R43). */
+  /** The requester's incarnation. It is needed because the boot count restarts on a new disk. */
   readonly asker: number;
   readonly boot: number;
   readonly number: number;
   readonly index: number | null;
 }
 
-/** A leader hands over: stand at once. */
-export interface TimeoutNow extends Said {
+/** Makes the target of a leadership transfer start an election immediately. */
+export interface TimeoutNow extends MessageBase {
   readonly type: 'timeoutNow';
-  /** The leader's newest round: for a follower that has heard of a later one, this comes too late. */
+  /** The leader's latest round. A follower that has received a later round ignores the message. */
   readonly round: number;
 }
 
 /**
- * A node whose disk has lost durable records sends this in the place of an answer to an append. It says where its log
- * agrees now, and the leader counts it for nothing. Acknowledgements from before this `boot` hold no more.
+ * The AppendEntries response of a node that is recovering from log corruption. It reports where the logs match, but
+ * counts toward no quorum. It invalidates all acknowledgements from before this `boot`.
  */
-export interface InDoubt extends Said {
+export interface InDoubt extends MessageBase {
   readonly type: 'inDoubt';
   readonly boot: number;
   readonly result: AppendEntriesResult['result'];
 }
 
-/** To a node in doubt since this boot: with this entry of the leader's term, committed and durable there, it is whole. */
-export interface DoubtResult extends Said {
+/**
+ * The response to {@link InDoubt}. The node is repaired once the entry at `index`, from the leader's term, is committed
+ * and durable on it.
+ */
+export interface DoubtResult extends MessageBase {
   readonly type: 'doubtResult';
-  /** As in `ReadIndexResult`. */
+  /** The requester's incarnation. */
   readonly asker: number;
   readonly boot: number;
   readonly index: number;
 }
 
-/** Every message of Raft. */
+/** Any Raft message. */
 export type RaftMessage =
   | PreVote
   | PreVoteResult

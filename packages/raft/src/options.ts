@@ -1,82 +1,155 @@
 import { ByteWriter, type OptionNames, outOfRange, resolveOptions, writeString, wrongType } from '@dsys/codec';
 import { checkNodeId } from '@dsys/transport';
-import { MOST_NUMBERS } from './cluster-uid.js';
+import { MAX_CLUSTER_UID } from './cluster-uid.js';
 import { MAX_ADDRESS_BYTES, MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_MEMBERS } from './codec/limits.js';
 import { type Configuration, configurationFault, type Member } from './configuration.js';
 
-/** The longest election timeout: a day. Times that are added up stay far below 2^53. */
+/** The maximum election timeout: one day. This keeps sums of times far below 2^53. */
 const MAX_TIMEOUT_MS = 86_400_000;
 
-/** The name of a log. A node refuses the frames and disks of any other. */
+/** Identifies a Raft group. A node rejects messages and storage from any other group. */
 export interface RaftGroup {
-  /** The name of the cluster, the same on all nodes. 1 to 64 bytes of UTF-8. */
+  /** The cluster name, 1 to 64 bytes of UTF-8. It must be the same on all nodes. */
   readonly cluster: string;
-  /** The number of this group, where the same nodes have several: 0..2^32−1. Default 0. */
+  /**
+   * The group number, from 0 to 2^32−1, if the same nodes run several Raft groups.
+   *
+   * @defaultValue `0`
+   */
   readonly group?: number;
 }
 
-/** How a node is set up. Plain data. Times are ms, sizes bytes. */
+/** The options of one Raft node. */
 export interface RaftOptions {
-  /** The incarnation of this node's disk. Default 1. */
+  /**
+   * Generation number of this node's storage. Increase it when you replace the disk.
+   *
+   * @defaultValue `1`
+   */
   readonly incarnation?: number;
-  /** The first entry of the log, where the disk is empty: the same on all first members. `null` where a leader will send everything. */
+  /**
+   * The initial configuration, which becomes the first log entry if the storage is empty. It must be the same on all
+   * initial members. Pass `null` for a node that joins an existing cluster.
+   */
   readonly bootstrap: Configuration | null;
-  /** The seed of the generator in the state: another on each node. Default 0. */
+  /**
+   * Seed for the randomized election timeouts. It is combined with the node's ID and boot count.
+   *
+   * @defaultValue `0`
+   */
   readonly seed?: number;
-  /** A node that hears no leader for so long stands for election; drawn anew each time. Default 300 and 600. */
+  /**
+   * Range of the election timeout, in ms. A node starts an election after this long without contact from a leader. The
+   * timeout is randomized on every reset.
+   *
+   * @defaultValue `{ min: 300, max: 600 }`
+   */
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
-  /** The time between a leader's heartbeats, less than half of the least election timeout. Default 60. */
+  /**
+   * Interval between heartbeats, in ms. It must be less than half of `electionTimeoutMs.min`.
+   *
+   * @defaultValue `60`
+   */
   readonly heartbeatMs?: number;
-  /** Ask before standing, so that a node that comes back raises no term. Default true. */
+  /**
+   * Whether to run a pre-vote before each election, so that a node that returns from a partition does not raise the
+   * term.
+   *
+   * @defaultValue `true`
+   */
   readonly preVote?: boolean;
   /**
-   * A leader that hears no majority for the longest election timeout steps down, and a node that hears a leader votes
-   * for no other. Default true.
+   * Whether a leader steps down after `electionTimeoutMs.max` without contact from a majority. It also makes nodes
+   * ignore vote requests while they have a live leader.
+   *
+   * @defaultValue `true`
    */
   readonly checkQuorum?: boolean;
   /**
-   * A leader answers reads without a round of heartbeats, as long as no other can lead by clocks that differ by so
-   * much. All nodes need `checkQuorum`, and the same election timeout. Default null: off.
+   * Enables lease reads: the leader serves reads without a heartbeat round while no other node can have been elected.
+   * `maxDriftPpm` is the maximum clock drift between nodes, in parts per million. All nodes need `checkQuorum` and the
+   * same election timeout.
+   *
+   * @defaultValue `null` (disabled)
    */
   readonly leaseReads?: { readonly maxDriftPpm: number } | null;
-  /** Most bytes of entries in one message; one entry alone may exceed it. Default 128 KiB. */
+  /**
+   * Maximum entry bytes per AppendEntries message. A single entry may exceed it.
+   *
+   * @defaultValue 128 KiB
+   */
   readonly appendBytes?: number;
-  /** Most bytes of entries on their way to one follower. Default 4 MiB. */
+  /**
+   * Maximum entry bytes in flight per follower.
+   *
+   * @defaultValue 4 MiB
+   */
   readonly windowBytes?: number;
-  /** Most bytes of entries that are appended and not committed; beyond, proposals are answered `busy`. Default 32 MiB. */
+  /**
+   * Maximum bytes of uncommitted entries. Further proposals return `busy`.
+   *
+   * @defaultValue 32 MiB
+   */
   readonly uncommittedBytes?: number;
-  /** Most bytes of one command, up to 16 MiB. A frame and a record must hold it and some 100 bytes more. Default 1 MiB. */
+  /**
+   * Maximum size of a command, in bytes, up to 16 MiB. Transport frames and storage records must hold this size plus
+   * 100 bytes.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly commandBytes?: number;
   /**
-   * Most bytes of one entry that this node's disk and transport can take. The node tells the leader, which refuses
-   * larger commands. Default null: it says nothing. `RaftNode` sets it.
+   * The largest entry that this node's storage and transport accept, in bytes. The node reports it to the leader, which
+   * rejects larger commands. `RaftNode` sets it automatically.
+   *
+   * @defaultValue `null` (no limit is reported)
    */
   readonly entryBytes?: number | null;
-  /** A snapshot is taken when the log since the last is larger. Default 64 MiB; `null`: only when asked for. */
+  /**
+   * Log growth since the last snapshot, in bytes, that triggers a new snapshot. `null` disables automatic snapshots.
+   *
+   * @defaultValue 64 MiB
+   */
   readonly snapshotAfterBytes?: number | null;
   /**
-   * Bytes of entries that stay in memory behind a snapshot, for followers that are a little late. Default 4 MiB; while
-   * a follower lacks more, up to `snapshotAfterBytes` and the size of a snapshot.
+   * Bytes of compacted entries that stay in memory, so that a slightly lagging follower needs no snapshot. While a
+   * follower needs more, the leader keeps up to `snapshotAfterBytes` plus the size of a snapshot.
+   *
+   * @defaultValue 4 MiB
    */
   readonly keepBytes?: number;
-  /** Most bytes of one chunk of a snapshot, up to 16 MiB. A frame must hold the chunk and its head. Default 256 KiB. */
+  /**
+   * Maximum size of a snapshot chunk, in bytes, up to 16 MiB. A transport frame must hold the chunk and its header.
+   *
+   * @defaultValue 256 KiB
+   */
   readonly chunkBytes?: number;
-  /** A write that takes longer deposes a leader. Default: the least election timeout. */
+  /**
+   * Duration of a disk write, in ms, after which a leader steps down.
+   *
+   * @defaultValue `electionTimeoutMs.min`
+   */
   readonly hungDiskMs?: number;
   /**
-   * Go on from the rest of a damaged disk, as if nothing more had been there: acknowledged entries are lost, and a vote
-   * may be given twice. Only for a single voter, or where a majority is damaged and no node could fill in the lost
-   * entries. Default false.
+   * Whether to continue from the intact part of a corrupted log without repair. This is unsafe: acknowledged entries
+   * are lost, and the node may vote twice in a term. Use it only for a single voter, or if a majority is corrupted and
+   * no node can supply the lost entries.
+   *
+   * @defaultValue `false`
    */
   readonly acceptLoss?: boolean;
   /**
-   * The highest version of the bytes that this node would speak. The cluster speaks the lowest among its members. Set
-   * it on the way back to an older release. Default null: the highest that this release knows.
+   * The highest format version that this node announces. The cluster uses the lowest version that its members announce.
+   * Set it before you roll back to an older release.
+   *
+   * @defaultValue `null` (the highest version that this release supports)
    */
   readonly maxVersion?: number | null;
   /**
-   * The number that this node gives its cluster if it is the first to lead it: drawn for each start, 1 to 2²⁰−1. It tells two
-   * clusters of one name apart. Default null: none is given, as in worlds and by hand.
+   * The UID that this node assigns to the cluster if it becomes the first leader, from 1 to 2²⁰−1. It distinguishes
+   * clusters with the same name, so choose it randomly on each start. `RaftNode` sets it automatically.
+   *
+   * @defaultValue `null` (no UID is assigned)
    */
   readonly initialClusterUid?: number | null;
   /** @deprecated Use `initialClusterUid`. */
@@ -130,7 +203,10 @@ export const RAFT_SUGGESTIONS: Readonly<Record<string, string>> = {
 /** All options with their defaults applied. `drawnNumber` holds the value of `initialClusterUid`. */
 export type Settings = Required<Omit<RaftOptions, 'initialClusterUid'>>;
 
-/** Fills in the defaults, and sorts the members of `bootstrap`. Throws `RangeError` or `TypeError` naming the option. */
+/**
+ * Validates the options, applies the defaults and sorts the members of `bootstrap`. Throws a `RangeError` or
+ * `TypeError` that names the invalid option.
+ */
 export function withDefaults(given: RaftOptions): Settings {
   const options = resolveOptions('raft', given, RAFT_OPTION_NAMES, { suggestions: RAFT_SUGGESTIONS });
   const electionTimeoutMs = spanOf(options.electionTimeoutMs ?? { min: 300, max: 600 });
@@ -162,14 +238,13 @@ export function withDefaults(given: RaftOptions): Settings {
   };
   if (settings.heartbeatMs * 2 >= min)
     throw outOfRange('heartbeatMs', `less than half of electionTimeoutMs.min, which is ${min}`, settings.heartbeatMs);
-  // Without `checkQuorum` a leader that is cut off never notices, and its followers' silence would go on lending it the
-  // lease.
+  // Without `checkQuorum`, followers vote even while they have a live leader, so the lease would guarantee nothing.
   if (settings.leaseReads !== null && !settings.checkQuorum)
-    throw outOfRange('leaseReads', 'null where checkQuorum is off', settings.leaseReads);
+    throw outOfRange('leaseReads', 'null when checkQuorum is false', settings.leaseReads);
   return settings;
 }
 
-/** The group with its default. Throws `RangeError` or `TypeError` naming the option. */
+/** Validates a group and applies its default. Throws a `RangeError` or `TypeError` that names the invalid option. */
 export function checkGroup(of: RaftGroup): Required<RaftGroup> {
   if (typeof of !== 'object' || of === null) throw wrongType('of', 'an object', of);
   const { cluster } = of;
@@ -195,7 +270,7 @@ function integer(
 /** Validates `initialClusterUid`. `error.option` is the name used in `given`, because programs compare it. */
 function clusterUidOf(uid: number | null, given: RaftOptions): number | null {
   try {
-    return uid === null ? null : integer('initialClusterUid', uid, 1, 1, MOST_NUMBERS);
+    return uid === null ? null : integer('initialClusterUid', uid, 1, 1, MAX_CLUSTER_UID);
   } catch (error) {
     throw given.drawnNumber === undefined ? error : Object.assign(error as Error, { option: 'drawnNumber' });
   }
@@ -209,11 +284,10 @@ function flag(option: string, value: boolean | undefined): boolean {
 
 function spanOf(span: { readonly min: number; readonly max: number }): { readonly min: number; readonly max: number } {
   if (typeof span !== 'object' || span === null) throw wrongType('electionTimeoutMs', '{ min, max }', span);
-  // A missing bound has no default: the bound that is given would be compared with the other one's default.
+  // Both bounds are required, because a default for one could contradict the other.
   const min = integer('electionTimeoutMs.min', span.min, Number.NaN, 3, MAX_TIMEOUT_MS);
   const max = integer('electionTimeoutMs.max', span.max, Number.NaN, 3, MAX_TIMEOUT_MS);
-  if (!(min <= max))
-    throw outOfRange('electionTimeoutMs', 'min and max, min not above max', `${span.min}..${span.max}`);
+  if (!(min <= max)) throw outOfRange('electionTimeoutMs', 'a range with min <= max', `${span.min}..${span.max}`);
   return { min, max };
 }
 
@@ -226,10 +300,10 @@ function leaseOf(lease: { readonly maxDriftPpm: number } | null): { readonly max
 
 function bootstrapOf(configuration: Configuration | null): Configuration | null {
   if (configuration === null) return null;
-  // No default: whether a cluster begins here or is joined must never be guessed.
+  // There is no default, because the choice between bootstrapping and joining must be explicit.
   if (typeof configuration !== 'object') throw wrongType('bootstrap', 'a Configuration, or null', configuration);
   if (configuration.outgoing !== null)
-    throw outOfRange('bootstrap.outgoing', 'null: nobody was there before', configuration.outgoing);
+    throw outOfRange('bootstrap.outgoing', 'null in an initial configuration', configuration.outgoing);
   const sorted = {
     voters: membersOf('bootstrap.voters', configuration.voters),
     outgoing: null,
@@ -240,7 +314,7 @@ function bootstrapOf(configuration: Configuration | null): Configuration | null 
   return sorted;
 }
 
-/** A copy in the order of ids: it is the first entry of the log, and the same on all first members however they list them. */
+/** Validates members and returns a copy sorted by ID, so that all initial members create the same first entry. */
 export function membersOf(option: string, members: readonly Member[]): Member[] {
   if (!Array.isArray(members)) throw wrongType(option, 'an array of members', members);
   if (members.length > MAX_MEMBERS) throw outOfRange(option, `at most ${MAX_MEMBERS} members`, members.length);
@@ -257,11 +331,11 @@ export function membersOf(option: string, members: readonly Member[]): Member[] 
   });
   const sorted = checked.sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
   for (let i = 1; i < sorted.length; i++)
-    if (sorted[i - 1]!.id === sorted[i]!.id) throw outOfRange(option, 'each member once', sorted[i]!.id);
+    if (sorted[i - 1]!.id === sorted[i]!.id) throw outOfRange(option, 'free of duplicate ids', sorted[i]!.id);
   return sorted;
 }
 
-/** Whether the text is well-formed, and has at most `maxBytes` in UTF-8. */
+/** Returns whether the string is well-formed and fits in `maxBytes` of UTF-8. */
 function fits(text: string, maxBytes: number): boolean {
   if (text.length > maxBytes) return false;
   const writer = new ByteWriter();

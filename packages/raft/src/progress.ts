@@ -1,52 +1,56 @@
 /**
- * The leader's knowledge of a peer, and every way in which it changes. `matchIndex` decides what is committed, so it is
- * written here alone: to other files these fields are read-only.
+ * The leader's replication state per peer, and all its transitions. `matchIndex` determines what is committed, so only
+ * this file writes it.
  *
- *     probe      one append at a time, until one fits     ──raiseMatch, becomeReplicate──►  replicate
- *     replicate  one after the other without waiting      ──a gap: becomeProbe──►           probe
- *     snapshot   what it needs next is gone from the log  ──it has that: becomeProbe──►     probe
+ *     probe      one message at a time, until the logs match   ──match: becomeReplicate──►      replicate
+ *     replicate  pipelined messages                            ──gap: becomeProbe──►            probe
+ *     snapshot   the next entry has been compacted             ──installed: becomeProbe──►      probe
  */
 import type { Leaving, Sending } from './state.js';
 
-/** How a leader feeds a peer. */
+/** The leader's replication state for one peer. */
 export interface Progress {
-  /** Only answers of this disk count. */
+  /** The peer's incarnation. Responses from any other incarnation are ignored. */
   readonly incarnation: number;
-  /** See the top of `progress.ts`. */
+  /**
+   * `probe` sends one message at a time until the logs match, `replicate` pipelines messages, and `snapshot` sends a
+   * snapshot.
+   */
   readonly mode: 'probe' | 'replicate' | 'snapshot';
-  /** The highest index known to be durable there and equal here. Falls only where its disk was damaged. */
+  /** The highest index known to be replicated and durable on the peer. It decreases only after corruption. */
   readonly matchIndex: number;
-  /** The next entry to send, on the belief that all before arrived. Above `matchIndex`. */
+  /** The next index to send, assuming that all earlier messages arrived. Always above `matchIndex`. */
   readonly nextIndex: number;
-  /** In `probe`: the last index of the message that is out, 0 for none. */
+  /** In `probe` mode, the last index of the message in flight, or 0. */
   readonly probeEnd: number;
-  /** The highest round it has answered. */
+  /** The highest round that the peer has acknowledged. */
   readonly ackedRound: number;
-  /** When it last answered, ms. */
+  /** The time of the peer's last response, in ms. */
   readonly heardAt: number;
   /**
-   * The peer is in doubt since this boot, and whole once it has the entry at `index`. Until then it counts for nothing.
+   * Set while the peer is recovering from corruption: its boot count and its repair point. It counts toward no quorum
+   * until then.
    */
   readonly doubt: { readonly boot: number; readonly index: number } | null;
-  /** The peer is whole since this boot: messages of doubt from it, or from an earlier one, come late. */
+  /** The boot in which the peer was repaired. `inDoubt` messages up to this boot are stale. */
   readonly soundBoot: number;
-  /** The peer is a member no more. */
+  /** Set if the peer has been removed from the cluster. */
   readonly leaving: Leaving | null;
-  /** In `snapshot`: the transfer to the peer. `@dsys/core/snapshots` writes it. */
+  /** In `snapshot` mode, the state of the snapshot transfer. */
   sending: Sending | null;
-  /** The last index that it may be sent for now, where it lags (`catch-up-throttle.ts`). */
+  /** The last index that the catch-up throttle allows sending. */
   paceEnd: number;
-  /** The highest version that it would speak, 0 while it has not said (`upgrading.ts`). */
+  /** The highest format version that the peer has announced, or 0 if unknown. */
   speaks: number;
-  /** The number of its cluster, 0 where it knows none; null while it has not said, as members of the first release (`entry-size-limit.ts`). */
+  /** The cluster UID that the peer has reported, 0 if it knows none, or `null` if it has not reported. */
   clusterNumber: number | null;
-  /** The largest entry that it can take, as far as it has said (`entry-size-limit.ts`). */
+  /** The largest entry that the peer accepts, in bytes, if it has reported a limit. */
   entryBytes: number;
 }
 
 type Changing = { -readonly [Field in keyof Progress]: Progress[Field] };
 
-/** The progress of a peer that has said nothing yet. The leader probes the peer's log from `nextIndex` on. */
+/** Returns the progress of a peer that has not responded yet. Probing starts at `nextIndex`. */
 export const unknownProgress = (incarnation: number, nextIndex: number, now: number): Progress => ({
   incarnation,
   mode: 'probe',
@@ -65,13 +69,16 @@ export const unknownProgress = (incarnation: number, nextIndex: number, now: num
   soundBoot: 0,
 });
 
-/** The peer has everything up to `index` on its disk. Answers may come late and out of order: neither index goes back for one (R16). */
+/**
+ * Records that the peer has all entries up to `index` on disk. Responses can be late or reordered, so neither index
+ * ever decreases here.
+ */
 export function raiseMatch(progress: Changing, index: number): void {
   if (index > progress.matchIndex) progress.matchIndex = index;
   if (progress.nextIndex <= progress.matchIndex) progress.nextIndex = progress.matchIndex + 1;
 }
 
-/** Appends go out one at a time, from `nextIndex` on. */
+/** Switches to sending one message at a time, starting at `nextIndex`. */
 export function becomeProbe(progress: Changing, nextIndex: number): void {
   progress.mode = 'probe';
   progress.probeEnd = 0;
@@ -80,8 +87,8 @@ export function becomeProbe(progress: Changing, nextIndex: number): void {
 }
 
 /**
- * The probe fitted. Appends that were sent along with it are there too, on their way to that disk. If they are not, the next heartbeat
- * will tell.
+ * Switches to pipelining after a successful probe. It assumes that the entries sent with the probe have arrived; if
+ * not, the next heartbeat is rejected.
  */
 export function becomeReplicate(progress: Changing): void {
   progress.mode = 'replicate';
@@ -89,50 +96,53 @@ export function becomeReplicate(progress: Changing): void {
   progress.probeEnd = 0;
 }
 
-/** No appends any more: the peer is sent a snapshot. */
+/** Stops sending entries while the peer receives a snapshot. */
 export function becomeSnapshot(progress: Changing): void {
   progress.mode = 'snapshot';
   progress.probeEnd = 0;
 }
 
 /**
- * The peer says that it has a snapshot up to `index`. A peer in doubt may have said so before it was damaged: then it
- * is only a belief (R42).
+ * Records that the peer has installed a snapshot up to `index`. A recovering peer may have sent this before the
+ * corruption, so its match index is not raised.
  */
 export function endSnapshot(progress: Changing, index: number): void {
   if (progress.doubt === null) raiseMatch(progress, index);
   becomeProbe(progress, Math.max(progress.matchIndex, index) + 1);
 }
 
-/** Entries up to `end` are out. */
-export function noteSent(progress: Changing, end: number): void {
+/** Records that the entries up to `end` were sent. */
+export function recordSent(progress: Changing, end: number): void {
   if (progress.mode === 'probe') progress.probeEnd = end;
   else progress.nextIndex = end + 1;
 }
 
-/** The peer has answered, in this round. Returns whether it is the highest that the peer has answered. */
-export function noteHeard(progress: Changing, round: number, now: number): boolean {
+/** Records a response. Returns whether `round` is the highest that the peer has acknowledged. */
+export function recordResponse(progress: Changing, round: number, now: number): boolean {
   progress.heardAt = now;
   if (round <= progress.ackedRound) return false;
   progress.ackedRound = round;
   return true;
 }
 
-/** The peer's disk was damaged: nothing that it said before holds. The only way in which `matchIndex` falls. */
-export function becomeDoubtful(progress: Changing, doubt: NonNullable<Progress['doubt']>, nextIndex: number): void {
+/**
+ * Discards all acknowledgements of a peer whose log was corrupted. This is the only way in which `matchIndex`
+ * decreases.
+ */
+export function markRecovering(progress: Changing, doubt: NonNullable<Progress['doubt']>, nextIndex: number): void {
   progress.doubt = doubt;
   progress.matchIndex = 0;
   progress.ackedRound = 0;
   becomeProbe(progress, nextIndex);
 }
 
-/** The peer is whole again, since this boot. */
-export function becomeSound(progress: Changing, boot: number): void {
+/** Records that the peer was repaired in this boot. */
+export function markRepaired(progress: Changing, boot: number): void {
   progress.soundBoot = boot;
   progress.doubt = null;
 }
 
-/** The peer is a member (null), or is one no more. */
+/** Marks the peer as removed, or as a member if `leaving` is null. */
 export function setLeaving(progress: Changing, leaving: Leaving | null): void {
   progress.leaving = leaving;
 }

@@ -1,32 +1,42 @@
 import { resolveOptions } from '@dsys/codec';
-import { inPieces, type Protocol } from '@dsys/core';
+import { incrementalRecovery, type Protocol } from '@dsys/core';
 import { fingerprintMessage, fingerprintRecords } from './codec/fingerprints.js';
-import { SPELLING, type Spelling } from './codec/versioned-codec.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import { checkGroup, GROUP_OPTION_NAMES, type RaftGroup } from './options.js';
 import { recovering } from './recover.js';
 import type { RaftTypes } from './types.js';
 
 /**
- * Raft between the nodes of one group. `@dsys/core`'s driver runs it, a world of `@dsys/sim`, or code of your own.
- * Throws `RangeError` or `TypeError` for a bad group.
+ * Returns the Raft protocol for one group, without I/O. Run it with the driver from `@dsys/core`, in `@dsys/sim`, or
+ * with your own driver. Most services use `RaftNode` from `@dsys/raft/driver` instead.
+ *
+ * @throws RangeError or TypeError if the group is invalid.
+ * @example
+ * ```ts
+ * import { raft } from '@dsys/raft';
+ *
+ * const protocol = raft({ cluster: 'shop' });
+ * const frame = protocol.encodeMessage({ type: 'vote', term: 2, incarnation: 1, granted: true });
+ * console.log(protocol.decodeMessage(frame).type); // → vote
+ * ```
  */
 export function raft(of: RaftGroup): Protocol<RaftTypes> {
-  const protocol = raftOf(of, SPELLING);
+  const protocol = raftOf(of, CODEC);
   resolveOptions('raft', of, GROUP_OPTION_NAMES);
   return protocol;
 }
 
-/** The same with the bytes of another release: see `Spelling`. */
-export function raftOf(of: RaftGroup, spelling: Spelling): Protocol<RaftTypes> {
+/** Like `raft`, but with the given codec and without checking for unknown options. */
+export function raftOf(of: RaftGroup, codec: VersionedCodec): Protocol<RaftTypes> {
   const group = checkGroup(of);
   return {
     name: 'raft',
-    recover: inPieces((options, recovery, records) => recovering(group, options, recovery, records, spelling)),
+    recover: incrementalRecovery((options, recovery, records) => recovering(group, options, recovery, records, codec)),
     afterStandstill: ({ leaseReads = null }) => (leaseReads === null ? null : { type: 'endLease' }),
-    encodeMessage: (message) => spelling.encodeMessage(group, message),
-    decodeMessage: (bytes) => spelling.decodeMessage(group, bytes),
-    encodeRecords: spelling.encodeRecords,
+    encodeMessage: (message) => codec.encodeMessage(group, message),
+    decodeMessage: (bytes) => codec.decodeMessage(group, bytes),
+    encodeRecords: codec.encodeRecords,
     fingerprintMessage,
-    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, spelling),
+    fingerprintRecords: (records, rename) => fingerprintRecords(records, rename, codec),
   };
 }

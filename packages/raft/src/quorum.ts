@@ -1,40 +1,40 @@
 /**
- * Quorums. A majority of the voters decides; while two configurations overlap (Raft §6), a majority of each. Learners
- * are never asked, and without voters there is no majority.
+ * Quorums. A quorum is a majority of the voters or, during joint consensus (Raft §6), a majority of each voter set.
+ * Learners never count, and an empty voter set has no quorum.
  *
- *     voters 3    2 decide, 1 may fail          voters 5    3 decide, 2 may fail
+ *     3 voters: quorum 2, tolerates 1 failure          5 voters: quorum 3, tolerates 2 failures
  *
- * Both functions ask a function for the value of each node, so a core needs no table of them.
+ * `hasQuorum` and `quorumIndex` take a callback for each node's value, so callers need not build a table.
  */
 import type { NodeId } from '@dsys/transport';
 import type { Configuration, Member } from './configuration.js';
 
-/** Votes that are a majority of `voterCount`. */
+/** Returns the size of a majority of `voterCount` voters. */
 export const majority = (voterCount: number): number => Math.floor(voterCount / 2) + 1;
 
-/** Whether this is true of a majority of the voters, and of a majority of the former voters while they decide too. */
+/** Returns whether `has` is true for a quorum. */
 export function hasQuorum({ voters, outgoing }: Configuration, has: (id: NodeId) => boolean): boolean {
   return hasMajority(voters, has) && (outgoing === null || hasMajority(outgoing, has));
 }
 
 /**
- * The highest index that a quorum has reached, each node its own: the median, counted from above. `of` is asked once for
- * each voter of each half. Nothing is allocated for up to 128 voters.
+ * Returns the highest index that a quorum has reached. Calls `of` once per voter in each voter set, and allocates
+ * nothing for up to 128 voters.
  */
 export function quorumIndex({ voters, outgoing }: Configuration, of: (id: NodeId) => number): number {
   const index = majorityIndex(voters, of);
   return outgoing === null ? index : Math.min(index, majorityIndex(outgoing, of));
 }
 
-/** Does this node vote, in either half? */
+/** Returns whether the node is a voter in either voter set. */
 export const isVoter = ({ voters, outgoing }: Configuration, id: NodeId): boolean =>
   find(voters, id) !== null || (outgoing !== null && find(outgoing, id) !== null);
 
-/** The member with this id: a voter, a former voter that still decides, or a learner. */
+/** Returns the voter, outgoing voter or learner with this ID, or null. */
 export const memberOf = ({ voters, outgoing, learners }: Configuration, id: NodeId): Member | null =>
   find(voters, id) ?? (outgoing === null ? null : find(outgoing, id)) ?? find(learners, id);
 
-/** All members, each once, in the order of their ids. */
+/** Returns all members, without duplicates and sorted by ID. */
 export function allMembers({ voters, outgoing, learners }: Configuration): Member[] {
   const byId = new Map<NodeId, Member>();
   for (const members of [learners, outgoing ?? [], voters]) for (const member of members) byId.set(member.id, member);
@@ -47,7 +47,7 @@ function hasMajority(voters: readonly Member[], has: (id: NodeId) => boolean): b
   return missing === 0;
 }
 
-/** Indices in falling order, up to the median: lower ones decide nothing. */
+/** The highest indices in descending order, down to the median. Lower ones cannot affect the result. */
 let scratch: Float64Array | undefined;
 
 function majorityIndex(voters: readonly Member[], of: (id: NodeId) => number): number {
@@ -58,7 +58,7 @@ function majorityIndex(voters: readonly Member[], of: (id: NodeId) => number): n
   const highest = scratch;
   for (let i = 0, kept = 0; i < count; i++) {
     const index = of(voters[i]!.id);
-    // Insertion: for few voters nothing is faster, and the indices of a healthy cluster are nearly equal.
+    // Insertion sort is fastest for few voters, and the indices in a healthy cluster are nearly equal.
     let at = kept < needed ? kept++ : needed;
     if (at === needed) {
       if (index <= highest[needed - 1]!) continue;

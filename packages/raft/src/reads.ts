@@ -1,11 +1,11 @@
 /**
- * Linearizable reads without an entry (ReadIndex; thesis §6.4). A read may take place once the state machine has all
- * entries that were committed when the read was asked for. A round finds out whether this leader knows them all:
+ * Linearizable reads without a log entry (ReadIndex; thesis §6.4). A read is safe once the state machine has applied
+ * all entries that were committed before the request. A heartbeat round confirms that this leader knows all of them:
  *
- *     asked ─► a round begins ─► a quorum still follows this leader ─► applied up to the index ─► readable
+ *     request ─► round starts ─► a quorum acknowledges it ─► read index is applied ─► readable
  *
- * The round must begin after the read was asked for (R8); many reads share one. A follower asks the leader, with its
- * boot and a number, and answers its own reads.
+ * The round must start after the request, and concurrent reads share one round. A follower gets the read index from the
+ * leader and then serves the read itself.
  */
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -14,7 +14,7 @@ import type { ReadIndex, ReadIndexResult } from './message.js';
 import { isToThisBoot, send } from './send.js';
 import { dropFirst, type Outputs, type PendingRead, type Question, type RaftState } from './state.js';
 
-/** A caller of this node asks for a read. */
+/** Handles a local read request. */
 export function onRead(s: RaftState, ref: Ref, now: number, out: Outputs): void {
   if (s.role === 'leader') awaitRound(s, readAfter(s, ref, null, now), now, out);
   else if (s.leader === null || s.doubt !== null)
@@ -22,16 +22,16 @@ export function onRead(s: RaftState, ref: Ref, now: number, out: Outputs): void 
   else s.asked.push({ ref, number: ++s.readNumber, since: now });
 }
 
-/** Another node asks the leader about its reads. */
+/** Handles a follower's ReadIndex request. */
 export function onReadIndex(s: RaftState, from: NodeId, message: ReadIndex, now: number, out: Outputs): void {
   if (s.role !== 'leader') return refuseReadIndex(s, from, message, out);
   const question = questionOf(from, message);
   if (!isAskedAlready(s.reads, question)) awaitRound(s, readAfter(s, null, question, now), now, out);
 }
 
-/** Answers that this node can't say. The sender asks again. */
+/** Responds without an index, so that the sender retries. */
 export function refuseReadIndex(s: RaftState, from: NodeId, message: ReadIndex, out: Outputs): void {
-  sayReadIndex(s, questionOf(from, message), null, out);
+  sendReadIndex(s, questionOf(from, message), null, out);
 }
 
 const questionOf = (from: NodeId, { incarnation, boot, number }: ReadIndex): Question => ({
@@ -41,10 +41,7 @@ const questionOf = (from: NodeId, { incarnation, boot, number }: ReadIndex): Que
   number,
 });
 
-/**
- * Whether the same question waits already, from the same disk and since the same start. An earlier start's question is
- * another one.
- */
+/** Returns whether the same request, from the same incarnation and boot, is already pending. */
 function isAskedAlready(reads: readonly PendingRead[], { from, incarnation, boot, number }: Question): boolean {
   for (let i = 0; i < reads.length; i++) {
     const { asked } = reads[i]!;
@@ -54,7 +51,7 @@ function isAskedAlready(reads: readonly PendingRead[], { from, incarnation, boot
   return false;
 }
 
-/** A read that waits for the next round. It is made field by field: a spread takes ten times as long. */
+/** Creates a read that waits for the next round. The fields are listed because an object spread is ten times slower. */
 function readAfter(s: RaftState, ref: Ref | null, asked: Question | null, since: number): PendingRead {
   const index = hasCommittedOwn(s) ? s.commitIndex : null;
   return { ref, asked, round: s.round + 1, index, since };
@@ -67,29 +64,29 @@ function awaitRound(s: RaftState, read: PendingRead, now: number, out: Outputs):
 }
 
 /**
- * Whether an entry of this term is committed. Until then the leader may not know which entries earlier leaders
- * committed (R7, R9).
+ * Returns whether an entry of this term is committed. Until then, the leader may not know what earlier leaders
+ * committed.
  */
 const hasCommittedOwn = (s: RaftState): boolean => s.commitIndex >= s.termStartIndex;
 
 /**
- * Whether no other node can lead yet (thesis §6.4.1). When the newest round that a quorum answered began, all nodes of
- * that quorum followed this leader. None of them votes for another within the least election timeout, by clocks that
- * differ by the drift. Both clocks are read in whole milliseconds, so two go off. The time of this step decides: after
- * a pause it is late enough.
+ * Returns whether the leader holds a lease (thesis §6.4.1). The nodes that acknowledged the latest quorum round vote
+ * for no other node for the minimum election timeout after that round started. The lease is shorter by the clock drift,
+ * and by 2 ms because both clocks are rounded to milliseconds. It uses the time of the current step, so it has expired
+ * after a long process pause.
  */
 export function hasLease(s: RaftState, now: number): boolean {
   const { leaseReads, electionTimeoutMs } = s.settings;
-  // Nodes vote at once for a peer that was told to stand. And a leader that has left the voters can't count on those
-  // who stay.
+  // Nodes vote immediately for the target of a transfer. A leader that is no longer a voter cannot rely on the
+  // remaining voters either.
   if (!isVoterHere(s)) return false;
   if (leaseReads === null || s.quorumSince === null || s.transfer !== null || s.hasHandedOver) return false;
   return now - s.quorumSince < electionTimeoutMs.min * (1 - leaseReads.maxDriftPpm / 1_000_000) - 2;
 }
 
 /**
- * The clock has stood still: answers that come from now on may be old too, so only rounds that begin later give a lease
- * (R11).
+ * Revokes the lease after the clock was stopped. Responses that arrive later may also be old, so only a new round
+ * grants a lease.
  */
 export function endLease(s: RaftState): void {
   if (s.leading === null) return;
@@ -97,11 +94,11 @@ export function endLease(s: RaftState): void {
   s.leading.rounds = [];
 }
 
-/** Leader: whether reads wait for a round that has not begun, and none is under way. */
+/** Returns whether reads are waiting for a new round and no round is in flight. */
 export const wantsRound = (s: RaftState): boolean =>
   s.reads.length > 0 && s.reads[s.reads.length - 1]!.round > s.round && s.quorumRound === s.round;
 
-/** Leader: lets go of the reads whose round a quorum has answered. */
+/** On the leader, confirms the reads whose round a quorum has acknowledged. */
 export function confirmReads(s: RaftState, out: Outputs): void {
   let done = 0;
   while (done < s.reads.length && s.reads[done]!.round <= s.quorumRound) {
@@ -114,7 +111,7 @@ export function confirmReads(s: RaftState, out: Outputs): void {
 }
 
 function confirm(s: RaftState, { ref, asked, since }: PendingRead, index: number, out: Outputs): void {
-  if (ref === null) sayReadIndex(s, asked!, index, out);
+  if (ref === null) sendReadIndex(s, asked!, index, out);
   else awaitApplied(s, ref, index, since, out);
 }
 
@@ -123,7 +120,7 @@ function awaitApplied(s: RaftState, ref: Ref, index: number, since: number, out:
   else s.ready.push({ ref, index, since });
 }
 
-/** The state machine has come further. */
+/** Completes the reads whose index the state machine has applied. */
 export function answerReady(s: RaftState, out: Outputs): void {
   if (s.ready.length === 0) return;
   s.ready = s.ready.filter(({ ref, index }) => {
@@ -133,8 +130,11 @@ export function answerReady(s: RaftState, out: Outputs): void {
   });
 }
 
-/** Follower: asks for all reads that wait, unless it waits for an answer; then they share the next question. */
-export function askLeader(s: RaftState, now: number, out: Outputs): void {
+/**
+ * On a follower, sends one ReadIndex request for all pending reads. If a request is in flight, new reads share the next
+ * one.
+ */
+export function requestReadIndex(s: RaftState, now: number, out: Outputs): void {
   if (s.leader === null || s.askedNumber !== 0) return;
   const { number } = s.asked[s.asked.length - 1]!;
   s.askedNumber = number;
@@ -144,12 +144,12 @@ export function askLeader(s: RaftState, now: number, out: Outputs): void {
 }
 
 /**
- * Follower: the leader has answered for all reads of this boot up to a number. The answer to a later question does for
- * them too, the answer to an earlier one never.
+ * On a follower, handles the response for all reads of this boot up to a sequence number. The response to a later
+ * request covers earlier reads, but never the reverse.
  */
 export function onReadIndexResult(s: RaftState, message: ReadIndexResult, out: Outputs): void {
   const { number, index } = message;
-  // With `index` null the leader can't say. It is asked again after a while, as after an answer that was lost.
+  // A null index is treated like a lost response: the request is retried after a delay.
   if (!isToThisBoot(s, message) || index === null || s.asked.length === 0) return;
   if (number >= s.askedNumber) s.askedNumber = 0;
   let done = 0;
@@ -161,7 +161,9 @@ export function onReadIndexResult(s: RaftState, message: ReadIndexResult, out: O
   else if (done > 0) s.asked.splice(0, done);
 }
 
-/** Asks again after a heartbeat's time, and gives up reads that have waited for the longest election timeout. */
+/**
+ * Retries the request after a heartbeat interval, and fails reads that have waited for the maximum election timeout.
+ */
 export function onReadTimeout(s: RaftState, now: number, out: Outputs): void {
   const since = now - s.settings.electionTimeoutMs.max;
   const isOver = (read: { readonly ref: Ref | null; readonly since: number }): boolean => {
@@ -177,7 +179,7 @@ export function onReadTimeout(s: RaftState, now: number, out: Outputs): void {
   s.askedAt = now;
 }
 
-/** When `onReadTimeout` has something to do: some read waits. */
+/** Returns when `onReadTimeout` is next due. At least one read must be pending. */
 export function readDeadline(s: RaftState): number {
   const { reads, ready, asked } = s;
   const { electionTimeoutMs, heartbeatMs } = s.settings;
@@ -188,7 +190,7 @@ export function readDeadline(s: RaftState): number {
   return Math.min(since + electionTimeoutMs.max, s.askedAt + heartbeatMs);
 }
 
-function sayReadIndex(s: RaftState, question: Question, index: number | null, out: Outputs): void {
+function sendReadIndex(s: RaftState, question: Question, index: number | null, out: Outputs): void {
   const { term } = s;
   const { incarnation } = s.identity;
   const { from, incarnation: asker, boot, number } = question;

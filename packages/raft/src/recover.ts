@@ -1,7 +1,7 @@
 /**
- * How a node comes back from its disk. Everything that it has promised is there: its term and vote, its log, its newest
- * snapshot. The commit index is not there: a leader will say it (Raft §5.3). Only entries in a snapshot, or in a
- * durable state machine, are known to be committed.
+ * Restores a node from its storage: term, vote, log and latest snapshot. The commit index is not stored, and the node
+ * learns it from the leader (Raft §5.3). At startup, only entries in a snapshot or in a durable state machine are known
+ * to be committed.
  */
 import { assert, mustBe } from '@dsys/codec';
 import {
@@ -14,84 +14,85 @@ import {
   WrongDisk as WrongDiskOfAny,
 } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { numberAt, numberInName } from './cluster-uid.js';
+import { uidAt, uidInName } from './cluster-uid.js';
 import { encodeConfiguration } from './codec/configuration.js';
 import type { Configuration } from './configuration.js';
 import { RaftCore } from './core.js';
 import { lastSaved, PERSIST_BYTES, persistChanges } from './durability.js';
 import type { LogEntry } from './entry.js';
-import { waitAnew } from './follower.js';
+import { resetElectionTimer } from './follower.js';
 import { stateWith } from './leader-state.js';
 import { type RaftLog, sizeOf } from './log.js';
-import { appendEntry, heedEntry, NOBODY, sayPeers } from './membership.js';
+import { appendEntry, applyMetadata, EMPTY_CONFIGURATION, updatePeers } from './membership.js';
 import type { RaftGroup, RaftOptions, Settings } from './options.js';
 import { withDefaults } from './options.js';
 import { hasQuorum } from './quorum.js';
-import { ImpossibleLog, logOf, type Past, type ReadsRecords, replaying, THIS_RELEASE } from './replay.js';
+import { ImpossibleLog, logOf, type ReplayedState, type ReadsRecords, replaying, THIS_RELEASE } from './replay.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 import type { Outputs, RaftState } from './state.js';
 import type { RaftTypes } from './types.js';
-import { AT_FIRST, speakInVersion } from './version.js';
+import { INITIAL_VERSION, applyWriteVersion } from './version.js';
 
-/** The disk is of another node, cluster or incarnation. */
+/** Thrown when the storage belongs to another node, cluster or incarnation. */
 export class WrongDisk extends WrongDiskOfAny {
   override readonly code = 'raft-wrong-disk';
 }
 
-/** The log begins behind a snapshot that is not on the disk. */
+/** Thrown when the log refers to a snapshot that is not in the storage. */
 export class MissingSnapshot extends Error {
   override readonly name: string = 'MissingSnapshot';
   readonly code = 'raft-missing-snapshot';
+  /** The missing snapshot. */
   readonly snapshot: SnapshotPoint;
 
   constructor(snapshot: SnapshotPoint) {
     super(
-      `The log on this disk begins behind snapshot "${snapshot.name}", up to index ${snapshot.index}, and that is not there. Put it back, or start a new member on an empty disk.`,
+      `The log continues after snapshot "${snapshot.name}" (up to index ${snapshot.index}), but that snapshot is missing. Restore it, or start a new member on empty storage.`,
     );
     this.snapshot = snapshot;
   }
 }
 
 /**
- * A node from the records of its disk, in pieces: see `inPieces`. Throws `WrongDisk`, `NewerDisk`, `ImpossibleLog`, `MissingSnapshot`, and the
- * errors of `withDefaults` and of decoding.
+ * Restores a node from its records incrementally, yielding so that the event loop is not blocked. Throws `WrongDisk`,
+ * `NewerDisk`, `ImpossibleLog`, `MissingSnapshot`, and option or decoding errors.
  */
 export function* recovering(
   of: Required<RaftGroup>,
   options: RaftOptions,
   recovery: Recovery,
   records: readonly StoredRecord[],
-  spelling: ReadsRecords = THIS_RELEASE,
+  codec: ReadsRecords = THIS_RELEASE,
 ): Recovering<RaftTypes> {
   const settings = withDefaults(options);
   const { id } = recovery;
   const identity: Identity = { cluster: of.cluster, group: of.group, id, incarnation: settings.incarnation };
   const isDamaged = recovery.damage !== null;
-  const past = yield* replaying(records, isDamaged, spelling);
+  const past = yield* replaying(records, isDamaged, codec);
   if (past.identity === null) {
     if (records.length > 0 && !isDamaged)
-      throw new ImpossibleLog(records[0]!.position, 'none of them says whose disk this is');
+      throw new ImpossibleLog(records[0]!.position, 'the log has no identity record');
   } else if (!isSameIdentity(past.identity, identity)) throw new WrongDisk(past.identity, identity);
   if (isDamaged) keepWhatCanBeWritten(past, recovery.snapshots);
-  const { log, telling } = yield* logOf(past);
+  const { log, metadataEntries } = yield* logOf(past);
   return (now) => {
-    const s = stateFrom(past, log, identity, settings, recovery, spelling.highest, now);
+    const s = stateFrom(past, log, identity, settings, recovery, codec.highest, now);
     const out: Outputs = [];
-    if (hasNotBegun(s)) bootstrap(s, settings.bootstrap, out);
-    else readConfigurations(s, telling, out);
-    recallNumber(s, past.settledIndex);
+    if (isUninitialized(s)) bootstrap(s, settings.bootstrap, out);
+    else readConfigurations(s, metadataEntries, out);
+    restoreUid(s, past.settledIndex);
     install(s, recovery, out);
-    sayDamage(s, out);
-    // A first start may have answered a leader before anything was durable.
+    emitDamage(s, out);
+    // An earlier boot may have responded to a leader before anything was durable.
     beginWaiting(s, recovery.boot > 1 || records.length > 0 || isDamaged, now);
     persistChanges(s, now, out);
-    speakInVersion(s, null, out);
+    applyWriteVersion(s, null, out);
     return { core: new RaftCore(s), outputs: out };
   };
 }
 
 function stateFrom(
-  past: Past,
+  past: ReplayedState,
   log: RaftLog,
   identity: Identity,
   settings: Settings,
@@ -106,14 +107,14 @@ function stateFrom(
   const isInDoubt = past.doubtIndex !== null;
   const version =
     snapshot === null
-      ? AT_FIRST
-      : { index: snapshot.index, ...snapshot.version, clusterNumber: numberInName(snapshot.name) };
-  const isDoubtful = (damage !== null || isInDoubt) && !settings.acceptLoss;
-  // After damage the state machine may have entries that this log has lost. They are not applied again, and say nothing
-  // of the entries that take their place.
-  if (appliedIndex > lastIndex && !isDoubtful)
+      ? INITIAL_VERSION
+      : { index: snapshot.index, ...snapshot.version, clusterNumber: uidInName(snapshot.name) };
+  const isRecovering = (damage !== null || isInDoubt) && !settings.acceptLoss;
+  // After corruption, the state machine may have applied entries that the log has lost. They are not applied again, and
+  // they do not prove that the entries that replace them are committed.
+  if (appliedIndex > lastIndex && !isRecovering)
     throw new RangeError(
-      `${mustBe('appliedIndex', `at most ${lastIndex}, the end of the log on this disk`, appliedIndex)}: the state machine is not of this disk, or has what was lost there: begin with an empty one`,
+      `${mustBe('appliedIndex', `at most ${lastIndex}, the end of the log on this disk`, appliedIndex)}: the state machine belongs to other storage or has entries that the log has lost; start with an empty state machine`,
     );
   return stateWith({
     id,
@@ -126,16 +127,16 @@ function stateFrom(
     term,
     votedFor,
     log,
-    commitIndex: isDoubtful ? covered : Math.max(covered, appliedIndex),
+    commitIndex: isRecovering ? covered : Math.max(covered, appliedIndex),
     handedIndex: appliedIndex,
     appliedIndex,
     snapshot,
     configurations: [
       snapshot === null
-        ? { index: 0, configuration: NOBODY }
+        ? { index: 0, configuration: EMPTY_CONFIGURATION }
         : { index: snapshot.configurationIndex, configuration: snapshot.configuration },
     ],
-    configuration: NOBODY,
+    configuration: EMPTY_CONFIGURATION,
     versions: [version],
     version,
     settledNumber: 0,
@@ -143,7 +144,7 @@ function stateFrom(
     highestVersion,
     speaks: Math.min(highestVersion, settings.maxVersion ?? highestVersion),
     missedVersion: 0,
-    doubt: isDoubtful ? { keptIndex: damage === null ? past.doubtIndex! : lastIndex, point: null } : null,
+    doubt: isRecovering ? { keptIndex: damage === null ? past.doubtIndex! : lastIndex, point: null } : null,
     resumeAt: damage?.resumeAt ?? null,
     durable: {
       term,
@@ -189,13 +190,13 @@ function stateFrom(
 }
 
 /**
- * Whether this node has yet to begin. A crash may have left any part of the first write; as long as its entry is not
- * there, the node has sent nothing.
+ * Returns whether the storage is uninitialized. A crash may have left part of the first write, but until its entry is
+ * durable, the node has sent nothing.
  */
-const hasNotBegun = ({ log, snapshot, term, doubt }: RaftState): boolean =>
+const isUninitialized = ({ log, snapshot, term, doubt }: RaftState): boolean =>
   log.lastIndex === 0 && snapshot === null && term <= 1 && doubt === null;
 
-/** The first start. All first members begin with the same entry, as if a leader of term 1 had sent it. */
+/** Creates the first entry. It is the same on all initial members, as if a leader of term 1 had sent it. */
 function bootstrap(s: RaftState, configuration: Configuration | null, out: Outputs): void {
   if (configuration === null) return;
   s.term = 1;
@@ -207,11 +208,10 @@ function bootstrap(s: RaftState, configuration: Configuration | null, out: Outpu
 }
 
 /**
- * Drops entries that don't fit into one write. The rest of a damaged disk is written anew, in one write that takes the
- * place of everything there. The leader sends the entries beyond its size, like those that are lost. Where the snapshot
- * is gone too, no entry stays.
+ * Drops the entries that do not fit in one write, because the intact part of a corrupted log is rewritten in a single
+ * write. The leader resends them along with the lost entries. If the snapshot is also gone, all entries are dropped.
  */
-function keepWhatCanBeWritten(past: Past, snapshots: readonly string[]): void {
+function keepWhatCanBeWritten(past: ReplayedState, snapshots: readonly string[]): void {
   if (past.snapshot !== null && !snapshots.includes(past.snapshot.name)) {
     past.snapshot = null;
     past.entries = [];
@@ -222,28 +222,28 @@ function keepWhatCanBeWritten(past: Past, snapshots: readonly string[]): void {
   past.entries.length = kept;
 }
 
-/** Tells that this disk has lost something, now or before. */
-function sayDamage({ doubt, resumeAt, settings, log }: RaftState, out: Outputs): void {
+/** Emits an event if the log is corrupted or has not been repaired yet. */
+function emitDamage({ doubt, resumeAt, settings, log }: RaftState, out: Outputs): void {
   if (doubt !== null) out.push({ type: 'event', event: { type: 'damage', what: 'damaged', index: doubt.keptIndex } });
   else if (resumeAt !== null && settings.acceptLoss)
     out.push({ type: 'event', event: { type: 'damage', what: 'ignored', index: log.lastIndex } });
 }
 
-/** Adds the configurations of the entries to the snapshot's. The last one is in force. */
-function readConfigurations(s: RaftState, telling: readonly LogEntry[], out: Outputs): void {
+/** Adds the configurations in the entries to the one from the snapshot. The last one is current. */
+function readConfigurations(s: RaftState, metadataEntries: readonly LogEntry[], out: Outputs): void {
   s.configuration = s.configurations[0]!.configuration;
   const told: Outputs = [];
-  for (const entry of telling) heedEntry(s, entry, told);
-  sayPeers(s, out);
+  for (const entry of metadataEntries) applyMetadata(s, entry, told);
+  updatePeers(s, out);
 }
 
-/** The number was settled before the restart if the disk says so, or a snapshot has it. */
-function recallNumber(s: RaftState, settledIndex: number): void {
-  s.settledNumber = numberAt(s, Math.max(s.commitIndex, settledIndex));
+/** Restores the settled cluster UID from its marker record or from the snapshot. */
+function restoreUid(s: RaftState, settledIndex: number): void {
+  s.settledNumber = uidAt(s, Math.max(s.commitIndex, settledIndex));
   s.durable = { ...s.durable, hasNumber: s.settledNumber !== 0 };
 }
 
-/** The state machine begins with the newest snapshot, if that has more than it has; others are not needed. */
+/** Installs the latest snapshot if it is ahead of the state machine, and removes all other snapshots. */
 function install(s: RaftState, { snapshots }: Recovery, out: Outputs): void {
   const { snapshot } = s;
   for (const name of snapshots) if (name !== snapshot?.name) out.push({ type: 'removeSnapshot', name });
@@ -254,12 +254,12 @@ function install(s: RaftState, { snapshots }: Recovery, out: Outputs): void {
 }
 
 /**
- * A node that comes back keeps quiet for a full timeout: it may have heard a leader a moment ago, which relies on it to
- * vote for no other. A single voter has nobody to disturb.
+ * A restarted node does not vote for a full election timeout, because a leader's lease may depend on its last
+ * acknowledgement. A single voter campaigns immediately.
  */
 function beginWaiting(s: RaftState, isBack: boolean, now: number): void {
   s.heardAt = isBack ? now : now - s.settings.electionTimeoutMs.min;
   if (hasQuorum(s.configuration, (id) => id === s.id)) s.electionAt = now;
-  else waitAnew(s, now);
-  assert(lastSaved(s) === s.durable, 'nothing is in flight when a node comes back');
+  else resetElectionTimer(s, now);
+  assert(lastSaved(s) === s.durable, 'no write is in flight at startup');
 }

@@ -1,102 +1,109 @@
 /**
- * Plays a disk's records, from the first to the last. Compaction frees old records and repeats their facts behind those
- * that are left. So a log may begin at any index, and the snapshot that covers the missing entries comes later:
+ * Replays the stored records in order. Compaction frees old records and repeats their state after the remaining ones.
+ * So the stored log can start at any index, and the snapshot that covers the missing entries comes later:
  *
  *     entries 90..99 │ entries 100..120 │ identity │ hardState │ snapshot up to 95        the log is 96..120
  */
 import { isDecodeError, unreachable, wrongType } from '@dsys/codec';
-import { inOneGo, OtherLog } from '@dsys/core';
+import { runToCompletion, WrongProtocolLog } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import { VERSION } from './codec/limits.js';
 import { decodeRecord } from './codec/records.js';
 import { decodeVersion } from './codec/version.js';
-import type { Spelling } from './codec/versioned-codec.js';
+import type { VersionedCodec } from './codec/versioned-codec.js';
 import type { LogEntry } from './entry.js';
 import { NOTHING_BEFORE, RaftLog } from './log.js';
 import type { Identity, RaftRecord } from './record.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 
-/** Everything up to `index` is in records up to `position`; all entries behind it are in later ones. */
+/**
+ * A compaction point: the entries up to `index` are in the records up to `position`, and later entries are in later
+ * records.
+ */
 export interface Mark {
   readonly index: number;
   readonly position: number;
 }
 
-/** The state that a disk's records add up to. */
-export interface Past {
+/** The state that results from replaying the records. */
+export interface ReplayedState {
   identity: Identity | null;
   term: number;
   votedFor: string | null;
   snapshot: SnapshotPoint | null;
-  /** The entries behind the snapshot, without a gap. */
+  /** The consecutive entries after the snapshot. */
   entries: LogEntry[];
   marks: Mark[];
-  /** Where the disk was damaged and its node is not whole again: the last entry that was left. Else null. */
+  /** The last entry that survived an unrepaired corruption, otherwise null. */
   doubtIndex: number | null;
-  /** If the log up to here says a number of the cluster, that is settled. */
+  /** A cluster UID that was assigned at or before this index is settled. */
   settledIndex: number;
 }
 
-/** Records contradict one another: they are not all of one disk, or the disk lies. */
+/**
+ * Thrown when stored records contradict each other, because they come from different logs or the storage has lost some.
+ */
 export class ImpossibleLog extends Error {
   override readonly name: string = 'ImpossibleLog';
   readonly code = 'raft-impossible-log';
-  /** The record that doesn't fit to those before it. */
+  /** The position of the first inconsistent record. */
   readonly position: number;
 
   constructor(position: number, what: string) {
     super(
-      `The record at position ${position} does not fit to those before it: ${what}. The disk holds records of something else, or has lost some: start this node anew, under a new incarnation and with an empty disk.`,
+      `The record at position ${position} is inconsistent with the earlier records: ${what}. The storage contains foreign records or has lost some. Start this node on empty storage with a new incarnation.`,
     );
     this.position = position;
   }
 }
 
-/** The disk has records of a newer release, or its node has agreed to read such records. */
+/** Thrown when the storage has records in a newer format, or its node has agreed to read a newer format. */
 export class NewerDisk extends Error {
   override readonly name: string = 'NewerDisk';
   readonly code = 'raft-newer-disk';
-  /** The version that must be read here, and the highest that this software reads. */
+  /** The format version that the storage requires. */
   readonly version: number;
+  /** The highest format version that this release reads. */
   readonly highest: number;
 
   constructor(version: number, highest: number) {
     super(
-      `The log on this disk needs software that reads version ${version}, and this one reads up to ${highest}. Nothing was changed: start the newer software again. To go back to this one, first run the newer one with maxVersion ${highest} until the cluster speaks that, and take a snapshot.`,
+      `This log requires format version ${version}, but this release reads only up to version ${highest}. Nothing was changed. Start the newer release again. To roll back, first run the newer release with maxVersion ${highest} until the cluster uses that version, then take a snapshot.`,
     );
     this.version = version;
     this.highest = highest;
   }
 }
 
-/** The part of a release that plays records. */
-export type ReadsRecords = Pick<Spelling, 'highest' | 'decodeRecord'>;
+/** The part of a codec that replay needs. */
+export type ReadsRecords = Pick<VersionedCodec, 'highest' | 'decodeRecord'>;
+/** The record decoder of this release. */
 export const THIS_RELEASE: ReadsRecords = { highest: VERSION, decodeRecord };
 
-/** Refuses records that are no list. */
+/** Throws a `TypeError` if `records` is not iterable. */
 export function checkRecords(argument: string, records: readonly StoredRecord[]): void {
   if (typeof records !== 'object' || typeof records?.[Symbol.iterator] !== 'function')
     throw wrongType(argument, 'an array of { position, bytes }', records);
 }
 
-/** Yields after so many entries, where it looks at each. */
+/** Number of entries to process between yields. */
 const PIECE = 16_384;
 
-/** As `replaying`, in one go. */
-export const replay = (records: readonly StoredRecord[], isDamaged?: boolean, spelling?: ReadsRecords): Past =>
-  inOneGo(replaying(records, isDamaged, spelling));
+/** Runs `replaying` to completion. */
+export const replay = (records: readonly StoredRecord[], isDamaged?: boolean, codec?: ReadsRecords): ReplayedState =>
+  runToCompletion(replaying(records, isDamaged, codec));
 
 /**
- * Plays the records, and yields after each. Throws `NewerDisk` for those of a later version, `ImpossibleLog` for a gap or a contradiction, and
- * `DecodeError` for bytes that are no record. On a damaged disk the snapshot in front of the entries may be lost too:
- * then they are of no use.
+ * Replays the records, yielding after each one. Throws `NewerDisk` for a newer format, `ImpossibleLog` for a gap or
+ * contradiction, and `DecodeError` for a malformed record. If corruption has destroyed the snapshot that precedes the
+ * entries, the entries are dropped.
  */
 export function* replaying(
   records: readonly StoredRecord[],
   isDamaged = false,
   { highest, decodeRecord }: ReadsRecords = THIS_RELEASE,
-): Generator<undefined, Past> {
-  const past: Past = {
+): Generator<undefined, ReplayedState> {
+  const past: ReplayedState = {
     identity: null,
     term: 0,
     votedFor: null,
@@ -145,7 +152,7 @@ export function* replaying(
   else if (isOpen)
     throw new ImpossibleLog(
       records.at(-1)!.position,
-      `the log begins at ${first.index}, and nothing says what was before`,
+      `the log starts at ${first.index}, but no snapshot covers the earlier entries`,
     );
   const needed = yield* versionNeeded(past);
   if (needed > highest) throw new NewerDisk(needed, highest);
@@ -156,15 +163,16 @@ function read(decodeRecord: ReadsRecords['decodeRecord'], position: number, byte
   try {
     return decodeRecord(bytes);
   } catch (error) {
-    throw isDecodeError(error) ? new OtherLog(error, position, 'a Raft node') : error;
+    throw isDecodeError(error) ? new WrongProtocolLog(error, position, 'a Raft node') : error;
   }
 }
 
 /**
- * The version that this node must read. A node that has taken an entry with a version reads it from then on, also after
- * a restart: the others rely on it. An entry that may still fall counts too; an entry that a snapshot covers does not.
+ * Returns the format version that this node must be able to read. Once a node has accepted a version entry, other nodes
+ * rely on it to read that version, even after a restart. Uncommitted entries count, but entries that a snapshot covers
+ * do not.
  */
-function* versionNeeded({ snapshot, entries }: Past): Generator<undefined, number> {
+function* versionNeeded({ snapshot, entries }: ReplayedState): Generator<undefined, number> {
   let needed = snapshot?.version.readable ?? 0;
   for (const { index, kind, bytes } of entries) {
     if (kind === 'version') needed = Math.max(needed, decodeVersion(bytes).readable);
@@ -173,17 +181,20 @@ function* versionNeeded({ snapshot, entries }: Past): Generator<undefined, numbe
   return needed;
 }
 
-function truncate(past: Past, fromIndex: number, position: number): void {
+function truncate(past: ReplayedState, fromIndex: number, position: number): void {
   if (past.snapshot !== null && fromIndex <= past.snapshot.index)
-    throw new ImpossibleLog(position, `entries from ${fromIndex} on fall, and ${past.snapshot.index} is in a snapshot`);
+    throw new ImpossibleLog(
+      position,
+      `truncation from ${fromIndex}, but a snapshot covers up to ${past.snapshot.index}`,
+    );
   while (past.entries.length > 0 && past.entries.at(-1)!.index >= fromIndex) past.entries.pop();
   past.marks = past.marks.map((mark) => (mark.index < fromIndex ? mark : { ...mark, index: fromIndex - 1 }));
 }
 
-function append(past: Past, entries: readonly LogEntry[], position: number): void {
+function append(past: ReplayedState, entries: readonly LogEntry[], position: number): void {
   for (const entry of entries) {
     const last = past.entries.at(-1);
-    // Where no entry is before this one, earlier entries were freed, and a snapshot that covers them must come.
+    // If this is the first entry, earlier entries may have been compacted, and a later snapshot record must cover them.
     if (last !== undefined && (entry.index !== last.index + 1 || entry.term < last.term))
       throw new ImpossibleLog(
         position,
@@ -192,11 +203,11 @@ function append(past: Past, entries: readonly LogEntry[], position: number): voi
     past.entries.push(entry);
   }
   past.marks.push({ index: entries.at(-1)!.index, position });
-  if (past.marks.length > MOST_MARKS) past.marks = thinned(past.marks);
+  if (past.marks.length > MAX_MARKS) past.marks = thinned(past.marks);
 }
 
-/** A snapshot takes the place of everything up to its index, whether that was in the log or not. */
-function cover(past: Past, snapshot: SnapshotPoint, position: number): void {
+/** Replaces all entries up to the snapshot's index, whether or not the log had them. */
+function cover(past: ReplayedState, snapshot: SnapshotPoint, position: number): void {
   if (past.snapshot !== null && snapshot.index < past.snapshot.index)
     throw new ImpossibleLog(position, `a snapshot up to ${snapshot.index} after one up to ${past.snapshot.index}`);
   past.snapshot = snapshot;
@@ -205,25 +216,28 @@ function cover(past: Past, snapshot: SnapshotPoint, position: number): void {
   past.entries.splice(0, covered);
 }
 
-/** The log in memory, and those of its entries that say a configuration or a version. */
-export function* logOf({ snapshot, entries }: Past): Generator<undefined, { log: RaftLog; telling: LogEntry[] }> {
+/** Builds the in-memory log, and collects its configuration and version entries. */
+export function* logOf({
+  snapshot,
+  entries,
+}: ReplayedState): Generator<undefined, { log: RaftLog; metadataEntries: LogEntry[] }> {
   const log = new RaftLog(snapshot ?? NOTHING_BEFORE);
-  const telling: LogEntry[] = [];
+  const metadataEntries: LogEntry[] = [];
   for (const entry of entries) {
     log.append(entry);
-    if (entry.kind === 'configuration' || entry.kind === 'version') telling.push(entry);
+    if (entry.kind === 'configuration' || entry.kind === 'version') metadataEntries.push(entry);
     if (entry.index % PIECE === 0) yield;
   }
-  return { log, telling };
+  return { log, metadataEntries };
 }
 
-const MOST_MARKS = 64;
+const MAX_MARKS = 64;
 
-/** Every second mark, the last among them. The records that can be freed are then known a little less exactly. */
+/** Keeps every second compaction point, including the last. Compaction then frees records slightly less precisely. */
 export const thinned = (marks: readonly Mark[]): Mark[] => marks.filter((_, i) => (marks.length - 1 - i) % 2 === 0);
 
-/** Adds a mark, and keeps them few. */
+/** Adds a compaction point, and thins the list if it is too long. */
 export function addMark(marks: Mark[], mark: Mark): Mark[] {
   marks.push(mark);
-  return marks.length > MOST_MARKS ? thinned(marks) : marks;
+  return marks.length > MAX_MARKS ? thinned(marks) : marks;
 }

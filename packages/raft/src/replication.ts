@@ -1,23 +1,25 @@
 /**
- * The leader's half of replication (Raft §5.3): the entries that each follower is sent, and the meaning of its answers.
+ * The leader's side of log replication (Raft §5.3): which entries to send to each follower, and how to handle the
+ * responses.
  *
- * While a follower keeps up, appends go out without waiting for answers, up to a window in bytes. `nextIndex` is a
- * belief; each heartbeat claims it by its previous entry, so a follower that lost an append refuses the next heartbeat
- * and says where it is. So lost messages need no timers, and a disk that is only slow gets nothing twice.
+ * While a follower keeps up, messages are pipelined up to a flow-control window in bytes, and `nextIndex` advances
+ * optimistically. Each heartbeat checks the entry before `nextIndex`, so a follower that missed a message rejects the
+ * next heartbeat and reports its position. This needs no retransmission timers, and a follower with a slow disk
+ * receives nothing twice.
  */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { keepPace, maybeSetPace } from './catch-up-throttle.js';
 import { maybeCommit } from './commit.js';
 import type { LogEntry } from './entry.js';
-import { withinCapacity } from './entry-size-limit.js';
-import { possibleMembers, sayPeers } from './membership.js';
+import { withinSizeLimits } from './entry-size-limit.js';
+import { possibleMembers, updatePeers } from './membership.js';
 import type { AppendEntries, AppendEntriesResult } from './message.js';
 import {
   becomeProbe,
   becomeReplicate,
-  noteHeard,
-  noteSent,
+  recordResponse,
+  recordSent,
   type Progress,
   raiseMatch,
   setLeaving,
@@ -26,22 +28,25 @@ import {
 import { hasQuorum, memberOf, quorumIndex } from './quorum.js';
 import { retrySending, startSending } from './snapshots.js';
 import { dropFirst, type Outputs, type RaftState } from './state.js';
-import { doubtfulVersion } from './version.js';
+import { unsupportedVersionIndex } from './version.js';
 
-/** Most entries in one message. */
-const MOST_ENTRIES = 4096;
-/** Most rounds without an answer whose beginning is kept: a lease begins with the newest that was answered. */
-const MOST_ROUNDS = 64;
-/** Most entries that one step sends a follower, give or take a message: its next answer asks for more. A window of small ones would keep both busy for long. */
-const MOST_AT_ONCE = 16_384;
+/** Maximum number of entries per message. */
+const MAX_MESSAGE_ENTRIES = 4096;
+/** Maximum number of unacknowledged rounds whose start time is kept for the lease. */
+const MAX_ROUNDS = 64;
+/**
+ * Approximate maximum number of entries sent to a follower per step; its next response triggers more. A full window of
+ * small entries would block both nodes for too long.
+ */
+const MAX_ENTRIES_PER_STEP = 16_384;
 const NO_ENTRIES: readonly LogEntry[] = [];
 
-/** An unanswered farewell is given up after so many election timeouts. */
-const FAREWELL_TIMEOUTS = 10;
+/** The leader stops notifying a removed member after this many election timeouts. */
+const REMOVAL_TIMEOUTS = 10;
 
 /**
- * Leader: keeps the progress of each other member, and of each removed member that may not know it yet. Nothing is
- * known of a new member: the leader probes its log from `nextIndex` on, the end of the leader's own log (Figure 2).
+ * Keeps one `Progress` for each other member, and for each removed member that may not know of its removal. For a new
+ * member, probing starts at `nextIndex`, the end of the leader's log (Figure 2).
  */
 export function fitProgress(s: RaftState, nextIndex: number, now: number): void {
   const before = s.progress;
@@ -63,28 +68,28 @@ export function fitProgress(s: RaftState, nextIndex: number, now: number): void 
 }
 
 /**
- * Leader, when the last configuration is committed: a removed member hears of that in the next round, and is forgotten
- * (R29). Returns whether no removed member is left to be told.
+ * Once the latest configuration is committed, drops each removed member that has acknowledged a later round, and so
+ * knows of its removal. Returns whether all removed members have been dropped.
  */
-export function takeLeave(s: RaftState, now: number, out: Outputs): boolean {
-  let isTold = true;
+export function dropRemovedPeers(s: RaftState, now: number, out: Outputs): boolean {
+  let isDone = true;
   let isChange = false;
   for (const [id, progress] of s.progress) {
     const { leaving } = progress;
     if (leaving === null) continue;
     if (leaving.round === null) {
-      const until = now + FAREWELL_TIMEOUTS * s.settings.electionTimeoutMs.max;
+      const until = now + REMOVAL_TIMEOUTS * s.settings.electionTimeoutMs.max;
       setLeaving(progress, { ...leaving, round: s.round + 1, until });
-      isTold = false;
+      isDone = false;
     } else if (now < leaving.until && (progress.ackedRound < leaving.round || progress.matchIndex < leaving.index))
-      isTold = false;
+      isDone = false;
     else {
       s.leading!.progress.delete(id);
       isChange = true;
     }
   }
-  if (isChange) sayPeers(s, out);
-  return isTold;
+  if (isChange) updatePeers(s, out);
+  return isDone;
 }
 
 /** Sends each ready follower its missing entries. Followers with the same `nextIndex` share one message. */
@@ -105,40 +110,41 @@ export function replicate(s: RaftState, now: number, out: Outputs): void {
   out.push({ type: 'send', to, message: appendEntries(s, nextIndex, end) });
   for (const id of to) {
     const progress = s.progress.get(id)!;
-    noteSent(progress, end);
+    recordSent(progress, end);
     if (end < s.log.lastIndex) replicateTo(s, id, progress, now, out);
   }
 }
 
-/** Sends one follower as many entries as its window takes, and one step may send. */
+/** Sends entries to one follower, up to its window and the limit per step. */
 function replicateTo(s: RaftState, id: NodeId, progress: Progress, now: number, out: Outputs): void {
-  const most = progress.nextIndex + MOST_AT_ONCE;
+  const most = progress.nextIndex + MAX_ENTRIES_PER_STEP;
   while (progress.nextIndex < most && maySend(s, progress)) {
     if (progress.nextIndex <= s.log.baseIndex) return startSending(s, progress, now, out);
     const end = batchEnd(s, progress.nextIndex);
     out.push({ type: 'send', to: id, message: appendEntries(s, progress.nextIndex, end) });
-    noteSent(progress, end);
+    recordSent(progress, end);
   }
 }
 
 function maySend(s: RaftState, progress: Progress): boolean {
   const { mode, nextIndex, matchIndex, probeEnd, paceEnd } = progress;
-  if (nextIndex > s.log.lastIndex || mode === 'snapshot' || nextIndex > doubtfulVersion(s, progress)) return false;
+  if (nextIndex > s.log.lastIndex || mode === 'snapshot' || nextIndex > unsupportedVersionIndex(s, progress))
+    return false;
   if (mode === 'probe') return probeEnd === 0;
   return nextIndex <= paceEnd && s.log.bytesBetween(matchIndex, nextIndex - 1) < s.settings.windowBytes;
 }
 
 /**
- * The last entry of a message that begins at `from`. An entry that says a version ends its message: some nodes may not
- * take the entries behind it.
+ * Returns the last index of a message that starts at `from`. A version entry ends its message, because some nodes may
+ * be unable to accept the entries after it.
  */
 function batchEnd(s: RaftState, from: number): number {
-  const end = s.log.batchEnd(from, withinCapacity(s, s.settings.appendBytes), MOST_ENTRIES);
+  const end = s.log.batchEnd(from, withinSizeLimits(s, s.settings.appendBytes), MAX_MESSAGE_ENTRIES);
   for (const { index } of s.versions) if (index >= from && index < end) return index;
   return end;
 }
 
-/** The entries `from..end`; none where `end` is before `from`. */
+/** Builds a message with the entries `from..end`, or a heartbeat if `end` is less than `from`. */
 function appendEntries(s: RaftState, from: number, end: number): AppendEntries {
   const { log } = s;
   return {
@@ -153,13 +159,16 @@ function appendEntries(s: RaftState, from: number, end: number): AppendEntries {
   };
 }
 
-/** Begins a round. A follower that answers a message of this round still followed the leader when the round began. */
+/**
+ * Starts a heartbeat round. A response to this round proves that the follower still accepted the leader after the round
+ * started.
+ */
 export function beginRound(s: RaftState, now: number): void {
   const leading = s.leading!;
   leading.heartbeatAt = now + s.settings.heartbeatMs;
   leading.round++;
   leading.rounds.push({ number: leading.round, since: now });
-  if (leading.rounds.length > MOST_ROUNDS) leading.rounds.shift();
+  if (leading.rounds.length > MAX_ROUNDS) leading.rounds.shift();
   advanceRounds(s);
 }
 
@@ -186,7 +195,7 @@ export function sendHeartbeats(s: RaftState, now: number, out: Outputs): void {
   for (const [id, progress] of s.progress) {
     if (progress.mode === 'snapshot') retrySending(s, progress, now, out);
     else if (progress.nextIndex <= s.log.baseIndex) startSending(s, progress, now, out);
-    // The heartbeat claims nothing of a peer that is fed a snapshot: all logs agree before the first entry.
+    // A peer that is receiving a snapshot gets a heartbeat with prevLogIndex 0, which always matches.
     const nextIndex = progress.mode === 'snapshot' ? 1 : progress.nextIndex;
     addTo(groups, nextIndex, id);
   }
@@ -194,8 +203,8 @@ export function sendHeartbeats(s: RaftState, now: number, out: Outputs): void {
     out.push({ type: 'send', to, message: appendEntries(s, nextIndex, nextIndex - 1) });
 }
 
-/** Whether a quorum has answered within the longest election timeout. */
-export function hearsQuorum(s: RaftState, now: number): boolean {
+/** Returns whether a quorum has responded within the maximum election timeout (check-quorum). */
+export function hasQuorumContact(s: RaftState, now: number): boolean {
   const { max } = s.settings.electionTimeoutMs;
   return hasQuorum(s.configuration, (id) => {
     if (id === s.id) return true;
@@ -204,10 +213,10 @@ export function hearsQuorum(s: RaftState, now: number): boolean {
   });
 }
 
-/** A peer has answered a message of this term. */
-export function hearPeer(s: RaftState, progress: Progress, round: number, now: number): void {
-  // No follower of this leader answers a round that has not begun.
-  const isNews = noteHeard(progress, round > s.round ? 0 : round, now);
+/** Records a peer's response in the current term. */
+export function onPeerResponse(s: RaftState, progress: Progress, round: number, now: number): void {
+  // A genuine follower cannot acknowledge a round that has not started.
+  const isNews = recordResponse(progress, round > s.round ? 0 : round, now);
   if (isNews && round > s.quorumRound) advanceRounds(s);
 }
 
@@ -224,7 +233,7 @@ function advanceRounds(s: RaftState): void {
 }
 
 /**
- * A peer says up to where its log agrees, or where it doesn't. A member in doubt says so too, though it doesn't count.
+ * Handles an AppendEntries result. Results from a recovering member also come here, but do not count toward a quorum.
  */
 export function onAppendResult(
   s: RaftState,
@@ -239,9 +248,9 @@ export function onAppendResult(
   replicateTo(s, from, progress, now, out);
 }
 
-/** The logs agree up to `matchIndex`. */
+/** Handles a response that reports matching logs up to `matchIndex`. */
 function onMatch(s: RaftState, progress: Progress, matchIndex: number, now: number, out: Outputs): void {
-  if (matchIndex > s.log.lastIndex) return; // No follower of this log can say so.
+  if (matchIndex > s.log.lastIndex) return; // A genuine follower cannot be ahead of the leader.
   if (progress.mode === 'probe') {
     becomeReplicate(progress);
     keepPace(s, progress);
@@ -249,32 +258,32 @@ function onMatch(s: RaftState, progress: Progress, matchIndex: number, now: numb
   raiseMatch(progress, matchIndex);
   if (progress.mode === 'snapshot' && progress.matchIndex >= s.log.baseIndex)
     becomeProbe(progress, progress.matchIndex + 1);
-  // A member that was in doubt may have nothing new, and yet it counts from now on.
+  // A member that was just repaired may report no new entries, but it starts to count toward the quorum.
   if (matchIndex > s.commitIndex) maybeCommit(s, now, out);
 }
 
 /**
- * The follower's log lacks the entry before those of the append. It says the highest index at which it could agree, and
- * its term there; the leader narrows that in the same way. Each side skips whole terms, so a long divergent tail takes
- * one or two round trips (Raft §5.3; R40).
+ * Handles a failed consistency check. The follower reports the highest index at which it could match and its term
+ * there, and the leader narrows that in the same way. Both sides skip whole terms, so a long divergent suffix takes one
+ * or two round trips (Raft §5.3).
  *
  *     index      1  2  3  4  5  6  7  8
- *     leader     1  1  1  3  3  3  3  3      sends what follows 7, of term 3
- *     follower   1  1  1  1  2  2  2         could agree at 7, of term 2     ► the leader at 3, of term 1: next is 4
+ *     leader     1  1  1  3  3  3  3  3      sends prevLogIndex 7, term 3
+ *     follower   1  1  1  1  2  2  2         reports index 7, term 2     ► leader finds index 3, term 1: next is 4
  */
 function onConflict(
   s: RaftState,
   progress: Progress,
   { rejectedIndex, conflictTerm, conflictIndex }: Extract<AppendEntriesResult['result'], { matched: false }>,
 ): void {
-  // This answers an older append: the entry has matched since, or the leader has stepped back already.
+  // Ignore a stale rejection: the entry has matched since, or the leader has already backed up.
   if (rejectedIndex <= progress.matchIndex || rejectedIndex >= progress.nextIndex) return;
   if (progress.mode === 'probe' && rejectedIndex !== progress.nextIndex - 1) return;
   const { log } = s;
   const highest = Math.min(conflictIndex, rejectedIndex - 1);
-  // Below the base of the log nothing is known to agree: with `nextIndex` there a snapshot is due.
+  // A match below the log's base cannot be verified. Setting `nextIndex` there triggers a snapshot.
   const agreeing =
     highest < log.baseIndex ? Math.min(log.baseIndex, rejectedIndex) - 1 : log.findTermAtMost(highest, conflictTerm);
   becomeProbe(progress, Math.max(agreeing, progress.matchIndex) + 1);
-  assert(progress.nextIndex <= rejectedIndex, 'a refused append is followed by one that begins earlier');
+  assert(progress.nextIndex <= rejectedIndex, 'the retry of a rejected AppendEntries starts earlier');
 }

@@ -1,21 +1,24 @@
 import type { Configuration } from './configuration.js';
 import type { Version } from './version.js';
 
-/** A snapshot without its bytes, which stay on the disk. */
+/** The metadata of a snapshot. Its data stays in the storage. */
 export interface SnapshotPoint {
-  /** The snapshot's name on this disk; on another disk it has another. */
+  /** The snapshot's name in this node's storage. Other nodes store it under different names. */
   readonly name: string;
-  /** It contains everything up to this entry, of this term. */
+  /** The index of the last entry that the snapshot covers. */
   readonly index: number;
+  /** The term of that entry. */
   readonly term: number;
-  /** As `LogEntry.timeMs`, of that entry. */
+  /** The log time of that entry, in ms. */
   readonly timeMs: number;
-  /** The configuration in force at `index`: one that was committed (R36). */
+  /** The committed configuration in effect at `index`. */
   readonly configuration: Configuration;
+  /** The index of the entry that held `configuration`. */
   readonly configurationIndex: number;
-  /** The version in force at `index`. */
+  /** The format version in effect at `index`. */
   readonly version: Version;
+  /** The size of the snapshot data, in bytes. */
   readonly bytes: number;
-  /** As `SnapshotInfo.checksum`. */
+  /** The checksum of the snapshot data, as the storage computed it. */
   readonly checksum: string;
 }

@@ -1,33 +1,33 @@
 /**
- * Sending a snapshot to a follower whose next entry is gone (Raft §7, Figure 13). `@dsys/core/snapshots` reads and
- * sends it chunk by chunk; here are the messages with the chunks, and the step that follows once the follower has them
- * all.
+ * Sends a snapshot to a follower whose next entry has been compacted (Raft §7, Figure 13). `@dsys/core/snapshots`
+ * manages the chunks. This file builds the messages and resumes replication afterwards.
  *
  *     readSnapshot ─► snapshotRead ─► InstallSnapshot ─► … ─► InstallSnapshotResult { offset } ─► readSnapshot …
  */
 import * as chunks from '@dsys/core/snapshots';
-import { withinCapacity } from './entry-size-limit.js';
+import { withinSizeLimits } from './entry-size-limit.js';
 import type { InstallSnapshotResult } from './message.js';
 import { becomeSnapshot, endSnapshot, type Progress } from './progress.js';
 import type { Outputs, RaftState } from './state.js';
 
-/** Sends the newest snapshot from its beginning. */
+/** Starts sending the latest snapshot. */
 export function startSending(s: RaftState, progress: Progress, now: number, out: Outputs): void {
   becomeSnapshot(progress);
   chunks.startSending(s, progress, s.snapshot, optionsOf(s), now, out);
 }
 
-/** Called with each heartbeat. */
+/** Retries a stalled snapshot transfer. Called on each heartbeat. */
 export function retrySending(s: RaftState, progress: Progress, now: number, out: Outputs): void {
   chunks.retrySending(s, progress, s.snapshot, optionsOf(s), now, out);
 }
 
 function optionsOf(s: RaftState): chunks.SendingOptions {
   const { chunkBytes, electionTimeoutMs } = s.settings;
-  // Half of a member's largest entry is for the chunk, the rest for the message's facts about the snapshot.
-  return { chunkBytes: Math.ceil(withinCapacity(s, 2 * chunkBytes) / 2), retryMs: electionTimeoutMs.max };
+  // Use at most half of the smallest entry size limit for the chunk, and leave the rest for the snapshot metadata.
+  return { chunkBytes: Math.ceil(withinSizeLimits(s, 2 * chunkBytes) / 2), retryMs: electionTimeoutMs.max };
 }
 
+/** Sends a chunk that has been read from the storage. */
 export function onSnapshotRead(
   s: RaftState,
   read: { readonly name: string; readonly offset: number; readonly bytes: Uint8Array | null; readonly isLast: boolean },
@@ -44,7 +44,7 @@ export function onSnapshotRead(
   out.push({ type: 'send', to, message, lane: 'bulk' });
 }
 
-/** The follower says where it goes on. Returns whether it has the whole snapshot: then entries may follow. */
+/** Handles the follower's next offset. Returns whether it has the complete snapshot, so that replication can resume. */
 export function onInstallSnapshotResult(
   s: RaftState,
   progress: Progress,
@@ -52,7 +52,7 @@ export function onInstallSnapshotResult(
   now: number,
   out: Outputs,
 ): boolean {
-  if (!chunks.goOnSending(s, progress, { index, term, offset }, optionsOf(s), now, out)) return false;
+  if (!chunks.continueSending(s, progress, { index, term, offset }, optionsOf(s), now, out)) return false;
   out.push({ type: 'event', event: { type: 'snapshot', what: 'sent', index } });
   endSnapshot(progress, index);
   return true;

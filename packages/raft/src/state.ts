@@ -1,6 +1,6 @@
 /**
- * A node as plain data, in the words of Figure 2, with its notes on the disk, the peers and the callers that wait. Each
- * field says what always holds of it. Monitors and drawings read the fields too.
+ * The state of a node as plain data: the state from Figure 2, plus bookkeeping for the disk, the peers and pending
+ * requests. Each field documents its invariant. Invariant monitors and visualizations also read these fields.
  */
 import type { Output, Random, Ref } from '@dsys/core';
 import type { Receiving as ReceivingOf, Sending as SendingOf } from '@dsys/core/snapshots';
@@ -20,97 +20,101 @@ import type { VersionAt } from './version.js';
 /** The outputs of a step. */
 export type Outputs = Output<RaftTypes>[];
 
-/** The state of the disk, now or once a write is durable. */
+/** The state of the disk, either now or once a write is durable. */
 export interface Saved {
   readonly term: number;
   readonly votedFor: NodeId | null;
   /**
-   * Up to here the disk has the current log. Truncation lowers it, so that a late completion counts for no entry that
-   * took another's place (R17).
+   * The last index at which the disk matches the current log. Truncation lowers it, so that a late write completion
+   * does not count for a replacement entry.
    */
   lastIndex: number;
   /**
-   * Up to here the disk has entries, those that have fallen since included. These must be truncated there too before
-   * others take their place.
+   * The last index on the disk, including entries that were since truncated in memory. These must be truncated on disk
+   * before they are replaced.
    */
   readonly writtenIndex: number;
-  /** The end of the snapshot that the records name, 0 for none. */
+  /** The index of the snapshot that the records refer to, or 0. */
   readonly snapshotIndex: number;
   readonly hasIdentity: boolean;
-  /** The disk says that the number of the cluster is settled. */
+  /** Whether the disk marks the cluster UID as settled. */
   readonly hasNumber: boolean;
-  /** The disk says that the node is in doubt. */
+  /** Whether the disk marks the node as recovering from corruption. */
   readonly isInDoubt: boolean;
-  /** False on a damaged disk, until the first write has taken the place of everything there. */
+  /** False after corruption, until the first write has replaced the log. */
   readonly isSound: boolean;
 }
 
-/** A write that was asked for and is not yet known to be durable. */
+/** A write that was requested but is not yet known to be durable. */
 export interface InFlight extends Saved {
   readonly id: number;
-  /** When it was asked for, ms. */
+  /** When the write was requested, in ms. */
   readonly since: number;
   readonly isEssential: boolean;
 }
 
-/** A removed member is fed until it has heard of its removal, or for a while. */
+/** A removed member. The leader replicates to it until it has learned of its removal or a timeout expires. */
 export interface Leaving {
   readonly address: string;
-  /** The index of the configuration that left the member out. */
+  /** The index of the configuration that removed the member. */
   readonly index: number;
-  /** Once that is committed: a member that answers this round knows it. The leader gives up at `until`, ms. */
+  /** The first round after that configuration was committed. A member that acknowledges it knows of its removal. */
   readonly round: number | null;
+  /** When the leader gives up, in ms. */
   readonly until: number;
 }
 
-/** A change of membership that was asked for. */
+/** A membership change in progress. */
 export interface Change {
   readonly ref: Ref;
   readonly target: Configuration;
-  /** The learners that shall vote. */
+  /** The learners that are being promoted. */
   readonly catchUps: readonly CatchUp[];
-  /** The last step, or the joint one before it, is in the log. */
+  /** Whether the last step, or the joint configuration before it, is in the log. */
   readonly isLast: boolean;
 }
 
-/** The progress of a learner that shall vote (thesis §4.2.1). */
+/** The catch-up progress of a learner that is being promoted (thesis §4.2.1). */
 export interface CatchUp {
   readonly id: NodeId;
   readonly stage: 'learning' | 'done' | 'failed';
-  /** It is to get up to `endIndex` in this round, which began at `since`, ms. */
+  /** The current catch-up round. It started at `since`, in ms, and ends when the learner reaches `endIndex`. */
   readonly round: number;
   readonly endIndex: number;
   readonly since: number;
-  /** How far it has come, in the log or in a snapshot, and when it last came further, ms. */
+  /**
+   * The learner's progress in the log. `offset` is its progress in a snapshot, and `movedAt` is when either last
+   * advanced, in ms.
+   */
   readonly matchIndex: number;
   readonly offset: number;
   readonly movedAt: number;
 }
 
-/** Leadership on its way to another node. */
+/** A leadership transfer in progress. */
 export interface Transfer {
-  /** The caller's ref; null where the leader hands over of its own accord. */
+  /** The caller's ref, or `null` if the leader started the transfer itself. */
   readonly ref: Ref | null;
   readonly to: NodeId;
   readonly until: number;
-  /** The round in which the target was last told to stand. */
+  /** The round in which TimeoutNow was last sent. */
   readonly askedRound: number | null;
 }
 
-/** A snapshot on its way to a follower, one chunk at a time. */
+/** A snapshot that is being sent to a follower, one chunk at a time. */
 export type Sending = SendingOf<SnapshotPoint>;
 
-/** A snapshot on its way here. */
+/** A snapshot that is being received. */
 export type Receiving = ReceivingOf<SnapshotPoint>;
 
-/** A caller that waits for an entry. */
+/** A pending proposal. */
 export interface Waiting {
   readonly index: number;
   readonly term: number;
   readonly ref: Ref;
 }
 
-/** A follower's question before it reads. */
+/** A follower's ReadIndex request. */
 export interface Question {
   readonly from: NodeId;
   readonly incarnation: number;
@@ -118,21 +122,24 @@ export interface Question {
   readonly number: number;
 }
 
-/** A read that waits for a round, on a leader: its own, or another node's question. */
+/**
+ * A read that is waiting for a heartbeat round on the leader. It is either local (`ref`) or from a follower (`asked`).
+ */
 export interface PendingRead {
   readonly ref: Ref | null;
   readonly asked: Question | null;
-  /** It needs this round, or a later one, acknowledged: one that began after it was asked (R8). */
+  /** The first round that starts after the request. A quorum must acknowledge this round or a later one. */
   readonly round: number;
-  /**
-   * The read may take place once this index is applied; null where nothing of this term was committed when it was
-   * asked.
-   */
+  /** The read index, or `null` if no entry of this term was committed at the time of the request. */
   readonly index: number | null;
   readonly since: number;
 }
 
-/** See the top of `state.ts`. The fields of `leading` can be read here too: on nodes that don't lead they are empty. */
+/**
+ * The complete state of a {@link RaftCore}: the state from Figure 2 of the paper, plus bookkeeping for the disk, the
+ * peers and pending requests. The fields of `leading` are also readable here, and are empty on nodes other than the
+ * leader.
+ */
 export interface RaftState extends Readonly<Leading> {
   readonly id: NodeId;
   readonly boot: number;
@@ -141,112 +148,118 @@ export interface RaftState extends Readonly<Leading> {
   readonly random: Random;
 
   role: Role;
-  /**
-   * The leader of this term, as far as it is known: the sender of its appends. The node itself exactly where `role` is
-   * leader.
-   */
+  /** The leader of the current term, if known. It is this node's ID exactly when `role` is `leader`. */
   leader: NodeId | null;
-  /** Never falls. */
+  /** The current term. It never decreases. */
   term: number;
-  /** This node's vote in this term. It is set once in a term. */
+  /** This node's vote in the current term. It is set at most once per term. */
   votedFor: NodeId | null;
   log: RaftLog;
-  /** At most the log's last index. Never falls. */
+  /** The highest index known to be committed. It never decreases, and never exceeds the log's last index. */
   commitIndex: number;
-  /** Up to here everything was handed to the state machine: between `appliedIndex` and `commitIndex`, and durable here. */
+  /**
+   * The last index passed to the state machine. It is between `appliedIndex` and `commitIndex`, and is durable on this
+   * node.
+   */
   handedIndex: number;
   /** The last index that the state machine has applied. */
   appliedIndex: number;
-  /** The newest snapshot; the log begins at or before its end. */
+  /** The latest snapshot. The log's base is at or before its index. */
   snapshot: SnapshotPoint | null;
   /**
-   * The configurations of the log, by index, behind the one that was in force at its base. The last is in force (Raft
-   * §6). The list is replaced, never changed.
+   * The configuration in effect at the log's base, followed by the configurations in the log. The last one is current
+   * (Raft §6). The list is replaced, never mutated.
    */
   configurations: readonly { readonly index: number; readonly configuration: Configuration }[];
   /** The last of `configurations`. */
   configuration: Configuration;
-  /** The versions of the log, in the same way: from a snapshot or the beginning on. */
+  /** The format version from the snapshot or the start of the log, followed by the versions in the log. */
   versions: readonly VersionAt[];
   /** The last of `versions`. */
   version: VersionAt;
-  /** The number of the cluster, once that is known to be committed: leaders with another are refused. 0 until then. */
+  /** The cluster UID once it is known to be committed, otherwise 0. Leaders with a different UID are rejected. */
   settledNumber: number;
-  /** The last leader of another cluster that was refused, and when, ms. */
+  /** The last rejected leader of another cluster, and the time of the rejection in ms. */
   stranger: { readonly id: NodeId; readonly clusterNumber: number; readonly at: number } | null;
-  /** The highest version that this software reads, and the highest that it would speak: at most that, and the option `maxVersion`. */
+  /** The highest format version that this release reads. */
   readonly highestVersion: number;
+  /** The format version that this node announces: the lower of `highestVersion` and `maxVersion`. */
   readonly speaks: number;
-  /** The version that a leader has and this software doesn't read, 0 for none: the node can't follow it. */
+  /** A format version that the leader requires and this release cannot read, or 0. */
   missedVersion: number;
   /**
-   * Set where durable records are lost. The node can't know its earlier promises, so it neither votes nor stands, and
-   * no other counts its answers (R42).
+   * Set while the node is recovering from log corruption. It may have forgotten votes and acknowledgements, so it does
+   * not vote, campaign or count toward a quorum.
    */
   doubt: Doubt | null;
-  /** On a damaged disk: the first write compacts up to here. */
+  /** After corruption, the position up to which the first write compacts. */
   readonly resumeAt: Position | null;
 
   durable: Saved;
-  /** In the order of their ids. */
+  /** The pending writes, ordered by ID. */
   inFlight: InFlight[];
   lastId: number;
-  /** Which records hold the entries up to which index; positions and indices never fall. */
+  /** Compaction points, which map log indices to record positions. Neither ever decreases along the list. */
   marks: Mark[];
-  /** A write was refused for want of room, and nothing was written since. */
+  /** Whether a write was rejected because the disk is full, and no entries were written since. */
   isFull: boolean;
-  /** When refused writes are tried again, ms. */
+  /** When to retry rejected writes, in ms. */
   retryAt: number | null;
-  /** An essential write was refused too. */
+  /** Whether an essential write was also rejected. */
   isEssentialRefused: boolean;
 
-  /** The nodes that would vote, or have voted, for this node in this election. */
+  /** The nodes that have granted a pre-vote or vote in the current election. */
   votes: NodeId[];
-  /** Candidate: the leader of the term before told it to stand, so nobody need wait that one out. */
+  /** Whether this candidate is the target of a leadership transfer. */
   isSuccessor: boolean;
-  /** When it stands for election, unless it hears a leader, ms. */
+  /** When the election timeout expires, in ms. */
   electionAt: number;
-  /** When it last heard a leader, ms. */
+  /** The time of the last message from a leader, in ms. */
   heardAt: number;
 
-  /** Follower: up to here the leader's log of this term is known to be this log. */
+  /** On a follower, the last index known to match the current leader's log. */
   agreedIndex: number;
-  /** Follower: the index that its leader was last told, and the highest rounds that it has heard and answered. */
+  /** On a follower, the last index acknowledged to the leader. */
   toldIndex: number;
+  /** On a follower, the highest round received. */
   heardRound: number;
+  /** On a follower, the highest round acknowledged. */
   answeredRound: number;
   receiving: Receiving | null;
-  /** Follower: when it next tells its leader how large an entry it can take, ms. */
+  /** On a follower, when to report the entry size limit next, in ms. */
   capacityAt: number;
 
-  /** The state that only a leader has; null on all other nodes. */
+  /** The leader's volatile state, or `null` on other nodes. */
   leading: Leading | null;
-  /** Leader: chunks that are being read from the disk, for any peer. */
+  /** On the leader, the snapshot chunks that are being read from the storage. */
   chunkReads: readonly { readonly name: string; readonly offset: number }[];
 
-  /** Leadership on its way to another node. A former leader keeps this until it knows the next. */
+  /** The leadership transfer in progress. A former leader keeps it until it knows the new leader. */
   transfer: Transfer | null;
 
-  /** Callers that wait for entries of a leadership that is over, each until `until` at most. */
+  /** Proposals that were pending when this node lost leadership. Each times out at `until`. */
   orphans: (Waiting & { readonly until: number })[];
-  /** Reads that wait for the state machine. */
+  /** Confirmed reads that are waiting for the state machine. */
   ready: { readonly ref: Ref; readonly index: number; readonly since: number }[];
-  /** Follower: reads that wait for the leader's word, by number; up to `askedNumber` it was asked, at `askedAt`. */
+  /**
+   * On a follower, the reads that are waiting for a read index, ordered by number. Those up to `askedNumber` were
+   * requested at `askedAt`.
+   */
   asked: { readonly ref: Ref; readonly number: number; readonly since: number }[];
   readNumber: number;
   askedNumber: number;
   askedAt: number;
 
-  /** The snapshot that the state machine was asked for. */
+  /** The snapshot that the state machine is writing. */
   taking: Omit<SnapshotPoint, 'bytes' | 'checksum'> | null;
-  /** After a snapshot that failed, the next is taken no sooner, ms. */
+  /** The earliest time to retry after a failed snapshot, in ms. */
   takeAgainAt: number;
   snapshotNumber: number;
-  /** Snapshots that are to be removed: once their successor is durable, and nobody is fed from them. */
+  /** Snapshots to remove once their successor is durable and no follower is receiving them. */
   outdated: readonly string[];
 }
 
-/** A copy to be changed apart. Its immutable parts are shared. */
+/** Returns an independent copy that shares the immutable parts. */
 export function cloneState(s: RaftState): RaftState {
   const { leading } = s;
   return {
@@ -270,7 +283,7 @@ export function cloneState(s: RaftState): RaftState {
   };
 }
 
-/** Takes the first `count` items out of a queue. Mostly those are all, and `splice` would allocate them anew. */
+/** Removes the first `count` items from a queue. Usually that is all of them, and `splice` would allocate a copy. */
 export function dropFirst(queue: unknown[], count: number): void {
   if (count === queue.length) queue.length = 0;
   else queue.splice(0, count);

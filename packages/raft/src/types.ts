@@ -6,75 +6,70 @@ import type { RaftMessage } from './message.js';
 import type { RaftOptions } from './options.js';
 import type { RaftRecord } from './record.js';
 
-/** The request can't be carried out. Nothing was done. */
+/** The request is invalid and had no effect. */
 export interface Refused {
   readonly outcome: 'refused';
-  readonly reason: /** An id, incarnation, address or list that can't be one, or a member twice. */
+  /** Why the request was rejected. */
+  readonly reason: /** An invalid ID, incarnation, address or list, or a duplicate member. */
     | 'bad-member'
     | 'no-voters'
     | 'voting-learner'
     | 'no-address'
-    /** A disk of that id with a higher incarnation takes part. */
+    /** The ID is already a member with a higher incarnation. */
     | 'former-incarnation'
-    /** The leader itself would get another disk. */
+    /** The change would replace the leader's own disk. */
     | 'own-disk'
-    /** A new voter runs software that doesn't speak the cluster's version. */
+    /** A new voter does not support the cluster's format version. */
     | 'older-version'
     | 'change-under-way'
     | 'no-change'
     | 'unknown-member'
     | 'not-a-voter'
     | 'leads-already';
-  /** The fault, and its remedy. */
+  /** A description of the problem and its remedy. */
   readonly message: string;
 }
 
-/** Raft's answers, beside *applied* and *unknown*, which every protocol has. */
+/** Raft's responses, in addition to `applied` and `unknown`, which every protocol has. */
 export type RaftAnswer =
-  /** Nothing was appended here: ask the leader. */
+  /** Nothing was appended. Retry on the leader, which `hint` names if it is known. */
   | { readonly outcome: 'not-leader'; readonly hint: NodeId | null }
-  /** Nothing was appended: too much waits to be committed, or the disk is full. Ask again later. */
+  /** Nothing was appended, because too many entries are uncommitted or the disk is full. Retry later. */
   | { readonly outcome: 'busy' }
-  /** Nothing was appended: the command is larger than the option `commandBytes`, or than some member can take. */
+  /** Nothing was appended, because the command exceeds `commandBytes` or a member's size limit. */
   | { readonly outcome: 'too-large'; readonly commandBytes: number }
   /** Another leader's entry was committed at its index: the command was not applied and never will be. */
   | { readonly outcome: 'superseded' }
-  /** Nothing was appended: leadership goes to another node. Ask that one in a moment. */
+  /** Nothing was appended, because leadership is being transferred. Retry on `to` shortly. */
   | { readonly outcome: 'transferring'; readonly to: NodeId }
-  /** The target is in force, and committed. */
+  /** The target membership is committed. */
   | { readonly outcome: 'changed'; readonly index: number; readonly configuration: Configuration }
-  /**
-   * These members take entries more slowly than new ones come, or take none. They stay learners: ask for the same
-   * again, or for a target without them.
-   */
+  /** These members are unreachable or too slow to catch up, and remain learners. Retry, or leave them out. */
   | { readonly outcome: 'not-caught-up'; readonly members: readonly NodeId[] }
-  /** The change goes no further. A learner that was to be promoted stays one. */
+  /** The change was cancelled. Learners that were being promoted remain learners. */
   | { readonly outcome: 'cancelled' }
   | { readonly outcome: 'transferred'; readonly to: NodeId }
-  /**
-   * The target doesn't lead. `leader` is the one from before if the target was too late, another node, or null where
-   * none is known.
-   */
+  /** The target did not become leader. `leader` is the previous leader, another node, or `null` if it is unknown. */
   | { readonly outcome: 'not-transferred'; readonly leader: NodeId | null }
   | Refused
-  /** Read now: the state machine has everything that was committed when the read was asked for. */
+  /** It is safe to read: the state machine has applied everything that was committed before the request. */
   | { readonly outcome: 'readable'; readonly index: number };
 
-/** Events for users. */
+/** The events that the core emits. */
 export type RaftEvent =
   | {
       readonly type: 'role';
       readonly role: Role;
       readonly term: number;
       readonly leader: NodeId | null;
-      /** Why, in a few words: `election timeout`, `heard a leader`, `higher term`, `no quorum`, `disk hangs`. */
+      /** A short cause, such as `election timeout`, `heard a leader`, `higher term`, `no quorum` or `disk hangs`. */
       readonly reason: string;
     }
   /** `failed`: a new snapshot could not be written. The node tries again later. */
   | { readonly type: 'snapshot'; readonly what: 'taken' | 'failed' | 'installed' | 'sent'; readonly index: number }
   /**
-   * `appended`: this configuration is in force from now on. `fallen`: a later one fell with the log's tail, and this
-   * one is in force again.
+   * `appended`: this configuration has taken effect. `fallen`: a later configuration was truncated, so this one is in
+   * effect again.
    */
   | {
       readonly type: 'configuration';
@@ -82,7 +77,9 @@ export type RaftEvent =
       readonly index: number;
       readonly configuration: Configuration;
     }
-  /** How a learner that shall vote gets on, on the leader: after each round up to `endIndex`, and at the end. */
+  /**
+   * On the leader, the progress of a learner that is being promoted. Emitted after each catch-up round and at the end.
+   */
   | {
       readonly type: 'catchUp';
       readonly id: NodeId;
@@ -91,9 +88,9 @@ export type RaftEvent =
       readonly endIndex: number;
     }
   /**
-   * `appended`: this version of the bytes is in force from now on. `fallen`: a later one fell with the log's tail, and
-   * this one is in force again. `refused`: the leader has a version that this software doesn't read, so the node can't
-   * follow until newer software is started.
+   * `appended`: this format version has taken effect. `fallen`: a later version entry was truncated, so this version is
+   * in effect again. `refused`: this release cannot read the leader's version, so the node cannot follow until it is
+   * upgraded.
    */
   | {
       readonly type: 'version';
@@ -103,16 +100,16 @@ export type RaftEvent =
       readonly readable: number;
     }
   /**
-   * A leader of another cluster of this name was refused: the two were begun apart, and their data differ. `clusterNumber` is
-   * the other one's (0: it says none), `own` this one's.
+   * A leader of a different cluster with the same name was rejected. `clusterNumber` is that cluster's UID, or 0 if it
+   * sent none, and `own` is this cluster's UID. `RaftNode` emits this as `clusterMismatch`.
    */
   | { readonly type: 'otherCluster'; readonly id: NodeId; readonly clusterNumber: number; readonly own: number }
-  /** `asked`: the target was told to stand. */
+  /** `begun`: the transfer started. `asked`: TimeoutNow was sent to the target. */
   | { readonly type: 'transfer'; readonly what: 'begun' | 'asked' | 'failed'; readonly to: NodeId }
   /**
-   * `damaged`: durable records are lost, and the rest of the log ends at `index`. `repairing`: a leader has said that
-   * the node needs the log up to `index`. `repaired`: the node has it. `ignored`: by the option `acceptLoss` the node
-   * goes on from `index`.
+   * Log corruption. `damaged`: durable records were lost, and the log ends at `index`. `repairing`: the leader has
+   * determined that the node needs the log up to `index`. `repaired`: the node has it. `ignored`: the node continues
+   * from `index` because of `acceptLoss`.
    */
   | {
       readonly type: 'damage';
@@ -120,35 +117,35 @@ export type RaftEvent =
       readonly index: number;
     };
 
-/** The role of a node (Raft §5.1); a pre-candidate asks whether standing would make sense (thesis §9.6). */
+/** The role of a node (Raft §5.1). A pre-candidate is running a pre-vote (thesis §9.6). */
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
 
-/** Raft's inputs, beside those of every core. */
+/** Raft's inputs, in addition to the inputs that every core accepts. */
 export type RaftInput =
   /**
-   * When may I read? `readable` answers, on leaders and followers; `not-leader` where no leader is known; `unknown`
-   * when the question got lost.
+   * Requests a linearizable read on any node. The response is `readable`, `not-leader` if no leader is known, or
+   * `unknown` on a timeout.
    */
   | { readonly type: 'read'; readonly ref: Ref }
   /**
-   * Changes the members to this target, in as many steps as that takes. `changed` answers when all is done;
-   * `not-caught-up` or `cancelled` where the change is given up; `unknown` when this node stands back: then ask the
-   * next leader for the same, which does no harm.
+   * Changes the membership to the target. The response is `changed` on success, `not-caught-up` or `cancelled` if the
+   * change is abandoned, or `unknown` if this node steps down. After `unknown`, it is safe to repeat the request on the
+   * next leader.
    */
   | { readonly type: 'changeMembers'; readonly ref: Ref; readonly target: Target }
-  /** Gives up a change whose last step is not in the log yet. */
+  /** Cancels a membership change whose last step is not in the log yet. */
   | { readonly type: 'cancelChange'; readonly ref: Ref }
   /**
-   * Hands leadership to this voter. Proposals are refused meanwhile; after the longest election timeout the transfer is
-   * given up.
+   * Transfers leadership to a voter. Proposals are rejected during the transfer, which fails after the maximum election
+   * timeout.
    */
   | { readonly type: 'transfer'; readonly ref: Ref; readonly to: NodeId }
-  /** The node's clock has stood still for a time that nobody knows: a leader has no lease until a new round is answered. */
+  /** Revokes the lease until the next acknowledged round, because the clock was stopped for an unknown time. */
   | { readonly type: 'endLease' }
-  /** Take a snapshot now, if anything was applied since the last. */
+  /** Takes a snapshot now, if anything was applied since the last one. */
   | { readonly type: 'takeSnapshot' };
 
-/** The words of this protocol. */
+/** The types of this protocol, for use with the generic types of `@dsys/core`. */
 export type RaftTypes = {
   options: RaftOptions;
   message: RaftMessage;

@@ -1,10 +1,10 @@
 /**
- * Rehearses an upgrade before there is one. A made-up next release reads and writes version 1 as this one does, and a
- * version 2 of its own. It is for worlds of `@dsys/sim`, tests and demos; a node in service has no use for it. Version
- * 2 has one more field in each message, and a record of another kind for term and vote:
+ * A mock next release, for testing rolling upgrades in `@dsys/sim`, tests and demos. Do not use it in production.
  *
- *     message    as in version 1 │ check: the sum of all bytes before
- *     record     as in version 1, but for kind 7 `ballot`: what `hardState` says, backwards
+ * The mock release supports format version 1 and a mock version 2, which differs as follows:
+ *
+ *     message    as in version 1, followed by a checksum of all preceding bytes
+ *     record     as in version 1, but `hardState` is replaced by kind 7, which has the same bytes reversed
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { ByteReader } from '@dsys/codec';
 import { toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
 import type { Protocol } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { SPELLING, type Spelling } from './codec/versioned-codec.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
 import type { RaftMessage } from './message.js';
 import type { RaftGroup } from './options.js';
 import { raft, raftOf } from './protocol.js';
@@ -23,28 +23,28 @@ import type { RaftTypes } from './types.js';
 const HARD_STATE = 2;
 const BALLOT = 7;
 
-const NEXT: Spelling = {
+const NEXT: VersionedCodec = {
   highest: 2,
-  encodeMessage: (group, message) => toVersion(message.version, SPELLING.encodeMessage(group, message)),
+  encodeMessage: (group, message) => toVersion(message.version, CODEC.encodeMessage(group, message)),
   decodeMessage(group, bytes): RaftMessage {
-    if (bytes[0] !== 2) return SPELLING.decodeMessage(group, bytes);
-    return { ...SPELLING.decodeMessage(group, toVersion1(bytes)), version: 2 };
+    if (bytes[0] !== 2) return CODEC.decodeMessage(group, bytes);
+    return { ...CODEC.decodeMessage(group, toVersion1(bytes)), version: 2 };
   },
   encodeRecords: (records) => records.flatMap(encodeRecord),
   decodeRecord(bytes): RaftRecord {
-    if (bytes[0] !== 2) return SPELLING.decodeRecord(bytes);
+    if (bytes[0] !== 2) return CODEC.decodeRecord(bytes);
     const first = bytes.slice();
     first[0] = 1;
     if (first[1] === BALLOT) {
       first[1] = HARD_STATE;
       first.subarray(2).reverse();
-    } else if (first[1] === HARD_STATE) throw new ByteReader(bytes).invalid('kind', 'another than 2', HARD_STATE);
-    return { ...SPELLING.decodeRecord(first), version: 2 };
+    } else if (first[1] === HARD_STATE) throw new ByteReader(bytes).invalid('kind', 'a kind other than 2', HARD_STATE);
+    return { ...CODEC.decodeRecord(first), version: 2 };
   },
 };
 
 function encodeRecord(record: RaftRecord): Uint8Array[] {
-  const encoded = SPELLING.encodeRecords([record]);
+  const encoded = CODEC.encodeRecords([record]);
   if (record.version !== 2) return encoded;
   return encoded.map((bytes) => {
     const next = bytes.slice();
@@ -57,21 +57,33 @@ function encodeRecord(record: RaftRecord): Uint8Array[] {
   });
 }
 
-/** The same group as two releases run it. */
+/** The protocols of two consecutive releases for the same group. */
 export interface MockUpgrade {
   /** This release. */
   readonly older: Protocol<RaftTypes>;
-  /** The next release, which reads the bytes of both. */
+  /** The mock next release, which reads both format versions. */
   readonly newer: Protocol<RaftTypes>;
 }
 
-/** A message without effect: its incarnation is that of no member's disk. */
+/** A message that has no effect, because no member has incarnation 0. */
 const NOTHING: RaftMessage = { type: 'preVoteResult', term: 0, incarnation: 0, granted: false };
 
 /**
- * Both releases, for `software` of a system: each node can be started as either, as far as its disk allows
- * (`needsNewer`). No connection outlives a restart, but a frame of a simulated world does. The older release ignores a
- * frame of version 2 that was on its way to the newer one. Throws as `raft`.
+ * Returns this release and a mock next release, for the `software` of a simulated system. A node can be started with
+ * either, unless {@link needsNewer} is true for its storage.
+ *
+ * In the simulator, unlike on a real connection, a frame can outlive a restart. So the older release ignores version 2
+ * frames that were sent to the newer one.
+ *
+ * @throws RangeError or TypeError if the group is invalid.
+ * @example
+ * ```ts
+ * import { mockUpgrade } from '@dsys/raft/upgrade-testing';
+ *
+ * const { older, newer } = mockUpgrade({ cluster: 'shop' });
+ * const frame = older.encodeMessage({ type: 'vote', term: 2, incarnation: 1, granted: true });
+ * console.log(newer.decodeMessage(frame).type); // → vote
+ * ```
  */
 export function mockUpgrade(of: RaftGroup): MockUpgrade {
   const older = raft(of);
@@ -82,8 +94,15 @@ export function mockUpgrade(of: RaftGroup): MockUpgrade {
 }
 
 /**
- * Whether the older release refuses this disk: it has records that only the newer one reads, or its node has promised
+ * Returns whether the older release would reject this storage, because it has version 2 records or its node has agreed
  * to read them.
+ *
+ * @example
+ * ```ts
+ * import { needsNewer } from '@dsys/raft/upgrade-testing';
+ *
+ * console.log(needsNewer([])); // → false
+ * ```
  */
 export function needsNewer(records: readonly StoredRecord[]): boolean {
   checkRecords('records', records);

@@ -1,8 +1,9 @@
 /**
- * The leader's half of an upgrade, and of the way back: which version comes next (see `version.ts`), and when. A step
- * is an entry, and waits until every member has the one before on its disk: learners, both halves of a joint
- * configuration, and removed members that were not told yet. All of them must have been heard a moment ago: a node that
- * is down may come back as older software.
+ * The leader's side of upgrades and rollbacks: which version entry to append next (see `version.ts`), and when.
+ *
+ * Each step waits until every member has the previous one on disk, including learners, both halves of a joint
+ * configuration, and removed members that have not been notified. All of them must have responded recently, because a
+ * node that is down could return with an older release.
  */
 import { encodeVersion } from './codec/version.js';
 import { appendOwn } from './leader.js';
@@ -12,7 +13,7 @@ import { replicate } from './replication.js';
 import type { Outputs, RaftState } from './state.js';
 import type { Version } from './version.js';
 
-/** With each round: takes the next step, if there is one and it is time. */
+/** Appends the next version entry if one is due. Called every round. */
 export function settleVersion(s: RaftState, now: number, out: Outputs): void {
   let announced = s.speaks;
   for (const { speaks } of s.progress.values()) if (speaks < announced) announced = speaks;
@@ -23,7 +24,7 @@ export function settleVersion(s: RaftState, now: number, out: Outputs): void {
   replicate(s, now, out);
 }
 
-/** The next step towards the wanted version; null where that is in force. */
+/** Returns the next step toward the wanted version, or null if that version is in effect. */
 export function nextVersion({ spoken, readable }: Version, wanted: number): Version | null {
   if (spoken > wanted) return { spoken: wanted, readable };
   if (readable < wanted) return { spoken, readable: wanted };
@@ -31,7 +32,7 @@ export function nextVersion({ spoken, readable }: Version, wanted: number): Vers
   return readable > wanted ? { spoken, readable: wanted } : null;
 }
 
-/** Whether the version in force is committed, and on the disk of every node that is sent anything. */
+/** Returns whether the current version entry is committed and durable on every peer. */
 function haveAllTaken(s: RaftState, now: number): boolean {
   const { index } = s.version;
   if (s.commitIndex < index || s.durable.lastIndex < index) return false;
@@ -42,8 +43,9 @@ function haveAllTaken(s: RaftState, now: number): boolean {
 }
 
 /**
- * Whether every log is a part of this one, as it is once it has an entry of this term. Until then another leader's version may
- * stand behind the entries that both have, on a disk on which older software would start, or which makes a node speak more.
+ * Returns whether every peer's log is a prefix of this log, which holds once it has an entry of this term. Until then,
+ * a peer's divergent suffix may contain another leader's version entry, which could keep an older release from starting
+ * or make the peer write a newer format.
  */
 function agreesWithAll({ log, term, progress }: RaftState): boolean {
   for (const { matchIndex } of progress.values())
@@ -52,11 +54,11 @@ function agreesWithAll({ log, term, progress }: RaftState): boolean {
 }
 
 /**
- * A peer has announced the highest version that it speaks. An answer to an earlier round may be from before the peer
- * was started as other software. Among its answers to one round the lowest version holds. With round 0 the peer has
- * heard nothing of this leader.
+ * Records the format version that a peer announces. A response to an earlier round is ignored, because the peer may
+ * have restarted with another release since. Within one round, the lowest version wins. Round 0 means that the peer has
+ * received nothing from this leader.
  */
-export function hearVersion(progress: Progress, { round, speaks }: AppendEntriesResult): void {
+export function recordVersion(progress: Progress, { round, speaks }: AppendEntriesResult): void {
   if (round < progress.ackedRound || round === 0) return;
   if (round > progress.ackedRound || progress.speaks === 0 || speaks < progress.speaks) progress.speaks = speaks;
 }

@@ -1,20 +1,20 @@
 /**
- * The version of the bytes that a cluster speaks. It comes from the log, like the configuration: in force when its
- * entry is appended, gone when that falls. All nodes can read the spoken version, so the readable one rises first and
- * falls last:
+ * The cluster's format version. Like the configuration, it is a log entry that takes effect when appended and is rolled
+ * back when truncated. `spoken` is the version that nodes write, and `readable` is the version that all nodes must be
+ * able to read. `readable` rises first and drops last:
  *
- *     spoken  readable
- *       1        1        software of both releases may run; all but one announce 2, then all do
- *       1        2        a node that takes this entry reads 2, and so does all software on its disk
- *       2        2        every member has the entry before: nobody is told what it can't read
- *       1        2        the way back: a member announces 1
- *       1        1        every member has the entry before: nobody speaks 2 any more, older software may run again
+ *     write  read
+ *       1      1     either release may run, until all members announce version 2
+ *       1      2     a node that accepts this entry can no longer start with the older release
+ *       2      2     every member has the previous entry, so all can read version 2
+ *       1      2     rollback: a member announces version 1
+ *       1      1     every member has the previous entry, so the older release may run again
  *
- * An entry that says more than this software reads is not taken: the node stays behind and says why. The leader's half is in
- * `upgrading.ts`; why all this is so is in `docs/decisions/0041-raft-versions.md`.
+ * A node does not accept an entry that requires a version that it cannot read. It stays behind and reports the reason.
+ * The leader's side is in `upgrading.ts`, and the rationale is in `docs/decisions/0041-raft-versions.md`.
  */
 import type { Input } from '@dsys/core';
-import { numberInName, numberOf } from './cluster-uid.js';
+import { uidInName, uidFromTime } from './cluster-uid.js';
 import { decodeVersion } from './codec/version.js';
 import type { LogEntry } from './entry.js';
 import type { RaftMessage } from './message.js';
@@ -23,64 +23,65 @@ import type { SnapshotPoint } from './snapshot-point.js';
 import type { Outputs, RaftState } from './state.js';
 import type { RaftTypes } from './types.js';
 
-/** The version that nodes write to each other and to their disks, and the highest that each must be able to read. */
+/** The wire and storage format version of a cluster. */
 export interface Version {
+  /** The version in which nodes write messages and records. */
   readonly spoken: number;
-  /** At least `spoken`. */
+  /** The version that every node must be able to read. It is at least the write version. */
   readonly readable: number;
 }
 
-/** A version and the entry that says it, or the end of the snapshot that it came with. */
+/** A version, with the index of its entry or of the snapshot that contained it. */
 export interface VersionAt extends Version {
   readonly index: number;
-  /** The number of the cluster, from the entry on that repeats a version: see `cluster-uid.ts`. 0 for none. */
+  /** The cluster UID in effect from this index on, or 0. */
   readonly clusterNumber: number;
 }
 
-/** The version that every release reads, and with which every log begins. */
+/** The version that every release reads and every log starts with. */
 export const FIRST_VERSION = 1;
 
-/** The version in force before any entry says another. */
-export const AT_FIRST: VersionAt = {
+/** The version in effect before the first version entry. */
+export const INITIAL_VERSION: VersionAt = {
   index: 0,
   spoken: FIRST_VERSION,
   readable: FIRST_VERSION,
   clusterNumber: 0,
 };
 
-/** An entry of kind `version` has been appended. */
+/** Applies an appended `version` entry. */
 export function versionAppended(s: RaftState, { index, bytes, timeMs }: LogEntry, out: Outputs): void {
   const version = decodeVersion(bytes);
-  const clusterNumber = isSameVersion(version, s.version) ? numberOf(timeMs) : s.version.clusterNumber;
+  const clusterNumber = isSameVersion(version, s.version) ? uidFromTime(timeMs) : s.version.clusterNumber;
   s.versions = [...s.versions, { index, ...version, clusterNumber }];
   enforce(s, 'appended', out);
 }
 
-/** Whether both say the same. An entry that repeats the version in force gives the cluster its number. */
+/** Returns whether two versions are equal. An entry that repeats the current version assigns the cluster UID. */
 export const isSameVersion = (a: Version, b: Version): boolean => a.spoken === b.spoken && a.readable === b.readable;
 
-/** The entries from `index` on have fallen. */
+/** Rolls back the versions in the truncated entries, from `index` on. */
 export function versionsTruncated(s: RaftState, index: number, out: Outputs): void {
   if (s.version.index < index) return;
   s.versions = s.versions.filter((each) => each.index < index);
   enforce(s, 'fallen', out);
 }
 
-/** A snapshot has taken the place of the log up to `index`; entries above `keptAbove` stay. */
+/** Adopts the version of a snapshot that has replaced the log up to `index`. Entries above `keptAbove` remain. */
 export function versionsCovered(
   s: RaftState,
   { index, version, name }: SnapshotPoint,
   keptAbove: number,
   out: Outputs,
 ): void {
-  const covered = { index, ...version, clusterNumber: numberInName(name) };
+  const covered = { index, ...version, clusterNumber: uidInName(name) };
   s.versions = [covered, ...s.versions.filter((each) => each.index > keptAbove)];
   enforce(s, 'appended', out);
 }
 
-/** The version in force at index `at`, where a snapshot may end. */
+/** Returns the version in effect at index `at`, for a snapshot. */
 export function versionAt(s: RaftState, at: number): Version {
-  const { spoken, readable } = s.versions.findLast(({ index }) => index <= at) ?? AT_FIRST;
+  const { spoken, readable } = s.versions.findLast(({ index }) => index <= at) ?? INITIAL_VERSION;
   return { spoken, readable };
 }
 
@@ -93,8 +94,8 @@ function enforce(s: RaftState, what: 'appended' | 'fallen', out: Outputs): void 
 }
 
 /**
- * Whether this software can't read a version that the log demands. The node says so once, and takes no entry from there
- * on.
+ * Returns whether this release cannot read a version that the log requires. If so, the node emits one event and accepts
+ * no further entries.
  */
 export function isTooNew(s: RaftState, { spoken, readable }: Version, index: number, out: Outputs): boolean {
   if (readable <= s.highestVersion) return false;
@@ -105,21 +106,20 @@ export function isTooNew(s: RaftState, { spoken, readable }: Version, index: num
 }
 
 /**
- * Leader: the index of an entry that this member has yet to take, and may not be able to, since it demands a higher
- * version than the member speaks. Later entries are sent once the member has it. Otherwise a node that waits for newer
- * software would be sent all of them over and over.
+ * Returns the index of a version entry that this member has not accepted yet and that requires a higher version than
+ * the member announced. The leader holds back later entries, or it would resend them endlessly to a node that is
+ * waiting for an upgrade.
  */
-export function doubtfulVersion(s: RaftState, { speaks, matchIndex }: Progress): number {
+export function unsupportedVersionIndex(s: RaftState, { speaks, matchIndex }: Progress): number {
   if (speaks > 0)
     for (const { index, readable } of s.versions) if (index > matchIndex && readable > speaks) return index;
   return Number.POSITIVE_INFINITY;
 }
 
 /**
- * Puts the messages and records of a step into the version in force; this ends the step. In the first version nothing
- * need be done: a message that names no version is of that one.
+ * Sets the current version on the messages and records of a step. Version 1 needs no work, because it is the default.
  */
-export function speakInVersion(s: RaftState, input: Input<RaftTypes> | null, out: Outputs): void {
+export function applyWriteVersion(s: RaftState, input: Input<RaftTypes> | null, out: Outputs): void {
   const { spoken: version } = s.version;
   if (version === FIRST_VERSION) return;
   for (let i = out.length - 1; i >= 0; i--) {
@@ -133,11 +133,13 @@ export function speakInVersion(s: RaftState, input: Input<RaftTypes> | null, out
 
 type Send = Extract<Outputs[number], { type: 'send' }>;
 
-/** The message in this version for nodes that are known to read it, and unchanged for the others. */
+/**
+ * Sets the version on a message for the recipients that are known to read it, and leaves it unchanged for the others.
+ */
 function inVersion(s: RaftState, input: Input<RaftTypes> | null, output: Send, version: number): Send[] {
   const message: RaftMessage = { ...output.message, version };
   const to = [output.to].flat();
-  const able = to.filter((id) => (s.role === 'leader' ? hasVersion(s, id) : !asksInLess(s, input, id)));
+  const able = to.filter((id) => (s.role === 'leader' ? hasVersion(s, id) : !requestedInOlderVersion(s, input, id)));
   if (able.length === to.length) return [{ ...output, message }];
   if (able.length === 0) return [output];
   const others = to.filter((id) => !able.includes(id));
@@ -148,8 +150,8 @@ function inVersion(s: RaftState, input: Input<RaftTypes> | null, output: Send, v
 }
 
 /**
- * Whether a peer has the entry with the version in force. A new member may run older software until then, and a removed
- * one for ever.
+ * Returns whether a peer has the current version entry. Until then, a new member may run an older release, and a
+ * removed member may do so indefinitely.
  */
 function hasVersion(s: RaftState, id: string): boolean {
   const progress = s.progress.get(id);
@@ -157,9 +159,10 @@ function hasVersion(s: RaftState, id: string): boolean {
 }
 
 /**
- * Whether this answers a message in a lower version. Nodes that don't lead write to voters and to their leader, which
- * know the version in force, and answer messages. A node that was away, and removed meanwhile, may have missed that the
- * version was lowered. If it answered in the former one, an older leader would never learn from where to feed it.
+ * Returns whether this step responds to a message in a lower version. Apart from responses, non-leaders send only to
+ * voters and their leader, which know the current version. But a node that was removed while it was down may have
+ * missed a rollback. If it responded in the newer version, a leader on the older release could never learn where to
+ * resume replication.
  */
-const asksInLess = (s: RaftState, input: Input<RaftTypes> | null, id: string): boolean =>
+const requestedInOlderVersion = (s: RaftState, input: Input<RaftTypes> | null, id: string): boolean =>
   input?.type === 'receive' && input.from === id && (input.message.version ?? FIRST_VERSION) < s.version.spoken;

@@ -16,7 +16,7 @@ describe('an address', () => {
     '[0:0:0:0:0:0:0:0]:7001',
     'ws://127.0.0.1:7001/raft',
     'wss://user@localhost/raft',
-  ])('%s leads every machine to itself', (address) => expect(isLocalAddress(address)).toBe(true));
+  ])('%s is local', (address) => expect(isLocalAddress(address)).toBe(true));
 
   test.each([
     '10.0.0.1:7001',
@@ -29,7 +29,7 @@ describe('an address', () => {
     '[2001:db8::]:7001',
     'wss://n1.example.org/127.0.0.1',
     '',
-  ])('%s does not', (address) => expect(isLocalAddress(address)).toBe(false));
+  ])('%s is not local', (address) => expect(isLocalAddress(address)).toBe(false));
 
   test.each([
     ['0.0.0.0:7001', '127.0.0.1:7001'],
@@ -38,10 +38,10 @@ describe('an address', () => {
     ['10.0.0.0:7001', '10.0.0.0:7001'],
     ['n1', 'n1'],
     ['', ''],
-  ])('%s is told to others as %s', (address, told) => expect(advertisedAddress(address)).toBe(told));
+  ])('%s is advertised as %s', (address, told) => expect(advertisedAddress(address)).toBe(told));
 });
 
-test('members on one machine, or on the network, are fine; of a mixture the way out is named', () => {
+test('all-local and all-remote members are accepted; a mixture is reported with the remedy', () => {
   const at = (...addresses: string[]) => checkAddresses(addresses.map((address, i) => ({ id: `n${i + 1}`, address })));
   expect(at('127.0.0.1:1', 'localhost:2', '0.0.0.0:3')).toBeNull();
   expect(at('10.0.0.1:1', 'n2:1')).toBeNull();

@@ -1,4 +1,4 @@
-/** Machines get new addresses while a cluster is down, and each node is told them at its next start. */
+/** Nodes get new addresses while the cluster is down, and are configured with them at the next start. */
 import type { Log } from '@dsys/core/driver';
 import { memoryNetwork, type Transport } from '@dsys/transport';
 import { afterEach, expect, test } from 'vitest';
@@ -9,7 +9,7 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** A transport that was opened with peers at these addresses, and remembers which it is given. */
+/** A transport that is opened with peers in this domain, and records the addresses that it is given. */
 function opened(transport: Transport, domain: string, dialled: Map<string, string>): Transport {
   const peers = new Map(IDS.map((id) => [id, `${id}.${domain}`]));
   return Object.assign(Object.create(transport) as Transport, {
@@ -22,7 +22,7 @@ function opened(transport: Transport, domain: string, dialled: Map<string, strin
   });
 }
 
-test('nodes that restart at new addresses dial those, until the log has newer ones', async () => {
+test("restarted nodes use the transport's new addresses until the log has newer ones", async () => {
   cluster = new Cluster(IDS.map((id) => ({ id, address: `${id}.old` })));
   await cluster.all();
   await cluster.leader();
@@ -39,7 +39,7 @@ test('nodes that restart at new addresses dial those, until the log has newer on
   await cluster.until(() => IDS.every((id) => dialled.get(id) === `${id}.newest`), 'the log on all nodes');
 });
 
-test('a new cluster dials its members where they are said to be, whatever its transports were opened with', async () => {
+test("a new cluster uses the addresses in members, not the transport's initial peers", async () => {
   cluster = new Cluster(IDS.map((id) => ({ id, address: `${id}.members` })));
   const dialled = new Map<string, string>();
   const network = memoryNetwork();
@@ -48,7 +48,7 @@ test('a new cluster dials its members where they are said to be, whatever its tr
   expect([...dialled].sort()).toEqual(IDS.map((id) => [id, `${id}.members`]));
 });
 
-test('every interface of a machine is an address to listen at: other nodes are told the own machine instead', async () => {
+test('a wildcard address is advertised as the loopback address', async () => {
   cluster = new Cluster(IDS.map((id, i) => ({ id, address: `0.0.0.0:${7001 + i}` })));
   await cluster.all();
   const leader = await cluster.leader();
@@ -59,7 +59,7 @@ test('every interface of a machine is an address to listen at: other nodes are t
   expect(addresses()).toEqual(['[::1]:7001', '[::1]:7001', '[::1]:7001']);
 });
 
-test('the log warns when only some members are reached from other machines, once for each set of members', async () => {
+test('a mix of local and remote addresses is logged once per configuration', async () => {
   const lines: string[] = [];
   const log: Log = (level, _, { trouble }) => {
     if (level === 'warn' && trouble !== undefined) lines.push(`${trouble}`);
@@ -76,7 +76,7 @@ test('the log warns when only some members are reached from other machines, once
   expect(lines).toHaveLength(1);
 });
 
-test('of a learner that can not catch up the transport knows the reason, and the answer has it', async () => {
+test("not-caught-up includes the transport's reason for an unreachable learner", async () => {
   cluster = new Cluster([{ id: 'n1', address: '127.0.0.1:7001' }]);
   const transport = memoryNetwork().join('n1');
   const detail = "n4 can't be reached at 127.0.0.1:7004: connect ECONNREFUSED";

@@ -1,4 +1,4 @@
-/** Messages, records and configurations of every shape, for laws. */
+/** Generators of messages, records and configurations for property tests. */
 import {
   type Configuration,
   encodeConfiguration,
@@ -66,7 +66,7 @@ const steps: Arbitrary<Step> = fc
     ).map((content): Step => ({ terms, times, kind: kind as Step['kind'], bytes: content })),
   );
 
-/** Entries that follow each other; terms from 1 on. */
+/** Consecutive entries with terms of at least 1. */
 export const logs: Arbitrary<LogEntry[]> = fc
   .record({
     first: fc.oneof(fc.constant(1), fc.nat(), fc.nat(2 ** 31)),
@@ -98,7 +98,7 @@ const snapshots: Arbitrary<SnapshotPoint> = fc
 const said = { term: from1, incarnation: from1 };
 const of = <T>(type: T) => fc.constant(type);
 
-/** Of an append. */
+/** AppendEntries results. */
 function results() {
   return fc.oneof(
     fc.record({ matched: of(true as const), matchIndex: numbers }),

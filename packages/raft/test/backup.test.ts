@@ -1,4 +1,4 @@
-/** A cluster is backed up while it runs, and another is made of the file. */
+/** Online backups, and restoring them as a new cluster. */
 import { inChunks } from '@dsys/machine-kit';
 import { type Backup, openBackup, recoverFromSurvivor, WrongBackup, withSessions } from '@dsys/raft';
 import { RaftNode, restoreCluster } from '@dsys/raft/driver';
@@ -29,7 +29,7 @@ async function readAll(backup: Backup): Promise<string> {
   return all;
 }
 
-test('a backup has all that was committed, whoever is asked for it, and becomes a new cluster', async () => {
+test('a backup from any node has all committed entries and restores as a new cluster', async () => {
   const leader = await cluster.leader();
   for (const word of ['one', 'two']) await cluster.during(leader.propose(bytesOf(word)));
   const file = await fileOf(await cluster.follower());
@@ -58,7 +58,7 @@ test('a backup has all that was committed, whoever is asked for it, and becomes 
   expect(diary.lines).toEqual(['one', 'two', 'three']);
 });
 
-test('no node starts on a disk whose founding a crash cut off, wherever that was', async () => {
+test('no node starts from a restore that a crash interrupted at any point', async () => {
   const old = new MemoryDisk();
   const node = await cluster.bootstrap('alone', { storage: openMemory(old), members: [{ id: 'alone' }] });
   await cluster.until(() => node.status().role === 'leader');
@@ -74,18 +74,18 @@ test('no node starts on a disk whose founding a crash cut off, wherever that was
   for (let survivors = 1; survivors <= 3; survivors++) {
     const disk = new MemoryDisk();
     const storage = openMemory(disk);
-    storage.hang(1); // the snapshot is there, the records are on their way
+    storage.hang(1); // The snapshot is written, and the records are in flight.
     const founding = restoreCluster(storage, survived, snapshots.read(survived.snapshot!.name));
     await cluster.pass(1);
     expect(disk.inFlight).toBe(4);
     storage.crash({ survivors });
     await expect(founding).rejects.toMatchObject({ code: 'log-closed' });
     const restarted = cluster.restart('alone', { storage: openMemory(disk), cluster: 'second' });
-    await expect(restarted, `${survivors} records`).rejects.toThrow('whose disk this is');
+    await expect(restarted, `${survivors} records`).rejects.toThrow('no identity record');
   }
 });
 
-test('a snapshot that is new enough is not taken again', async () => {
+test('a backup reuses a snapshot that is recent enough', async () => {
   const leader = await cluster.leader();
   await cluster.during(leader.propose(bytesOf('one')));
   const taken: string[] = [];
@@ -95,7 +95,7 @@ test('a snapshot that is new enough is not taken again', async () => {
   expect(taken).toEqual(['taken']);
 });
 
-test('a disk without room for a snapshot gives none, and says so', async () => {
+test('a backup returns no-snapshot if the disk is full', async () => {
   const storage = openMemory();
   vi.spyOn(storage.snapshots, 'create').mockRejectedValue(new WalError('log-full', 'no room'));
   const parts = { ...cluster.parts('alone'), cluster: 'alone', members: [{ id: 'alone' }], storage };
@@ -105,7 +105,7 @@ test('a disk without room for a snapshot gives none, and says so', async () => {
   expect(await cluster.during(node.backup())).toEqual({ outcome: 'no-snapshot' });
 });
 
-test('an abort is answered at once, though the state machine is long at its snapshot', async () => {
+test('an abort resolves immediately during a slow snapshot', async () => {
   let finish = (): void => undefined;
   const stateMachine = {
     ...asStateMachine(new Diary()),
@@ -128,7 +128,7 @@ test('an abort is answered at once, though the state machine is long at its snap
   finish();
 });
 
-test('a node without a leader gives none, and one that is closed meanwhile neither', async () => {
+test('a backup fails without a leader, or if the node closes during it', async () => {
   const leader = await cluster.leader();
   await cluster.during(leader.propose(bytesOf('one')));
   const backup = leader.backup();
@@ -140,7 +140,7 @@ test('a node without a leader gives none, and one that is closed meanwhile neith
   expect((await cluster.during(last!.backup())).outcome).toBe('not-leader');
 });
 
-test('what is cut, spoilt, longer or something else is refused at the latest at its end', async () => {
+test('a truncated, corrupted, extended or foreign file is rejected by the end of the stream', async () => {
   const leader = await cluster.leader();
   await cluster.during(leader.propose(bytesOf('a word that can be spoilt')));
   const file = await fileOf(leader);

@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 
 const bundle = (name: string): Promise<string> => bundleForBrowser(new URL(`dom/${name}.ts`, import.meta.url));
 
-testWith([CHROMIUM], 'three workers of a page count on when the one that leads has ended', async () => {
+testWith([CHROMIUM], 'three browser workers keep counting after the leader is terminated', async () => {
   const [page, worker] = await Promise.all([bundle('page'), bundle('worker')]);
   const browser = await openBrowser();
   try {

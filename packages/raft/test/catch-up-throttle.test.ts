@@ -1,95 +1,96 @@
 import { describe, expect, test } from 'vitest';
 import type { AppendEntries } from '../src/index.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
-/** What a command of 8 bytes counts. */
+/** The accounted size of an 8-byte command. */
 const EACH = 40;
 const WINDOW = 100 * EACH;
 
-/** `n3` lacks so many commands, which the two others have. */
-function away(lacks: number): Hand {
-  const hand = new Hand(3, { windowBytes: WINDOW, appendBytes: 5 * EACH });
-  hand.elect('n1');
+/** Returns a cluster in which only `n3` is missing this many commands. */
+function away(lacks: number): Harness {
+  const harness = new Harness(3, { windowBytes: WINDOW, appendBytes: 5 * EACH });
+  harness.elect('n1');
   for (let left = lacks; left > 0; left -= 40) {
-    hand.heartbeat('n1', ['n1', 'n2']);
-    commit(hand, 40, ['n1', 'n2']);
+    harness.heartbeat('n1', ['n1', 'n2']);
+    commit(harness, 40, ['n1', 'n2']);
   }
-  return hand;
+  return harness;
 }
 
-/** Clients have so many answered, one batch after the other. */
-function commit(hand: Hand, commands: number, among?: readonly string[]): void {
+/** Commits this many commands, in consecutive batches. */
+function commit(harness: Harness, commands: number, among?: readonly string[]): void {
   for (let left = commands; left > 0; left -= 10) {
-    hand.propose('n1', ...Array.from({ length: Math.min(left, 10) }, () => 'abcdefgh'));
-    hand.settle(among);
+    harness.propose('n1', ...Array.from({ length: Math.min(left, 10) }, () => 'abcdefgh'));
+    harness.settle(among);
   }
 }
 
-const lacks = (hand: Hand): number => hand.state('n1').commitIndex - hand.state('n1').progress.get('n3')!.matchIndex;
+const lacks = (harness: Harness): number =>
+  harness.state('n1').commitIndex - harness.state('n1').progress.get('n3')!.matchIndex;
 
-/** A heartbeat, and what `n3` has after the time until the next, in which so many commands are committed. */
-function stretch(hand: Hand, commands: number): number {
-  const before = hand.state('n3').log.lastIndex;
-  hand.heartbeat('n1');
-  commit(hand, commands);
-  return hand.state('n3').log.lastIndex - before;
+/** Runs one heartbeat interval with this many commits, and returns the progress of `n3`. */
+function stretch(harness: Harness, commands: number): number {
+  const before = harness.state('n3').log.lastIndex;
+  harness.heartbeat('n1');
+  commit(harness, commands);
+  return harness.state('n3').log.lastIndex - before;
 }
 
-describe('a follower that was away', () => {
-  test('is sent little more than is committed meanwhile, and arrives (R37)', () => {
-    const hand = away(600);
-    const lackedAtFirst = lacks(hand);
+describe('a lagging follower', () => {
+  test('receives slightly more than the commit rate, and catches up (R37)', () => {
+    const harness = away(600);
+    const lackedAtFirst = lacks(harness);
     expect(lackedAtFirst).toBe(600);
     const received: number[] = [];
-    while (lacks(hand) > 0 && received.length < 100) received.push(stretch(hand, 40));
-    // A quarter more than 40, and at most one message beyond.
+    while (lacks(harness) > 0 && received.length < 100) received.push(stretch(harness, 40));
+    // 25 % more than 40, plus at most one message.
     expect(Math.max(...received.slice(0, -2))).toBeLessThanOrEqual(55);
     expect(received.length).toBeLessThanOrEqual(lackedAtFirst / 10 + 1);
-    expect(lacks(hand)).toBe(0);
+    expect(lacks(harness)).toBe(0);
   });
 
-  test('gets a part of its window in any case, however little is committed', () => {
-    const hand = away(600);
-    stretch(hand, 1);
-    expect(stretch(hand, 1)).toBeGreaterThanOrEqual(6);
+  test('receives a minimum share of its window at a low commit rate', () => {
+    const harness = away(600);
+    stretch(harness, 1);
+    expect(stretch(harness, 1)).toBeGreaterThanOrEqual(6);
   });
 
-  test('gets all at once where nobody is slowed by it: nothing is committed, or all wait for it (R28)', () => {
-    const hand = away(600);
-    stretch(hand, 1);
-    stretch(hand, 1);
-    expect(lacks(hand)).toBeGreaterThan(300);
-    // From here on only it is there.
-    hand.propose('n1', 'abcdefgh');
+  test('is not throttled if the cluster is idle or waiting for it (R28)', () => {
+    const harness = away(600);
+    stretch(harness, 1);
+    stretch(harness, 1);
+    expect(lacks(harness)).toBeGreaterThan(300);
+    // From here on it is the only reachable follower.
+    harness.propose('n1', 'abcdefgh');
     const both = ['n1', 'n3'];
-    hand.heartbeat('n1', both);
-    hand.heartbeat('n1', both);
-    expect(lacks(hand)).toBe(0);
-    expect(hand.state('n3').log.lastIndex).toBe(hand.state('n1').log.lastIndex);
+    harness.heartbeat('n1', both);
+    harness.heartbeat('n1', both);
+    expect(lacks(harness)).toBe(0);
+    expect(harness.state('n3').log.lastIndex).toBe(harness.state('n1').log.lastIndex);
   });
 });
 
-test('who keeps up is never held back, however much comes at once', () => {
-  const hand = new Hand(3, { windowBytes: WINDOW, appendBytes: 5 * EACH });
-  hand.elect('n1');
-  stretch(hand, 1);
-  stretch(hand, 1);
-  hand.propose('n1', ...Array.from({ length: 80 }, () => 'abcdefgh'));
-  const sent = hand.wire
+test('an up-to-date follower is not throttled by a burst', () => {
+  const harness = new Harness(3, { windowBytes: WINDOW, appendBytes: 5 * EACH });
+  harness.elect('n1');
+  stretch(harness, 1);
+  stretch(harness, 1);
+  harness.propose('n1', ...Array.from({ length: 80 }, () => 'abcdefgh'));
+  const sent = harness.wire
     .filter(({ to }) => to === 'n3')
     .map(({ message }) => (message as AppendEntries).entries.length);
   expect(sent.reduce((sum, count) => sum + count, 0)).toBe(80);
 });
 
-test('a new voter is held back less: its catching up is given up after some rounds (R37)', () => {
-  const hand = new Hand(4, { windowBytes: 1000, appendBytes: 200 }, ['n1', 'n2', 'n3']);
-  hand.elect('n1');
+test('a learner that is being promoted is throttled less (R37)', () => {
+  const harness = new Harness(4, { windowBytes: 1000, appendBytes: 200 }, ['n1', 'n2', 'n3']);
+  harness.elect('n1');
   const write = (): void => {
-    commit(hand, 20);
-    hand.heartbeat('n1');
+    commit(harness, 20);
+    harness.heartbeat('n1');
   };
   for (let i = 0; i < 200; i++) write();
-  const ref = hand.change('n1', 'n1 n2 n3 n4');
-  for (let i = 0; i < 2000 && hand.outcome('n1', ref) === undefined; i++) write();
-  expect(hand.outcome('n1', ref)).toBe('changed');
+  const ref = harness.change('n1', 'n1 n2 n3 n4');
+  for (let i = 0; i < 2000 && harness.outcome('n1', ref) === undefined; i++) write();
+  expect(harness.outcome('n1', ref)).toBe('changed');
 });

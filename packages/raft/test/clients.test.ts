@@ -1,5 +1,5 @@
-/** Clients of `@dsys/core/clients` before a cluster, over mutual TLS and on the runtime's own clock. */
-import { doorOf, lineOver, listenForClients, openClient } from '@dsys/core/clients';
+/** Clients from `@dsys/core/clients` against a cluster, over mutual TLS and with the real clock. */
+import { createClientHandler, rpcTransport, listenForClients, openClient } from '@dsys/core/clients';
 import { systemClock } from '@dsys/core/driver';
 import { Authority } from '@dsys/machine-kit';
 import type { RaftNode } from '@dsys/raft/driver';
@@ -28,7 +28,7 @@ const leader = async (): Promise<RaftNode> => {
   }
 };
 
-test('a client that was told of one node learns of the others, and outlives a leader', async () => {
+test('a client that knows one node discovers the others and survives a leader failure', async () => {
   const authority = new Authority();
   const certified = (name: string) => authority.issue({ names: [`DNS:${name}`] });
   const urls = new Map<string, string>();
@@ -42,12 +42,12 @@ test('a client that was told of one node learns of the others, and outlives a le
   );
   const first = await leader();
   const known = nodes.find((node) => node !== first)!.id;
-  const client = openClient({ nodes: { [known]: urls.get(known)! }, tls: certified('client'), tryMs: 60_000 });
+  const client = openClient({ nodes: { [known]: urls.get(known)! }, tls: certified('client'), timeoutMs: 60_000 });
   expect((await client.propose(bytesOf('a'))).outcome).toBe('applied');
 
   const stranger = new Authority();
   const tls = { ...stranger.issue({ names: ['DNS:client'] }), ca: authority.ca };
-  const unknown = openClient({ nodes: { [known]: urls.get(known)! }, tls, tryMs: 500 });
+  const unknown = openClient({ nodes: { [known]: urls.get(known)! }, tls, timeoutMs: 500 });
   expect((await unknown.propose(bytesOf('of a stranger'))).outcome).toBe('failed');
 
   nodes.splice(nodes.indexOf(first), 1);
@@ -62,15 +62,15 @@ test('a client that was told of one node learns of the others, and outlives a le
   for (const each of [authority, stranger]) each.dispose();
 });
 
-test('a client comes in over any transport that lets it in', async () => {
+test('a client connects over any transport that admits it', async () => {
   const network = memoryNetwork();
   for (const node of nodes) {
-    const door = doorOf(node, { query: query(node.id) });
+    const door = createClientHandler(node, { query: query(node.id) });
     requestReply(network.join(node.id), { boot: 1, onRequest: (body, { signal }) => door(body, { signal }) });
   }
   const calls = requestReply(network.join('page'), { boot: 1 });
   const ids = Object.fromEntries(nodes.map(({ id }) => [id, '']));
-  const client = openClient({ nodes: ids, line: lineOver(calls), tryMs: 60_000 });
+  const client = openClient({ nodes: ids, transport: rpcTransport(calls), timeoutMs: 60_000 });
   expect((await client.propose(bytesOf('c'))).outcome).toBe('applied');
   client.close();
 });

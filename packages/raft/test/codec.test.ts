@@ -24,7 +24,7 @@ const encodeRecord = (record: RaftRecord): Uint8Array => {
 };
 
 describe('version 1 is frozen', () => {
-  test('every message has the bytes that it had, and they give it back', () => {
+  test('every message matches its frozen bytes and decodes from them', () => {
     expect(Object.keys(frozen.messages)).toEqual(Object.keys(MESSAGES));
     for (const [name, message] of Object.entries(MESSAGES)) {
       const bytes = frozen.messages[name as keyof typeof frozen.messages];
@@ -33,7 +33,7 @@ describe('version 1 is frozen', () => {
     }
   });
 
-  test('every record has the bytes that it had, and they give it back', () => {
+  test('every record matches its frozen bytes and decodes from them', () => {
     expect(Object.keys(frozen.records)).toEqual(Object.keys(RECORDS));
     for (const [name, record] of Object.entries(RECORDS)) {
       const bytes = frozen.records[name as keyof typeof frozen.records];
@@ -42,19 +42,19 @@ describe('version 1 is frozen', () => {
     }
   });
 
-  test('every kind of message and of record is among them', () => {
+  test('the samples cover every message and record type', () => {
     expect(new Set(Object.values(MESSAGES).map(({ type }) => type)).size).toBe(13);
     expect(new Set(Object.values(RECORDS).map(({ type }) => type)).size).toBe(6);
   });
 });
 
-describe('laws of messages', () => {
+describe('message codec properties', () => {
   const samples = Object.values(MESSAGES);
   const encode = (message: (typeof samples)[number]) => encodeMessage(GROUP, message);
   for (const law of codecLaws({ encode, decode: (bytes) => decodeMessage(GROUP, bytes), samples }, { runs: 300 }))
     test(law.name, law.check);
 
-  test('what was encoded comes back (random ones)', () => {
+  test('random messages round-trip', () => {
     fc.assert(
       fc.property(messages, (message) => {
         expect(decodeMessage(GROUP, encode(message))).toEqual(message);
@@ -64,14 +64,14 @@ describe('laws of messages', () => {
   });
 });
 
-describe('laws of records', () => {
+describe('record codec properties', () => {
   for (const law of codecLaws(
     { encode: encodeRecord, decode: decodeRecord, samples: Object.values(RECORDS) },
     { runs: 300 },
   ))
     test(law.name, law.check);
 
-  test('what was encoded comes back (random ones), in order', () => {
+  test('random records round-trip in order', () => {
     fc.assert(
       fc.property(fc.array(records, { maxLength: 4 }), (list) => {
         expect(encodeRecords(list).map(decodeRecord)).toEqual(list);
@@ -80,7 +80,7 @@ describe('laws of records', () => {
     );
   });
 
-  test('entries that are many bytes together become several records, and the same entries', () => {
+  test('a large batch of entries is split into several records', () => {
     const entries = Array.from({ length: 40 }, (_, i) => entry(5 + i, 2, new Uint8Array(50_000).fill(i)));
     const encoded = encodeRecords([{ type: 'entries', entries }]);
     expect(encoded.length).toBeGreaterThan(5);
@@ -91,7 +91,7 @@ describe('laws of records', () => {
     expect(shown(back)).toEqual(shown(entries));
   });
 
-  test('no log is too long for its records', () => {
+  test('a log of any length can be encoded', () => {
     const entries = Array.from({ length: 70_000 }, (_, i) => entry(1 + i, 1, new Uint8Array()));
     const counts = encodeRecords([{ type: 'entries', entries }]).map((bytes) => {
       const record = decodeRecord(bytes);
@@ -101,14 +101,14 @@ describe('laws of records', () => {
   });
 });
 
-describe('laws of configurations', () => {
+describe('configuration codec properties', () => {
   for (const law of codecLaws(
     { encode: encodeConfiguration, decode: decodeConfiguration, samples: [THREE, JOINT] },
     { runs: 300 },
   ))
     test(law.name, law.check);
 
-  test('what was encoded comes back (random ones)', () => {
+  test('random configurations round-trip', () => {
     fc.assert(
       fc.property(configurations, (configuration) => {
         expect(decodeConfiguration(encodeConfiguration(configuration))).toEqual(configuration);
@@ -119,18 +119,18 @@ describe('laws of configurations', () => {
 });
 
 describe('memory', () => {
-  test('an entry keeps its own bytes alive and not the chunk its frame came in', () => {
+  test('a decoded entry does not retain the socket buffer of its frame', () => {
     const frame = encodeMessage(GROUP, MESSAGES['appendEntries']!);
     const socketChunk = new Uint8Array(64 * 1024);
     socketChunk.set(frame, 1000);
     const message = decodeMessage(GROUP, socketChunk.subarray(1000, 1000 + frame.length));
     if (message.type !== 'appendEntries') throw new Error('another message');
     for (const { bytes } of message.entries) if (bytes.length > 0) expect(bytes.buffer).not.toBe(socketChunk.buffer);
-    socketChunk.fill(0); // what was copied does not notice
+    socketChunk.fill(0); // Copied entries are unaffected.
     expect(message.entries[0]!.bytes).toEqual(Uint8Array.of(1, 2, 3));
   });
 
-  test('an entry that is most of its frame is a view of it: a large one is not copied', () => {
+  test('an entry that makes up most of its frame is not copied', () => {
     const large = new Uint8Array(100_000).fill(7);
     const append = { ...MESSAGES['appendEntries']!, entries: [entry(7, 6, large)] } as (typeof MESSAGES)[string];
     const frame = encodeMessage(GROUP, append).slice();
@@ -139,7 +139,7 @@ describe('memory', () => {
     expect(message.entries[0]!.bytes.buffer).toBe(frame.buffer);
   });
 
-  test('a log of any size is encoded without a copy that is kept: messages are the bytes of their frames', () => {
+  test('encoding a message retains no extra copy of its entries', () => {
     fc.assert(
       fc.property(logs, (entries) => {
         const [first] = entries;
@@ -160,7 +160,7 @@ describe('memory', () => {
   });
 });
 
-test('the head says whose frame it is', () => {
+test('a frame for another cluster is rejected with that cluster’s name', () => {
   const bytes = encodeMessage({ cluster: 'payments' }, MESSAGES['vote']!);
   const refused = (() => {
     try {

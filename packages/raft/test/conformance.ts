@@ -1,13 +1,13 @@
-/** Raft as the laws of `@dsys/core/testing` take it. */
+/** Adapts Raft to the conformance tests of `@dsys/core/testing`. */
 import { below } from '@dsys/core';
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
 import { type Member, type RaftOptions, type RaftTypes, raft } from '../src/index.js';
 
-/** A test for each law and each of these clusters. */
-export function testLaws(subjects: Readonly<Record<string, ProtocolUnderTest<RaftTypes>>>): void {
+/** Defines one test per property and cluster. */
+export function testConformance(subjects: Readonly<Record<string, ProtocolUnderTest<RaftTypes>>>): void {
   for (const [name, each] of Object.entries(subjects))
-    describe(`${name} keep this law`, () => {
+    describe(`conformance of ${name}`, () => {
       for (const { name: law, run } of protocolCases(each, { seeds: 1 })) test(law, run);
     });
 }
@@ -31,7 +31,7 @@ export function subject(options: Partial<RaftOptions> = {}, nodeCount = 3): Prot
   };
 }
 
-/** Three begin, and are asked for all or for two of them all the time. */
+/** Three initial members, with constant changes between all three and two of them. */
 export function changing(): ProtocolUnderTest<RaftTypes> {
   let ids: readonly string[] = [];
   const member = (id: string): Member => ({ id, incarnation: 1, address: 'somewhere' });
@@ -47,7 +47,7 @@ export function changing(): ProtocolUnderTest<RaftTypes> {
       if (kind === 0) return { type: 'read', ref };
       if (kind === 1) return { type: 'transfer', ref, to: ids[below(random, ids.length)]! };
       if (kind === 2) return { type: 'cancelChange', ref };
-      const out = below(random, ids.length + 1); // Or nobody.
+      const out = below(random, ids.length + 1); // Possibly no node.
       const voters = ids.filter((_, i) => i !== out).map(member);
       return { type: 'changeMembers', ref, target: { voters, learners: [] } };
     },

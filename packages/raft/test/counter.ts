@@ -1,4 +1,4 @@
-/** A state machine for which it shows how often something was applied: it writes down every payload. */
+/** A state machine that records every payload, so that duplicates are visible. */
 import type { Entry, StateMachine } from '@dsys/core';
 import type { SynchronousMachine } from '@dsys/raft';
 
@@ -6,7 +6,7 @@ const encoder = new TextEncoder();
 export const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 export const bytesOf = (shown: string): Uint8Array => encoder.encode(shown);
 
-/** Answers each payload with how many it has applied. */
+/** Returns the number of applied payloads as each result. */
 export class Diary implements SynchronousMachine {
   lines: string[];
 
@@ -35,7 +35,7 @@ export class Diary implements SynchronousMachine {
   }
 }
 
-/** The same for a driver: its snapshot is captured at the first `next`, and comes in small chunks. */
+/** Adapts it for a driver. The snapshot is captured at the first `next` and streamed in small chunks. */
 export function asStateMachine(diary: Diary, isAsync = false): StateMachine {
   return {
     apply: (entries) => (isAsync ? Promise.resolve().then(() => diary.apply(entries)) : diary.apply(entries)),

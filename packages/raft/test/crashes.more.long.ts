@@ -1,10 +1,10 @@
-/** The next seeds after that of `crashes.test.ts`. */
+/** The seeds that follow the one in `crashes.test.ts`. */
 import { describe, expect, test } from 'vitest';
 import { crashEverywhere } from './crashes.js';
 import { CLUSTERS } from './seeds.js';
 
-describe('wherever a crash cuts a write off', () => {
-  test.each(CLUSTERS)('%s come back as they must, in two more seeds', (_name, system, run) => {
+describe('a crash after each record of every write', () => {
+  test.each(CLUSTERS)('%s recover correctly, with two more seeds', (_name, system, run) => {
     let all = 0;
     for (const seed of [2, 3]) {
       const { worlds, wrong } = crashEverywhere(system, run, seed, 3_000_000);

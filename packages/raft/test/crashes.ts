@@ -1,6 +1,6 @@
 /**
- * Blind seeds in which every write is cut off wherever a crash can cut it: each time in a world of its own, in which the node is
- * started again and looked at by all monitors, and that goes no further.
+ * Randomized simulation that tests every torn write. At each crash point it forks the simulation, restarts the node in
+ * the fork, runs all monitors and discards the fork.
  */
 import { named, type SimNode, Simulation } from '@dsys/sim';
 import type { MembersOp } from '../sim/members.js';
@@ -8,20 +8,20 @@ import type { RaftTypes } from '../src/index.js';
 import type { RaftSystem, Run } from './seeds.js';
 
 export interface Crashes {
-  /** How many. */
+  /** The number of crash points tested. */
   readonly worlds: number;
-  /** The first of them in which something was wrong, or null. */
+  /** The first violation, or null. */
   readonly wrong: string | null;
 }
 
-/** Runs one seed for so long, µs of virtual time. */
+/** Runs one seed for `forUs` µs of virtual time. */
 export const crashEverywhere = (system: RaftSystem, run: Run, seed: number, forUs: number): Crashes =>
   new CrashesEverywhere(system, {
     ...run,
     seed,
     operations: Number.MAX_SAFE_INTEGER,
     maxUs: forUs,
-    tailUs: 0,
+    recoveryUs: 0,
   }).crashes();
 
 class CrashesEverywhere extends Simulation<RaftTypes, MembersOp> {
@@ -45,7 +45,7 @@ class CrashesEverywhere extends Simulation<RaftTypes, MembersOp> {
     return { worlds, wrong: wrong ?? this.world.violation()?.detail ?? null };
   }
 
-  /** With none, one, two … of the records that are on their way to the disk. */
+  /** Crashes the node with each prefix of its in-flight records surviving. */
   private cutOff(node: string): void {
     const { inFlight } = this.world.nodes.get(node)!.disk;
     for (let survivors = 0; survivors <= inFlight && this.wrong === null; survivors++) {

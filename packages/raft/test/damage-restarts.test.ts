@@ -1,15 +1,15 @@
-/** Damaged disks that are started again, fed and compacted before all is well; and state machines that have more than they. */
+/** Restarts, replication and compaction during corruption recovery, and state machines that are ahead of the log. */
 import { describe, expect, test } from 'vitest';
 import { type RaftCore, type RaftRecord, raft } from '../src/index.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 import { append, behind, entry } from './message-builders.js';
 
-describe('a durable state machine that is ahead of what damage has left', () => {
+describe('a durable state machine that is ahead of a corrupted log', () => {
   const protocol = raft({ cluster: 'c' });
   const voters = ['n1', 'n2', 'n3'].map((id) => ({ id, incarnation: 1, address: '' }));
   const bootstrap = { voters, outgoing: null, learners: [] };
   const identity: RaftRecord = { type: 'identity', identity: { cluster: 'c', group: 0, id: 'n1', incarnation: 1 } };
-  /** It has applied 8 entries; so many are left, of these terms. */
+  /** The state machine has applied 8 entries. The remaining log has entries with these terms. */
   const recover = (term: number, terms: readonly number[], acceptLoss = false) => {
     const left: RaftRecord[] = [
       identity,
@@ -21,7 +21,7 @@ describe('a durable state machine that is ahead of what damage has left', () => 
     return protocol.recover({ bootstrap, acceptLoss }, recovery, records, 0);
   };
 
-  test('R42: starts again before the node is whole', () => {
+  test('R42: can restart before the node is repaired', () => {
     const [first] = recover(3, [1, 1, 1]).outputs.filter((output) => output.type === 'persist');
     const records = protocol.encodeRecords(first!.writes).map((bytes, i) => ({ position: 20 + i, bytes }));
     const recovery = { id: 'n1', boot: 3, appliedIndex: 8, nextPosition: 30, snapshots: [], damage: null };
@@ -29,116 +29,116 @@ describe('a durable state machine that is ahead of what damage has left', () => 
     expect((core as RaftCore).state).toMatchObject({ appliedIndex: 8, doubt: { keptIndex: 3 } });
   });
 
-  test('R42: does not make committed what a lost truncation had taken away', () => {
+  test('R42: does not commit entries that a lost truncation had removed', () => {
     const { core } = recover(3, [1, 2, 2]);
     const message = append(3, 1, 1, [3, 3, 3], { commitIndex: 8 });
     core.step({ type: 'receive', from: 'n2', message }, 1);
     expect((core as RaftCore).state.log.termAt(2)).toBe(3);
   });
 
-  test('R36: is not asked for a snapshot of entries that nobody may have committed', () => {
+  test('R36: takes no snapshot of entries that may be uncommitted', () => {
     const { core } = recover(2, [1, 1]);
     core.step({ type: 'receive', from: 'n2', message: append(2, 2, 1, [2, 2, 2, 2, 2, 2]) }, 1);
     expect((core as RaftCore).state.log.lastIndex).toBe(8);
     expect(core.step({ type: 'takeSnapshot' }, 2)).toEqual([]);
   });
 
-  test('R42: is refused where the loss is accepted: what comes next would never be applied', () => {
-    expect(() => recover(3, [1, 1, 1], true)).toThrow('begin with an empty one');
+  test('R42: is rejected with acceptLoss, because it would skip new entries', () => {
+    expect(() => recover(3, [1, 1, 1], true)).toThrow('start with an empty state machine');
   });
 });
 
-test('R42: a late word that a snapshot is there, of before the damage, does not keep it from being sent again', () => {
-  const hand = behind({ chunkBytes: 1000 });
-  hand.start('n1');
-  hand.elect('n1', ['n1', 'n2']);
-  const isThere = ({ message }: (typeof hand.wire)[number]): boolean =>
+test('R42: a snapshot acknowledgement from before the corruption does not prevent a resend', () => {
+  const harness = behind({ chunkBytes: 1000 });
+  harness.start('n1');
+  harness.elect('n1', ['n1', 'n2']);
+  const isThere = ({ message }: (typeof harness.wire)[number]): boolean =>
     message.type === 'installSnapshotResult' && message.offset === null;
   const toThird = (): void => {
-    hand.timeout('n1');
-    while (hand.wire.some(({ to }) => to === 'n3')) hand.deliver(hand.take('n1', 'n3'));
-    hand.persist('n3');
+    harness.timeout('n1');
+    while (harness.wire.some(({ to }) => to === 'n3')) harness.deliver(harness.take('n1', 'n3'));
+    harness.persist('n3');
   };
   const fromThird = (): void => {
-    while (hand.wire.some(({ from }) => from === 'n3')) hand.deliver(hand.take('n3', 'n1'));
-    hand.wire = hand.wire.filter(({ to }) => to === 'n3');
+    while (harness.wire.some(({ from }) => from === 'n3')) harness.deliver(harness.take('n3', 'n1'));
+    harness.wire = harness.wire.filter(({ to }) => to === 'n3');
   };
-  for (toThird(); !hand.wire.some(isThere); toThird()) fromThird();
-  const late = hand.take('n3', 'n1', 'installSnapshotResult');
-  hand.wire = [];
-  hand.damage('n3', 0);
-  hand.persist('n3');
+  for (toThird(); !harness.wire.some(isThere); toThird()) fromThird();
+  const late = harness.take('n3', 'n1', 'installSnapshotResult');
+  harness.wire = [];
+  harness.damage('n3', 0);
+  harness.persist('n3');
   toThird();
   fromThird();
-  expect(hand.state('n1').progress.get('n3')).toMatchObject({ doubt: { boot: 2 }, matchIndex: 0, mode: 'snapshot' });
-  hand.wire = [];
-  hand.deliver(late);
-  for (let i = 0; i < 10; i++) hand.heartbeat('n1');
-  expect(hand.applied('n3')).toEqual(hand.applied('n1'));
+  expect(harness.state('n1').progress.get('n3')).toMatchObject({ doubt: { boot: 2 }, matchIndex: 0, mode: 'snapshot' });
+  harness.wire = [];
+  harness.deliver(late);
+  for (let i = 0; i < 10; i++) harness.heartbeat('n1');
+  expect(harness.applied('n3')).toEqual(harness.applied('n1'));
 });
 
-test('R42: what a node in doubt has been sent is committed once it is whole, though it was the last to have it', () => {
-  const hand = new Hand(3);
-  hand.elect('n1');
-  hand.damage('n2', 2);
-  hand.persist('n2');
-  hand.timeout('n1');
-  hand.deliver(hand.take('n1', 'n2'));
-  hand.wire = hand.wire.filter(({ to }) => to !== 'n3');
-  hand.deliver(hand.take('n2', 'n1', 'inDoubt')); // n1 appends the entry that n2 needs
-  const needed = hand.take('n1', 'n3', 'appendEntries');
-  const ref = hand.propose('n1', 'x');
-  hand.settle(['n1', 'n2']); // n2 has both, and is in doubt
-  hand.deliver(needed);
-  hand.persist('n3');
-  for (const letter of hand.wire.splice(0)) if (letter.from === 'n3') hand.deliver(letter); // its last words
-  for (let i = 0; i < 10; i++) hand.heartbeat('n1', ['n1', 'n2']);
-  expect(hand.state('n2').doubt).toBeNull();
-  expect(hand.outcome('n1', ref)).toBe('applied');
+test('R42: entries are committed as soon as the node that completes their quorum is repaired', () => {
+  const harness = new Harness(3);
+  harness.elect('n1');
+  harness.damage('n2', 2);
+  harness.persist('n2');
+  harness.timeout('n1');
+  harness.deliver(harness.take('n1', 'n2'));
+  harness.wire = harness.wire.filter(({ to }) => to !== 'n3');
+  harness.deliver(harness.take('n2', 'n1', 'inDoubt')); // n1 appends the repair point for n2.
+  const needed = harness.take('n1', 'n3', 'appendEntries');
+  const ref = harness.propose('n1', 'x');
+  harness.settle(['n1', 'n2']); // n2 has both entries, but is still recovering.
+  harness.deliver(needed);
+  harness.persist('n3');
+  for (const envelope of harness.wire.splice(0)) if (envelope.from === 'n3') harness.deliver(envelope); // The last messages from n3.
+  for (let i = 0; i < 10; i++) harness.heartbeat('n1', ['n1', 'n2']);
+  expect(harness.state('n2').doubt).toBeNull();
+  expect(harness.outcome('n1', ref)).toBe('applied');
 });
 
-/** All have two words and more, and know that they are committed. */
-function settled(...words: readonly string[]): Hand {
-  const hand = new Hand(3);
-  hand.elect('n1');
+/** Returns a cluster in which all nodes have these commands and know that they are committed. */
+function settled(...words: readonly string[]): Harness {
+  const harness = new Harness(3);
+  harness.elect('n1');
   for (const word of words) {
-    hand.propose('n1', word);
-    hand.settle();
+    harness.propose('n1', word);
+    harness.settle();
   }
-  hand.heartbeat('n1');
-  return hand;
+  harness.heartbeat('n1');
+  return harness;
 }
 
-test('R42: a snapshot that is taken while a full disk refuses what damage has left is followed by what is behind it', () => {
-  const hand = settled('a', 'b', 'c', 'd');
-  hand.damage('n2', 6);
-  hand.refuse('n2');
-  hand.timeout('n1');
-  while (hand.wire.length > 0) hand.deliver(hand.wire.shift()!);
-  hand.step('n2', { type: 'takeSnapshot' });
-  expect(hand.state('n2').snapshot).toMatchObject({ index: 5 });
-  hand.timeout('n2'); // There is room again.
-  hand.settle();
-  hand.heartbeat('n1');
-  hand.start('n2');
-  expect(hand.state('n2').log).toMatchObject({ baseIndex: 5, lastIndex: hand.state('n1').log.lastIndex });
+test('R42: a snapshot taken while a full disk delays the rewrite is followed only by later entries', () => {
+  const harness = settled('a', 'b', 'c', 'd');
+  harness.damage('n2', 6);
+  harness.refuse('n2');
+  harness.timeout('n1');
+  while (harness.wire.length > 0) harness.deliver(harness.wire.shift()!);
+  harness.step('n2', { type: 'takeSnapshot' });
+  expect(harness.state('n2').snapshot).toMatchObject({ index: 5 });
+  harness.timeout('n2'); // The disk has space again.
+  harness.settle();
+  harness.heartbeat('n1');
+  harness.start('n2');
+  expect(harness.state('n2').log).toMatchObject({ baseIndex: 5, lastIndex: harness.state('n1').log.lastIndex });
 });
 
-test('R42: who accepted the loss of all entries, and not of its term, does not begin the cluster anew', () => {
-  const hand = settled('a', 'b');
-  // The record that names its snapshot rots; in front of it are identity and term.
-  hand.step('n3', { type: 'takeSnapshot' });
-  hand.persist('n3');
-  const third = hand.nodes.get('n3')!;
+test('R42: a node that accepted the loss of all entries but kept its term does not bootstrap again', () => {
+  const harness = settled('a', 'b');
+  // Corrupt the snapshot record. The identity and term records precede it.
+  harness.step('n3', { type: 'takeSnapshot' });
+  harness.persist('n3');
+  const third = harness.nodes.get('n3')!;
   third.rottenFrom = third.records.at(-1)!.position;
-  hand.start('n3', { acceptLoss: true });
-  hand.persist('n3');
-  // A leader that can feed it from the first entry on.
-  hand.damage('n2', 4, { acceptLoss: true });
-  hand.persist('n2');
-  hand.start('n1');
-  hand.elect('n1');
-  expect(hand.applied('n3')).toEqual(['a', 'b']);
-  hand.start('n3');
-  expect(hand.state('n3').term).toBe(hand.state('n1').term);
+  harness.start('n3', { acceptLoss: true });
+  harness.persist('n3');
+  // A leader that still has the log from the first entry.
+  harness.damage('n2', 4, { acceptLoss: true });
+  harness.persist('n2');
+  harness.start('n1');
+  harness.elect('n1');
+  expect(harness.applied('n3')).toEqual(['a', 'b']);
+  harness.start('n3');
+  expect(harness.state('n3').term).toBe(harness.state('n1').term);
 });

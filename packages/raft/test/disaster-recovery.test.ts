@@ -1,27 +1,27 @@
-/** A majority is gone for good: a new cluster from what one node has left. */
+/** Building a new cluster from one survivor after the permanent loss of a majority. */
 import { expect, test } from 'vitest';
 import { DamagedSurvivor, decodeRecord, type RaftCore, raft, recoverFromSurvivor, WrongDisk } from '../src/index.js';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const MEMBER = { id: 'n2', incarnation: 1, address: 'new' };
 const TO = { cluster: 'second life' };
 
-/** n2 has 1..4, of which it knows 1..3 to be committed; n1 has a fifth. */
-function survivor(): Hand {
-  const hand = new Hand(3);
-  hand.elect('n1');
-  hand.propose('n1', 'a');
-  hand.settle();
-  hand.propose('n1', 'b');
-  hand.deliver(hand.take('n1', 'n2'));
-  hand.persist('n2');
-  hand.wire = [];
-  hand.propose('n1', 'c');
-  hand.wire = [];
-  return hand;
+/** n2 has entries 1..4 and knows that 1..3 are committed. n1 has a fifth. */
+function survivor(): Harness {
+  const harness = new Harness(3);
+  harness.elect('n1');
+  harness.propose('n1', 'a');
+  harness.settle();
+  harness.propose('n1', 'b');
+  harness.deliver(harness.take('n1', 'n2'));
+  harness.persist('n2');
+  harness.wire = [];
+  harness.propose('n1', 'c');
+  harness.wire = [];
+  return harness;
 }
 
-const recordsOf = (hand: Hand) => hand.nodes.get('n2')!.records;
+const recordsOf = (harness: Harness) => harness.nodes.get('n2')!.records;
 
 function start(records: readonly { position: number; bytes: Uint8Array }[], cluster = TO.cluster): RaftCore {
   const recovery = {
@@ -35,7 +35,7 @@ function start(records: readonly { position: number; bytes: Uint8Array }[], clus
   return raft({ cluster }).recover({ bootstrap: null }, recovery, records, 0).core as RaftCore;
 }
 
-test('says what is kept, and what was perhaps never committed and is now', () => {
+test('reports the kept and the newly committed entries', () => {
   const survived = recoverFromSurvivor(recordsOf(survivor()), { to: TO, member: MEMBER, appliedIndex: 3 });
   expect(survived).toMatchObject({
     from: { cluster: 'hand', id: 'n2' },
@@ -47,7 +47,7 @@ test('says what is kept, and what was perhaps never committed and is now', () =>
   });
 });
 
-test('the new cluster has one voter, who leads it and applies all that was left', () => {
+test('the only voter of the new cluster becomes leader and applies all kept entries', () => {
   const { records } = recoverFromSurvivor(recordsOf(survivor()), { to: TO, member: MEMBER });
   const stored = raft(TO)
     .encodeRecords(records)
@@ -70,34 +70,34 @@ test('the new cluster has one voter, who leads it and applies all that was left'
   expect(applied).toEqual(['a', 'b']);
 });
 
-test('the disk of one cluster is refused by the other', () => {
-  const hand = survivor();
-  const { records } = recoverFromSurvivor(recordsOf(hand), { to: TO, member: MEMBER });
+test('each cluster rejects the other’s storage', () => {
+  const harness = survivor();
+  const { records } = recoverFromSurvivor(recordsOf(harness), { to: TO, member: MEMBER });
   const stored = raft(TO)
     .encodeRecords(records)
     .map((bytes, i) => ({ position: i + 1, bytes }));
   expect(() => start(stored, 'hand')).toThrow(WrongDisk);
-  expect(() => start(recordsOf(hand))).toThrow(WrongDisk);
-  expect(() => recoverFromSurvivor(recordsOf(hand), { to: { cluster: 'hand' }, member: MEMBER })).toThrow(
-    'to.cluster must be another than "hand"',
+  expect(() => start(recordsOf(harness))).toThrow(WrongDisk);
+  expect(() => recoverFromSurvivor(recordsOf(harness), { to: { cluster: 'hand' }, member: MEMBER })).toThrow(
+    'to.cluster must differ from "hand"',
   );
 });
 
-test('what a snapshot covers was committed', () => {
-  const hand = survivor();
-  hand.step('n2', { type: 'takeSnapshot' });
-  hand.persist('n2');
-  const { newlyCommitted, snapshot, records } = recoverFromSurvivor(recordsOf(hand), { to: TO, member: MEMBER });
+test('entries in a snapshot count as committed', () => {
+  const harness = survivor();
+  harness.step('n2', { type: 'takeSnapshot' });
+  harness.persist('n2');
+  const { newlyCommitted, snapshot, records } = recoverFromSurvivor(recordsOf(harness), { to: TO, member: MEMBER });
   expect(snapshot).toMatchObject({ index: 3 });
   expect(newlyCommitted).toEqual({ from: 4, to: 4 });
   expect(records.map(({ type }) => type)).toEqual(['identity', 'hardState', 'snapshot', 'entries']);
 });
 
-test('a damaged survivor is refused, unless that is accepted', () => {
-  const hand = survivor();
-  hand.damage('n2', 4);
-  hand.persist('n2');
-  const records = recordsOf(hand);
+test('a corrupted survivor is rejected without acceptDamage', () => {
+  const harness = survivor();
+  harness.damage('n2', 4);
+  harness.persist('n2');
+  const records = recordsOf(harness);
   expect(records.map(({ bytes }) => decodeRecord(bytes).type)).toContain('doubt');
   expect(() => recoverFromSurvivor(records, { to: TO, member: MEMBER })).toThrow(DamagedSurvivor);
   const survived = recoverFromSurvivor(records, { to: TO, member: MEMBER, acceptDamage: true });
@@ -106,19 +106,19 @@ test('a damaged survivor is refused, unless that is accepted', () => {
   expect(() => recoverFromSurvivor(records, { to: TO, member: MEMBER, isDamaged: true })).toThrow('acceptDamage');
 });
 
-test('a state machine that has more than is left is refused: it would go another way than all that join', () => {
-  const hand = survivor();
-  hand.damage('n2', 3);
-  hand.persist('n2');
+test('a state machine that is ahead of the log is rejected', () => {
+  const harness = survivor();
+  harness.damage('n2', 3);
+  harness.persist('n2');
   const options = { to: TO, member: MEMBER, acceptDamage: true };
-  const { kept } = recoverFromSurvivor(recordsOf(hand), options);
-  expect(recoverFromSurvivor(recordsOf(hand), { ...options, appliedIndex: kept.index }).newlyCommitted).toBeNull();
-  expect(() => recoverFromSurvivor(recordsOf(hand), { ...options, appliedIndex: kept.index + 1 })).toThrow(
-    'must begin empty',
+  const { kept } = recoverFromSurvivor(recordsOf(harness), options);
+  expect(recoverFromSurvivor(recordsOf(harness), { ...options, appliedIndex: kept.index }).newlyCommitted).toBeNull();
+  expect(() => recoverFromSurvivor(recordsOf(harness), { ...options, appliedIndex: kept.index + 1 })).toThrow(
+    'start with an empty one',
   );
 });
 
-test('refuses what is no disk of a node, and a member that none can be', () => {
-  expect(() => recoverFromSurvivor([], { to: TO, member: MEMBER })).toThrow('whose disk this is');
+test('rejects records without an identity, and an invalid member', () => {
+  expect(() => recoverFromSurvivor([], { to: TO, member: MEMBER })).toThrow('no identity record');
   expect(() => recoverFromSurvivor([], { to: TO, member: { ...MEMBER, incarnation: 0 } })).toThrow('incarnation');
 });

@@ -1,4 +1,4 @@
-/** What operators see of clusters that were begun apart, and of a leader whose entries nobody takes: nodes that run. */
+/** How running nodes report a double bootstrap, and a leader that cannot commit. */
 import { openBackup, recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import { MemoryDisk, openMemory } from '@dsys/wal';
@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => cluster.close());
 
-test('a cluster that was begun twice: the node that refuses a leader is not ready, and says which two there are', async () => {
+test('after a double bootstrap, the rejecting node is not ready and reports both UIDs', async () => {
   const alone = await cluster.bootstrap('n1', { members: [{ id: 'n1' }] });
   const refused: unknown[] = [];
   alone.on('otherCluster', (event) => refused.push(event));
@@ -31,7 +31,7 @@ test('a cluster that was begun twice: the node that refuses a leader is not read
   const [reason] = alone.health().reasons;
   expect(reason).toMatchObject({ code: 'other-cluster' });
   expect(reason!.detail).toContain(
-    `number ${clusterNumber}, and this node belongs to number ${own}: diary was begun twice`,
+    `(UID ${clusterNumber}), but this node's cluster has UID ${own}: diary was bootstrapped twice`,
   );
   expect(alone.status().state).toBe('running');
 
@@ -40,7 +40,7 @@ test('a cluster that was begun twice: the node that refuses a leader is not read
   expect(alone.health()).toMatchObject({ ready: true });
 });
 
-test('a backup that is restored becomes a cluster with a number of its own', async () => {
+test('a restored backup gets a new cluster UID', async () => {
   const node = await cluster.bootstrap('n1', { members: [{ id: 'n1' }] });
   await cluster.until(() => node.health().ready);
   await cluster.during(node.propose(bytesOf('one')));
@@ -58,7 +58,7 @@ test('a backup that is restored becomes a cluster with a number of its own', asy
   expect(restored.status().clusterNumber).not.toBe(node.status().clusterNumber);
 });
 
-test('a leader that is heard, and whose entries no majority takes, is not ready', async () => {
+test('a reachable leader whose entries no majority accepts is not ready', async () => {
   for (const id of IDS) await cluster.bootstrap(id);
   const leader = await cluster.leader();
   await cluster.until(() => leader.health().ready);

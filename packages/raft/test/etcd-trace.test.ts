@@ -1,40 +1,42 @@
-/** The schema, and the rules by which `tla/Traceetcdraft.tla` of etcd-io/raft walks along a trace, as far as they are about lines. */
+/** Checks the schema and the line-level rules of `tla/Traceetcdraft.tla` from etcd-io/raft. */
 
 import { type EtcdEvent, EtcdTrace, type EtcdView, etcdView } from '@dsys/raft/etcd-trace';
 import { expect, test } from 'vitest';
-import { Trio } from './three-nodes.js';
+import { ThreeNodes } from './three-nodes.js';
 
 /** A run in which n1 is elected, some entries are committed, and then n2 is elected in its place. */
 function run(): EtcdEvent[] {
   const trace = new EtcdTrace();
   const lines: string[] = [];
   const before = new Map<string, EtcdView>();
-  const trio = new Trio(
+  const threeNodes = new ThreeNodes(
     (id, core) => before.set(id, etcdView(core.state)),
     ({ id, input, outputs, core }) => {
       const after = etcdView(core.state);
       lines.push(trace.lines({ id, input, outputs, before: before.get(id) ?? after, after }));
     },
   );
-  trio.settle();
-  for (let i = 0; i < 3; i++) trio.tick();
+  threeNodes.settle();
+  for (let i = 0; i < 3; i++) threeNodes.tick();
   for (const ref of [1, 2, 3]) {
-    trio.step('n1', { type: 'propose', commands: [{ ref, bytes: Uint8Array.of(ref) }] });
-    trio.settle();
+    threeNodes.step('n1', { type: 'propose', commands: [{ ref, bytes: Uint8Array.of(ref) }] });
+    threeNodes.settle();
   }
-  // n1 falls silent: its frames are lost, and n2 is elected.
-  for (let i = 0; i < 40 && trio.cores.get('n2')!.state.role !== 'leader'; i++) {
-    const [first] = [...trio.cores].filter(([id]) => id !== 'n1').sort(([, a], [, b]) => a.deadline() - b.deadline());
-    trio.now = Math.max(trio.now, first![1].deadline());
-    trio.step(first![0], { type: 'timeout' });
-    while (trio.frames.length > 0) {
-      const frame = trio.frames.shift()!;
+  // All frames from n1 are dropped, and n2 is elected.
+  for (let i = 0; i < 40 && threeNodes.cores.get('n2')!.state.role !== 'leader'; i++) {
+    const [first] = [...threeNodes.cores]
+      .filter(([id]) => id !== 'n1')
+      .sort(([, a], [, b]) => a.deadline() - b.deadline());
+    threeNodes.now = Math.max(threeNodes.now, first![1].deadline());
+    threeNodes.step(first![0], { type: 'timeout' });
+    while (threeNodes.frames.length > 0) {
+      const frame = threeNodes.frames.shift()!;
       if (frame.to !== 'n1' && frame.from !== 'n1')
-        trio.step(frame.to, { type: 'receive', from: frame.from, message: frame.message });
+        threeNodes.step(frame.to, { type: 'receive', from: frame.from, message: frame.message });
     }
   }
-  expect(trio.cores.get('n2')!.state.role).toBe('leader');
-  trio.tick();
+  expect(threeNodes.cores.get('n2')!.state.role).toBe('leader');
+  threeNodes.tick();
   return lines
     .join('')
     .trimEnd()
@@ -75,7 +77,7 @@ test('every line has the fields that the specification reads, of the right types
   }
 });
 
-test('all names are ones that the specification knows, and a run with two leaders has them all', () => {
+test('a run with two leaders uses exactly the event names that the specification knows', () => {
   expect(new Set(events.map(({ name }) => name))).toEqual(
     new Set([
       'InitState',
@@ -97,7 +99,7 @@ test('all names are ones that the specification knows, and a run with two leader
   );
 });
 
-test('it begins with where all nodes start: the configuration as entry 1 of term 1, nothing committed', () => {
+test('every node starts with the configuration as entry 1 of term 1 and nothing committed', () => {
   const starts = events.filter(({ name }) => name === 'InitState');
   expect(starts.map(({ nid }) => nid)).toEqual(['n1', 'n2', 'n3']);
   for (const event of starts)
@@ -109,7 +111,7 @@ test('it begins with where all nodes start: the configuration as entry 1 of term
     });
 });
 
-test('what is received was sent, and a Ready of its sender came between', () => {
+test('every received message was sent, with a Ready event from its sender in between', () => {
   const pending = new Map<string, number>();
   const onTheWay = new Map<string, number>();
   const add = (to: Map<string, number>, key: string, count = 1) => to.set(key, (to.get(key) ?? 0) + count);
@@ -129,7 +131,7 @@ test('what is received was sent, and a Ready of its sender came between', () => 
   }
 });
 
-test('a node’s lines fit to each other: what is told before a step is what was told after the last', () => {
+test('a node’s state before each step equals its state after the previous step', () => {
   const last = new Map<string, EtcdEvent>();
   for (const event of events) {
     const before = last.get(event.nid);
@@ -146,7 +148,7 @@ test('a node’s lines fit to each other: what is told before a step is what was
   }
 });
 
-test('a leader commits what a majority has told it, its own disk among them or not', () => {
+test('a leader commits only entries that a majority has acknowledged, with or without itself', () => {
   const match = new Map<string, number>();
   let commits = 0;
   for (const { name, nid, state, msg } of events) {

@@ -1,4 +1,4 @@
-/** Larger spaces of a joint change with a crash. What of them was not visited is said. */
+/** Larger state spaces of a joint configuration change with a crash. The output reports incomplete searches. */
 import { expect, test } from 'vitest';
 import { exploreMembers, type MembersSpace } from './exploring-members.js';
 
@@ -6,14 +6,14 @@ const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 const MOST = 30_000 * SCALE;
 
 const SPACES: Readonly<Record<string, MembersSpace>> = {
-  'a joint change that a crash has cut in two, two candidates, the disk on its own': {
+  'a joint change interrupted by a crash, two candidates, asynchronous disks': {
     from: 'halfway',
     standing: ['n2', 'n3'],
     crashes: 0,
     isQuiet: true,
     maxStates: MOST,
   },
-  'a joint change from the beginning, one crash, one candidate, fused': {
+  'a joint change from the start, one crash, one candidate, instant flushes': {
     from: 'asked',
     standing: ['n3'],
     crashes: 1,
@@ -21,7 +21,7 @@ const SPACES: Readonly<Record<string, MembersSpace>> = {
     isQuiet: true,
     maxStates: MOST,
   },
-  'a joint change from the beginning, no crash, the disk on its own': {
+  'a joint change from the start, no crash, asynchronous disks': {
     from: 'asked',
     standing: ['n3'],
     crashes: 0,
@@ -30,7 +30,7 @@ const SPACES: Readonly<Record<string, MembersSpace>> = {
   },
 };
 
-test.each(Object.entries(SPACES))('nothing is found in %s', { timeout: 3_600_000 * SCALE }, (name, space) => {
+test.each(Object.entries(SPACES))('no violation in %s', { timeout: 3_600_000 * SCALE }, (name, space) => {
   const began = performance.now();
   const { violation, states, levels, isComplete, sometimes } = exploreMembers(space);
   const seconds = Math.round((performance.now() - began) / 1_000);

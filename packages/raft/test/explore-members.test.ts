@@ -1,8 +1,11 @@
-/** The first states of a joint change, from two voters to three: what is wrong with either half is near. More are in `explore-members.long.ts`. */
+/**
+ * Model-checks the first states of a joint change from two voters to three, which expose a bug in either quorum half.
+ * `explore-members.long.ts` goes deeper.
+ */
 import { expect, test } from 'vitest';
 import { exploreMembers } from './exploring-members.js';
 
-test('R13: from where a crash has cut the joint configuration in two, no two leaders of a term are elected', () => {
+test('R13: no term has two leaders after a crash leaves the joint configuration on only some nodes', () => {
   const { violation, states, sometimes } = exploreMembers({
     from: 'halfway',
     standing: ['n2', 'n3'],
@@ -15,7 +18,7 @@ test('R13: from where a crash has cut the joint configuration in two, no two lea
   expect(sometimes['a later leader leads']).toBeGreaterThan(100);
 });
 
-test('R13: on the way through the joint configuration, with a crash, what is committed is on enough disks of each half', () => {
+test('R13: committed entries are durable on a majority of each half throughout a joint change with a crash', () => {
   const { violation, states, sometimes } = exploreMembers({
     from: 'asked',
     standing: ['n3'],

@@ -1,4 +1,4 @@
-/** Larger spaces of the real core, all of them to their ends: how many states they have is printed, and how long that took. */
+/** Exhaustive model checking of larger state spaces. Prints the number of states and the duration. */
 import { describe, expect, test } from 'vitest';
 import { forgetful, hasty } from '../sim/variants.js';
 import { exploreSpace, type Space, withDeadLetters } from './exploring.js';
@@ -26,21 +26,21 @@ const TRUNCATED = 'a log is truncated';
 
 describe('all states of the real core', () => {
   test.each([
-    ['three nodes, one term, one command, one crash, the disk on its own', ONE_TERM, [RIVALS, COMMITTED, BACK]],
+    ['three nodes, one term, one command, one crash, asynchronous disks', ONE_TERM, [RIVALS, COMMITTED, BACK]],
     [
-      'three nodes, two terms, one command, one crash, flushes that take no time',
+      'three nodes, two terms, one command, one crash, instant flushes',
       TWO_TERMS,
       [RIVALS, LEADERS, COMMITTED, BACK, TRUNCATED],
     ],
-    // Of two nodes both must vote: no two of them lead, and no log is truncated.
-    ['two nodes, two terms, two commands, the disk on its own', TWO_NODES, [RIVALS, COMMITTED]],
+    // A two-node cluster needs both votes, so it never has two leaders or a truncation.
+    ['two nodes, two terms, two commands, asynchronous disks', TWO_NODES, [RIVALS, COMMITTED]],
     [
-      'two nodes, one term, one command, one crash, one heartbeat, the disk on its own',
+      'two nodes, one term, one command, one crash, one heartbeat, asynchronous disks',
       { nodes: 2, terms: 1, entries: 1, crashes: 1, heartbeats: 1 },
       [COMMITTED, BACK, 'a heartbeat is answered'],
     ],
     ['three nodes, from the middle of Figure 8 on, two terms', FIGURE_8, [RIVALS, LEADERS, TRUNCATED]],
-  ] as const)('nothing is found in %s', { timeout: 3_600_000 }, (name, bounds, shows) => {
+  ] as const)('no violation in %s', { timeout: 3_600_000 }, (name, bounds, shows) => {
     const began = performance.now();
     const { violation, states, levels, isComplete, sometimes } = exploreSpace({ ...bounds, maxStates: 3_000_000 });
     const seconds = (performance.now() - began) / 1_000;
@@ -51,9 +51,9 @@ describe('all states of the real core', () => {
   });
 
   test.each([
-    ['two nodes, one crash, one command, the disk on its own', { nodes: 2, terms: 1, entries: 1, crashes: 1 }],
+    ['two nodes, one crash, one command, asynchronous disks', { nodes: 2, terms: 1, entries: 1, crashes: 1 }],
     ['two nodes, two terms, one command', { nodes: 2, terms: 2, entries: 1, fused: true }],
-  ])('nodes come to the same with frames that can’t matter left on their way: %s', (_what, bounds) => {
+  ])('pruning irrelevant frames does not change the reachable node states: %s', (_what, bounds) => {
     const { few, all } = withDeadLetters({ ...bounds, maxStates: 20_000 });
     expect(few.texts).toEqual(all.texts);
   });
@@ -61,8 +61,8 @@ describe('all states of the real core', () => {
   test.each([
     ['forgotten, in one term', forgetful, ONE_TERM, 11],
     ['forgotten, in two terms', forgetful, TWO_TERMS, 7],
-    ['said before it is durable, in one term', hasty, ONE_TERM, 7],
-  ] as const)('a vote that is %s, is refuted by a shortest way', (_what, protocol, bounds, steps) => {
+    ['sent before it is durable, in one term', hasty, ONE_TERM, 7],
+  ] as const)('finds a shortest counterexample for a vote that is %s', (_what, protocol, bounds, steps) => {
     const { violation } = exploreSpace({ ...bounds, protocol, maxStates: 100_000 });
     expect(violation?.invariant).toBe('at most one leader is elected in a term');
     expect(violation?.path.filter((action) => action.startsWith('crash'))).toHaveLength(1);

@@ -1,4 +1,4 @@
-/** Every state of the smallest clusters, and the shortest ways to what goes wrong in broken ones. */
+/** Model-checks the smallest clusters exhaustively, and finds shortest counterexamples for injected bugs. */
 import { describe, expect, test } from 'vitest';
 import { careless, forgetful, hasty, lax } from '../sim/variants.js';
 import { exploreSpace } from './exploring.js';
@@ -6,16 +6,16 @@ import { expectNothingIn, expectTheSameWithDeadLetters, THREE, TWO } from './exp
 import { bringToFigure8 } from './exploring-figure8.js';
 
 describe('exploration of the real core', () => {
-  test('finds nothing in all states of two nodes, one term, one command and one crash, each met in one of the orders of its nodes', () =>
+  test('finds no violation with two nodes, one term, one command and one crash, under symmetry reduction', () =>
     expectNothingIn({ ...TWO, fused: true }, 100));
 
-  test('nodes come to the same with frames that can’t matter left on their way', () =>
+  test('pruning irrelevant frames does not change the reachable node states', () =>
     expectTheSameWithDeadLetters({ ...TWO, fused: true }));
 
   test.each([
-    ['said before it is durable', hasty, false],
+    ['sent before it is durable', hasty, false],
     ['forgotten', forgetful, true],
-  ])('refutes a vote that is %s, by a shortest way', (_what, protocol, fused) => {
+  ])('finds a shortest counterexample for a vote that is %s', (_what, protocol, fused) => {
     const { violation } = exploreSpace({
       nodes: 3,
       terms: 1,
@@ -30,13 +30,13 @@ describe('exploration of the real core', () => {
     expect(violation?.path.filter((action) => action.startsWith('crash'))).toHaveLength(1);
   });
 
-  test('refutes a leader that takes one node less than a majority for enough, once it is elected (R12)', () => {
+  test('finds a counterexample for a leader whose quorum is one node short (R12)', () => {
     const { violation } = exploreSpace({ ...THREE, entries: 0, protocol: lax });
     expect(violation?.detail).toMatch(/is committed, and durable on 1 of 3/);
     expect(violation?.path).toHaveLength(3);
   });
 
-  test('refutes commits by counting copies of a former term, from the middle of Figure 8 on (R2)', () => {
+  test('finds a counterexample for committing an earlier term’s entry by counting replicas, from Figure 8 (R2)', () => {
     const { violation } = exploreSpace({
       nodes: 3,
       terms: 2,

@@ -1,12 +1,12 @@
-/** Whole spaces must hold this: nothing is found in them, whatever the order of alike nodes, and whatever can't matter is left out. */
+/** Assertions about whole state spaces: no violations, and sound symmetry reduction and frame pruning. */
 import { expect } from 'vitest';
-import { fingerprintOfAlike } from '../sim/symmetry.js';
+import { symmetricFingerprint } from '../sim/symmetry.js';
 import { exploreSpace, type Space, textsOf, withDeadLetters } from './exploring.js';
 
 export const TWO: Space = { nodes: 2, terms: 1, entries: 1, crashes: 1, maxStates: 20_000 };
 export const THREE: Space = { nodes: 3, terms: 1, entries: 1, fused: true, maxStates: 20_000 };
 
-/** No state is wrong, and each is met in one of the orders of its nodes. */
+/** Asserts that no state violates an invariant, visiting one representative per node permutation. */
 export function expectNothingIn(space: Space, atLeast: number): void {
   const few = exploreSpace({ ...space, keepGraph: true });
   expect(few).toMatchObject({ violation: null, isComplete: true });
@@ -15,8 +15,8 @@ export function expectNothingIn(space: Space, atLeast: number): void {
     expect(few.sometimes[what], what).toBeGreaterThan(0);
   const all = exploreSpace({ ...space, keepGraph: true, keepsNames: true });
   expect(all.isComplete).toBe(true);
-  expect(textsOf(few, fingerprintOfAlike)).toEqual(textsOf(all, fingerprintOfAlike));
-  expect(few.graph!.states).toHaveLength(textsOf(few, fingerprintOfAlike).size);
+  expect(textsOf(few, symmetricFingerprint)).toEqual(textsOf(all, symmetricFingerprint));
+  expect(few.graph!.states).toHaveLength(textsOf(few, symmetricFingerprint).size);
 }
 
 export function expectTheSameWithDeadLetters(space: Space): void {

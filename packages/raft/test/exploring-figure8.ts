@@ -1,14 +1,15 @@
 /**
- * The middle of Figure 8 (Raft §5.4.2) with three nodes: the entries of two leaderships, each on one node alone.
+ * The middle of Figure 8 (Raft §5.4.2) with three nodes. Two leaders have each appended an entry that no other node
+ * has.
  *
- *     n1   1 2          led in term 2, and has heard of term 3
- *     n2   1 3          leads in term 3
- *     n3   1            has heard neither
+ *     n1   1 2          led term 2, and knows of term 3
+ *     n2   1 3          leads term 3
+ *     n3   1            has neither entry
  */
 import { named } from '@dsys/sim';
 import type { RaftWorld } from './exploring.js';
 
-/** Brings a cluster that was just bootstrapped there, without delays of its disks; what is on its way then is lost. */
+/** Drives a freshly bootstrapped cluster to that state with instant flushes, then drops all in-flight messages. */
 export function bringToFigure8(world: RaftWorld): void {
   const deliver = (from: string, to: string): void =>
     world.perform(named({ type: 'deliver', frame: world.network.lastOn(from, to)!.id }));

@@ -1,10 +1,10 @@
 /**
- * A cluster in the middle of a joint change as a world of which every state is visited, from a moment on:
+ * Model checking of a cluster in the middle of a joint configuration change:
  *
- *     {n1 n2}, n3 and n4 learn  ──►  {n2 n3 n4} and {n1 n2}  ──►  {n2 n3 n4}
+ *     {n1 n2}, learners n3 and n4  ──►  {n2 n3 n4} and {n1 n2}  ──►  {n2 n3 n4}
  *
- * n1 leads in term 2, everybody has everything, and it is asked for {n2 n3 n4}: it has appended the joint configuration, and
- * leaves with it.
+ * n1 leads term 2 and all nodes are up to date. n1 has appended the joint configuration for the target {n2 n3 n4},
+ * which removes it.
  */
 import { type Exploration, explore, type TransitionSystem, worldSystem } from '@dsys/check';
 import { named, type SimAction, World } from '@dsys/sim';
@@ -19,24 +19,24 @@ import { BOUNDED } from './exploring.js';
 
 export type MembersWorld = World<RaftTypes, MembersOp>;
 
-/** From when on, and how far. */
+/** The initial state and the bounds of a search. */
 export interface MembersSpace {
   /** `asked`: the joint configuration is in memory at n1. `halfway`: n3 and n4 have it on disk, and n1 has lost it in a crash. */
   readonly from: 'asked' | 'halfway';
-  /** Who ever times out, once. */
+  /** The nodes that may time out, once each. */
   readonly standing: readonly string[];
   readonly crashes: number;
-  /** States in which somebody is in a later term are not visited. */
+  /** States in which a node has a later term are not visited. */
   readonly terms?: number;
   readonly fused?: boolean;
-  /** What was on the wire before is lost: far fewer states. */
+  /** Drops the messages that were in flight initially, which greatly reduces the state space. */
   readonly isQuiet?: boolean;
   readonly maxStates: number;
 }
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 
-/** Visits it on a network that only grows. */
+/** Explores the space with a monotonic network, in which a sent message stays deliverable. */
 export function exploreMembers({
   from,
   standing,
@@ -48,7 +48,7 @@ export function exploreMembers({
 }: MembersSpace): Exploration<MembersWorld> {
   const voters = ['n1', 'n2'].map(memberOf);
   const learners = ['n3', 'n4'].map(memberOf);
-  // Without its state machine, which does nothing that a core could notice.
+  // Omit the state machine, which cannot affect the core here.
   const { machine: _none, ...system } = membersSystem({
     nodes: NODES,
     bootstrap: { voters, outgoing: null, learners },
@@ -78,14 +78,14 @@ export function exploreMembers({
   });
 }
 
-/** How many there were. */
+/** Returns the number of crashes so far. */
 function crashesOf(world: MembersWorld): number {
   let count = 0;
   for (const { disk, executor } of world.nodes.values()) count += disk.boot - (executor === null ? 0 : 1);
   return count;
 }
 
-/** Brings the world to where it is explored from. */
+/** Drives the simulation to the initial state of the search. */
 function lead(world: MembersWorld, from: MembersSpace['from']): void {
   const done = new Set<string>();
   const perform = (which: (action: SimAction) => boolean): boolean => {
@@ -102,7 +102,7 @@ function lead(world: MembersWorld, from: MembersSpace['from']): void {
   settle();
   perform(({ id }) => id === 'timeout n1');
   settle();
-  perform(({ id }) => id === 'timeout n1'); // A heartbeat, so that all know what is committed.
+  perform(({ id }) => id === 'timeout n1'); // A heartbeat propagates the commit index.
   settle();
   perform(({ type }) => type === 'ask');
   if (from === 'asked') return;
@@ -114,7 +114,7 @@ function lead(world: MembersWorld, from: MembersSpace['from']): void {
   perform(({ id }) => id === 'restart n1');
 }
 
-/** Whether a frame has the joint configuration in it, where that is to go its way. */
+/** Returns whether a frame carries the joint configuration, if the search starts from its delivery. */
 const isNews = (world: MembersWorld, action: SimAction, from: MembersSpace['from']): boolean =>
   from === 'asked' && NODES.some((id) => id !== 'n1' && leadsTo(world, action, id));
 
@@ -126,7 +126,7 @@ function leadsTo(world: MembersWorld, action: SimAction, id: string): boolean {
   return executor !== null && stateOf(executor.core).configuration.outgoing !== null;
 }
 
-/** Leaves out what begins a later term, and timeouts of who never stands. */
+/** Excludes actions that start a later term, and timeouts of nodes that never campaign. */
 function within(
   system: TransitionSystem<MembersWorld>,
   term: number,
@@ -147,7 +147,7 @@ function within(
 const statesOf = (world: MembersWorld): Readonly<RaftState>[] =>
   [...world.nodes.values()].flatMap(({ executor }) => (executor === null ? [] : [stateOf(executor.core)]));
 
-/** Elections, and no heartbeats: appends leave without them. */
+/** Allows election timeouts but no heartbeats, which replication does not need. */
 const isWaiting = (world: MembersWorld, id: string): boolean =>
   stateOf(world.nodes.get(id)!.executor!.core).role === 'follower';
 

@@ -1,16 +1,17 @@
 /**
- * Small clusters as worlds of which every state is visited, but for what makes no difference:
+ * Exhaustive model checking of small clusters, with these reductions:
  *
- * - The network only grows: frames are lost and come twice for nothing. What can't matter any more is taken out.
- * - Nodes have no names (`../sim/symmetry.ts`).
- * - A node that crashes comes back in the same step. One that is down does nothing and hears nothing, as one that is up and
- *   hears nothing; what it comes back with is on its disk alone, and it says nothing as it comes back.
- * - Only leaders are asked: others change nothing. Commands come in the order of their values: no core looks into them.
- * - State machines are done at once: no core waits for one but to read and to take snapshots, and here nobody does.
+ * - The network is monotonic, which covers loss and duplication at no cost. Frames that can no longer have an effect
+ *   are pruned.
+ * - Node names are ignored (symmetry reduction, `../sim/symmetry.ts`).
+ * - A crashed node restarts in the same step. A node that is down behaves like one that receives nothing, and a restart
+ *   depends only on the disk and sends nothing.
+ * - Only leaders receive proposals. Commands come in a fixed order, because no core inspects them.
+ * - State machines apply instantly. A core waits for them only for reads and snapshots, which are not used here.
  *
- * Bounds, beside the size of the space: no pre-vote and no check-quorum (without a clock in common they are about nothing),
- * timeouts of one length, no reads, no sessions, no snapshots. Who waits for its disk to have its term doesn't time out: it
- * would not stand, only wait anew, for ever.
+ * The model has fixed timeouts and no reads, sessions or snapshots. It has no pre-vote or check-quorum, which are
+ * meaningless without a shared clock. A node that is waiting for its term to become durable does not time out, because
+ * it would only reset its timer.
  */
 import { type Exploration, explore, type TransitionSystem, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
@@ -19,40 +20,40 @@ import { raftSystem } from '../sim/cluster.js';
 import { dropDeadLetters } from '../sim/dead-letters.js';
 import { oneLeaderATerm } from '../sim/elections.js';
 import { logsAgree } from '../sim/logs.js';
-import { fingerprintOfAlike } from '../sim/symmetry.js';
+import { symmetricFingerprint } from '../sim/symmetry.js';
 import { stateOf } from '../sim/variants.js';
 import type { Op } from '../sim/workload.js';
 import type { RaftOptions, RaftState, RaftTypes } from '../src/index.js';
 
-/** How large a space is. */
+/** The bounds of a state space. */
 export interface Space {
   readonly nodes: number;
-  /** Elections begin so many terms behind the bootstrap's, any node in any of them, and no more. */
+  /** The number of terms after the bootstrap in which any node may start an election. */
   readonly terms: number;
-  /** Commands, asked of whoever leads. */
+  /** The number of commands, proposed on any leader. */
   readonly entries: number;
   readonly crashes?: number;
-  /** Heartbeats of a leadership. Default 0: appends leave without them. */
+  /** Heartbeats per leader term. The default is 0, because replication does not need them. */
   readonly heartbeats?: number;
-  /** Flushes take no time: smaller, and what is said too early is not found. */
+  /** Makes flushes instant. The space is smaller, but messages that are sent before they are durable go undetected. */
   readonly fused?: boolean;
   readonly protocol?: Protocol<RaftTypes>;
-  /** Where it begins: the names of actions after the bootstrap. What is on its way then is lost. */
+  /** Drives the bootstrapped cluster to the initial state. In-flight messages are then dropped. */
   readonly after?: (world: RaftWorld) => void;
-  /** Entries go out one in a message. */
+  /** Sends one entry per message. */
   readonly oneByOne?: boolean;
-  /** Frames that can't matter any more stay: far more states, and nodes come to the same. */
+  /** Disables frame pruning. There are far more states, but the same node states. */
   readonly keepsDeadLetters?: boolean;
-  /** Each node is itself: more states, of which those in other names are the same. */
+  /** Disables symmetry reduction. */
   readonly keepsNames?: boolean;
-  /** Keep all states, to be looked at. */
+  /** Keeps all states for inspection. */
   readonly keepGraph?: boolean;
   readonly maxStates: number;
 }
 
 export type RaftWorld = World<RaftTypes, Op>;
 
-/** No draw, no pre-vote and no timers but those of elections and heartbeats; everything fits into one message. */
+/** Options without randomness, pre-vote or extra timers, under which all entries fit in one message. */
 export const BOUNDED: Partial<RaftOptions> = {
   electionTimeoutMs: { min: 200, max: 200 },
   heartbeatMs: 50,
@@ -65,10 +66,10 @@ export const BOUNDED: Partial<RaftOptions> = {
   uncommittedBytes: 10_000,
 };
 
-/** Visits it: see the top of `exploring.ts`. */
+/** Explores a state space exhaustively. */
 export function exploreSpace(space: Space): Exploration<RaftWorld> {
   const { nodes, crashes = 0, fused = false, protocol, after, oneByOne = false, maxStates } = space;
-  // Without its state machine, which does nothing that a core could notice; monitors look at what it is handed.
+  // Omit the state machine, which cannot affect the core here. The monitors check the applied entries.
   const { machine: _none, ...system } = raftSystem({
     nodes,
     ...(protocol !== undefined && { protocol }),
@@ -87,7 +88,7 @@ export function exploreSpace(space: Space): Exploration<RaftWorld> {
     maxStates,
     keepGraph: space.keepGraph ?? false,
     sometimes: SOMETIMES,
-    ...(space.keepsNames !== true && { symmetry: fingerprintOfAlike }),
+    ...(space.keepsNames !== true && { symmetry: symmetricFingerprint }),
   });
 }
 
@@ -108,14 +109,14 @@ function cluster(initial: RaftWorld, space: Space): TransitionSystem<RaftWorld> 
   });
 }
 
-/** Elections while there are terms left, heartbeats while there are rounds. Who waits for its disk to have its term never stands. */
+/** Allows elections and heartbeats within the bounds. A node whose term is not durable yet never campaigns. */
 function mayTimeOut(world: RaftWorld, id: string, lastTerm: number, { heartbeats = 0 }: Space): boolean {
   const { role, term, round, inFlight, durable } = stateOf(world.nodes.get(id)!.executor!.core);
   if (role === 'leader') return round <= heartbeats;
   return term < lastTerm && inFlight.every((each) => each.term === durable.term);
 }
 
-/** The next command, of each leader. */
+/** Returns an action that proposes the next command, for each leader. */
 function asks(world: RaftWorld, { entries }: Space): SimAction[] {
   const count = world.sometimes()[ASKED] ?? 0;
   if (count >= entries || world.violation() !== null) return [];
@@ -125,7 +126,7 @@ function asks(world: RaftWorld, { entries }: Space): SimAction[] {
     .map(({ id }) => named({ type: 'ask', node: id, client: count, op }));
 }
 
-/** How many there were. */
+/** Returns the number of crashes so far. */
 function crashesOf(world: RaftWorld): number {
   let count = 0;
   for (const { disk } of world.nodes.values()) count += disk.boot - 1;
@@ -135,15 +136,15 @@ function crashesOf(world: RaftWorld): number {
 export const statesOf = (world: RaftWorld): Readonly<RaftState>[] =>
   [...world.nodes.values()].flatMap(({ executor }) => (executor === null ? [] : [stateOf(executor.core)]));
 
-/** What nodes have come to, whatever is on its way. */
+/** Returns the fingerprint of the nodes, without in-flight messages. */
 const nodesOf = (world: RaftWorld): string =>
   [...world.nodes.values()].map((node) => node.fingerprint(world.now)).join('\n');
 
-/** Texts of all states of an exploration that kept its graph. */
+/** Returns the fingerprints of all states of an exploration that kept its graph. */
 export const textsOf = ({ graph }: Exploration<RaftWorld>, textOf: (world: RaftWorld) => string): Set<string> =>
   new Set(graph!.states.map(textOf));
 
-/** The space without the frames that can't matter any more, and with all frames: what nodes come to must be the same. */
+/** Explores the space with and without frame pruning. The reachable node states must be the same. */
 export function withDeadLetters(space: Space): Record<'few' | 'all', { states: number; texts: Set<string> }> {
   const visit = (keepsDeadLetters: boolean) => {
     const found = exploreSpace({ ...space, keepsNames: true, keepGraph: true, keepsDeadLetters });
@@ -155,7 +156,7 @@ export function withDeadLetters(space: Space): Record<'few' | 'all', { states: n
 
 const ASKED = 'a command is asked for';
 
-/** Counts commands: how many there were decides whether another can come, and so is part of a state. */
+/** Counts proposals. The count is part of the state, because it determines whether another can follow. */
 const asked: Monitor<RaftTypes, number> = {
   name: 'commands',
   init: 0,
@@ -168,7 +169,7 @@ const asked: Monitor<RaftTypes, number> = {
   sometimes: [ASKED],
 };
 
-/** What shows only while it happens: counted in the states that it was on the way to. */
+/** Records coverage of transient events, which are not visible in any single state. */
 const happens: Monitor<RaftTypes, null> = {
   name: 'what happens',
   init: null,
@@ -205,7 +206,7 @@ const SOMETIMES = {
   'a node has come back': (world: RaftWorld) => [...world.nodes.values()].some(({ disk }) => disk.boot > 1),
 };
 
-/** Behind the configuration at 1 and the leader's first entry. */
+/** A command follows the configuration at index 1 and the leader's first entry. */
 const hasCommitted = (world: RaftWorld): boolean =>
   statesOf(world).some(({ log, commitIndex }) =>
     log.slice(log.firstIndex, commitIndex).some(({ kind }) => kind === 'command'),

@@ -17,7 +17,7 @@ const log = (...indices: readonly number[]): RaftRecord => ({
   entries: indices.map((index) => entry(index, 1)),
 });
 
-/** Times apart, which it leaves out. */
+/** Removes the entry times, which fingerprints omit. */
 const timeless = (message: RaftMessage): unknown =>
   message.type === 'appendEntries'
     ? { ...message, entries: message.entries.map((each) => ({ ...each, timeMs: 0 })) }
@@ -25,7 +25,7 @@ const timeless = (message: RaftMessage): unknown =>
       ? { ...message, snapshot: { ...message.snapshot, timeMs: 0 } }
       : message;
 
-test('messages that differ have fingerprints that differ', () => {
+test('different messages have different fingerprints', () => {
   fc.assert(
     fc.property(messages, messages, (a, b) => {
       const same = JSON.stringify(timeless(a)) === JSON.stringify(timeless(b));
@@ -37,14 +37,14 @@ test('messages that differ have fingerprints that differ', () => {
   expect(new Set(all).size).toBe(all.length);
 });
 
-test('records say what is left of them: how it came about is forgotten', () => {
+test('the fingerprint of records depends only on the resulting state', () => {
   expect(of(identity, term(1), log(1, 2, 3), term(2, 'n1'))).toBe(of(term(2, 'n1'), log(1), log(2), log(3), identity));
   expect(of(log(1, 2, 3), { type: 'truncate', fromIndex: 2 }, log(2))).toBe(of(log(1, 2)));
   expect(of(log(1, 2))).not.toBe(of(log(1, 2, 3)));
   expect(of(term(1))).not.toBe(of(term(1, 'n1')));
 });
 
-test('entries that a snapshot covers say nothing, whether they are freed yet or not', () => {
+test('entries that a snapshot covers do not affect the fingerprint, compacted or not', () => {
   const snapshot: RaftRecord = {
     type: 'snapshot',
     snapshot: { ...SNAPSHOT, index: 2, term: 1, configurationIndex: 1 },
@@ -52,16 +52,16 @@ test('entries that a snapshot covers say nothing, whether they are freed yet or 
   expect(of(log(1, 2, 3), identity, term(1), snapshot)).toBe(of(log(3), identity, term(1), snapshot));
 });
 
-test('entries whose snapshot is among what a disk has lost say nothing', () => {
+test('entries whose snapshot was lost to corruption do not affect the fingerprint', () => {
   expect(of(identity, term(1), log(3, 4))).toBe(of(identity, term(1)));
 });
 
-test('in other names nobody is called as before, and the order is that of the new names', () => {
+test('renaming replaces every node ID and sorts by the new names', () => {
   const names: Record<string, string> = { n1: 'z', n2: 'y', n3: 'x', n4: 'w', n5: 'v' };
   const rename = (id: string): string => names[id]!;
   const [, , ...rest] = Object.values(MESSAGES);
   for (const message of rest) {
-    // Addresses and snapshots' names are no ids.
+    // Addresses and snapshot names are not IDs.
     const text = fingerprintMessage(message, rename).replaceAll(/n\d\.local|n1-300/g, '');
     expect(text).not.toMatch(/"n\d"/);
   }

@@ -1,117 +1,117 @@
-/** What blind seeds have found in the core, each by hand. */
+/** Regression tests for bugs that randomized simulation found in the core. */
 import { expect, test } from 'vitest';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
-test('a refusal that comes when the leader has let go of what was refused leads to a snapshot, and not to a fault', () => {
-  const hand = new Hand(3, { keepBytes: 0, snapshotAfterBytes: 200 });
-  hand.elect('n1', ['n1', 'n2']);
-  hand.propose('n1', 'before');
-  hand.settle(['n1', 'n2']);
-  hand.start('n1'); // Or it would lead on.
-  hand.elect('n2', ['n1', 'n2']);
-  hand.timeout('n2');
-  hand.deliver(hand.take('n2', 'n3', 'appendEntries'));
-  const refusal = hand.take('n3', 'n2', 'appendEntriesResult');
+test('a rejection of entries that the leader has since compacted triggers a snapshot, not a crash', () => {
+  const harness = new Harness(3, { keepBytes: 0, snapshotAfterBytes: 200 });
+  harness.elect('n1', ['n1', 'n2']);
+  harness.propose('n1', 'before');
+  harness.settle(['n1', 'n2']);
+  harness.start('n1'); // Otherwise it would remain leader.
+  harness.elect('n2', ['n1', 'n2']);
+  harness.timeout('n2');
+  harness.deliver(harness.take('n2', 'n3', 'appendEntries'));
+  const refusal = harness.take('n3', 'n2', 'appendEntriesResult');
   expect(refusal.message).toMatchObject({ result: { matched: false } });
   for (let i = 0; i < 20; i++) {
-    hand.propose('n2', `after ${i}`);
-    hand.settle(['n1', 'n2']);
+    harness.propose('n2', `after ${i}`);
+    harness.settle(['n1', 'n2']);
   }
-  hand.step('n2', { type: 'takeSnapshot' });
-  hand.settle(['n1', 'n2']);
+  harness.step('n2', { type: 'takeSnapshot' });
+  harness.settle(['n1', 'n2']);
   const { result } = refusal.message as { result: { rejectedIndex: number } };
-  expect(hand.state('n2').log.baseIndex).toBeGreaterThan(result.rejectedIndex);
-  hand.deliver(refusal);
-  expect(hand.state('n2').progress.get('n3')!.mode).toBe('snapshot');
-  hand.settle();
-  for (let i = 0; i < 3; i++) hand.heartbeat('n2');
-  expect(hand.applied('n3')).toEqual(hand.applied('n2'));
+  expect(harness.state('n2').log.baseIndex).toBeGreaterThan(result.rejectedIndex);
+  harness.deliver(refusal);
+  expect(harness.state('n2').progress.get('n3')!.mode).toBe('snapshot');
+  harness.settle();
+  for (let i = 0; i < 3; i++) harness.heartbeat('n2');
+  expect(harness.applied('n3')).toEqual(harness.applied('n2'));
 });
 
-test('a leader that is leaving, and is asked to stay, need not catch up with itself', () => {
-  const hand = new Hand(4, {}, ['n1', 'n2', 'n3']);
+test('a leader whose removal is reverted does not wait to catch up with itself', () => {
+  const harness = new Harness(4, {}, ['n1', 'n2', 'n3']);
   const voters = (id: string): string =>
-    hand
+    harness
       .state(id)
       .configuration.voters.map((voter) => voter.id)
       .join(' ');
   const next = (): void => {
-    const letter = hand.wire.shift();
-    if (letter !== undefined) hand.deliver(letter);
-    else for (const id of hand.ids) hand.persist(id);
+    const envelope = harness.wire.shift();
+    if (envelope !== undefined) harness.deliver(envelope);
+    else for (const id of harness.ids) harness.persist(id);
   };
-  hand.elect('n1');
-  hand.change('n1', 'n2 n4');
-  for (let i = 0; i < 90 && hand.state('n4').configuration.outgoing === null; i++) next();
-  for (const id of hand.ids) hand.persist(id);
-  hand.wire = [];
-  // It is elected again while both halves decide, and asked for another target before it leaves with one of them.
-  hand.start('n1');
-  hand.now += 1000;
-  hand.timeout('n1');
-  for (let i = 0; i < 90 && hand.state('n1').role !== 'leader'; i++) next();
-  expect(hand.state('n1').configuration.outgoing).not.toBeNull();
-  const ref = hand.change('n1', 'n1 n2 n4');
-  hand.settle();
-  hand.calm();
-  expect(hand.outcome('n1', ref)).toBe('changed');
-  expect(hand.state('n1').role).toBe('leader');
+  harness.elect('n1');
+  harness.change('n1', 'n2 n4');
+  for (let i = 0; i < 90 && harness.state('n4').configuration.outgoing === null; i++) next();
+  for (const id of harness.ids) harness.persist(id);
+  harness.wire = [];
+  // It is re-elected during joint consensus, and gets a new target before it leaves the joint configuration.
+  harness.start('n1');
+  harness.now += 1000;
+  harness.timeout('n1');
+  for (let i = 0; i < 90 && harness.state('n1').role !== 'leader'; i++) next();
+  expect(harness.state('n1').configuration.outgoing).not.toBeNull();
+  const ref = harness.change('n1', 'n1 n2 n4');
+  harness.settle();
+  harness.calm();
+  expect(harness.outcome('n1', ref)).toBe('changed');
+  expect(harness.state('n1').role).toBe('leader');
   for (const id of ['n1', 'n2', 'n4']) expect(voters(id), id).toBe('n1 n2 n4');
 });
 
-test('R31: who is left out by an entry that nobody else has stands all the same: the others need its log (thesis §4.2.2)', () => {
-  const hand = new Hand(4, {}, ['n1', 'n2']);
-  hand.elect('n1');
-  hand.change('n1', 'n3 n4');
-  // All have the joint configuration; what leaves it is on n1's disk alone, when that crashes.
-  for (let i = 0; i < 200 && hand.state('n1').configurations.at(-2)?.configuration.outgoing == null; i++) {
-    const letter = hand.wire.shift();
-    if (letter !== undefined) hand.deliver(letter);
-    else for (const id of hand.ids) hand.persist(id);
+test('R31: a node removed by an entry that only it has still campaigns (thesis §4.2.2)', () => {
+  const harness = new Harness(4, {}, ['n1', 'n2']);
+  harness.elect('n1');
+  harness.change('n1', 'n3 n4');
+  // All nodes have the joint configuration. Only n1 has the final one when it crashes.
+  for (let i = 0; i < 200 && harness.state('n1').configurations.at(-2)?.configuration.outgoing == null; i++) {
+    const envelope = harness.wire.shift();
+    if (envelope !== undefined) harness.deliver(envelope);
+    else for (const id of harness.ids) harness.persist(id);
   }
   const voters = (id: string): string =>
-    hand
+    harness
       .state(id)
       .configuration.voters.map((voter) => voter.id)
       .join(' ');
-  expect(hand.state('n1').configuration.outgoing).toBeNull();
-  for (const id of hand.ids) hand.persist(id);
-  hand.wire = [];
-  for (const id of hand.ids) hand.start(id);
-  for (const id of ['n2', 'n3', 'n4']) expect(hand.state(id).configuration.outgoing, id).not.toBeNull();
-  // Both of {n1 n2} must vote, and n1 has more than anybody.
-  for (const id of ['n2', 'n3', 'n4']) expect(() => hand.elect(id), id).toThrow('not elected');
-  hand.now += 1000;
-  hand.timeout('n1');
-  hand.settle(); // It is elected, commits that entry, and hands over.
+  expect(harness.state('n1').configuration.outgoing).toBeNull();
+  for (const id of harness.ids) harness.persist(id);
+  harness.wire = [];
+  for (const id of harness.ids) harness.start(id);
+  for (const id of ['n2', 'n3', 'n4']) expect(harness.state(id).configuration.outgoing, id).not.toBeNull();
+  // Both n1 and n2 must vote, and n1 has the longest log.
+  for (const id of ['n2', 'n3', 'n4']) expect(() => harness.elect(id), id).toThrow('not elected');
+  harness.now += 1000;
+  harness.timeout('n1');
+  harness.settle(); // It is elected, commits that entry, and transfers leadership.
   for (const id of ['n3', 'n4']) expect(voters(id), id).toBe('n3 n4');
-  expect(['n3', 'n4'].filter((id) => hand.state(id).role === 'leader')).toHaveLength(1);
-  for (let i = 0; i < 3; i++) hand.timeout('n1');
-  expect(hand.state('n1').role).toBe('follower');
+  expect(['n3', 'n4'].filter((id) => harness.state(id).role === 'leader')).toHaveLength(1);
+  for (let i = 0; i < 3; i++) harness.timeout('n1');
+  expect(harness.state('n1').role).toBe('follower');
 });
 
-test('R37: a follower is fed one snapshot, though the next is due before it has it all: what came meanwhile is sent as entries', () => {
-  const hand = new Hand(3, { keepBytes: 0, snapshotAfterBytes: 300, chunkBytes: 40 });
-  hand.elect('n1', ['n1', 'n2']);
+test('R37: a follower receives one snapshot and then entries, even if a newer snapshot is taken during the transfer', () => {
+  const harness = new Harness(3, { keepBytes: 0, snapshotAfterBytes: 300, chunkBytes: 40 });
+  harness.elect('n1', ['n1', 'n2']);
   for (let i = 0; i < 100; i++) {
-    hand.propose('n1', `word${i}`);
-    hand.settle(['n1', 'n2']);
+    harness.propose('n1', `word${i}`);
+    harness.settle(['n1', 'n2']);
   }
   const fed = new Set<number>();
-  hand.timeout('n1');
-  for (let left = 2_000; left > 0 && hand.applied('n3').length < hand.applied('n1').length; left--) {
-    const letter = hand.wire.shift();
-    if (letter === undefined) hand.timeout('n1');
+  harness.timeout('n1');
+  for (let left = 2_000; left > 0 && harness.applied('n3').length < harness.applied('n1').length; left--) {
+    const envelope = harness.wire.shift();
+    if (envelope === undefined) harness.timeout('n1');
     else {
-      hand.deliver(letter);
-      if (letter.message.type === 'installSnapshot') {
-        fed.add(letter.message.snapshot.index);
-        hand.propose('n1', 'w'); // No more bytes than a chunk has.
+      harness.deliver(envelope);
+      if (envelope.message.type === 'installSnapshot') {
+        fed.add(envelope.message.snapshot.index);
+        harness.propose('n1', 'w'); // No larger than a chunk.
       }
     }
-    for (const id of hand.ids) hand.persist(id);
+    for (const id of harness.ids) harness.persist(id);
   }
-  expect(hand.state('n1').snapshot!.index).toBeGreaterThan([...fed][0]!);
-  expect(hand.applied('n3')).toEqual(hand.applied('n1'));
+  expect(harness.state('n1').snapshot!.index).toBeGreaterThan([...fed][0]!);
+  expect(harness.applied('n3')).toEqual(harness.applied('n1'));
   expect(fed.size).toBe(1);
 });

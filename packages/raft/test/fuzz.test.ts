@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { fuzz } from './fuzz.js';
 
-test('20,000 byte strings: each is refused by a DecodeError, or is what encoding gives', () => {
+test('20,000 inputs each throw DecodeError or are canonical encodings', () => {
   const { count, taken } = fuzz(20_000, 1);
-  // Both happen: a fuzzer whose bytes are all refused at the first byte has tried nothing.
+  // Both cases must occur, or the fuzzer never got past the first byte.
   expect(taken).toBeGreaterThan(count / 100);
   expect(taken).toBeLessThan(count / 2);
 });

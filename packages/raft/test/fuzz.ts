@@ -1,4 +1,4 @@
-/** Bytes that nobody sent, against the decoders: mutated and spliced good ones, good ones of others, and noise. */
+/** Fuzzes the decoders with mutated and spliced valid inputs, valid inputs of other types, and noise. */
 import { isDecodeError } from '@dsys/codec';
 import { Random } from '@dsys/codec/testing';
 import {
@@ -36,15 +36,15 @@ const DECODERS: readonly {
 ];
 
 export interface Fuzzed {
-  /** Bytes that were tried. */
+  /** The number of inputs tried. */
   readonly count: number;
-  /** Of them, those that were a message or a record. */
+  /** The number that decoded as a message or record. */
   readonly taken: number;
 }
 
 /**
- * Tries so many byte strings. Each is refused by a `DecodeError`, or is exactly what encoding gives for what it says; else
- * this throws, with the seed and the bytes.
+ * Tries `count` inputs. Each must throw a `DecodeError` or re-encode to the same bytes. Otherwise this throws, with the
+ * seed and the input.
  */
 export function fuzz(count: number, seed: number): Fuzzed {
   const random = new Random(seed);
@@ -54,7 +54,7 @@ export function fuzz(count: number, seed: number): Fuzzed {
     const bytes = drawn(random, good);
     try {
       const again = decode(bytes);
-      if (Buffer.compare(again, bytes) !== 0) throw new Error('it is encoded otherwise');
+      if (Buffer.compare(again, bytes) !== 0) throw new Error('it re-encodes to different bytes');
       taken++;
     } catch (error) {
       if (isDecodeError(error)) continue;
@@ -70,7 +70,7 @@ function drawn(random: Random, good: readonly Uint8Array[]): Uint8Array {
   if (random.below(20) === 0) return random.bytes(random.below(80));
   let bytes = one.slice();
   if (random.below(4) === 0) {
-    // The beginning of one and the end of another.
+    // Splice the start of one input with the end of another.
     const other = good[random.below(good.length)]!;
     bytes = new Uint8Array([
       ...one.slice(0, random.below(one.length + 1)),

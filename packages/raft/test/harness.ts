@@ -1,6 +1,6 @@
 /**
- * A cluster in one's hands: messages wait on a wire until they are delivered or dropped, writes wait until the disk is told
- * to finish them, and time moves when it is moved. State machines do at once what they are given.
+ * A manually driven cluster. Messages wait until the test delivers or drops them, writes wait until the test completes
+ * them, and time advances only on request. State machines apply instantly.
  */
 import type { Input, Output, Protocol } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
@@ -19,23 +19,23 @@ import { mockUpgrade } from '../src/upgrade-testing.js';
 const GROUP = { cluster: 'hand' };
 /** This release. */
 export const THIS: Protocol<RaftTypes> = raft(GROUP);
-/** The one after it. */
+/** The mock next release. */
 export const NEXT: Protocol<RaftTypes> = mockUpgrade(GROUP).newer;
 
-export interface Letter {
+export interface Envelope {
   readonly from: string;
   readonly to: string;
   readonly message: RaftMessage;
 }
 
-class HandNode {
+class HarnessNode {
   core!: RaftCore;
   /** The release that it runs. */
   software: Protocol<RaftTypes>;
   records: StoredRecord[] = [];
   snapshots = new Map<string, Uint8Array>();
-  /** Bytes for which its disk has room in a snapshot that comes. */
-  snapshotRoom = Number.POSITIVE_INFINITY;
+  /** Bytes of free space for an incoming snapshot. */
+  snapshotSpace = Number.POSITIVE_INFINITY;
   writing: { readonly id: number; readonly writes: readonly RaftRecord[]; readonly compactTo: number | undefined }[] =
     [];
   outputs: Output<RaftTypes>[] = [];
@@ -51,25 +51,25 @@ class HandNode {
   }
 }
 
-export class Hand {
+export class Harness {
   now = 1000;
   readonly ids: readonly string[];
-  readonly nodes: ReadonlyMap<string, HandNode>;
-  wire: Letter[] = [];
-  /** Is told of each step before its outputs are performed. */
+  readonly nodes: ReadonlyMap<string, HarnessNode>;
+  wire: Envelope[] = [];
+  /** Called for each step, before its outputs are executed. */
   watch: ((id: string, input: Input<RaftTypes>, outputs: readonly Output<RaftTypes>[]) => void) | null = null;
   private readonly options: Partial<RaftOptions>;
   private readonly ownOptions = new Map<string, Partial<RaftOptions>>();
   private lastRef = 0;
 
-  /** The first so many, or those named, begin the cluster; the others have an empty disk. */
-  private readonly founders: readonly string[];
+  /** The initial members. The other nodes start with an empty disk. */
+  private readonly initialMembers: readonly string[];
 
-  constructor(count = 3, options: Partial<RaftOptions> = {}, founders?: readonly string[], software = THIS) {
+  constructor(count = 3, options: Partial<RaftOptions> = {}, initialMembers?: readonly string[], software = THIS) {
     this.ids = Array.from({ length: count }, (_, i) => `n${i + 1}`);
     this.options = options;
-    this.founders = founders ?? this.ids;
-    this.nodes = new Map(this.ids.map((id) => [id, new HandNode(software)]));
+    this.initialMembers = initialMembers ?? this.ids;
+    this.nodes = new Map(this.ids.map((id) => [id, new HarnessNode(software)]));
     for (const id of this.ids) this.start(id);
   }
 
@@ -81,15 +81,15 @@ export class Hand {
     return this.core(id).state;
   }
 
-  /** From its disk; with options of its own from then on, where some are given. */
+  /** Starts a node from its disk. Any `options` also apply to later starts. */
   start(id: string, options?: Partial<RaftOptions>): void {
     if (options !== undefined) this.ownOptions.set(id, options);
     const node = this.nodes.get(id)!;
     node.boot++;
     node.writing = [];
     node.applied = [];
-    const voters = this.founders.map((each) => ({ id: each, incarnation: 1, address: '' }));
-    const bootstrap = this.founders.includes(id) ? { voters, outgoing: null, learners: [] } : null;
+    const voters = this.initialMembers.map((each) => ({ id: each, incarnation: 1, address: '' }));
+    const bootstrap = this.initialMembers.includes(id) ? { voters, outgoing: null, learners: [] } : null;
     const { core, outputs } = node.software.recover(
       {
         bootstrap,
@@ -114,7 +114,7 @@ export class Hand {
     if (node.boot === 1) this.persist(id);
   }
 
-  /** It is started again as this release; or throws, and stays as it was. */
+  /** Restarts a node with this release. If that throws, the node is unchanged. */
   install(id: string, software: Protocol<RaftTypes>, options?: Partial<RaftOptions>): void {
     const node = this.nodes.get(id)!;
     const before = node.software;
@@ -127,7 +127,7 @@ export class Hand {
     }
   }
 
-  /** Comes back from a disk that has this as well. */
+  /** Restarts a node with these records appended to its disk. */
   startWith(id: string, ...records: readonly RaftRecord[]): void {
     const node = this.nodes.get(id)!;
     for (const bytes of node.software.encodeRecords(records))
@@ -135,7 +135,7 @@ export class Hand {
     this.start(id);
   }
 
-  /** It stops, and the record that has this index is lost with all behind it; or all of it. Comes back in doubt. */
+  /** Restarts a node after corrupting its log from the record that holds `index`, or entirely for index 0. */
   damage(id: string, index: number, options?: Partial<RaftOptions>): void {
     const node = this.nodes.get(id)!;
     const lost = node.records.find(({ bytes }) => {
@@ -153,7 +153,7 @@ export class Hand {
     return outputs;
   }
 
-  /** Everything that it was asked to write becomes durable, at once; or the first so many writes. */
+  /** Completes all pending writes of a node, or the first `count`. */
   persist(id: string, count: number = Number.MAX_SAFE_INTEGER): void {
     const node = this.nodes.get(id)!;
     const done = node.writing.splice(0, count);
@@ -167,7 +167,7 @@ export class Hand {
     this.step(id, { type: 'persisted', id: done.at(-1)!.id, position: node.nextPosition - 1 });
   }
 
-  /** The disk was full. */
+  /** Rejects the pending writes as if the disk were full. */
   refuse(id: string): void {
     const node = this.nodes.get(id)!;
     const [first] = node.writing;
@@ -175,14 +175,14 @@ export class Hand {
     this.step(id, { type: 'refused', id: first!.id });
   }
 
-  /** Its clock reaches its deadline. */
+  /** Advances to the node's deadline and fires its timeout. */
   timeout(id: string): void {
     this.now = Math.max(this.now, this.core(id).deadline());
     this.step(id, { type: 'timeout' });
   }
 
-  /** The first letter like this. */
-  take(from: string, to: string, type?: RaftMessage['type']): Letter {
+  /** Removes and returns the first matching in-flight message. */
+  take(from: string, to: string, type?: RaftMessage['type']): Envelope {
     const at = this.wire.findIndex(
       (each) => each.from === from && each.to === to && (type === undefined || each.message.type === type),
     );
@@ -190,27 +190,27 @@ export class Hand {
     return this.wire.splice(at, 1)[0]!;
   }
 
-  deliver({ from, to, message }: Letter): Output<RaftTypes>[] {
+  deliver({ from, to, message }: Envelope): Output<RaftTypes>[] {
     const bytes = this.nodes.get(from)!.software.encodeMessage(message);
     return this.step(to, { type: 'receive', from, message: this.nodes.get(to)!.software.decodeMessage(bytes) });
   }
 
-  /** Until nothing is left to do between these nodes; what goes elsewhere is lost. */
+  /** Runs these nodes until they are idle. Messages to other nodes are dropped. */
   settle(ids: readonly string[] = this.ids): void {
     for (let left = 10_000; left > 0; left--) {
-      const letter = this.wire.shift();
-      if (letter !== undefined) {
-        if (ids.includes(letter.from) && ids.includes(letter.to)) this.deliver(letter);
+      const envelope = this.wire.shift();
+      if (envelope !== undefined) {
+        if (ids.includes(envelope.from) && ids.includes(envelope.to)) this.deliver(envelope);
         continue;
       }
       const writer = ids.find((id) => this.nodes.get(id)!.writing.length > 0);
       if (writer === undefined) return;
       this.persist(writer);
     }
-    throw new Error('it goes on for ever');
+    throw new Error('the cluster never becomes idle');
   }
 
-  /** It times out and wins, as far as these nodes go. */
+  /** Makes a node time out and win an election among these nodes. */
   elect(id: string, ids: readonly string[] = this.ids): void {
     this.now += 1000;
     for (let tries = 0; tries < 5 && this.state(id).role !== 'leader'; tries++) {
@@ -240,7 +240,7 @@ export class Hand {
     return this.lastRef;
   }
 
-  /** Asks for these voters and learners, by name; `n4/2` is another disk of n4. */
+  /** Requests a membership change. `n4/2` means incarnation 2 of n4. */
   change(id: string, voters: string, learners = ''): number {
     const target = { voters: members(voters), learners: members(learners) };
     this.step(id, { type: 'changeMembers', ref: ++this.lastRef, target });
@@ -252,12 +252,12 @@ export class Hand {
     return this.lastRef;
   }
 
-  /** All that a node was answered, in full. */
+  /** Returns the full response to a request. */
   answer(id: string, ref: number): Output<RaftTypes> | undefined {
     return this.nodes.get(id)!.outputs.find((output) => output.type === 'answer' && output.ref === ref);
   }
 
-  /** Heartbeats of whoever leads, until nothing is left to settle. */
+  /** Runs leader heartbeats until no work is pending. */
   calm(ids: readonly string[] = this.ids): void {
     for (let left = 30; left > 0; left--) {
       const leader = ids.find((id) => this.state(id).role === 'leader');
@@ -266,10 +266,10 @@ export class Hand {
       const { isSettling, transfer } = this.state(leader);
       if (!isSettling && transfer === null) return;
     }
-    throw new Error('it goes on for ever');
+    throw new Error('the cluster never becomes idle');
   }
 
-  /** Its disk is another one now, and empty. */
+  /** Replaces a node's disk with an empty one. */
   wipe(id: string, options: Partial<RaftOptions> = {}): void {
     const node = this.nodes.get(id)!;
     node.records = [];
@@ -329,7 +329,7 @@ export class Hand {
         case 'writeSnapshot': {
           const { name, offset, bytes, isLast } = output;
           const whole = new Uint8Array([...(node.snapshots.get(name) ?? []).slice(0, offset), ...bytes]);
-          if (whole.length > node.snapshotRoom) {
+          if (whole.length > node.snapshotSpace) {
             node.snapshots.delete(name);
             then.push({ type: 'snapshotWritten', name, offset: null, info: null });
             break;
@@ -355,7 +355,7 @@ export const members = (names: string): Member[] =>
     return id === '' ? [] : [{ id, incarnation: Number(incarnation), address: `${id}.local` }];
   });
 
-/** As good a checksum as any. */
+/** Snapshot metadata with a simple checksum. */
 const infoOf = (name: string, bytes: Uint8Array) => ({
   name,
   bytes: bytes.length,
@@ -363,9 +363,9 @@ const infoOf = (name: string, bytes: Uint8Array) => ({
   damaged: false,
 });
 
-/** The types of what was asked for, for a glance. */
+/** Returns the types of the outputs. */
 export const typesOf = (outputs: readonly Output<RaftTypes>[]): string[] => outputs.map(({ type }) => type);
 
-/** What was sent, in order. */
+/** Returns the sent messages, in order. */
 export const sentBy = (outputs: readonly Output<RaftTypes>[]): RaftMessage[] =>
   outputs.flatMap((output) => (output.type === 'send' ? [output.message] : []));

@@ -1,117 +1,117 @@
-/** Whatever else happens while a leader has a lease: nobody is elected, so what it reads is new (R11, thesis §6.4.1). */
+/** No other leader is elected while a lease is valid, so lease reads are never stale (R11, thesis §6.4.1). */
 import { expect, test } from 'vitest';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 
 const LEASE = { leaseReads: { maxDriftPpm: 0 } };
 
-/** Something new is written by one, and another is asked that has heard nothing of it: both must not succeed. */
-function expectNoStaleRead(hand: Hand, reader: string, writer: string, ids: readonly string[]): void {
-  const written = hand.propose(writer, 'new');
-  hand.settle(ids);
-  const read = hand.read(reader);
-  expect([hand.outcome(writer, written), hand.outcome(reader, read)]).not.toEqual(['applied', 'readable']);
+/** Writes on one node and reads on another that has not seen the write. At most one of the two may succeed. */
+function expectNoStaleRead(harness: Harness, reader: string, writer: string, ids: readonly string[]): void {
+  const written = harness.propose(writer, 'new');
+  harness.settle(ids);
+  const read = harness.read(reader);
+  expect([harness.outcome(writer, written), harness.outcome(reader, read)]).not.toEqual(['applied', 'readable']);
 }
 
-test('R11: who learned of a later term from somebody else helps nobody to power while it hears a leader', () => {
-  const hand = new Hand(3, LEASE);
-  hand.elect('n1');
-  hand.timeout('n1');
-  for (const id of ['n2', 'n3']) hand.deliver(hand.take('n1', id));
-  hand.now += 60;
-  hand.settle();
-  hand.now += 40; // n1 is late: both others ask beforehand
-  for (const id of ['n2', 'n3']) hand.step(id, { type: 'timeout' });
-  const asked = hand.take('n2', 'n3', 'preVote');
-  hand.deliver(hand.take('n3', 'n2', 'preVote'));
-  const granted = hand.take('n2', 'n3', 'preVoteResult');
-  hand.wire = [];
-  hand.step('n1', { type: 'timeout' }); // n2 hears it again, and n1 has a lease
-  hand.deliver(hand.take('n1', 'n2', 'appendEntries'));
-  hand.deliver(hand.take('n2', 'n1', 'appendEntriesResult'));
-  hand.wire = [];
-  hand.deliver(granted);
-  hand.persist('n3'); // n3 stands
-  const request = hand.take('n3', 'n2', 'requestVote');
-  hand.deliver(asked);
-  hand.deliver(hand.take('n3', 'n2', 'preVoteResult')); // a refusal tells n2 the term of n3
-  hand.wire = [];
-  hand.deliver(request);
-  hand.settle(['n2', 'n3']);
-  expectNoStaleRead(hand, 'n1', 'n3', ['n2', 'n3']);
+test('R11: a node with a live leader does not vote in a later term that it learned from another node', () => {
+  const harness = new Harness(3, LEASE);
+  harness.elect('n1');
+  harness.timeout('n1');
+  for (const id of ['n2', 'n3']) harness.deliver(harness.take('n1', id));
+  harness.now += 60;
+  harness.settle();
+  harness.now += 40; // n1 is late, so both followers start a pre-vote.
+  for (const id of ['n2', 'n3']) harness.step(id, { type: 'timeout' });
+  const asked = harness.take('n2', 'n3', 'preVote');
+  harness.deliver(harness.take('n3', 'n2', 'preVote'));
+  const granted = harness.take('n2', 'n3', 'preVoteResult');
+  harness.wire = [];
+  harness.step('n1', { type: 'timeout' }); // n2 receives a heartbeat again, and n1 has a lease.
+  harness.deliver(harness.take('n1', 'n2', 'appendEntries'));
+  harness.deliver(harness.take('n2', 'n1', 'appendEntriesResult'));
+  harness.wire = [];
+  harness.deliver(granted);
+  harness.persist('n3'); // n3 campaigns.
+  const request = harness.take('n3', 'n2', 'requestVote');
+  harness.deliver(asked);
+  harness.deliver(harness.take('n3', 'n2', 'preVoteResult')); // The rejection gives n2 the term of n3.
+  harness.wire = [];
+  harness.deliver(request);
+  harness.settle(['n2', 'n3']);
+  expectNoStaleRead(harness, 'n1', 'n3', ['n2', 'n3']);
 });
 
-test('R11: a leader that leaves has no lease on the only voter that is left, which may lead at once when it comes back', () => {
-  const hand = new Hand(2, LEASE);
-  hand.elect('n1');
-  hand.change('n1', 'n2');
-  hand.deliver(hand.take('n1', 'n2', 'appendEntries'));
-  hand.persist('n2');
-  hand.wire = []; // n1 does not hear that
-  hand.start('n2');
-  if (hand.now >= hand.core('n2').deadline()) hand.step('n2', { type: 'timeout' });
-  hand.settle(['n2']);
-  expectNoStaleRead(hand, 'n1', 'n2', ['n2']);
+test('R11: a removed leader has no lease based on the only remaining voter, which can lead immediately after a restart', () => {
+  const harness = new Harness(2, LEASE);
+  harness.elect('n1');
+  harness.change('n1', 'n2');
+  harness.deliver(harness.take('n1', 'n2', 'appendEntries'));
+  harness.persist('n2');
+  harness.wire = []; // n1 does not receive that.
+  harness.start('n2');
+  if (harness.now >= harness.core('n2').deadline()) harness.step('n2', { type: 'timeout' });
+  harness.settle(['n2']);
+  expectNoStaleRead(harness, 'n1', 'n2', ['n2']);
 });
 
-test('R11: who answered a leader before its first write was durable comes back, and waits for that leader', () => {
-  const hand = new Hand(3, LEASE);
-  hand.elect('n3', ['n1', 'n3']);
-  hand.transfer('n3', 'n1');
-  hand.settle(['n1', 'n3']);
-  hand.heartbeat('n1', ['n1', 'n3']);
-  const voters = hand.ids.map((id) => ({ id, incarnation: 1, address: '' }));
-  hand.wipe('n2', { bootstrap: { voters, outgoing: null, learners: [] } }); // as at its first start
+test('R11: a node that responded to a leader before its first write was durable does not vote right after a restart', () => {
+  const harness = new Harness(3, LEASE);
+  harness.elect('n3', ['n1', 'n3']);
+  harness.transfer('n3', 'n1');
+  harness.settle(['n1', 'n3']);
+  harness.heartbeat('n1', ['n1', 'n3']);
+  const voters = harness.ids.map((id) => ({ id, incarnation: 1, address: '' }));
+  harness.wipe('n2', { bootstrap: { voters, outgoing: null, learners: [] } }); // as at its first start
   for (let i = 0; i < 4; i++) {
-    hand.wire = []; // n3 hears nothing any more
-    hand.timeout('n1');
+    harness.wire = []; // n3 receives nothing more.
+    harness.timeout('n1');
   }
-  hand.deliver(hand.take('n1', 'n2'));
-  hand.deliver(hand.take('n2', 'n1')); // a refusal, at once
-  hand.now += 20;
-  expect(hand.nodes.get('n2')!.records).toEqual([]);
-  hand.start('n2');
-  hand.step('n3', { type: 'timeout' });
-  hand.wire = hand.wire.filter(({ to }) => to !== 'n1');
-  hand.settle(['n2', 'n3']);
-  expectNoStaleRead(hand, 'n1', 'n3', ['n2', 'n3']);
+  harness.deliver(harness.take('n1', 'n2'));
+  harness.deliver(harness.take('n2', 'n1')); // An immediate rejection.
+  harness.now += 20;
+  expect(harness.nodes.get('n2')!.records).toEqual([]);
+  harness.start('n2');
+  harness.step('n3', { type: 'timeout' });
+  harness.wire = harness.wire.filter(({ to }) => to !== 'n1');
+  harness.settle(['n2', 'n3']);
+  expectNoStaleRead(harness, 'n1', 'n3', ['n2', 'n3']);
 });
 
-test('R11: a leader that has left, and can’t hand over since its disk is full, has no lease on those who stay', () => {
-  const hand = new Hand(2, LEASE);
-  hand.elect('n1');
-  hand.change('n1', 'n2');
-  hand.persist('n1');
-  hand.propose('n1', 'x');
-  hand.refuse('n1');
-  hand.deliver(hand.take('n1', 'n2', 'appendEntries')); // of 'x' n2 hears nothing
-  hand.wire = [];
-  hand.persist('n2');
-  hand.deliver(hand.take('n2', 'n1', 'appendEntriesResult')); // committed: n2 is the only voter
-  hand.wire = [];
-  hand.read('n2');
-  while (hand.wire.length > 0) hand.deliver(hand.wire.shift()!); // n2 learns that
-  hand.step('n2', { type: 'takeSnapshot' });
-  hand.persist('n2');
-  hand.wire = [];
-  hand.start('n2');
-  if (hand.now >= hand.core('n2').deadline()) hand.step('n2', { type: 'timeout' });
-  hand.settle(['n2']);
-  expectNoStaleRead(hand, 'n1', 'n2', ['n2']);
+test('R11: a removed leader that cannot transfer leadership because its disk is full has no lease', () => {
+  const harness = new Harness(2, LEASE);
+  harness.elect('n1');
+  harness.change('n1', 'n2');
+  harness.persist('n1');
+  harness.propose('n1', 'x');
+  harness.refuse('n1');
+  harness.deliver(harness.take('n1', 'n2', 'appendEntries')); // n2 does not receive 'x'.
+  harness.wire = [];
+  harness.persist('n2');
+  harness.deliver(harness.take('n2', 'n1', 'appendEntriesResult')); // committed: n2 is the only voter
+  harness.wire = [];
+  harness.read('n2');
+  while (harness.wire.length > 0) harness.deliver(harness.wire.shift()!); // n2 learns that
+  harness.step('n2', { type: 'takeSnapshot' });
+  harness.persist('n2');
+  harness.wire = [];
+  harness.start('n2');
+  if (harness.now >= harness.core('n2').deadline()) harness.step('n2', { type: 'timeout' });
+  harness.settle(['n2']);
+  expectNoStaleRead(harness, 'n1', 'n2', ['n2']);
 });
 
-test('R11: a leader whose clock stood still has no lease, nor gets one from answers to older rounds', () => {
-  const hand = new Hand(3, LEASE);
-  hand.elect('n1');
-  expect(hand.outcome('n1', hand.read('n1'))).toBe('readable'); // by its lease, at once
-  hand.timeout('n1');
-  for (const id of ['n2', 'n3']) hand.deliver(hand.take('n1', id));
-  const [answer] = [hand.take('n2', 'n1')]; // on its way while the machine of n1 is suspended
-  hand.wire = [];
-  hand.step('n1', { type: 'endLease' });
-  hand.deliver(answer);
-  const read = hand.read('n1');
-  expect(hand.outcome('n1', read)).toBeUndefined();
-  hand.settle();
-  expect(hand.outcome('n1', read)).toBe('readable');
-  expect(hand.outcome('n1', hand.read('n1'))).toBe('readable'); // the new round gives a new lease
+test('R11: a leader whose clock was stopped has no lease, even after responses to earlier rounds', () => {
+  const harness = new Harness(3, LEASE);
+  harness.elect('n1');
+  expect(harness.outcome('n1', harness.read('n1'))).toBe('readable'); // Served immediately from the lease.
+  harness.timeout('n1');
+  for (const id of ['n2', 'n3']) harness.deliver(harness.take('n1', id));
+  const [answer] = [harness.take('n2', 'n1')]; // In flight while the machine of n1 is suspended.
+  harness.wire = [];
+  harness.step('n1', { type: 'endLease' });
+  harness.deliver(answer);
+  const read = harness.read('n1');
+  expect(harness.outcome('n1', read)).toBeUndefined();
+  harness.settle();
+  expect(harness.outcome('n1', read)).toBe('readable');
+  expect(harness.outcome('n1', harness.read('n1'))).toBe('readable'); // the new round gives a new lease
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { LogEntry } from '../src/index.js';
 import { RaftLog, sizeOf } from '../src/log.js';
 
-/** The slow, obvious second version: a list of entries behind an index. */
+/** A simple reference implementation: a list of entries after an index. */
 class Plain {
   base = 0;
   entries: LogEntry[] = [];
@@ -14,7 +14,7 @@ class Plain {
   }
 }
 
-test('R22: bytes between any two places are what the entries there have, whatever fell or was let go of', () => {
+test('R22: bytesBetween matches the reference after any truncation and compaction', () => {
   const act = fc.record({
     what: fc.constantFrom('append', 'append', 'append', 'truncate', 'trim', 'restart'),
     size: fc.nat(40),

@@ -1,4 +1,4 @@
-/** Members change on real nodes: drivers on one clock, with transports that reach their peers and nobody else. */
+/** Membership changes on running drivers that share one clock. Each transport reaches only its peers. */
 import { Driver, ManualClock } from '@dsys/core/driver';
 import { type Member, type RaftAnswer, type RaftCore, type RaftTypes, raft } from '@dsys/raft';
 import { memoryNetwork } from '@dsys/transport';
@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { asStateMachine, bytesOf, Diary } from './counter.js';
 
 const member = (id: string, incarnation = 1): Member => ({ id, incarnation, address: id });
-const FOUNDERS = ['n1', 'n2', 'n3'].map((id) => member(id));
+const INITIAL_MEMBERS = ['n1', 'n2', 'n3'].map((id) => member(id));
 
 class Cluster {
   readonly clock = new ManualClock();
@@ -21,7 +21,7 @@ class Cluster {
     const driver = await Driver.start({
       protocol: raft({ cluster: 'nodes' }),
       options: {
-        bootstrap: isFounder ? { voters: FOUNDERS, outgoing: null, learners: [] } : null,
+        bootstrap: isFounder ? { voters: INITIAL_MEMBERS, outgoing: null, learners: [] } : null,
         incarnation,
         seed: Number(id.slice(1)),
         electionTimeoutMs: { min: 50, max: 150 },
@@ -44,7 +44,7 @@ class Cluster {
     }
   }
 
-  /** Asks one after the other until one takes it. */
+  /** Tries the nodes in turn until one accepts the request. */
   async ask(input: (ref: number) => Parameters<RaftCore['step']>[0]): Promise<string> {
     for (let turns = 0; turns < 200; turns++) {
       for (const driver of this.running.values()) {
@@ -56,7 +56,7 @@ class Cluster {
       }
       await this.pass(20);
     }
-    throw new Error('nobody leads');
+    throw new Error('there is no leader');
   }
 
   change(...voters: readonly Member[]): Promise<string> {
@@ -75,9 +75,9 @@ class Cluster {
   }
 }
 
-test('a node joins in the place of another, which is switched off; then one comes back with another disk', async () => {
+test('a new node replaces a stopped one, then a node rejoins with a new disk', async () => {
   const cluster = new Cluster();
-  for (const { id } of FOUNDERS) await cluster.start(id, true);
+  for (const { id } of INITIAL_MEMBERS) await cluster.start(id, true);
   expect(await cluster.propose('one')).toBe('applied');
   await cluster.start('n4', false);
   expect(await cluster.change(member('n2'), member('n3'), member('n4'))).toBe('changed');
@@ -91,7 +91,7 @@ test('a node joins in the place of another, which is switched off; then one come
   expect(await cluster.propose('three')).toBe('applied');
   await cluster.pass(100);
   for (const id of ['n2', 'n3', 'n4']) expect(cluster.diaries.get(id)!.lines, id).toEqual(['one', 'two', 'three']);
-  // Three vote: with any two of them it goes on.
+  // There are three voters, so any two form a quorum.
   await cluster.close('n2');
   expect(await cluster.propose('four')).toBe('applied');
   for (const id of ['n3', 'n4']) await cluster.close(id);

@@ -1,4 +1,4 @@
-/** The way to a target, against a slow and obvious second version: quorums as sets that are all looked at. */
+/** Checks the planned steps against a reference implementation that enumerates all quorums. */
 import type { Configuration, Member } from '@dsys/raft';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -9,7 +9,7 @@ import { member } from './samples.js';
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 const SELF = { cluster: 'c', group: 0, id: 'z', incarnation: 1 };
 
-/** All configurations of these: each votes, learns, or takes no part. */
+/** Returns every configuration in which each of these nodes is a voter, a learner or absent. */
 function configurationsOf(ids: readonly string[]): Configuration[] {
   const all: Configuration[] = [];
   for (let number = 0; number < 3 ** ids.length; number++) {
@@ -20,7 +20,7 @@ function configurationsOf(ids: readonly string[]): Configuration[] {
   return all;
 }
 
-/** All configurations on the way, the first and the last included. */
+/** Returns all configurations from `from` to `target`, inclusive. */
 function way(from: Configuration, target: Configuration): Configuration[] {
   const passed = [from];
   for (let left = 10; left > 0; left--) {
@@ -30,14 +30,15 @@ function way(from: Configuration, target: Configuration): Configuration[] {
       const step = nextStep(at, target);
       if (step === null) return passed;
       for (const { id } of step.promoted)
-        if (!at.learners.some((learner) => learner.id === id)) throw new Error(`${id} votes and has not learned`);
+        if (!at.learners.some((learner) => learner.id === id))
+          throw new Error(`${id} became a voter without being a learner`);
       const known = new Set([...at.voters, ...at.learners].map(nameOf));
       for (const voter of step.configuration.voters)
-        if (!known.has(nameOf(voter))) throw new Error(`${voter.id} votes and was no member`);
+        if (!known.has(nameOf(voter))) throw new Error(`${voter.id} became a voter without being a member`);
       passed.push(step.configuration);
     }
   }
-  throw new Error('the way has no end');
+  throw new Error('the plan does not terminate');
 }
 
 const nameOf = ({ id, incarnation }: Member): string => `${id}/${incarnation}`;
@@ -47,7 +48,7 @@ const hasMajority = (half: readonly string[], yes: ReadonlySet<string>): boolean
   half.filter((name) => yes.has(name)).length * 2 > half.length;
 const known = new Map<string, boolean>();
 
-/** Is there no way for two to be elected, or for two things to be committed: is no quorum of one apart from one of the other? */
+/** Returns whether every quorum of one configuration intersects every quorum of the other. */
 function doMeet(a: Configuration, b: Configuration): boolean {
   const [one, other] = [halvesOf(a), halvesOf(b)];
   const key = JSON.stringify([one, other]);
@@ -58,7 +59,7 @@ function doMeet(a: Configuration, b: Configuration): boolean {
   for (let bits = 0; bits < 1 << names.length && meet; bits++) {
     const yes = new Set(names.filter((_, i) => (bits >> i) & 1));
     if (!one.every((half) => hasMajority(half, yes))) continue;
-    // The best that the other can do is everybody else.
+    // The complement is the largest disjoint set.
     const rest = new Set(names.filter((name) => !yes.has(name)));
     meet = !other.every((half) => hasMajority(half, rest));
   }
@@ -71,7 +72,7 @@ const differ = (a: Configuration, b: Configuration): number => {
   return IDS.filter((id) => before!.has(id) !== after!.has(id)).length;
 };
 
-test('from each configuration of up to five nodes to each: quorums of neighbours meet, and it is joint where more than one voter differs (Raft §6, R13)', () => {
+test('between any configurations of up to five nodes, consecutive quorums intersect and multi-voter steps are joint (Raft §6, R13)', () => {
   const all = configurationsOf(IDS);
   expect(all).toHaveLength(3 ** 5 - 2 ** 5);
   const seen = { joint: 0, single: 0, steps: 0 };
@@ -92,7 +93,7 @@ test('from each configuration of up to five nodes to each: quorums of neighbours
   expect(seen.single).toBeGreaterThan(5_000);
 });
 
-test('two voters more or less in one step would have quorums that do not meet: the second version can say no', () => {
+test('the reference implementation detects disjoint quorums when two voters change in one step', () => {
   const of = (...ids: string[]): Configuration => ({
     voters: ids.map((id) => member(id)),
     outgoing: null,
@@ -103,7 +104,7 @@ test('two voters more or less in one step would have quorums that do not meet: t
   expect(doMeet(of('a', 'b'), of('a', 'b', 'c'))).toBe(true);
 });
 
-test('random ones of up to nine nodes, some with another disk: each ends at its target, and an id is never two members', () => {
+test('random changes of up to nine nodes reach their target, and no ID has two incarnations at once', () => {
   const ids = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'];
   const parts = fc.array(fc.constantFrom('', 'v', 'v', 'l', 'V', 'L'), { minLength: 9, maxLength: 9 });
   let replaced = 0;
@@ -130,7 +131,7 @@ test('random ones of up to nine nodes, some with another disk: each ends at its 
         const { voters, outgoing, learners } = passed[i]!;
         const names = new Map<string, number>();
         for (const { id, incarnation } of [...voters, ...(outgoing ?? []), ...learners]) {
-          expect(names.get(id) ?? incarnation, `${id} is two`).toBe(incarnation);
+          expect(names.get(id) ?? incarnation, `${id} has two incarnations`).toBe(incarnation);
           names.set(id, incarnation);
         }
         expect(doMeet(passed[i - 1]!, passed[i]!)).toBe(true);
@@ -143,7 +144,7 @@ test('random ones of up to nine nodes, some with another disk: each ends at its 
   expect(replaced).toBeGreaterThan(50);
 });
 
-test('a new address is in force before a learner is waited for at it', () => {
+test('a learner’s new address takes effect before its catch-up starts', () => {
   const at = (id: string, address: string): Member => ({ id, incarnation: 1, address });
   const from = { voters: [at('a', 'old')], outgoing: null, learners: [at('b', 'wrong')] };
   const target = { voters: [at('a', 'new'), at('b', 'right')], outgoing: null, learners: [] };

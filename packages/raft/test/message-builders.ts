@@ -1,4 +1,4 @@
-/** Messages as a node might get them, for tests that say by hand what others say. */
+/** Builders for the messages that tests inject into a node. */
 import type {
   AppendEntries,
   AppendEntriesResult,
@@ -11,11 +11,11 @@ import type {
   SnapshotPoint,
   Vote,
 } from '../src/index.js';
-import { Hand, sentBy } from './harness.js';
+import { Harness, sentBy } from './harness.js';
 
 const incarnation = 1;
 
-/** Of a log that is ahead of everybody's, unless it is said where it ends. */
+/** By default, the sender's log is ahead of all others. */
 export const preVote = (term: number, lastIndex = 99, lastTerm: number = term - 1): PreVote => ({
   type: 'preVote',
   term,
@@ -48,7 +48,7 @@ export const entry = (index: number, term: number): LogEntry => ({
   bytes: new TextEncoder().encode(`${index}.${term}`),
 });
 
-/** Entries of these terms behind an entry. */
+/** Builds an AppendEntries message with entries of these terms. */
 export const append = (
   term: number,
   prevLogIndex: number,
@@ -77,7 +77,7 @@ export const matched = (term: number, matchIndex: number, round = 1, boot = 1): 
   result: { matched: true, matchIndex },
 });
 
-/** All of a snapshot in one chunk. */
+/** Builds a whole snapshot as one chunk. */
 export const wholeSnapshot = (
   term: number,
   snapshot: SnapshotPoint,
@@ -95,25 +95,25 @@ export const wholeSnapshot = (
   ...more,
 });
 
-/** Delivers it, and gives what is sent in the same step. */
-export const say = (hand: Hand, from: string, to: string, message: RaftMessage): RaftMessage[] =>
-  sentBy(hand.step(to, { type: 'receive', from, message }));
+/** Delivers a message, and returns the messages sent in the same step. */
+export const inject = (harness: Harness, from: string, to: string, message: RaftMessage): RaftMessage[] =>
+  sentBy(harness.step(to, { type: 'receive', from, message }));
 
-/** Of its log, from its first entry on. */
-export function termsOf(hand: Hand, id: string): number[] {
-  const { log } = hand.state(id);
+/** Returns the terms of all entries in a node's log. */
+export function termsOf(harness: Harness, id: string): number[] {
+  const { log } = harness.state(id);
   return log.slice(log.firstIndex, log.lastIndex).map(({ term }) => term);
 }
 
-/** n1 leads, and n3 has missed so much that it is gone from the log. */
-export function behind(options: ConstructorParameters<typeof Hand>[1] = {}): Hand {
-  const hand = new Hand(3, { keepBytes: 0, chunkBytes: 4, ...options });
-  hand.elect('n1');
+/** Returns a cluster in which n1 is the leader and has compacted entries that n3 needs. */
+export function behind(options: ConstructorParameters<typeof Harness>[1] = {}): Harness {
+  const harness = new Harness(3, { keepBytes: 0, chunkBytes: 4, ...options });
+  harness.elect('n1');
   for (let i = 0; i < 5; i++) {
-    hand.propose('n1', `word${i}`);
-    hand.settle(['n1', 'n2']);
+    harness.propose('n1', `word${i}`);
+    harness.settle(['n1', 'n2']);
   }
-  hand.step('n1', { type: 'takeSnapshot' });
-  hand.persist('n1');
-  return hand;
+  harness.step('n1', { type: 'takeSnapshot' });
+  harness.persist('n1');
+  return harness;
 }

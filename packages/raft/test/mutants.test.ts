@@ -1,4 +1,7 @@
-/** Each fault has its regression test in the suite. `mutants.long.ts` runs them all; *tidy* sees that each finds its place. */
+/**
+ * Checks the mutant definitions. `mutants.long.ts` runs the mutants, and the conventions check verifies that each
+ * applies.
+ */
 import { checkRows } from '@dsys/mutation-kit';
 import { expect, test } from 'vitest';
 import { rows } from './mutants.js';
@@ -6,7 +9,7 @@ import { SYSTEMS } from './seeds.js';
 
 checkRows(import.meta.url, rows);
 
-test('the clusters that rows name are there', () => {
+test('every simulation that a mutant names exists', () => {
   const names = new Set(rows.flatMap(({ systems = [] }) => systems));
   expect([...names].filter((name) => SYSTEMS[name] === undefined)).toEqual([]);
 });

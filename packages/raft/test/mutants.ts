@@ -9,9 +9,9 @@ import { snapshots } from './mutants/snapshots.js';
 import { upgrades } from './mutants/upgrades.js';
 
 /**
- * Faults that implementations of Raft shipped, put back into this one. The numbers are the museum's; a letter behind one
- * tells apart the ways in which a fault can be made. All are killed by hand-written tests; which of them blind seeds find too
- * is for `npm run museum -- raft` to say, on these clusters where a row names no others.
+ * Mutation tests: bugs that Raft implementations have shipped, injected into this one. A letter after an ID marks a
+ * variant of the same bug. A regression test kills each mutant. `npm run mutants -- raft` reports which ones randomized
+ * simulation also finds, using these clusters unless a row names others.
  */
 export const rows: readonly Row[] = [
   ...on(['raft-few', 'raft-plain', 'raft', 'raft-two'], elections),

@@ -1,4 +1,4 @@
-/** Over TCP, which lets in no node that it was not told of. */
+/** Uses TCP, which rejects nodes that are not configured as peers. */
 import { freePort } from '@dsys/machine-kit/ports';
 import { openTcp } from '@dsys/transport/tcp';
 import { MemoryDisk, openMemory } from '@dsys/wal';
@@ -7,10 +7,10 @@ import { RaftNode } from '../src/driver/index.js';
 
 const OLD = ['n1', 'n2', 'n3'];
 const stateMachine = { apply: () => new Uint8Array(), snapshot: () => new Uint8Array(), restore: () => undefined };
-/** Ends a test that hangs: no machine is so slow. */
+/** Only guards against a hang; no machine is this slow. */
 const PATIENT = { timeout: 500_000 };
 
-test('a member that was away while all others were replaced comes back, once it is told of these', async () => {
+test('a member that was down while all others were replaced rejoins once it has them as peers', async () => {
   const at = new Map();
   for (const id of [...OLD, 'n4', 'n5']) at.set(id, `127.0.0.1:${await freePort()}`);
   const membersOf = (ids) => ids.map((id) => ({ id, address: at.get(id) }));
@@ -31,7 +31,7 @@ test('a member that was away while all others were replaced comes back, once it 
   await n1.close();
   const joined = await Promise.all(['n4', 'n5'].map(async (id) => RaftNode.join(await partsOf(id, OLD))));
   const voters = membersOf(['n1', 'n4', 'n5']).map((member) => ({ ...member, incarnation: 1 }));
-  // Another node may lead by the time that this one is asked.
+  // The leader may have changed by the time of the request.
   const change = async () => (await leaderAmong(others)?.changeMembers({ voters, learners: [] }))?.outcome;
   await expect.poll(change, PATIENT).toBe('changed');
   await expect.poll(() => leaderAmong(joined), PATIENT).toBeDefined();

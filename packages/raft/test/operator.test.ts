@@ -1,4 +1,4 @@
-/** A node asked over HTTP, by requests as servers hand them on, and by a server of Node's. */
+/** The admin API, through the Fetch handler and through a Node.js server. */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { openBackup } from '@dsys/raft';
@@ -27,8 +27,8 @@ async function ask(node: RaftNode, path: string, body?: unknown, headers: Record
 
 const voters = MEMBERS.map((member) => ({ ...member, incarnation: 1 }));
 
-describe('what it tells', () => {
-  test('status has the figures and who takes part; probes have a status of their own', async () => {
+describe('queries', () => {
+  test('status reports statistics and members, and the probes use HTTP status codes', async () => {
     const status = await ask(leader, 'status');
     expect(status).toMatchObject({
       status: 200,
@@ -51,7 +51,7 @@ describe('what it tells', () => {
     expect(await ask(last, 'live')).toMatchObject({ status: 503, reasons: [{ code: 'closed' }] });
   });
 
-  test('a backup comes as the file that it is', async () => {
+  test('backup streams the backup file', async () => {
     await cluster.during(leader.propose(bytesOf('kept')));
     const response = await cluster.during(operatorHandler(leader)(new Request('http://n1/backup?now')));
     const file = new Uint8Array(await response.arrayBuffer());
@@ -67,8 +67,8 @@ describe('what it tells', () => {
   });
 });
 
-describe('what it does', () => {
-  test('leadership is handed over, and members are changed where the leader is asked', async () => {
+describe('commands', () => {
+  test('the leader transfers leadership and changes the membership', async () => {
     const other = await cluster.follower();
     expect(await ask(other, 'members', { voters, learners: [] })).toMatchObject({ status: 409, outcome: 'not-leader' });
     expect(await ask(leader, 'transfer', { to: other.id })).toMatchObject({ status: 200, outcome: 'transferred' });
@@ -79,7 +79,7 @@ describe('what it does', () => {
     expect(await ask(other, 'cancel', {})).toMatchObject({ status: 409, reason: 'no-change' });
   });
 
-  test('a target that was worked out from other members than there are changes nothing', async () => {
+  test('a target based on an outdated membership is rejected', async () => {
     const { members } = leader.status();
     const two = voters.filter(({ id }) => id !== (leader.id === 'n1' ? 'n2' : 'n1'));
     const target = { voters: two, learners: [] };
@@ -94,27 +94,27 @@ describe('what it does', () => {
 });
 
 test.each<[string, string, unknown, Record<string, string>, number]>([
-  ['another path', 'constructor', undefined, {}, 404],
-  ['another method', 'members', undefined, {}, 405],
-  ['a form that any page of the web can send', 'transfer', '{"to":"n2"}', { 'content-type': 'text/plain' }, 415],
-  ['what is no JSON', 'transfer', '{', JSON_TYPE, 400],
-  ['what is no object', 'transfer', 'null', JSON_TYPE, 400],
-  ['a target of another type', 'transfer', { to: 7 }, JSON_TYPE, 400],
+  ['an unknown path', 'constructor', undefined, {}, 404],
+  ['a wrong method', 'members', undefined, {}, 405],
+  ['a cross-site form post', 'transfer', '{"to":"n2"}', { 'content-type': 'text/plain' }, 415],
+  ['invalid JSON', 'transfer', '{', JSON_TYPE, 400],
+  ['a body that is not an object', 'transfer', 'null', JSON_TYPE, 400],
+  ['a target of the wrong type', 'transfer', { to: 7 }, JSON_TYPE, 400],
   ['no members at all', 'members', {}, JSON_TYPE, 409],
   ['a member without an id', 'members', { voters: [{}], learners: [] }, JSON_TYPE, 409],
-  ['more than a cluster can need', 'members', ' '.repeat((2 << 20) + 1), JSON_TYPE, 413],
-])('%s is refused, and nothing is done', async (_, path, body, headers, status) => {
+  ['an oversized body', 'members', ' '.repeat((2 << 20) + 1), JSON_TYPE, 413],
+])('%s is rejected and has no effect', async (_, path, body, headers, status) => {
   const before = leader.status();
   expect((await ask(leader, path, body, headers)).status).toBe(status);
   expect(leader.status()).toMatchObject({ lastIndex: before.lastIndex, term: before.term, role: 'leader' });
 });
 
-test('a path of nothing but slashes takes no time in which others wait', async () => {
+test('a path of only slashes does not block the event loop', async () => {
   expect(await ask(leader, `${'/'.repeat(100_000)}status//`)).toMatchObject({ status: 200, id: leader.id });
   expect(await ask(leader, `${'/'.repeat(100_000)}x`)).toMatchObject({ status: 404 });
 }, 2000);
 
-describe('behind a server of Node’s', () => {
+describe('on a Node.js server', () => {
   let server: Server;
   let at: string;
   beforeEach(async () => {
@@ -127,7 +127,7 @@ describe('behind a server of Node’s', () => {
     server.close();
   });
 
-  test('it answers the same', async () => {
+  test('the responses are the same', async () => {
     const status = await cluster.during(fetch(`${at}/status`));
     expect(await status.json()).toMatchObject({ id: leader.id, role: 'leader' });
     const to = (await cluster.follower()).id;
@@ -136,7 +136,7 @@ describe('behind a server of Node’s', () => {
     expect([transfer.status, await transfer.json()]).toEqual([200, { outcome: 'transferred', to }]);
   });
 
-  test('a backup that is larger than what a socket holds comes whole, and one that fails half way never looks whole', async () => {
+  test('a backup larger than the socket buffer arrives complete, and a failed backup never looks complete', async () => {
     const piece = new Uint8Array(1 << 20).fill(7);
     const serving = (pieces: () => AsyncGenerator<Uint8Array>): void => {
       const result = { outcome: 'backed-up', index: 1, members: leader.status().members, byteLength: 8 << 20 } as const;

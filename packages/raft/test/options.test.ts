@@ -15,7 +15,7 @@ const refusal = (act: () => unknown): string => {
 
 const bad = (options: object): string => refusal(() => withDefaults({ bootstrap: THREE, ...options } as RaftOptions));
 
-describe('every option is refused by name, with its range and what was found', () => {
+describe('an invalid option is rejected with its name, range and value', () => {
   for (const [options, message] of [
     [{ incarnation: 0 }, 'RangeError: incarnation must be an integer from 1, got 0'],
     [{ incarnation: '1' }, 'TypeError: incarnation must be a number, got "1"'],
@@ -24,11 +24,11 @@ describe('every option is refused by name, with its range and what was found', (
     [{ electionTimeoutMs: 300 }, 'TypeError: electionTimeoutMs must be { min, max }, got 300'],
     [
       { electionTimeoutMs: { min: 300 } },
-      'RangeError: electionTimeoutMs must be min and max, min not above max, got "300..undefined"',
+      'RangeError: electionTimeoutMs must be a range with min <= max, got "300..undefined"',
     ],
     [
       { electionTimeoutMs: { min: 600, max: 300 } },
-      'RangeError: electionTimeoutMs must be min and max, min not above max, got "600..300"',
+      'RangeError: electionTimeoutMs must be a range with min <= max, got "600..300"',
     ],
     [{ electionTimeoutMs: { min: 2, max: 300 } }, 'RangeError: electionTimeoutMs.min must be 3..86400000, got 2'],
     [
@@ -47,7 +47,7 @@ describe('every option is refused by name, with its range and what was found', (
     [{ leaseReads: { maxDriftPpm: 1_000_000 } }, 'RangeError: leaseReads.maxDriftPpm must be 0..999999, got 1000000'],
     [
       { leaseReads: { maxDriftPpm: 500 }, checkQuorum: false },
-      'RangeError: leaseReads must be null where checkQuorum is off, got object',
+      'RangeError: leaseReads must be null when checkQuorum is false, got object',
     ],
     [{ appendBytes: 0 }, 'RangeError: appendBytes must be 1..16777216, got 0'],
     [{ windowBytes: 0 }, 'RangeError: windowBytes must be an integer from 1, got 0'],
@@ -59,7 +59,7 @@ describe('every option is refused by name, with its range and what was found', (
     [{ maxVersion: 0 }, 'RangeError: maxVersion must be 1..255, got 0'],
     [{ hungDiskMs: 0 }, 'RangeError: hungDiskMs must be an integer from 1, got 0'],
     [{ bootstrap: undefined }, 'TypeError: bootstrap must be a Configuration, or null, got undefined'],
-    [{ bootstrap: JOINT }, 'RangeError: bootstrap.outgoing must be null: nobody was there before, got object'],
+    [{ bootstrap: JOINT }, 'RangeError: bootstrap.outgoing must be null in an initial configuration, got object'],
     [{ bootstrap: { ...THREE, voters: [] } }, 'RangeError: bootstrap.voters must be at least one member, got "none"'],
     [{ bootstrap: { ...THREE, voters: 'n1' } }, 'TypeError: bootstrap.voters must be an array of members, got "n1"'],
     [
@@ -68,7 +68,7 @@ describe('every option is refused by name, with its range and what was found', (
     ],
     [
       { bootstrap: { ...THREE, voters: [member('a'), member('a')] } },
-      'RangeError: bootstrap.voters must be each member once, got "a"',
+      'RangeError: bootstrap.voters must be free of duplicate ids, got "a"',
     ],
     [
       { bootstrap: { ...THREE, voters: [member('')] } },
@@ -92,7 +92,7 @@ describe('every option is refused by name, with its range and what was found', (
     ],
     [
       { bootstrap: { ...THREE, learners: [member('n2')] } },
-      'RangeError: bootstrap.learners must be none of the voters, got "n2"',
+      'RangeError: bootstrap.learners must be disjoint from the voters, got "n2"',
     ],
     [
       { bootstrap: { ...THREE, voters: Array.from({ length: 1025 }, (_, i) => member(`m${i}`)) } },
@@ -108,8 +108,8 @@ describe('every option is refused by name, with its range and what was found', (
   });
 });
 
-describe('what is left out has its default', () => {
-  test('as the documentation says', () => {
+describe('defaults', () => {
+  test('match the documentation', () => {
     expect(withDefaults({ bootstrap: null })).toEqual({
       incarnation: 1,
       bootstrap: null,
@@ -134,12 +134,12 @@ describe('what is left out has its default', () => {
     });
   });
 
-  test('also where it is there as undefined', () => {
+  test('apply to options that are undefined', () => {
     const options = { bootstrap: null, heartbeatMs: undefined, snapshotAfterBytes: undefined, leaseReads: undefined };
     expect(withDefaults(options as unknown as RaftOptions)).toEqual(withDefaults({ bootstrap: null }));
   });
 
-  test('what is given is kept, and a disk hangs after the least election timeout', () => {
+  test('do not override given values, and hungDiskMs follows the minimum election timeout', () => {
     const given: RaftOptions = {
       bootstrap: null,
       electionTimeoutMs: { min: 1000, max: 1000 },
@@ -149,14 +149,14 @@ describe('what is left out has its default', () => {
     expect(withDefaults(given)).toMatchObject({ ...given, hungDiskMs: 1000 });
   });
 
-  test('the first members may be listed in any order: the first entry of the log is the same', () => {
+  test('the order of the initial members does not affect the first entry', () => {
     const voters = [member('n3'), member('n1'), member('n2')];
     expect(withDefaults({ bootstrap: { ...THREE, voters } }).bootstrap).toEqual(THREE);
-    expect(voters[0]).toEqual(member('n3')); // the caller's array stays as it is
+    expect(voters[0]).toEqual(member('n3')); // The caller's array is not modified.
   });
 });
 
-describe('whose log it is', () => {
+describe('the group identity', () => {
   for (const [of, message] of [
     [{ cluster: '' }, 'RangeError: cluster must be 1 to 64 bytes of UTF-8, got ""'],
     [{ cluster: 'é'.repeat(33) }, `RangeError: cluster must be 1 to 64 bytes of UTF-8, got "${'é'.repeat(33)}"`],
@@ -168,7 +168,7 @@ describe('whose log it is', () => {
   ] as const)
     test(message, () => expect(refusal(() => checkGroup(of as unknown as RaftGroup))).toBe(message));
 
-  test('the group is 0 where none is named', () => {
+  test('the group defaults to 0', () => {
     expect(checkGroup({ cluster: 'é'.repeat(32) })).toEqual({ cluster: 'é'.repeat(32), group: 0 });
   });
 });

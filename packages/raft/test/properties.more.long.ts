@@ -1,9 +1,9 @@
-/** The laws that every protocol keeps, on Raft: with snapshots at every turn, alone, and as its options vary. */
-import { subject, testLaws } from './conformance.js';
+/** The protocol conformance tests with frequent snapshots, a single node and other options. */
+import { subject, testConformance } from './conformance.js';
 
-testLaws({
+testConformance({
   'three nodes that take snapshots all the time': subject({ snapshotAfterBytes: 100, keepBytes: 50, chunkBytes: 16 }),
   'three nodes with leases': subject({ leaseReads: { maxDriftPpm: 0 } }),
-  'three nodes that never ask before they stand': subject({ preVote: false, checkQuorum: false }),
+  'three nodes without pre-vote and check-quorum': subject({ preVote: false, checkQuorum: false }),
   'one node': subject({ snapshotAfterBytes: 100 }, 1),
 });

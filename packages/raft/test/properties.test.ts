@@ -1,7 +1,7 @@
-/** The laws that every protocol keeps, on Raft; with other options in `properties.more.long.ts`. */
-import { changing, subject, testLaws } from './conformance.js';
+/** The protocol conformance tests. `properties.more.long.ts` runs them with other options. */
+import { changing, subject, testConformance } from './conformance.js';
 
-testLaws({
+testConformance({
   'three nodes': subject(),
   'three nodes whose members change': changing(),
 });

@@ -12,11 +12,11 @@ const configurationOf = (voters: readonly string[], outgoing: readonly string[] 
   learners: [],
 });
 
-/** The slow, obvious second version: more than half of each half said yes. */
+/** Reference implementation: more than half of each voter set agrees. */
 const obvious = (halves: readonly (readonly string[])[], yes: ReadonlySet<string>): boolean =>
   halves.every((half) => half.filter((id) => yes.has(id)).length > half.length / 2);
 
-/** The highest index for which the obvious version finds a quorum. */
+/** Returns the highest index for which the reference implementation finds a quorum. */
 const obviousIndex = (halves: readonly (readonly string[])[], of: (id: string) => number): number =>
   [0, ...halves.flat().map(of)]
     .filter((index) => index === 0 || obvious(halves, new Set(halves.flat().filter((id) => of(id) >= index))))
@@ -25,7 +25,7 @@ const obviousIndex = (halves: readonly (readonly string[])[], of: (id: string) =
 const subsets = (ids: readonly string[]): string[][] =>
   Array.from({ length: 1 << ids.length }, (_, bits) => ids.filter((_, i) => (bits >> i) & 1));
 
-test('all configurations of up to five nodes, joint or not, and all answers: as the obvious version says (R12, R13)', () => {
+test('hasQuorum matches the reference for all configurations and votes of up to five nodes (R12, R13)', () => {
   let checked = 0;
   for (const voters of subsets(IDS))
     for (const outgoing of [null, ...subsets(IDS)]) {
@@ -41,7 +41,7 @@ test('all configurations of up to five nodes, joint or not, and all answers: as 
   expect(checked).toBe(32 * 33 * 32);
 });
 
-test('all indices 0..2 of up to four voters and three of before: as the obvious version says (R13)', () => {
+test('quorumIndex matches the reference for indices 0..2 with up to four voters and three outgoing voters (R13)', () => {
   const ids = ['a', 'b', 'c', 'd'];
   for (const voters of subsets(ids).filter((each) => each.length > 0))
     for (const outgoing of [null, ...subsets(ids).filter((each) => each.length > 0)]) {
@@ -55,7 +55,7 @@ test('all indices 0..2 of up to four voters and three of before: as the obvious 
     }
 });
 
-test('up to 101 voters and random indices: as the obvious version says', () => {
+test('quorumIndex matches the reference for up to 101 voters and random indices', () => {
   const ids = Array.from({ length: 130 }, (_, i) => `n${i}`);
   const some = fc.shuffledSubarray(ids, { minLength: 1, maxLength: 130 });
   fc.assert(
@@ -73,14 +73,14 @@ test('up to 101 voters and random indices: as the obvious version says', () => {
   );
 });
 
-test('nobody is a quorum of nobody', () => {
+test('an empty configuration has no quorum', () => {
   expect(hasQuorum(configurationOf([], null), () => true)).toBe(false);
   expect(quorumIndex(configurationOf([], null), () => 5)).toBe(0);
   expect(hasQuorum(configurationOf(['a'], []), () => true)).toBe(false);
   expect(quorumIndex(configurationOf(['a'], []), () => 5)).toBe(0);
 });
 
-test('learners are not asked, neither for a quorum nor for an index (R12)', () => {
+test('learners affect neither hasQuorum nor quorumIndex (R12)', () => {
   const configuration = { ...configurationOf(['a', 'b', 'c'], null), learners: [member('d'), member('e')] };
   const asked = new Set<string>();
   hasQuorum(configuration, (id) => asked.add(id).size < 0);
@@ -106,7 +106,7 @@ test('two quorums share a node, also across the step into and out of a joint con
       }
 });
 
-test('who takes part is found in either half, the new one first', () => {
+test('memberOf searches both voter sets, the new one first', () => {
   const configuration: Configuration = {
     voters: [member('a'), member('b', 2)],
     outgoing: [member('b'), member('c')],

@@ -17,7 +17,7 @@ afterEach(async () => {
 });
 
 describe('proposals', () => {
-  test('the leader answers with what its state machine gave; a follower says who leads, and forwards nothing', async () => {
+  test('the leader returns the state machine’s result, and a follower returns a hint without forwarding', async () => {
     const c = await begin();
     const [leader, follower] = [await c.leader(), await c.follower()];
     expect(await c.during(follower.propose(bytesOf('a')))).toEqual({ outcome: 'not-leader', hint: leader.id });
@@ -27,7 +27,7 @@ describe('proposals', () => {
     for (const id of IDS) expect(c.diaries.get(id)!.lines).toEqual(['b']);
   });
 
-  test('R44: an abort after the append, and a close, answer unknown, though the command is applied later', async () => {
+  test('R44: an abort or close after the append returns unknown, even though the command is applied later', async () => {
     const c = await begin();
     const leader = await c.leader();
     const controller = new AbortController();
@@ -40,7 +40,7 @@ describe('proposals', () => {
     await expect(leader.propose(bytesOf('c'))).rejects.toMatchObject({ code: 'node-closed' });
   });
 
-  test('what a cut-off leader appended is unknown or superseded, never applied, and the others go on without it', async () => {
+  test('a partitioned leader’s proposals return unknown or superseded while the majority continues', async () => {
     const c = await begin();
     const old = await c.leader();
     const others = IDS.filter((id) => id !== old.id);
@@ -55,7 +55,7 @@ describe('proposals', () => {
     expect(c.diaries.get(old.id)!.lines).toEqual(['kept']);
   });
 
-  test('there is room once the leader would take something, and not while its disk is full', async () => {
+  test('waitForCapacity resolves once the leader accepts proposals, but not while its disk is full', async () => {
     const c = await begin([{ id: 'n1' }]);
     const leader = await c.leader();
     c.disks.get('n1')!.setFull(true);
@@ -63,7 +63,7 @@ describe('proposals', () => {
     await c.pass(2);
     expect(await c.during(leader.propose(bytesOf('b')))).toEqual({ outcome: 'busy' });
     let hasRoom = false;
-    void leader.room().then(() => (hasRoom = true));
+    void leader.waitForCapacity().then(() => (hasRoom = true));
     await c.pass(50);
     expect(hasRoom).toBe(false);
     c.disks.get('n1')!.setFull(false);
@@ -72,8 +72,8 @@ describe('proposals', () => {
     expect((await first).outcome).toBe('applied');
   });
 
-  test('a command that no frame could hold is refused at the door, and those behind it don’t wait for ever', async () => {
-    const network = memoryNetwork({ maxFrameBytes: (1 << 20) - 1024 }); // as over NATS, unless its server says otherwise
+  test('a command that exceeds the frame size is rejected immediately and does not block later commands', async () => {
+    const network = memoryNetwork({ maxFrameBytes: (1 << 20) - 1024 }); // The limit of a NATS transport with default server settings.
     cluster = new Cluster();
     for (const id of IDS) await cluster.bootstrap(id, { transport: network.join(id) });
     const leader = await cluster.leader();
@@ -82,7 +82,7 @@ describe('proposals', () => {
     expect(await cluster.during(leader.propose(bytesOf('b')))).toMatchObject({ outcome: 'applied' });
   });
 
-  test('larger commands are taken where the option says so, as far as frames and records hold them', async () => {
+  test('commandBytes allows larger commands, up to the frame and record limits', async () => {
     cluster = new Cluster();
     for (const id of IDS) await cluster.bootstrap(id, { commandBytes: 16 << 20 });
     const leader = await cluster.leader();
@@ -90,7 +90,7 @@ describe('proposals', () => {
     expect((await cluster.during(leader.propose(new Uint8Array(15 << 20)))).outcome).toBe('too-large');
   });
 
-  test('what is no command is refused at the door', async () => {
+  test('an invalid command is rejected immediately', async () => {
     const c = await begin();
     const leader = await c.leader();
     await expect(leader.propose('a' as never)).rejects.toThrow(TypeError);
@@ -116,7 +116,7 @@ test('reads are linearizable on leaders and followers; without a majority they a
   expect((await c.during(leader.read())).outcome).toBe('not-leader');
 });
 
-test('R11: the lease of a leader ends while its machine is suspended, though its clock stands still', async () => {
+test('R11: a lease ends during a system suspend, even though the monotonic clock stops', async () => {
   cluster = new Cluster();
   for (const id of IDS) await cluster.bootstrap(id, { leaseReads: { maxDriftPpm: 1000 } });
   const leader = await cluster.leader();
@@ -127,7 +127,7 @@ test('R11: the lease of a leader ends while its machine is suspended, though its
   cluster.clock.suspend(3000);
   expect((await cluster.during(leader.read())).outcome).not.toBe('readable');
 
-  /** What these have come to without any time passing. */
+  /** Returns the results of these promises without advancing the clock. */
   async function settled<T>(promises: readonly Promise<T>[]): Promise<(T | 'pending')[]> {
     const values: (T | 'pending')[] = promises.map(() => 'pending');
     for (const [i, promise] of promises.entries()) void promise.then((value) => (values[i] = value));
@@ -152,7 +152,7 @@ describe('sessions', () => {
     expect(c.diaries.get((await c.leader()).id)!.lines).toEqual(['x']);
   });
 
-  test('a session that is closed is expired, and bytes of none are refused', async () => {
+  test('a closed session returns session-expired, and bytes without a session are rejected', async () => {
     const c = await begin();
     const leader = await c.leader();
     const opened = await c.during(leader.openSession());
@@ -165,7 +165,7 @@ describe('sessions', () => {
     expect(await c.during(leader.propose(bytes, { session }))).toEqual({ outcome: 'session-expired' });
   });
 
-  test('an answer is the caller’s to write to, or to transfer: the next attempt gets it as it was', async () => {
+  test('modifying or transferring a result does not affect the result of a retry', async () => {
     const c = await begin();
     const leader = await c.leader();
     const opened = await c.during(leader.openSession());
@@ -182,7 +182,7 @@ describe('sessions', () => {
     await c.until(() => leader.status().snapshotIndex > 0, 'a snapshot');
   });
 
-  test('bytes that begin as a command of sessions, and that no node could apply, never come into the log', async () => {
+  test('a malformed session command never enters the log', async () => {
     const c = await begin();
     const leader = await c.leader();
     const { lastIndex } = leader.status();
@@ -192,7 +192,7 @@ describe('sessions', () => {
     expect(leader.status()).toMatchObject({ state: 'running', lastIndex });
   });
 
-  test('without the wrapper they are refused before anything is proposed', async () => {
+  test('sessions without withSessions are rejected before anything is proposed', async () => {
     cluster = new Cluster([{ id: 'n1' }]);
     const node = await cluster.bootstrap('n1', { stateMachine: asStateMachine(new Diary()) });
     await expect(node.openSession()).rejects.toThrow(/withSessions/);
@@ -202,7 +202,7 @@ describe('sessions', () => {
 describe('members', () => {
   const addressed = (...ids: string[]) => ids.map((id) => ({ id, incarnation: 1, address: id }));
 
-  test('a node joins, leadership is handed to it, and one that was there from the first leaves; nothing is lost', async () => {
+  test('adding a node, transferring leadership to it and removing an initial member loses nothing', async () => {
     const c = await begin();
     const leader = await c.leader();
     await c.during(leader.propose(bytesOf('a')));
@@ -229,7 +229,7 @@ describe('members', () => {
     expect(back.status().members.voters.map(({ id }) => id)).toEqual(rest);
   });
 
-  test('what can not be is refused with what to do, and followers say who leads', async () => {
+  test('an invalid change is rejected with a remedy, and followers return a leader hint', async () => {
     const c = await begin();
     const [leader, follower] = [await c.leader(), await c.follower()];
     const none = await c.during(leader.changeMembers({ voters: [], learners: [] }));
@@ -242,10 +242,10 @@ describe('members', () => {
   });
 });
 
-describe('beginning', () => {
+describe('startup', () => {
   const one = [{ id: 'n1' }];
 
-  test('a cluster of one begins, and goes on from its disk with all it had acknowledged', async () => {
+  test('a single-node cluster restarts with all acknowledged commands', async () => {
     const c = await begin(one);
     const node = await c.leader();
     expect(await c.during(node.propose(bytesOf('a')))).toMatchObject({ outcome: 'applied' });
@@ -258,7 +258,7 @@ describe('beginning', () => {
     expect(again.status()).toMatchObject({ boot: 2, role: 'leader', members: { voters: [{ id: 'n1' }] } });
   });
 
-  test('a node that was away is fed a snapshot when the log does not go back so far', async () => {
+  test('a node that was down receives a snapshot if the log is compacted', async () => {
     const c = new Cluster();
     cluster = c;
     for (const id of IDS) await c.bootstrap(id, { snapshotAfterBytes: 64 });
@@ -275,7 +275,7 @@ describe('beginning', () => {
     expect(back.status().snapshotIndex).toBe(installed[0]);
   });
 
-  test('bootstrap on a disk that has begun, and restart on an empty one, say what to do and write nothing', async () => {
+  test('bootstrap on initialized storage and restart on empty storage fail with a remedy and write nothing', async () => {
     const c = await begin(one);
     await c.stop(await c.leader());
     const before = await c.nextPosition('n1');
@@ -289,7 +289,7 @@ describe('beginning', () => {
     expect(await c.nextPosition('n2')).toBe(1);
   });
 
-  test('a disk of another cluster, another id or another incarnation is refused', async () => {
+  test('storage of another cluster, ID or incarnation is rejected', async () => {
     const c = await begin(one);
     await c.stop(await c.leader());
     await expect(c.restart('n1', { cluster: 'other' })).rejects.toMatchObject({ code: 'raft-wrong-disk' });
@@ -298,7 +298,7 @@ describe('beginning', () => {
     await expect(c.restart('n2')).rejects.toMatchObject({ code: 'raft-wrong-disk' });
   });
 
-  test('a member list without oneself, or with another incarnation, is refused by name', async () => {
+  test('a member list without this node, or with another incarnation, is rejected by option name', async () => {
     cluster = new Cluster();
     await expect(cluster.bootstrap('n1', { members: [{ id: 'n2' }] })).rejects.toThrow(/members must be .*n1/);
     await expect(cluster.bootstrap('n1', { members: 'n1' as never })).rejects.toThrow(/members/);
@@ -307,10 +307,10 @@ describe('beginning', () => {
     await expect(cluster.bootstrap('n1', { cluster: '' })).rejects.toThrow(/cluster/);
   });
 
-  test('each option of the core reaches it, and is refused by it', async () => {
+  test('every core option is passed to the core and validated there', async () => {
     cluster = new Cluster(one);
     const names = Object.keys(withDefaults({ bootstrap: null })).filter(
-      (name) => !['bootstrap', 'drawnNumber', 'entryBytes'].includes(name), // the node's own
+      (name) => !['bootstrap', 'drawnNumber', 'entryBytes'].includes(name), // RaftNode sets these itself.
     );
     expect(names.length).toBeGreaterThan(10);
     const parts = cluster.parts('n1');
@@ -321,7 +321,7 @@ describe('beginning', () => {
       });
   });
 
-  test('a first write that a crash cut short begins again by bootstrap, and is no restart', async () => {
+  test('after a torn first write, bootstrap succeeds and restart fails', async () => {
     cluster = new Cluster(one);
     const { encodeRecords } = await import('@dsys/raft');
     const storage = openMemory(cluster.disks.get('n1')!);
@@ -334,7 +334,7 @@ describe('beginning', () => {
     expect(await cluster.during(node.propose(bytesOf('a')))).toMatchObject({ outcome: 'applied' });
   });
 
-  test('the same storage may be tried again after a refusal', async () => {
+  test('the same storage can be reused after a failed start', async () => {
     cluster = new Cluster(one);
     const parts = cluster.parts('n1');
     await expect(RaftNode.restart(parts)).rejects.toMatchObject({ code: 'raft-not-begun' });
@@ -344,8 +344,8 @@ describe('beginning', () => {
   });
 });
 
-describe('what it says of itself', () => {
-  test('roles are told, status has the figures, and a node that knows no leader is live and not ready', async () => {
+describe('status and health', () => {
+  test('role events and status are reported, and a node without a leader is live but not ready', async () => {
     const c = new Cluster();
     cluster = c;
     const node = await c.bootstrap('n1');
@@ -364,7 +364,7 @@ describe('what it says of itself', () => {
     expect(() => node.on('rolle' as never, () => undefined)).toThrow(/one of role, snapshot, configuration/);
   });
 
-  test('a node whose disk was damaged is not ready before a leader has made it whole', async () => {
+  test('a node with a corrupted log is not ready until it is repaired', async () => {
     const c = await begin();
     const leader = await c.leader();
     for (const word of ['a', 'b', 'c']) await c.during(leader.propose(bytesOf(word)));
@@ -375,7 +375,7 @@ describe('what it says of itself', () => {
     await c.until(() => back.status().leader !== null);
     expect(back.status()).toMatchObject({ isInDoubt: true, storage: { state: 'open' } });
     expect(back.health()).toMatchObject({ live: true, ready: false, reasons: [{ code: 'log-damaged' }] });
-    await c.until(() => !back.status().isInDoubt, 'a whole disk');
+    await c.until(() => !back.status().isInDoubt, 'the repair');
     await c.until(() => back.health().ready, 'health');
   });
 
@@ -406,7 +406,7 @@ describe('what it says of itself', () => {
     expect((await c.during(back.read())).outcome).toBe('readable');
   });
 
-  test('a node is busy and not ready while its state machine is too far behind the log that it came back with', async () => {
+  test('a restarted node is busy and not ready while its state machine is far behind its log', async () => {
     cluster = new Cluster([{ id: 'n1' }]);
     const node = await cluster.bootstrap('n1');
     await cluster.leader();
@@ -429,7 +429,7 @@ describe('what it says of itself', () => {
     expect(back.status()).toMatchObject({ lag: { entries: 0, bytes: 0 }, appliedIndex: back.status().commitIndex });
   });
 
-  test('a state machine that throws, or answers too few, stops the node with what to do', async () => {
+  test('a state machine that throws or returns too few results stops the node with a remedy', async () => {
     for (const apply of [
       () => {
         throw new Error('no such account');
@@ -443,7 +443,7 @@ describe('what it says of itself', () => {
       await cluster.leader();
       expect(await cluster.during(node.propose(bytesOf('a')))).toEqual({ outcome: 'unknown' });
       expect(failures).toMatchObject([
-        { part: 'state-machine', message: expect.stringContaining('Mend the state machine') },
+        { part: 'state-machine', message: expect.stringContaining('Fix the state machine') },
       ]);
       expect(node.health().live).toBe(false);
       await expect(node.propose(bytesOf('b'))).rejects.toMatchObject({ code: 'node-failed' });

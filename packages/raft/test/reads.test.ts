@@ -1,167 +1,168 @@
 import { describe, expect, test } from 'vitest';
 import type { RaftMessage } from '../src/index.js';
-import { Hand, sentBy } from './harness.js';
+import { Harness, sentBy } from './harness.js';
 
-const say = (hand: Hand, from: string, to: string, message: RaftMessage): RaftMessage[] =>
-  sentBy(hand.step(to, { type: 'receive', from, message }));
+const inject = (harness: Harness, from: string, to: string, message: RaftMessage): RaftMessage[] =>
+  sentBy(harness.step(to, { type: 'receive', from, message }));
 
 describe('reads', () => {
-  test('R8: delayed acknowledgements of an older round confirm no read, it waits for one that began after it', () => {
-    const hand = new Hand();
-    hand.elect('n1');
-    hand.timeout('n1');
-    const older = hand.wire;
-    hand.wire = [];
-    const ref = hand.read('n1');
-    for (const letter of older) hand.deliver(letter);
-    for (const letter of hand.wire.splice(0).filter(({ to }) => to === 'n1')) hand.deliver(letter);
-    expect(hand.outcome('n1', ref)).toBeUndefined();
-    hand.settle();
-    expect(hand.outcome('n1', ref)).toBe('readable');
+  test('R8: delayed acknowledgements of an earlier round do not confirm a read', () => {
+    const harness = new Harness();
+    harness.elect('n1');
+    harness.timeout('n1');
+    const older = harness.wire;
+    harness.wire = [];
+    const ref = harness.read('n1');
+    for (const envelope of older) harness.deliver(envelope);
+    for (const envelope of harness.wire.splice(0).filter(({ to }) => to === 'n1')) harness.deliver(envelope);
+    expect(harness.outcome('n1', ref)).toBeUndefined();
+    harness.settle();
+    expect(harness.outcome('n1', ref)).toBe('readable');
   });
 
   test('share a round', () => {
-    const hand = new Hand();
-    hand.elect('n1');
-    const first = hand.read('n1');
-    const sent = hand.wire.length;
-    const later = [hand.read('n1'), hand.read('n1')];
-    expect(hand.wire).toHaveLength(sent);
-    hand.settle();
-    expect([first, ...later].map((ref) => hand.outcome('n1', ref))).toEqual(['readable', 'readable', 'readable']);
+    const harness = new Harness();
+    harness.elect('n1');
+    const first = harness.read('n1');
+    const sent = harness.wire.length;
+    const later = [harness.read('n1'), harness.read('n1')];
+    expect(harness.wire).toHaveLength(sent);
+    harness.settle();
+    expect([first, ...later].map((ref) => harness.outcome('n1', ref))).toEqual(['readable', 'readable', 'readable']);
   });
 
-  test('a new leader answers none before an entry of its term is committed (R7)', () => {
-    const hand = new Hand();
-    hand.elect('n1');
-    const written = hand.propose('n1', 'x');
-    hand.deliver(hand.take('n1', 'n2', 'appendEntries'));
-    hand.persist('n2');
-    hand.persist('n1');
-    hand.deliver(hand.take('n2', 'n1', 'appendEntriesResult'));
-    expect(hand.outcome('n1', written)).toBe('applied');
-    // n2 has it and does not know that it is committed. It leads, and n3's disk is slow.
-    hand.wire = [];
-    hand.now += 1000;
-    hand.step('n2', { type: 'timeout' });
+  test('a new leader serves none before an entry of its term is committed (R7)', () => {
+    const harness = new Harness();
+    harness.elect('n1');
+    const written = harness.propose('n1', 'x');
+    harness.deliver(harness.take('n1', 'n2', 'appendEntries'));
+    harness.persist('n2');
+    harness.persist('n1');
+    harness.deliver(harness.take('n2', 'n1', 'appendEntriesResult'));
+    expect(harness.outcome('n1', written)).toBe('applied');
+    // n2 has the entry but does not know that it is committed. n2 becomes leader, and n3's disk is slow.
+    harness.wire = [];
+    harness.now += 1000;
+    harness.step('n2', { type: 'timeout' });
     const deliverAll = () => {
-      for (let letter = hand.wire.shift(); letter !== undefined; letter = hand.wire.shift())
-        if (letter.to !== 'n1') hand.deliver(letter);
+      for (let envelope = harness.wire.shift(); envelope !== undefined; envelope = harness.wire.shift())
+        if (envelope.to !== 'n1') harness.deliver(envelope);
     };
     deliverAll();
-    hand.persist('n2');
+    harness.persist('n2');
     deliverAll();
-    hand.persist('n3');
+    harness.persist('n3');
     deliverAll();
-    expect(hand.state('n2').role).toBe('leader');
-    const ref = hand.read('n2');
+    expect(harness.state('n2').role).toBe('leader');
+    const ref = harness.read('n2');
     for (let i = 0; i < 3; i++) {
-      hand.timeout('n2');
+      harness.timeout('n2');
       deliverAll();
     }
-    expect(hand.state('n2').quorumRound).toBeGreaterThan(1); // a quorum follows it, and it knows
-    expect(hand.outcome('n2', ref)).toBeUndefined();
-    hand.settle(['n2', 'n3']);
-    expect(hand.outcome('n2', ref)).toBe('readable');
-    expect(hand.applied('n2')).toEqual(['x']);
+    expect(harness.state('n2').quorumRound).toBeGreaterThan(1); // It knows that a quorum follows it.
+    expect(harness.outcome('n2', ref)).toBeUndefined();
+    harness.settle(['n2', 'n3']);
+    expect(harness.outcome('n2', ref)).toBe('readable');
+    expect(harness.applied('n2')).toEqual(['x']);
   });
 
-  test('of a follower: the leader says where, and the follower waits until it has come there', () => {
-    const hand = new Hand();
-    hand.elect('n1');
-    hand.propose('n1', 'x');
-    hand.settle();
-    const ref = hand.read('n2');
-    hand.settle();
-    expect(hand.outcome('n2', ref)).toBe('readable');
-    expect(hand.applied('n2')).toEqual(['x']);
+  test('on a follower wait until it has applied the leader’s read index', () => {
+    const harness = new Harness();
+    harness.elect('n1');
+    harness.propose('n1', 'x');
+    harness.settle();
+    const ref = harness.read('n2');
+    harness.settle();
+    expect(harness.outcome('n2', ref)).toBe('readable');
+    expect(harness.applied('n2')).toEqual(['x']);
   });
 
-  test('of a follower: a word for a former boot answers nothing (R8)', () => {
-    const hand = new Hand();
-    hand.elect('n1');
-    const ref = hand.read('n2');
-    const { term, boot } = hand.state('n2');
+  test('on a follower ignore a response for an earlier boot (R8)', () => {
+    const harness = new Harness();
+    harness.elect('n1');
+    const ref = harness.read('n2');
+    const { term, boot } = harness.state('n2');
     const word = { type: 'readIndexResult', term, incarnation: 1, asker: 1, number: 1, index: 1 } as const;
-    say(hand, 'n1', 'n2', { ...word, boot: boot - 1 });
-    expect(hand.outcome('n2', ref)).toBeUndefined();
-    say(hand, 'n1', 'n2', { ...word, boot });
-    expect(hand.outcome('n2', ref)).toBe('readable');
+    inject(harness, 'n1', 'n2', { ...word, boot: boot - 1 });
+    expect(harness.outcome('n2', ref)).toBeUndefined();
+    inject(harness, 'n1', 'n2', { ...word, boot });
+    expect(harness.outcome('n2', ref)).toBe('readable');
   });
 
-  test('of a follower: asked again when the word was lost, and given up after an election timeout', () => {
-    const hand = new Hand();
-    hand.elect('n1');
-    const ref = hand.read('n2');
-    hand.take('n2', 'n1', 'readIndex');
-    hand.now += 20;
-    hand.step('n2', { type: 'timeout' });
-    hand.take('n2', 'n1', 'readIndex');
-    hand.now += 100;
-    hand.step('n2', { type: 'timeout' });
-    expect(hand.outcome('n2', ref)).toBe('unknown');
+  test('on a follower are retried if the response is lost, and fail after an election timeout', () => {
+    const harness = new Harness();
+    harness.elect('n1');
+    const ref = harness.read('n2');
+    harness.take('n2', 'n1', 'readIndex');
+    harness.now += 20;
+    harness.step('n2', { type: 'timeout' });
+    harness.take('n2', 'n1', 'readIndex');
+    harness.now += 100;
+    harness.step('n2', { type: 'timeout' });
+    expect(harness.outcome('n2', ref)).toBe('unknown');
   });
 
-  test('without a leader are told so', () => {
-    const hand = new Hand();
-    expect(hand.outcome('n1', hand.read('n1'))).toBe('not-leader');
+  test('without a leader return not-leader', () => {
+    const harness = new Harness();
+    expect(harness.outcome('n1', harness.read('n1'))).toBe('not-leader');
   });
 
   test('of a single voter wait for its own entry after a restart (R9)', () => {
-    const hand = new Hand(1);
-    hand.timeout('n1');
-    hand.settle();
-    hand.propose('n1', 'x');
-    hand.settle();
-    hand.start('n1');
-    hand.timeout('n1');
-    hand.persist('n1');
-    expect(hand.state('n1').role).toBe('leader');
-    const ref = hand.read('n1');
-    expect(hand.outcome('n1', ref)).toBeUndefined();
-    hand.settle();
-    expect(hand.outcome('n1', ref)).toBe('readable');
-    expect(hand.applied('n1')).toEqual(['x']);
+    const harness = new Harness(1);
+    harness.timeout('n1');
+    harness.settle();
+    harness.propose('n1', 'x');
+    harness.settle();
+    harness.start('n1');
+    harness.timeout('n1');
+    harness.persist('n1');
+    expect(harness.state('n1').role).toBe('leader');
+    const ref = harness.read('n1');
+    expect(harness.outcome('n1', ref)).toBeUndefined();
+    harness.settle();
+    expect(harness.outcome('n1', ref)).toBe('readable');
+    expect(harness.applied('n1')).toEqual(['x']);
   });
 });
 
 describe('a lease', () => {
   const leased = () => {
-    const hand = new Hand(3, { leaseReads: { maxDriftPpm: 100_000 } });
-    hand.elect('n1');
-    return hand;
+    const harness = new Harness(3, { leaseReads: { maxDriftPpm: 100_000 } });
+    harness.elect('n1');
+    return harness;
   };
 
-  test('answers at once after a round that a quorum has answered', () => {
-    const hand = leased();
-    expect(hand.outcome('n1', hand.read('n1'))).toBe('readable');
-    expect(hand.wire).toEqual([]);
+  test('serves reads immediately after a quorum has acknowledged a round', () => {
+    const harness = leased();
+    expect(harness.outcome('n1', harness.read('n1'))).toBe('readable');
+    expect(harness.wire).toEqual([]);
   });
 
-  test('ends with the least election timeout, less the drift, from when the round began (R11)', () => {
-    const hand = leased();
-    hand.now += 87; // 100 ms less a tenth, less two for the clocks' steps
-    expect(hand.outcome('n1', hand.read('n1'))).toBe('readable');
-    hand.now += 1;
-    expect(hand.outcome('n1', hand.read('n1'))).toBeUndefined();
+  test('expires the minimum election timeout, minus the drift, after the round started (R11)', () => {
+    const harness = leased();
+    harness.now += 87; // 100 ms, minus 10 % drift, minus 2 ms for clock rounding.
+    expect(harness.outcome('n1', harness.read('n1'))).toBe('readable');
+    harness.now += 1;
+    expect(harness.outcome('n1', harness.read('n1'))).toBeUndefined();
   });
 
-  test('begins when the round began, however late it was answered (R11)', () => {
-    const hand = leased();
-    hand.timeout('n1');
-    const began = hand.now;
-    hand.now += 50; // The answers take their time.
-    for (let letter = hand.wire.shift(); letter !== undefined; letter = hand.wire.shift()) hand.deliver(letter);
-    hand.now = began + 87;
-    expect(hand.outcome('n1', hand.read('n1'))).toBe('readable');
-    hand.now = began + 88;
-    expect(hand.outcome('n1', hand.read('n1'))).toBeUndefined();
+  test('runs from the start of the round, however late the responses are (R11)', () => {
+    const harness = leased();
+    harness.timeout('n1');
+    const began = harness.now;
+    harness.now += 50; // The responses are delayed.
+    for (let envelope = harness.wire.shift(); envelope !== undefined; envelope = harness.wire.shift())
+      harness.deliver(envelope);
+    harness.now = began + 87;
+    expect(harness.outcome('n1', harness.read('n1'))).toBe('readable');
+    harness.now = began + 88;
+    expect(harness.outcome('n1', harness.read('n1'))).toBeUndefined();
   });
 
   test('is not trusted after a pause or a jump of the clock (R11)', () => {
-    const hand = leased();
-    hand.now += 100_000;
-    const ref = hand.read('n1');
-    expect(hand.outcome('n1', ref)).toBeUndefined();
+    const harness = leased();
+    harness.now += 100_000;
+    const ref = harness.read('n1');
+    expect(harness.outcome('n1', ref)).toBeUndefined();
   });
 });

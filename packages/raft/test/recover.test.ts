@@ -42,8 +42,8 @@ const entries = (from: number, ...terms: readonly number[]): RaftRecord => ({
 });
 const term = (of: number, votedFor: string | null = null): RaftRecord => ({ type: 'hardState', term: of, votedFor });
 
-describe('a node that comes back', () => {
-  test('begins, on an empty disk, with the entry that all first members begin with', () => {
+describe('a starting node', () => {
+  test('writes the initial configuration entry to empty storage', () => {
     const { state, outputs } = recover([]);
     expect(state.log.at(1)).toMatchObject({ term: 1, kind: 'configuration' });
     expect(outputs.find(({ type }) => type === 'persist')).toMatchObject({
@@ -52,13 +52,13 @@ describe('a node that comes back', () => {
     });
   });
 
-  test('begins again when a crash has torn its first write, at whatever record (R19)', () => {
+  test('bootstraps again after a crash at any record of its first write (R19)', () => {
     const whole = recover([]).state.log.at(1);
     for (const torn of [stored(identity), stored(identity, term(1))])
       expect(recover(torn).state.log.at(1)).toEqual(whole);
   });
 
-  test('knows whom it began with, though its disk was full then and has taken its vote since (R19)', () => {
+  test('recovers its initial configuration even if the disk was full when it bootstrapped and voted (R19)', () => {
     const { core, outputs } = start([]);
     const [first] = outputs.filter((output) => output.type === 'persist');
     const request = {
@@ -79,14 +79,14 @@ describe('a node that comes back', () => {
     expect(recover(written).state).toMatchObject({ term: 2, votedFor: 'n2' });
   });
 
-  test('knows its term, its vote and its log, and not what was committed', () => {
+  test('recovers its term, vote and log, but not the commit index', () => {
     const { state, outputs } = recover(stored(identity, term(3, 'n2'), entries(1, 1, 2, 3)));
     expect(state).toMatchObject({ role: 'follower', term: 3, votedFor: 'n2', commitIndex: 0 });
     expect(state.log.lastIndex).toBe(3);
-    expect(outputs).toEqual([]); // No entry here names members, so there are no peers to tell of either.
+    expect(outputs).toEqual([]); // The log has no configuration, so there is no peers output either.
   });
 
-  test('plays what was overwritten', () => {
+  test('replays truncations', () => {
     const { state } = recover(
       stored(identity, term(3), entries(1, 1, 1, 1), { type: 'truncate', fromIndex: 2 }, entries(2, 3)),
     );
@@ -94,18 +94,18 @@ describe('a node that comes back', () => {
     expect(state.log.lastIndex).toBe(2);
   });
 
-  test('does not apply again what a durable state machine has', () => {
+  test('does not reapply entries that a durable state machine has', () => {
     const { state } = recover(stored(identity, term(1), entries(1, 1, 1, 1)), { appliedIndex: 2 });
     expect(state).toMatchObject({ commitIndex: 2, handedIndex: 2, appliedIndex: 2 });
   });
 
-  test('refuses a state machine that is ahead of its log', () => {
+  test('rejects a state machine that is ahead of its log', () => {
     expect(() => recover(stored(identity, term(1), entries(1, 1)), { appliedIndex: 5 })).toThrow(
       'appliedIndex must be at most 1',
     );
   });
 
-  test('refuses the disk of another node or cluster, and says whose it is', () => {
+  test('rejects storage of another node or cluster, and names its owner', () => {
     const records = stored(identity, term(1));
     expect(() => recover(records, { id: 'n2' })).toThrow(WrongDisk);
     expect(() => recover(records, { cluster: 'other' })).toThrow(
@@ -115,15 +115,15 @@ describe('a node that comes back', () => {
 
   test.each([
     ['a gap', [identity, term(1), entries(1, 1), entries(3, 1)], 'entry 3 of term 1 after 1 of 1'],
-    ['a term that falls', [identity, term(4), term(3)], 'term 3 after 4'],
-    ['entries without a beginning', [identity, term(1), entries(5, 1)], 'the log begins at 5'],
-    ['entries of no one', [term(1), entries(1, 1)], 'whose disk this is'],
-  ] as const)('refuses records with %s', (_, records, message) => {
+    ['a decreasing term', [identity, term(4), term(3)], 'term 3 after 4'],
+    ['a missing log prefix', [identity, term(1), entries(5, 1)], 'the log starts at 5'],
+    ['no identity', [term(1), entries(1, 1)], 'no identity record'],
+  ] as const)('rejects records with %s', (_, records, message) => {
     expect(() => recover(stored(...records))).toThrow(message);
   });
 });
 
-test('a long log that is committed at once is handed to the state machine over many steps, all of it and in order', () => {
+test('a long log that is committed at once is applied completely and in order over many steps', () => {
   const bytes = encodeConfiguration({ voters: MEMBERS.slice(0, 1), outgoing: null, learners: [] });
   const log = Array.from({ length: 50_000 }, (_, i) =>
     i === 0

@@ -1,4 +1,4 @@
-/** Nodes that run: `RaftNode` on one manual clock, over a network and disks in memory. */
+/** A cluster of `RaftNode`s with one manual clock, an in-memory network and in-memory disks. */
 import { ManualClock } from '@dsys/core/driver';
 import { withSessions } from '@dsys/raft';
 import { type BootstrapOptions, RaftNode, type RestartOptions } from '@dsys/raft/driver';
@@ -53,7 +53,7 @@ export class Cluster {
     return this.keep(parts, RaftNode.restart(parts));
   }
 
-  /** What was refused is closed by whoever made it. */
+  /** After a failed start, the caller must close the transport and storage. */
   private async keep(parts: RestartOptions, starting: Promise<RaftNode>): Promise<RaftNode> {
     try {
       const node = await starting;
@@ -85,9 +85,9 @@ export class Cluster {
     await new Promise((resolve) => setImmediate(resolve));
   }
 
-  async until(is: () => boolean, what = 'what is waited for'): Promise<void> {
+  async until(is: () => boolean, what = 'the condition'): Promise<void> {
     for (let turns = 0; !is(); turns++) {
-      if (turns > 3000) throw new Error(`${what} does not come`);
+      if (turns > 3000) throw new Error(`timed out waiting for ${what}`);
       await this.pass(2);
     }
   }

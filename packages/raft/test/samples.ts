@@ -1,4 +1,4 @@
-/** A message and a record of each kind, and of each shape that a kind has: what is frozen, and what is attacked. */
+/** One sample of each message and record shape, for the frozen-format and invalid-input tests. */
 import {
   type Configuration,
   encodeConfiguration,

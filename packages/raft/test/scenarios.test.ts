@@ -1,26 +1,26 @@
-/** The paper's famous traps, by hand. What happened is in `golden/`, message by message. */
+/** Scripted scenarios for the paper's known traps. `golden/` has their transcripts. */
 import { describe, expect, test } from 'vitest';
-import { Hand } from './harness.js';
+import { Harness } from './harness.js';
 import { entry, termsOf } from './message-builders.js';
 import { Transcript } from './transcript.js';
 
 const golden = (transcript: Transcript, name: string): Promise<void> =>
   expect(transcript.toString()).toMatchFileSnapshot(`golden/${name}.txt`);
 
-/** Gives each node a log of these terms; the first entry is everybody's. */
-function withLogs(logs: Readonly<Record<string, readonly number[]>>, term: number): Hand {
-  const hand = new Hand(Object.keys(logs).length);
+/** Gives each node a log with these terms. All nodes share the first entry. */
+function withLogs(logs: Readonly<Record<string, readonly number[]>>, term: number): Harness {
+  const harness = new Harness(Object.keys(logs).length);
   for (const [id, terms] of Object.entries(logs))
-    hand.startWith(
+    harness.startWith(
       id,
       { type: 'hardState', term, votedFor: null },
       { type: 'entries', entries: terms.slice(1).map((each, i) => entry(i + 2, each)) },
     );
-  hand.wire = [];
-  return hand;
+  harness.wire = [];
+  return harness;
 }
 
-describe('Figure 7: the leader of term 8 brings six diverging logs into line', () => {
+describe('Figure 7: the leader of term 8 repairs six divergent logs', () => {
   // n2 to n7 are the figure's (a) to (f).
   const LEADER = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
   const logs = {
@@ -34,19 +34,19 @@ describe('Figure 7: the leader of term 8 brings six diverging logs into line', (
   };
 
   test('all at once', async () => {
-    const hand = withLogs(logs, 7);
-    const transcript = new Transcript(hand);
+    const harness = withLogs(logs, 7);
+    const transcript = new Transcript(harness);
     transcript.logs();
     transcript.scene('the election: (c) and (d) have more, and refuse');
-    hand.timeout('n1');
-    hand.settle();
+    harness.timeout('n1');
+    harness.settle();
     transcript.scene('a heartbeat, with what is committed');
-    hand.heartbeat('n1');
+    harness.heartbeat('n1');
     transcript.logs();
     await golden(transcript, 'figure-7');
-    for (const id of hand.ids) {
-      expect(termsOf(hand, id), id).toEqual([...LEADER, 8]);
-      expect(hand.state(id).commitIndex, id).toBe(11);
+    for (const id of harness.ids) {
+      expect(termsOf(harness, id), id).toEqual([...LEADER, 8]);
+      expect(harness.state(id).commitIndex, id).toBe(11);
     }
   });
 
@@ -56,188 +56,188 @@ describe('Figure 7: the leader of term 8 brings six diverging logs into line', (
     ['(c) has one too many', 'n4', 0],
     ['(d) has two of a later term', 'n5', 0],
     ['(e) has some of an earlier term, and lacks others', 'n6', 1],
-    ['(f) has two terms that nobody else has', 'n7', 1],
-  ] as const)('%s: as %s it refuses %i of its appends', (_, id, refusals) => {
-    const hand = withLogs(logs, 7);
-    hand.timeout('n1');
+    ['(f) has two terms that no other node has', 'n7', 1],
+  ] as const)('%s: as %s it rejects %i AppendEntries', (_, id, refusals) => {
+    const harness = withLogs(logs, 7);
+    harness.timeout('n1');
     let refused = 0;
     for (let left = 1000; left > 0; left--) {
-      const letter = hand.wire.shift();
-      if (letter !== undefined) {
-        const { from, message } = letter;
+      const envelope = harness.wire.shift();
+      if (envelope !== undefined) {
+        const { from, message } = envelope;
         if (from === id && message.type === 'appendEntriesResult' && !message.result.matched) refused++;
-        hand.deliver(letter);
-      } else for (const each of hand.ids) hand.persist(each);
+        harness.deliver(envelope);
+      } else for (const each of harness.ids) harness.persist(each);
     }
-    expect(termsOf(hand, id)).toEqual([...LEADER, 8]);
+    expect(termsOf(harness, id)).toEqual([...LEADER, 8]);
     expect(refused).toBe(refusals);
   });
 });
 
 describe('Figure 8: an entry of an earlier term on a majority of disks', () => {
-  /** Up to (c): n1 leads in term 4 and has brought its entry of term 2 to n2 and n3. Its own of term 4 is on no other disk. */
-  function figure8(): { hand: Hand; transcript: Transcript } {
-    const hand = new Hand(5, { appendBytes: 1 });
-    const transcript = new Transcript(hand);
+  /** Runs up to (c): n1 leads term 4 and has replicated its term 2 entry to n2 and n3. Only n1 has the term 4 entry. */
+  function figure8(): { harness: Harness; transcript: Transcript } {
+    const harness = new Harness(5, { appendBytes: 1 });
+    const transcript = new Transcript(harness);
     const lead = (id: string, voters: readonly string[]) => {
-      hand.now += 1000;
-      for (let left = 100; left > 0 && hand.state(id).role !== 'leader'; left--) {
-        const letter = hand.wire.shift();
-        const writer = [id, ...voters].find((each) => hand.nodes.get(each)!.writing.length > 0);
-        if (letter !== undefined) {
-          if (letter.to === id || voters.includes(letter.to)) hand.deliver(letter);
-        } else if (writer !== undefined) hand.persist(writer);
-        else hand.timeout(id);
+      harness.now += 1000;
+      for (let left = 100; left > 0 && harness.state(id).role !== 'leader'; left--) {
+        const envelope = harness.wire.shift();
+        const writer = [id, ...voters].find((each) => harness.nodes.get(each)!.writing.length > 0);
+        if (envelope !== undefined) {
+          if (envelope.to === id || voters.includes(envelope.to)) harness.deliver(envelope);
+        } else if (writer !== undefined) harness.persist(writer);
+        else harness.timeout(id);
       }
     };
     transcript.scene('(a) n1 leads in term 2, and one follower has its entry');
     lead('n1', ['n2', 'n3']);
-    hand.persist('n1');
-    hand.deliver(hand.take('n1', 'n2', 'appendEntries'));
-    hand.persist('n2');
-    hand.wire = [];
+    harness.persist('n1');
+    harness.deliver(harness.take('n1', 'n2', 'appendEntries'));
+    harness.persist('n2');
+    harness.wire = [];
     transcript.logs();
     transcript.scene('(b) n1 crashes, n5 leads in term 3 with another entry there');
-    hand.start('n1');
+    harness.start('n1');
     lead('n5', ['n3', 'n4']);
-    hand.persist('n5');
-    hand.wire = [];
+    harness.persist('n5');
+    harness.wire = [];
     transcript.logs();
     transcript.scene('(c) n5 crashes, n1 leads in term 4 and goes on with its entry of term 2');
-    hand.start('n5');
+    harness.start('n5');
     lead('n1', ['n2', 'n3']);
-    hand.persist('n1');
-    hand.wire = [];
-    hand.timeout('n1'); // A heartbeat: n2 says what it has, n3 that it lacks it.
+    harness.persist('n1');
+    harness.wire = [];
+    harness.timeout('n1'); // After the heartbeat, n2 reports that it has the entry, and n3 that it does not.
     for (const id of ['n2', 'n3']) {
-      hand.deliver(hand.take('n1', id, 'appendEntries'));
-      hand.deliver(hand.take(id, 'n1', 'appendEntriesResult'));
+      harness.deliver(harness.take('n1', id, 'appendEntries'));
+      harness.deliver(harness.take(id, 'n1', 'appendEntriesResult'));
     }
-    hand.deliver(hand.take('n1', 'n3', 'appendEntries'));
-    hand.persist('n3');
-    hand.deliver(hand.take('n3', 'n1', 'appendEntriesResult'));
-    hand.wire = [];
+    harness.deliver(harness.take('n1', 'n3', 'appendEntries'));
+    harness.persist('n3');
+    harness.deliver(harness.take('n3', 'n1', 'appendEntriesResult'));
+    harness.wire = [];
     transcript.logs();
-    return { hand, transcript };
+    return { harness, transcript };
   }
 
-  test('(c) is not committed for being on a majority (R2), and (d) another leader overwrites it', async () => {
-    const { hand, transcript } = figure8();
-    expect(['n1', 'n2', 'n3'].map((id) => termsOf(hand, id)[1])).toEqual([2, 2, 2]);
-    expect(hand.state('n1')).toMatchObject({ role: 'leader', term: 4, commitIndex: 0 });
+  test('(c) is not committed by being on a majority (R2), and (d) another leader overwrites it', async () => {
+    const { harness, transcript } = figure8();
+    expect(['n1', 'n2', 'n3'].map((id) => termsOf(harness, id)[1])).toEqual([2, 2, 2]);
+    expect(harness.state('n1')).toMatchObject({ role: 'leader', term: 4, commitIndex: 0 });
     transcript.scene('(d) n1 crashes, n5 leads again and its entry takes that place everywhere');
-    hand.start('n1');
-    hand.elect('n5', ['n3', 'n4', 'n5']);
-    hand.heartbeat('n5');
-    hand.heartbeat('n5');
+    harness.start('n1');
+    harness.elect('n5', ['n3', 'n4', 'n5']);
+    harness.heartbeat('n5');
+    harness.heartbeat('n5');
     transcript.logs();
     await golden(transcript, 'figure-8-d');
-    for (const id of hand.ids) expect(termsOf(hand, id)[1], id).toBe(3);
+    for (const id of harness.ids) expect(termsOf(harness, id)[1], id).toBe(3);
   });
 
-  test('(e) with an entry of its own term on a majority both are committed, and the other can not be elected', async () => {
-    const { hand, transcript } = figure8();
+  test('(e) is committed once a current-term entry is on a majority, and the rival cannot be elected', async () => {
+    const { harness, transcript } = figure8();
     transcript.scene('(e) n1 brings its entry of term 4 to the same majority');
-    hand.heartbeat('n1', ['n1', 'n2', 'n3']);
-    hand.heartbeat('n1', ['n1', 'n2', 'n3']);
-    expect(hand.state('n1').commitIndex).toBe(3);
+    harness.heartbeat('n1', ['n1', 'n2', 'n3']);
+    harness.heartbeat('n1', ['n1', 'n2', 'n3']);
+    expect(harness.state('n1').commitIndex).toBe(3);
     transcript.scene('n1 crashes, and n5 asks in vain');
-    hand.start('n1');
-    hand.now += 1000;
+    harness.start('n1');
+    harness.now += 1000;
     for (let tries = 0; tries < 3; tries++) {
-      hand.timeout('n5');
-      hand.settle(['n2', 'n3', 'n4', 'n5']);
+      harness.timeout('n5');
+      harness.settle(['n2', 'n3', 'n4', 'n5']);
     }
     transcript.logs();
     await golden(transcript, 'figure-8-e');
-    expect(hand.state('n5').role).not.toBe('leader');
-    expect(termsOf(hand, 'n2').slice(0, 3)).toEqual([1, 2, 4]);
+    expect(harness.state('n5').role).not.toBe('leader');
+    expect(termsOf(harness, 'n2').slice(0, 3)).toEqual([1, 2, 4]);
   });
 });
 
 describe('partitions', () => {
-  test('what a minority’s leader took is superseded, and its members come back without an election', async () => {
-    const hand = new Hand(5);
-    hand.elect('n1');
-    const transcript = new Transcript(hand);
+  test('a minority leader’s proposals are superseded, and its side rejoins without an election', async () => {
+    const harness = new Harness(5);
+    harness.elect('n1');
+    const transcript = new Transcript(harness);
     transcript.scene('n1 and n2 are cut off, and n1 is proposed something');
-    const lost = hand.propose('n1', 'lost');
-    hand.settle(['n1', 'n2']);
-    expect(hand.outcome('n1', lost)).toBeUndefined();
+    const lost = harness.propose('n1', 'lost');
+    harness.settle(['n1', 'n2']);
+    expect(harness.outcome('n1', lost)).toBeUndefined();
     transcript.scene('the others elect n3');
-    hand.now += 1000;
-    hand.step('n3', { type: 'timeout' });
-    hand.settle(['n3', 'n4', 'n5']);
-    const kept = hand.propose('n3', 'kept');
-    hand.settle(['n3', 'n4', 'n5']);
-    expect(hand.outcome('n3', kept)).toBe('applied');
-    const { term } = hand.state('n3');
+    harness.now += 1000;
+    harness.step('n3', { type: 'timeout' });
+    harness.settle(['n3', 'n4', 'n5']);
+    const kept = harness.propose('n3', 'kept');
+    harness.settle(['n3', 'n4', 'n5']);
+    expect(harness.outcome('n3', kept)).toBe('applied');
+    const { term } = harness.state('n3');
     transcript.scene('n1 notices that it hears no majority, and n2 asks whether it should stand');
-    hand.step('n1', { type: 'timeout' });
-    hand.step('n2', { type: 'timeout' });
-    hand.settle(['n1', 'n2']);
+    harness.step('n1', { type: 'timeout' });
+    harness.step('n2', { type: 'timeout' });
+    harness.settle(['n1', 'n2']);
     transcript.logs();
     transcript.scene('all are connected again');
-    hand.heartbeat('n3');
-    hand.heartbeat('n3');
+    harness.heartbeat('n3');
+    harness.heartbeat('n3');
     transcript.logs();
     await golden(transcript, 'partition');
-    expect(hand.outcome('n1', lost)).toBe('superseded');
-    for (const id of hand.ids) {
-      expect(hand.applied(id), id).toEqual(['kept']);
-      expect(hand.state(id), id).toMatchObject({ leader: 'n3', term });
+    expect(harness.outcome('n1', lost)).toBe('superseded');
+    for (const id of harness.ids) {
+      expect(harness.applied(id), id).toEqual(['kept']);
+      expect(harness.state(id), id).toMatchObject({ leader: 'n3', term });
     }
   });
 
-  test('a bridge: two nodes that do not hear each other and one that hears both keep one leader', async () => {
-    const hand = new Hand(3);
-    hand.elect('n1');
-    const { term } = hand.state('n1');
-    const transcript = new Transcript(hand);
+  test('a bridge topology, in which only one node reaches both others, keeps one leader', async () => {
+    const harness = new Harness(3);
+    harness.elect('n1');
+    const { term } = harness.state('n1');
+    const transcript = new Transcript(harness);
     transcript.scene('n1 and n3 do not hear each other, n2 hears both');
     const deliverAll = () => {
       for (let left = 1000; left > 0; left--) {
-        const letter = hand.wire.shift();
-        if (letter === undefined) {
-          const writer = hand.ids.find((id) => hand.nodes.get(id)!.writing.length > 0);
+        const envelope = harness.wire.shift();
+        if (envelope === undefined) {
+          const writer = harness.ids.find((id) => harness.nodes.get(id)!.writing.length > 0);
           if (writer === undefined) return;
-          hand.persist(writer);
-        } else if (letter.from === 'n2' || letter.to === 'n2') hand.deliver(letter);
+          harness.persist(writer);
+        } else if (envelope.from === 'n2' || envelope.to === 'n2') harness.deliver(envelope);
       }
     };
     for (let i = 0; i < 8; i++) {
-      const next = hand.ids.reduce((a, b) => (hand.core(a).deadline() <= hand.core(b).deadline() ? a : b));
-      hand.timeout(next);
+      const next = harness.ids.reduce((a, b) => (harness.core(a).deadline() <= harness.core(b).deadline() ? a : b));
+      harness.timeout(next);
       deliverAll();
     }
-    hand.propose('n1', 'x');
+    harness.propose('n1', 'x');
     deliverAll();
     await golden(transcript, 'bridge');
-    expect(hand.state('n1')).toMatchObject({ role: 'leader', term });
-    expect(hand.applied('n1')).toEqual(['x']);
+    expect(harness.state('n1')).toMatchObject({ role: 'leader', term });
+    expect(harness.applied('n1')).toEqual(['x']);
   });
 });
 
-test('a follower that is so late that its next entry is gone gets a snapshot, and then what follows', async () => {
-  const hand = new Hand(3, { keepBytes: 0, chunkBytes: 8 });
-  hand.elect('n1');
+test('a follower whose next entry is compacted receives a snapshot and then the later entries', async () => {
+  const harness = new Harness(3, { keepBytes: 0, chunkBytes: 8 });
+  harness.elect('n1');
   for (let i = 0; i < 5; i++) {
-    hand.propose('n1', `word${i}`);
-    hand.settle(['n1', 'n2']);
+    harness.propose('n1', `word${i}`);
+    harness.settle(['n1', 'n2']);
   }
-  const transcript = new Transcript(hand);
+  const transcript = new Transcript(harness);
   transcript.scene('n1 takes a snapshot, and is restarted');
-  hand.step('n1', { type: 'takeSnapshot' });
-  hand.persist('n1');
-  hand.start('n1');
+  harness.step('n1', { type: 'takeSnapshot' });
+  harness.persist('n1');
+  harness.start('n1');
   transcript.logs();
   transcript.scene('it leads again, and n3 comes back');
-  hand.elect('n1', ['n1', 'n2']);
-  for (let i = 0; i < 2; i++) hand.heartbeat('n1');
-  hand.propose('n1', 'more');
-  hand.settle();
-  hand.heartbeat('n1');
+  harness.elect('n1', ['n1', 'n2']);
+  for (let i = 0; i < 2; i++) harness.heartbeat('n1');
+  harness.propose('n1', 'more');
+  harness.settle();
+  harness.heartbeat('n1');
   transcript.logs();
   await golden(transcript, 'late-follower');
-  expect(hand.applied('n3')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4', 'more']);
+  expect(harness.applied('n3')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4', 'more']);
 });

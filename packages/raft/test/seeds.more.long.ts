@@ -1,9 +1,9 @@
-/** The next seeds after that of `seeds.test.ts`, as short as there; long ones are in `seeds.long.ts`. */
+/** Short runs of the seeds that follow the one in `seeds.test.ts`. `seeds.long.ts` has long runs. */
 import { describe, expect, test } from 'vitest';
 import { BRIEF, CLUSTERS, seedsOf } from './seeds.js';
 
-describe('in a world with faults', () => {
-  test.each(CLUSTERS)('%s keep every promise, in two more seeds', (_name, system, run) => {
+describe('simulation with faults', () => {
+  test.each(CLUSTERS)('%s hold all invariants, with two more seeds', (_name, system, run) => {
     const { failure, totals } = seedsOf(system, { ...run, ...BRIEF }, 2, 2);
     expect(failure).toBeNull();
     expect(totals.acknowledged).toBeGreaterThan(200);

@@ -1,4 +1,4 @@
-/** Sessions on real nodes: three drivers on one clock, with snapshots, a crash, a leader that changes, and a client that asks twice. */
+/** Sessions on three running drivers, with snapshots, a crash, a leader change and a client that retries. */
 import { Driver, ManualClock } from '@dsys/core/driver';
 import {
   ClientSession,
@@ -46,13 +46,13 @@ class Cluster {
     this.running.set(id, driver);
   }
 
-  /** Lets time pass until this is done. */
+  /** Advances the clock until the promise settles. */
   async during<T>(work: Promise<T>): Promise<T> {
     let isDone = false;
     const done = work.finally(() => (isDone = true));
     done.catch(() => undefined);
     for (let turns = 0; !isDone; turns++) {
-      if (turns > 5000) throw new Error('it does not come to an end');
+      if (turns > 5000) throw new Error('the work never finishes');
       await this.pass(2);
     }
     return done;
@@ -64,7 +64,7 @@ class Cluster {
     await new Promise((resolve) => setImmediate(resolve));
   }
 
-  /** Asks whoever leads, again and again: a client that gets no answer can't do otherwise. */
+  /** Proposes on the current leader, and retries until there is a response. */
   async ask(bytes: Uint8Array): Promise<string> {
     for (;;) {
       for (const driver of this.running.values()) {
@@ -78,7 +78,7 @@ class Cluster {
     }
   }
 
-  /** All nodes have applied the same, and this much. */
+  /** Waits until all nodes have applied exactly these commands. */
   async agree(lines: readonly string[]): Promise<void> {
     for (let turns = 0; turns < 1000; turns++) {
       if ([...this.running.keys()].every((id) => this.diaries.get(id)!.lines.length >= lines.length)) break;
@@ -88,7 +88,7 @@ class Cluster {
   }
 }
 
-test('R44: what was applied before a snapshot, a crash and another leader is not applied again after them', async () => {
+test('R44: a command is not reapplied after a snapshot, a crash and a leader change', async () => {
   const cluster = new Cluster();
   for (const id of IDS) await cluster.start(id);
   const client = new ClientSession(Number(await cluster.ask(encodeCommand({ type: 'open' }))));
@@ -97,13 +97,13 @@ test('R44: what was applied before a snapshot, a crash and another leader is not
   for (const [i, bytes] of commands.entries()) expect(await cluster.ask(bytes)).toBe(`${i + 1}`);
   await cluster.agree(lines);
 
-  // Each in its turn lets go of its log and comes back from a snapshot, so that all have led or followed on from one.
+  // Each node in turn compacts its log and restarts from a snapshot.
   for (const id of IDS) {
     cluster.running.get(id)!.tell({ type: 'takeSnapshot' });
     for (let i = 0; i < 20; i++) await cluster.pass(10);
     await cluster.during(cluster.running.get(id)!.close());
     cluster.running.delete(id);
-    expect(await cluster.ask(commands[0]!)).toBe('1'); // the others lead on, and remember
+    expect(await cluster.ask(commands[0]!)).toBe('1'); // The other nodes continue, and still have the session.
     await cluster.start(id);
     await cluster.agree(lines);
     for (const [i, bytes] of commands.entries()) expect(await cluster.ask(bytes)).toBe(`${i + 1}`);

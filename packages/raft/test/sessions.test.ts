@@ -19,7 +19,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { asStateMachine, bytesOf, Diary, text } from './counter.js';
 
-/** A log, and a state machine with sessions behind it. Each call appends one entry and applies it. */
+/** A log that feeds a state machine with sessions. Each call appends one entry and applies it. */
 class Log {
   readonly entries: LogEntry[] = [];
   readonly diary = new Diary();
@@ -46,7 +46,7 @@ class Log {
     return opened.session;
   }
 
-  /** The outcome, with the diary's answer where there is one. */
+  /** Returns the outcome, and the state machine's result if there is one. */
   write(session: number, sequence: number, payload: string, firstUnanswered = 1): string {
     const result = this.ask({ type: 'command', session, sequence, firstUnanswered, payload: bytesOf(payload) });
     return result.outcome === 'applied' ? `applied ${text(result.result)}` : result.outcome;
@@ -54,14 +54,14 @@ class Log {
 }
 
 describe('exactly once by session and sequence (Ongaro’s thesis §6.3)', () => {
-  test('a session is named by the index of the entry that opened it', () => {
+  test('a session’s ID is the index of the entry that opened it', () => {
     const log = new Log();
     expect([log.open(), log.open()]).toEqual([1, 2]);
     log.raw(bytesOf('plain'));
     expect(log.open()).toBe(4);
   });
 
-  test('a retry is not applied, and gets the first one’s answer', () => {
+  test('a retry is not applied, and returns the original result', () => {
     const log = new Log();
     const session = log.open();
     expect(log.write(session, 1, 'a')).toBe('applied 1');
@@ -70,7 +70,7 @@ describe('exactly once by session and sequence (Ongaro’s thesis §6.3)', () =>
     expect(log.diary.lines).toEqual(['a', 'b']);
   });
 
-  test('commands that overtook each other are applied once each', () => {
+  test('reordered commands are applied once each', () => {
     const log = new Log();
     const session = log.open();
     expect([3, 1, 3, 2, 1].map((n) => log.write(session, n, `${n}`))).toEqual([
@@ -83,7 +83,7 @@ describe('exactly once by session and sequence (Ongaro’s thesis §6.3)', () =>
     expect(log.diary.lines).toEqual(['3', '1', '2']);
   });
 
-  test('sessions do not notice each other', () => {
+  test('sessions are independent', () => {
     const log = new Log();
     const [one, other] = [log.open(), log.open()];
     log.write(one, 1, 'a');
@@ -91,7 +91,7 @@ describe('exactly once by session and sequence (Ongaro’s thesis §6.3)', () =>
     expect(log.diary.lines).toEqual(['a', 'b']);
   });
 
-  test('a retry in the same batch as its first gets the first one’s answer', () => {
+  test('a retry in the same batch as the original returns the original result', () => {
     const log = new Log();
     const session = log.open();
     const bytes = encodeCommand({ type: 'command', session, sequence: 1, firstUnanswered: 1, payload: bytesOf('a') });
@@ -102,7 +102,7 @@ describe('exactly once by session and sequence (Ongaro’s thesis §6.3)', () =>
     expect(log.diary.lines).toEqual(['a']);
   });
 
-  test('what the client acknowledged is forgotten, and never applied again', () => {
+  test('an acknowledged result is discarded, and its command is never reapplied', () => {
     const log = new Log();
     const session = log.open();
     log.write(session, 1, 'a');
@@ -114,13 +114,13 @@ describe('exactly once by session and sequence (Ongaro’s thesis §6.3)', () =>
     expect(log.diary.lines).toEqual(['a', 'b']);
   });
 
-  test('too many unacknowledged answers: nothing is applied until some are', () => {
+  test('with too many unacknowledged results, nothing is applied until some are acknowledged', () => {
     const log = new Log({ maxUnanswered: 2 });
     const session = log.open();
     log.write(session, 1, 'a');
     log.write(session, 2, 'b');
     expect(log.write(session, 3, 'c')).toBe('too-many-unanswered');
-    expect(log.write(session, 2, 'b')).toBe('applied 2'); // a retry is no new one
+    expect(log.write(session, 2, 'b')).toBe('applied 2'); // A retry does not count as a new command.
     expect(log.write(session, 3, 'c', 2)).toBe('applied 3');
     expect(log.diary.lines).toEqual(['a', 'b', 'c']);
   });
@@ -135,7 +135,7 @@ describe('exactly once by session and sequence (Ongaro’s thesis §6.3)', () =>
 });
 
 describe('expiry', () => {
-  test('is decided by the time that entries carry, and by nothing else', () => {
+  test('depends only on the time in the entries', () => {
     const log = new Log({ expireAfterMs: 100 });
     const session = log.open();
     log.timeMs = 100;
@@ -149,7 +149,7 @@ describe('expiry', () => {
     expect(log.diary.lines).toEqual(['a']);
   });
 
-  test('beyond the most sessions, the one longest not heard of in the log goes; R44: its retry is never applied twice', () => {
+  test('maxSessions evicts the least recently used session; R44: its retry is never applied twice', () => {
     const log = new Log({ maxSessions: 2 });
     const [first, second] = [log.open(), log.open()];
     expect(log.write(second, 1, 'b')).toBe('applied 1');
@@ -161,7 +161,7 @@ describe('expiry', () => {
     expect(log.diary.lines).toEqual(['b', 'a', 'c']);
   });
 
-  test('entries without a time can’t have sessions, and say so', () => {
+  test('entries without a time are rejected for sessions', () => {
     const machine = sessionMachine(new Diary());
     const open: Entry = { index: 1, bytes: encodeCommand({ type: 'open' }) };
     expect(() => machine.apply([open])).toThrow('entry 1 has none');
@@ -169,7 +169,7 @@ describe('expiry', () => {
   });
 });
 
-describe('R44: the answers are in the snapshot, and as old as the state they belong to', () => {
+describe('R44: the session table is in the snapshot and consistent with its state', () => {
   test('a node that was restored from a snapshot knows what was applied before it', () => {
     const log = new Log();
     const session = log.open();
@@ -181,7 +181,7 @@ describe('R44: the answers are in the snapshot, and as old as the state they bel
     expect(other.diary.lines).toEqual(['a', 'b']);
   });
 
-  test('as a stream: read slowly, captured when it was asked for, cut anywhere', async () => {
+  test('a streamed snapshot is captured at the request, and can be read slowly in any chunks', async () => {
     for (const size of [1, 3, 8, 9, 10, 1000]) {
       const log = new Log();
       const session = log.open();
@@ -191,14 +191,14 @@ describe('R44: the answers are in the snapshot, and as old as the state they bel
 
       const chunks = source.snapshot()[Symbol.asyncIterator]();
       const taken = [(await chunks.next()).value as Uint8Array];
-      await source.apply([entryOf(3, session, 2, 'later')]); // not in the snapshot, neither half of it
+      await source.apply([entryOf(3, session, 2, 'later')]); // In neither the session table nor the state of the snapshot.
       for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) taken.push(next.value);
       const bytes = new Uint8Array(Buffer.concat(taken));
       expect(bytes).toEqual(log.machine.snapshot());
     }
   });
 
-  test('a table of many pieces', async () => {
+  test('a table that spans many chunks is restored', async () => {
     const log = new Log();
     const session = log.open();
     for (let i = 1; i <= 300; i++) log.write(session, i, 'x'.repeat(5));
@@ -216,7 +216,7 @@ describe('R44: the answers are in the snapshot, and as old as the state they bel
     expect(sessions).toHaveLength(9000);
   });
 
-  test('a snapshot that is cut short, or of something else, changes nothing', async () => {
+  test('a truncated or foreign snapshot changes nothing', async () => {
     const log = new Log();
     const session = log.open();
     log.write(session, 1, 'a');
@@ -236,14 +236,14 @@ describe('R44: the answers are in the snapshot, and as old as the state they bel
     expect(diary.lines).toEqual(['a']);
   });
 
-  test('a snapshot of a node with other settings is refused: they decide what is applied', () => {
+  test('a snapshot from a node with different session options is rejected', () => {
     const log = new Log({ maxSessions: 5 });
     expect(() => new Log().machine.restore(log.machine.snapshot())).toThrow(
       'maxSessions 5, and this node is set to 10000: set all nodes alike',
     );
   });
 
-  test('a snapshot that is given up half-way lets go of the state machine’s own', async () => {
+  test('abandoning a snapshot also closes the state machine’s snapshot stream', async () => {
     let closed = false;
     const machine = withSessions({
       apply: () => [],
@@ -262,22 +262,22 @@ describe('R44: the answers are in the snapshot, and as old as the state they bel
   });
 });
 
-describe('what is no command of a session', () => {
-  test('passes through as it is, and so does its answer', () => {
+describe('a command without a session', () => {
+  test('passes through unchanged, as does its result', () => {
     const log = new Log();
     for (const plain of ['', 'set x 1', 'ä'])
       expect(log.raw(bytesOf(plain))).toEqual(bytesOf(`${log.diary.lines.length}`));
     expect(log.diary.lines).toEqual(['', 'set x 1', 'ä']);
   });
 
-  test('passes too where it begins alike, if it is sent as plain', () => {
+  test('that starts with the session prefix passes through if it is encoded as plain', () => {
     const log = new Log();
     const payload = Uint8Array.of(0xe4, 0x73, 0x73, 0x65);
     expect(log.ask({ type: 'plain', payload })).toEqual({ outcome: 'applied', result: bytesOf('1') });
     expect(log.diary.lines).toEqual([text(payload)]);
   });
 
-  test('is answered, and not applied, where it begins alike and goes on otherwise: nothing stops a node', () => {
+  test('that starts with the session prefix but is malformed is rejected without stopping the node', () => {
     const log = new Log();
     const good = encodeCommand({ type: 'command', session: 1, sequence: 2, firstUnanswered: 2, payload: bytesOf('a') });
     const bad = [
@@ -292,13 +292,13 @@ describe('what is no command of a session', () => {
     expect(log.diary.lines).toEqual([]);
   });
 
-  test('stops a node that is too old to know it: it would go another way than the others', () => {
+  test('in a newer session format stops the node, which would otherwise diverge', () => {
     expect(() => new Log().raw(Uint8Array.of(0xe4, 0x73, 0x73, 2, 1))).toThrow('update this node');
   });
 });
 
 describe('misuse', () => {
-  test('a state machine that is durable by itself has to keep its sessions itself', () => {
+  test('a durable state machine is rejected, because it must store its own sessions', () => {
     const durable: StateMachine = { ...asStateMachine(new Diary()), appliedIndex: () => 7 };
     expect(() => withSessions(durable)).toThrow('stateMachine must be one without appliedIndex');
   });
@@ -310,13 +310,13 @@ describe('misuse', () => {
   ] as const)
     test(message, () => expect(() => withSessions(asStateMachine(new Diary()), options)).toThrow(message));
 
-  test('a state machine that answers too few entries is found out', () => {
+  test('a state machine that returns too few results is detected', () => {
     const machine = withSessions({ ...asStateMachine(new Diary()), apply: () => [] });
     expect(() => machine.apply([{ index: 1, bytes: bytesOf('a') }])).toThrow('one result for each entry');
   });
 });
 
-describe('laws', () => {
+describe('properties', () => {
   interface Act {
     readonly session: number;
     readonly sequence: number;
@@ -333,7 +333,7 @@ describe('laws', () => {
     { minLength: 1, maxLength: 60 },
   );
 
-  test('any interleaving with retries, cut into any batches, over any restarts from snapshots: each is applied once', async () => {
+  test('each command is applied once under any retries, batching and restarts from snapshots', async () => {
     await fc.assert(
       fc.asyncProperty(acts, fc.boolean(), async (list: Act[], isAsync) => {
         let diary = new Diary();
@@ -350,7 +350,7 @@ describe('laws', () => {
           for (const [k, each] of batch.entries()) {
             const result = decodeResult(results[k]!);
             const shown = result.outcome === 'applied' ? text(result.result) : result.outcome;
-            expect(answers.get(each.key) ?? shown).toBe(shown); // the same answer each time
+            expect(answers.get(each.key) ?? shown).toBe(shown); // The same result each time.
             answers.set(each.key, shown);
           }
           batch = [];
@@ -362,13 +362,13 @@ describe('laws', () => {
           await machine.restore(stream(new Uint8Array(Buffer.concat(pieces)), 11));
         }
         const asked = [...new Set(list.map(({ session, sequence }) => `${session}/${sequence}`))];
-        expect(diary.lines).toEqual(asked); // each once, in the order in which it was first asked for
+        expect(diary.lines).toEqual(asked); // Once each, in the order of their first proposals.
       }),
       { numRuns: 100 },
     );
   });
 
-  test('both forms, and clones, get to the same snapshot from the same log, however it is cut', async () => {
+  test('the synchronous machine, the asynchronous machine and clones produce the same snapshot under any batching', async () => {
     await fc.assert(
       fc.asyncProperty(acts, async (list: Act[]) => {
         const options: SessionOptions = { expireAfterMs: 50, maxSessions: 2, maxUnanswered: 2 };
@@ -393,7 +393,7 @@ describe('laws', () => {
     );
   });
 
-  test('a client that retries at will, and says what was answered, gets each command applied once', () => {
+  test('a client that retries arbitrarily and acknowledges results gets each command applied once', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(4), { minLength: 1, maxLength: 60 }), (choices) => {
         const log = new Log({ maxUnanswered: 5 });
@@ -459,7 +459,7 @@ test('version 1 of commands, results and tables is frozen', () => {
   expect(hex(log.machine.snapshot())).toBe('e4737374010e000000e8070304010107020102030101315b2261225d');
 });
 
-test('a world takes it as its machine', () => {
+test('the simulator accepts sessionMachine as a state machine', () => {
   const machine: Machine = sessionMachine(new Diary());
   expect(machine.clone().fingerprint()).toBe(machine.fingerprint());
 });

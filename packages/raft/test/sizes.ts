@@ -1,20 +1,20 @@
-/** Clusters of many sizes without faults: what an operation costs in each. */
-import { GENTLE, type SimulationResult, simulate } from '@dsys/sim';
+/** Measures the cost of an operation in fault-free clusters of several sizes. */
+import { NO_FAULTS, type SimulationResult, simulate } from '@dsys/sim';
 import { RUN, raftSystem } from '../sim/cluster.js';
 import { judge } from '../sim/workload.js';
 
-/** Of one size. */
+/** The result for one cluster size. */
 export interface SizeReport {
   readonly result: SimulationResult;
   readonly verdict: string;
-  /** `nodes  messages an operation  ms a write` */
+  /** A table row: nodes, messages per operation, and ms per write. */
   readonly row: string;
 }
 
-/** Lets clients ask until so many operations are acknowledged, and then for one more second. */
+/** Runs clients until this many operations are acknowledged, and then for one more second. */
 export function runOfSize(nodes: number, operations: number): SizeReport {
   const system = raftSystem({ nodes, options: { seed: nodes } });
-  const result = simulate(system, { ...RUN, seed: nodes, profile: GENTLE, operations, tailUs: 1_000_000 });
+  const result = simulate(system, { ...RUN, seed: nodes, profile: NO_FAULTS, operations, recoveryUs: 1_000_000 });
   const { history, deliveries, acknowledged } = result;
   const begun = new Map<unknown, number>();
   const writes: number[] = [];

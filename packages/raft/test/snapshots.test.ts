@@ -1,55 +1,55 @@
 import { describe, expect, test } from 'vitest';
 import type { InstallSnapshot } from '../src/index.js';
-import { Hand, typesOf } from './harness.js';
-import { append, behind, say, wholeSnapshot } from './message-builders.js';
+import { Harness, typesOf } from './harness.js';
+import { append, behind, inject, wholeSnapshot } from './message-builders.js';
 
 describe('snapshots', () => {
-  test('are named by a record, and the log before them is let go of, in memory and on disk', () => {
-    const hand = behind({ keepBytes: 0 });
-    const { snapshot, log } = hand.state('n1');
+  test('are recorded in the log, and compact earlier entries in memory and on disk', () => {
+    const harness = behind({ keepBytes: 0 });
+    const { snapshot, log } = harness.state('n1');
     expect(snapshot?.index).toBe(log.lastIndex);
-    // n3 lacks it all, and is given as much as the bound allows before a snapshot is sent instead.
-    hand.step('n1', { type: 'takeSnapshot' });
-    hand.start('n1');
-    expect(hand.state('n1').log.baseIndex).toBe(snapshot?.index);
-    expect(hand.applied('n1')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4']);
+    // n3 has none of the entries. The leader keeps them up to the retention limit, and then sends a snapshot.
+    harness.step('n1', { type: 'takeSnapshot' });
+    harness.start('n1');
+    expect(harness.state('n1').log.baseIndex).toBe(snapshot?.index);
+    expect(harness.applied('n1')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4']);
   });
 
-  test('go to a follower chunk by chunk, and the log goes on behind them', () => {
-    const hand = behind();
-    hand.start('n1');
-    hand.elect('n1', ['n1', 'n2']);
-    for (let i = 0; i < 4; i++) hand.heartbeat('n1');
-    hand.propose('n1', 'more');
-    hand.settle();
-    hand.heartbeat('n1');
-    expect(hand.applied('n3')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4', 'more']);
-    expect(hand.state('n3').snapshot?.index).toBe(hand.state('n1').snapshot?.index);
-    expect([...hand.nodes.get('n3')!.snapshots.keys()]).toEqual([hand.state('n3').snapshot?.name]);
+  test('are sent in chunks, after which replication resumes', () => {
+    const harness = behind();
+    harness.start('n1');
+    harness.elect('n1', ['n1', 'n2']);
+    for (let i = 0; i < 4; i++) harness.heartbeat('n1');
+    harness.propose('n1', 'more');
+    harness.settle();
+    harness.heartbeat('n1');
+    expect(harness.applied('n3')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4', 'more']);
+    expect(harness.state('n3').snapshot?.index).toBe(harness.state('n1').snapshot?.index);
+    expect([...harness.nodes.get('n3')!.snapshots.keys()]).toEqual([harness.state('n3').snapshot?.name]);
   });
 
-  test('of which a byte is wrong are refused at the end, and begun anew (R38)', () => {
-    const hand = behind();
-    hand.start('n1');
-    hand.elect('n1', ['n1', 'n2']);
-    hand.timeout('n1');
+  test('with a corrupted byte are rejected at the end and resent (R38)', () => {
+    const harness = behind();
+    harness.start('n1');
+    harness.elect('n1', ['n1', 'n2']);
+    harness.timeout('n1');
     let isSpoilt = false;
-    for (let left = 500; left > 0 && hand.wire.length > 0; left--) {
-      const letter = hand.wire.shift()!;
-      const { message } = letter;
+    for (let left = 500; left > 0 && harness.wire.length > 0; left--) {
+      const envelope = harness.wire.shift()!;
+      const { message } = envelope;
       if (message.type === 'installSnapshot' && message.offset === 8 && !isSpoilt) {
         isSpoilt = true;
-        hand.deliver({ ...letter, message: { ...message, bytes: message.bytes.map((byte) => byte ^ 1) } });
-      } else hand.deliver(letter);
-      for (const id of hand.ids) hand.persist(id);
+        harness.deliver({ ...envelope, message: { ...message, bytes: message.bytes.map((byte) => byte ^ 1) } });
+      } else harness.deliver(envelope);
+      for (const id of harness.ids) harness.persist(id);
     }
     expect(isSpoilt).toBe(true);
-    for (let i = 0; i < 4; i++) hand.heartbeat('n1');
-    expect(hand.applied('n3')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4']);
+    for (let i = 0; i < 4; i++) harness.heartbeat('n1');
+    expect(harness.applied('n3')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4']);
   });
 
-  test('go on where they ended: a chunk elsewhere is refused with the place (R38)', () => {
-    const hand = new Hand();
+  test('reject a chunk at the wrong offset and report the expected offset (R38)', () => {
+    const harness = new Harness();
     const chunk: InstallSnapshot = {
       type: 'installSnapshot',
       term: 2,
@@ -59,7 +59,7 @@ describe('snapshots', () => {
         index: 9,
         term: 2,
         timeMs: 0,
-        configuration: hand.state('n1').configuration,
+        configuration: harness.state('n1').configuration,
         configurationIndex: 1,
         version: { spoken: 1, readable: 1 },
         bytes: 8,
@@ -70,51 +70,51 @@ describe('snapshots', () => {
       isLast: true,
       round: 1,
     };
-    const outputs = hand.step('n1', { type: 'receive', from: 'n2', message: chunk });
+    const outputs = harness.step('n1', { type: 'receive', from: 'n2', message: chunk });
     expect(typesOf(outputs)).not.toContain('writeSnapshot');
-    expect(hand.take('n1', 'n2').message).toMatchObject({ type: 'installSnapshotResult', offset: 0 });
-    hand.step('n1', {
+    expect(harness.take('n1', 'n2').message).toMatchObject({ type: 'installSnapshotResult', offset: 0 });
+    harness.step('n1', {
       type: 'receive',
       from: 'n2',
       message: { ...chunk, offset: 0, isLast: false, bytes: new Uint8Array(3) },
     });
-    expect(hand.take('n1', 'n2').message).toMatchObject({ type: 'installSnapshotResult', offset: 3 });
+    expect(harness.take('n1', 'n2').message).toMatchObject({ type: 'installSnapshotResult', offset: 3 });
   });
 
-  test('that have half come are let go of when another leader has the entries', () => {
-    const hand = new Hand();
-    const { configuration } = hand.state('n1');
+  test('that are partly received are discarded when another leader has the entries', () => {
+    const harness = new Harness();
+    const { configuration } = harness.state('n1');
     const at = { index: 3, term: 2, timeMs: 0, configuration, configurationIndex: 1 };
     const point = { ...at, name: 'taken-3-1-1', version: { spoken: 1, readable: 1 }, bytes: 8, checksum: 'sum-1' };
-    say(hand, 'n2', 'n1', wholeSnapshot(2, point, new Uint8Array(4), { isLast: false }));
-    const { name } = hand.state('n1').receiving!;
+    inject(harness, 'n2', 'n1', wholeSnapshot(2, point, new Uint8Array(4), { isLast: false }));
+    const { name } = harness.state('n1').receiving!;
     const message = append(3, 1, 1, [2, 2, 3], { commitIndex: 4 });
-    const outputs = hand.step('n1', { type: 'receive', from: 'n3', message });
-    expect(hand.state('n1')).toMatchObject({ commitIndex: 4, receiving: null });
+    const outputs = harness.step('n1', { type: 'receive', from: 'n3', message });
+    expect(harness.state('n1')).toMatchObject({ commitIndex: 4, receiving: null });
     expect(outputs).toContainEqual({ type: 'removeSnapshot', name });
   });
 
-  test('for which a follower has no room are not sent over and over without a pause', () => {
-    const hand = behind();
-    const node = hand.nodes.get('n3')!;
-    node.snapshotRoom = 8;
-    hand.start('n1');
-    hand.elect('n1', ['n1', 'n2']);
+  test('that do not fit on the follower’s disk are retried only after a delay', () => {
+    const harness = behind();
+    const node = harness.nodes.get('n3')!;
+    node.snapshotSpace = 8;
+    harness.start('n1');
+    harness.elect('n1', ['n1', 'n2']);
     let chunks = 0;
-    hand.watch = (id, input) => {
+    harness.watch = (id, input) => {
       if (id === 'n3' && input.type === 'receive' && input.message.type === 'installSnapshot') chunks++;
     };
-    for (let i = 0; i < 50; i++) hand.heartbeat('n1'); // ten election timeouts
+    for (let i = 0; i < 50; i++) harness.heartbeat('n1'); // ten election timeouts
     expect(chunks).toBeGreaterThan(10);
     expect(chunks).toBeLessThan(60);
-    node.snapshotRoom = Number.POSITIVE_INFINITY;
-    for (let i = 0; i < 10; i++) hand.heartbeat('n1');
-    expect(hand.applied('n3')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4']);
+    node.snapshotSpace = Number.POSITIVE_INFINITY;
+    for (let i = 0; i < 10; i++) harness.heartbeat('n1');
+    expect(harness.applied('n3')).toEqual(['word0', 'word1', 'word2', 'word3', 'word4']);
   });
 
-  test('that are not needed are said to be there', () => {
-    const hand = behind();
-    const { snapshot, term } = hand.state('n1');
+  test('that are not needed are acknowledged', () => {
+    const harness = behind();
+    const { snapshot, term } = harness.state('n1');
     const message = {
       type: 'installSnapshot',
       term,
@@ -125,43 +125,43 @@ describe('snapshots', () => {
       isLast: false,
       round: 1,
     } as const;
-    hand.heartbeat('n1', ['n1', 'n2']);
-    hand.step('n2', { type: 'receive', from: 'n1', message });
-    expect(hand.take('n2', 'n1', 'installSnapshotResult').message).toMatchObject({ offset: null });
+    harness.heartbeat('n1', ['n1', 'n2']);
+    harness.step('n2', { type: 'receive', from: 'n1', message });
+    expect(harness.take('n2', 'n1', 'installSnapshotResult').message).toMatchObject({ offset: null });
   });
 
-  test('that are not needed are acknowledged when the disk has what they cover, or a crash would leave a gap for ever (R28)', () => {
-    const hand = new Hand(3, { keepBytes: 0, snapshotAfterBytes: 1 });
-    hand.elect('n1');
+  test('that are not needed are acknowledged only once the covered entries are durable (R28)', () => {
+    const harness = new Harness(3, { keepBytes: 0, snapshotAfterBytes: 1 });
+    harness.elect('n1');
     const late = Array.from('abcdefgh', (text) => {
-      hand.propose('n1', text);
-      const letter = hand.take('n1', 'n3');
-      hand.settle(['n1', 'n2']);
-      return letter;
+      harness.propose('n1', text);
+      const envelope = harness.take('n1', 'n3');
+      harness.settle(['n1', 'n2']);
+      return envelope;
     });
-    // n3 seems to lack them all, so it is sent a snapshot; then they come, and wait for its disk.
-    hand.timeout('n1');
-    hand.deliver(hand.take('n1', 'n3'));
-    hand.deliver(hand.take('n3', 'n1'));
-    const chunk = hand.take('n1', 'n3', 'installSnapshot');
-    for (const letter of late) hand.deliver(letter);
-    hand.timeout('n1');
-    hand.deliver(hand.take('n1', 'n3'));
-    expect(hand.state('n3').commitIndex).toBe(hand.state('n1').commitIndex);
-    expect(hand.state('n3').durable.lastIndex).toBeLessThan(hand.state('n1').snapshot!.index);
-    hand.wire = [];
-    hand.deliver(chunk);
-    for (const letter of hand.wire.splice(0)) hand.deliver(letter);
-    hand.start('n3');
-    for (let i = 0; i < 10; i++) hand.heartbeat('n1');
-    expect(hand.applied('n3')).toEqual([...'abcdefgh']);
+    // n3 appears to have none of the entries, so it is sent a snapshot. Then the entries arrive and wait for its disk.
+    harness.timeout('n1');
+    harness.deliver(harness.take('n1', 'n3'));
+    harness.deliver(harness.take('n3', 'n1'));
+    const chunk = harness.take('n1', 'n3', 'installSnapshot');
+    for (const envelope of late) harness.deliver(envelope);
+    harness.timeout('n1');
+    harness.deliver(harness.take('n1', 'n3'));
+    expect(harness.state('n3').commitIndex).toBe(harness.state('n1').commitIndex);
+    expect(harness.state('n3').durable.lastIndex).toBeLessThan(harness.state('n1').snapshot!.index);
+    harness.wire = [];
+    harness.deliver(chunk);
+    for (const envelope of harness.wire.splice(0)) harness.deliver(envelope);
+    harness.start('n3');
+    for (let i = 0; i < 10; i++) harness.heartbeat('n1');
+    expect(harness.applied('n3')).toEqual([...'abcdefgh']);
   });
 
-  test('replace a log that differs at their end, with all that follows (R34, R35)', () => {
-    const hand = behind();
-    const { snapshot, term } = hand.state('n1');
-    const { lastIndex, lastTerm } = hand.state('n3').log;
-    // n3 has a longer tail, of a leader that nobody else heard.
+  test('replace the whole log if it conflicts at their index (R34, R35)', () => {
+    const harness = behind();
+    const { snapshot, term } = harness.state('n1');
+    const { lastIndex, lastTerm } = harness.state('n3').log;
+    // n3 has a longer suffix from a leader that reached no other node.
     const tail = Array.from({ length: 9 }, (_, i) => ({
       index: lastIndex + 1 + i,
       term: lastTerm,
@@ -169,7 +169,7 @@ describe('snapshots', () => {
       timeMs: 0,
       bytes: new TextEncoder().encode('lost'),
     }));
-    hand.step('n3', {
+    harness.step('n3', {
       type: 'receive',
       from: 'n1',
       message: {
@@ -183,11 +183,11 @@ describe('snapshots', () => {
         round: 1,
       },
     });
-    hand.persist('n3');
+    harness.persist('n3');
     // The same index in a later term.
     const later = { ...snapshot!, term: term + 1 };
-    const bytes = hand.nodes.get('n1')!.snapshots.get(snapshot!.name)!;
-    hand.step('n3', {
+    const bytes = harness.nodes.get('n1')!.snapshots.get(snapshot!.name)!;
+    harness.step('n3', {
       type: 'receive',
       from: 'n2',
       message: {
@@ -201,98 +201,98 @@ describe('snapshots', () => {
         round: 1,
       },
     });
-    expect(hand.state('n3')).toMatchObject({ commitIndex: later.index });
-    expect(hand.state('n3').log).toMatchObject({ baseIndex: later.index, lastIndex: later.index });
-    // Nothing of it may be said before the record is durable.
-    expect(hand.state('n3').durable.lastIndex).toBeLessThan(later.index);
-    hand.persist('n3');
-    expect(hand.applied('n3')).toEqual(hand.applied('n1'));
-    hand.start('n3');
-    expect(hand.state('n3').log).toMatchObject({ baseIndex: later.index, lastIndex: later.index });
-    expect(hand.applied('n3')).toEqual(hand.applied('n1'));
+    expect(harness.state('n3')).toMatchObject({ commitIndex: later.index });
+    expect(harness.state('n3').log).toMatchObject({ baseIndex: later.index, lastIndex: later.index });
+    // Nothing may be acknowledged before the snapshot record is durable.
+    expect(harness.state('n3').durable.lastIndex).toBeLessThan(later.index);
+    harness.persist('n3');
+    expect(harness.applied('n3')).toEqual(harness.applied('n1'));
+    harness.start('n3');
+    expect(harness.state('n3').log).toMatchObject({ baseIndex: later.index, lastIndex: later.index });
+    expect(harness.applied('n3')).toEqual(harness.applied('n1'));
   });
 
-  test('are followed by nothing that was still on its way to the disk when they took its place (R34)', () => {
-    const hand = behind();
-    const { snapshot, term } = hand.state('n1');
-    const { lastIndex, lastTerm } = hand.state('n3').log;
-    say(hand, 'n1', 'n3', append(term, lastIndex, lastTerm, Array(9).fill(term)));
+  test('are not followed by replaced entries whose write was still in flight (R34)', () => {
+    const harness = behind();
+    const { snapshot, term } = harness.state('n1');
+    const { lastIndex, lastTerm } = harness.state('n3').log;
+    inject(harness, 'n1', 'n3', append(term, lastIndex, lastTerm, Array(9).fill(term)));
     const later = { ...snapshot!, term: term + 1 };
-    const bytes = hand.nodes.get('n1')!.snapshots.get(snapshot!.name)!;
-    say(hand, 'n2', 'n3', wholeSnapshot(term + 1, later, bytes));
-    hand.persist('n3');
-    hand.start('n3');
-    expect(hand.state('n3').log).toMatchObject({ baseIndex: later.index, lastIndex: later.index });
+    const bytes = harness.nodes.get('n1')!.snapshots.get(snapshot!.name)!;
+    inject(harness, 'n2', 'n3', wholeSnapshot(term + 1, later, bytes));
+    harness.persist('n3');
+    harness.start('n3');
+    expect(harness.state('n3').log).toMatchObject({ baseIndex: later.index, lastIndex: later.index });
   });
 
-  test('take nothing with them that was acknowledged, wherever a crash cuts their record off (R34)', () => {
-    // n3 has acknowledged two entries, and writes down a snapshot that ends behind them.
+  test('lose no acknowledged entry, wherever a crash tears their write (R34)', () => {
+    // n3 has acknowledged two entries, and writes the record of a snapshot that ends after them.
     const begin = () => {
-      const hand = behind();
-      const { snapshot, term } = hand.state('n1');
-      const { lastIndex, lastTerm } = hand.state('n3').log;
-      say(hand, 'n1', 'n3', append(term, lastIndex, lastTerm, [term, term]));
-      hand.persist('n3');
-      const bytes = hand.nodes.get('n1')!.snapshots.get(snapshot!.name)!;
-      say(hand, 'n1', 'n3', wholeSnapshot(term, { ...snapshot!, index: lastIndex + 4 }, bytes));
+      const harness = behind();
+      const { snapshot, term } = harness.state('n1');
+      const { lastIndex, lastTerm } = harness.state('n3').log;
+      inject(harness, 'n1', 'n3', append(term, lastIndex, lastTerm, [term, term]));
+      harness.persist('n3');
+      const bytes = harness.nodes.get('n1')!.snapshots.get(snapshot!.name)!;
+      inject(harness, 'n1', 'n3', wholeSnapshot(term, { ...snapshot!, index: lastIndex + 4 }, bytes));
       return {
-        hand,
+        harness,
         acknowledged: lastIndex + 2,
-        writes: hand.nodes.get('n3')!.writing.flatMap(({ writes }) => writes),
+        writes: harness.nodes.get('n3')!.writing.flatMap(({ writes }) => writes),
       };
     };
     const { length } = begin().writes;
     expect(length).toBeGreaterThan(2);
     for (let kept = 0; kept <= length; kept++) {
-      const { hand, acknowledged, writes } = begin();
-      hand.startWith('n3', ...writes.slice(0, kept));
-      expect(hand.state('n3').log.lastIndex).toBeGreaterThanOrEqual(acknowledged);
+      const { harness, acknowledged, writes } = begin();
+      harness.startWith('n3', ...writes.slice(0, kept));
+      expect(harness.state('n3').log.lastIndex).toBeGreaterThanOrEqual(acknowledged);
     }
   });
 
-  test('stay while a follower is fed from them, and the log behind them too (R37)', () => {
-    const hand = behind({ snapshotAfterBytes: 1000 });
-    hand.start('n1');
-    hand.elect('n1', ['n1', 'n2']);
-    hand.timeout('n1');
-    const fed = hand.state('n1').snapshot!;
+  test('are kept, along with the later entries, while a follower is receiving them (R37)', () => {
+    const harness = behind({ snapshotAfterBytes: 1000 });
+    harness.start('n1');
+    harness.elect('n1', ['n1', 'n2']);
+    harness.timeout('n1');
+    const fed = harness.state('n1').snapshot!;
     for (let left = 200; left > 0; left--) {
-      const letter = hand.wire.shift()!;
-      if (letter.message.type === 'installSnapshot') {
-        hand.wire.unshift(letter);
+      const envelope = harness.wire.shift()!;
+      if (envelope.message.type === 'installSnapshot') {
+        harness.wire.unshift(envelope);
         break;
       }
-      hand.deliver(letter);
-      for (const id of hand.ids) hand.persist(id);
+      harness.deliver(envelope);
+      for (const id of harness.ids) harness.persist(id);
     }
-    hand.propose('n1', 'meanwhile');
-    const held = hand.wire;
-    hand.wire = [];
-    hand.heartbeat('n1', ['n1', 'n2']);
-    hand.heartbeat('n1', ['n1', 'n2']);
-    hand.step('n1', { type: 'takeSnapshot' });
-    hand.persist('n1');
-    const { snapshot, log, progress } = hand.state('n1');
+    harness.propose('n1', 'meanwhile');
+    const held = harness.wire;
+    harness.wire = [];
+    harness.heartbeat('n1', ['n1', 'n2']);
+    harness.heartbeat('n1', ['n1', 'n2']);
+    harness.step('n1', { type: 'takeSnapshot' });
+    harness.persist('n1');
+    const { snapshot, log, progress } = harness.state('n1');
     expect(snapshot!.index).toBeGreaterThan(fed.index);
     expect(progress.get('n3')!.sending!.point.name).toBe(fed.name);
-    expect([...hand.nodes.get('n1')!.snapshots.keys()]).toEqual([fed.name, snapshot!.name]);
+    expect([...harness.nodes.get('n1')!.snapshots.keys()]).toEqual([fed.name, snapshot!.name]);
     expect(log.baseIndex).toBeLessThanOrEqual(fed.index);
-    hand.wire = held;
-    hand.settle();
-    for (let i = 0; i < 4; i++) hand.heartbeat('n1');
-    expect(hand.applied('n3')).toEqual(hand.applied('n1'));
-    expect([...hand.nodes.get('n1')!.snapshots.keys()]).toEqual([snapshot!.name]);
+    harness.wire = held;
+    harness.settle();
+    for (let i = 0; i < 4; i++) harness.heartbeat('n1');
+    expect(harness.applied('n3')).toEqual(harness.applied('n1'));
+    expect([...harness.nodes.get('n1')!.snapshots.keys()]).toEqual([snapshot!.name]);
   });
 
-  test('that can not be read are never sent as if that were their end (R41)', () => {
-    const hand = behind();
-    hand.start('n1');
-    hand.elect('n1', ['n1', 'n2']);
-    hand.nodes.get('n1')!.snapshots.clear();
-    hand.heartbeat('n1');
-    hand.heartbeat('n1');
-    expect(hand.nodes.get('n1')!.outputs.some(({ type }) => type === 'readSnapshot')).toBe(true);
-    expect(hand.applied('n3')).toEqual([]);
-    expect(hand.state('n3').receiving).toBeNull();
+  test('that cannot be read are never sent as complete (R41)', () => {
+    const harness = behind();
+    harness.start('n1');
+    harness.elect('n1', ['n1', 'n2']);
+    harness.nodes.get('n1')!.snapshots.clear();
+    harness.heartbeat('n1');
+    harness.heartbeat('n1');
+    expect(harness.nodes.get('n1')!.outputs.some(({ type }) => type === 'readSnapshot')).toBe(true);
+    expect(harness.applied('n3')).toEqual([]);
+    expect(harness.state('n3').receiving).toBeNull();
   });
 });

@@ -1,4 +1,4 @@
-/** Three nodes driven by hand: a clock that is set, frames in one queue, disks that are done when they are told so. */
+/** Three manually driven nodes, with a manual clock, one frame queue, and writes that complete on request. */
 import type { Input, Output } from '@dsys/core';
 import { type RaftCore, type RaftMessage, type RaftTypes, raft } from '@dsys/raft';
 import { GROUP, THREE } from './samples.js';
@@ -7,11 +7,11 @@ export interface Seen {
   readonly id: string;
   readonly input: Input<RaftTypes> | null;
   readonly outputs: readonly Output<RaftTypes>[];
-  /** As it is after the step. */
+  /** The core after the step. */
   readonly core: RaftCore;
 }
 
-export class Trio {
+export class ThreeNodes {
   readonly protocol = raft(GROUP);
   readonly cores = new Map<string, RaftCore>();
   readonly frames: { readonly from: string; readonly to: string; readonly message: RaftMessage }[] = [];
@@ -47,13 +47,13 @@ export class Trio {
     this.#perform(id, outputs);
   }
 
-  /** Delivers all there is, in order. */
+  /** Delivers all pending frames, in order. */
   settle(): void {
     for (let frame = this.frames.shift(); frame !== undefined; frame = this.frames.shift())
       this.step(frame.to, { type: 'receive', from: frame.from, message: frame.message });
   }
 
-  /** Lets time pass up to the first deadline, and beyond to none. */
+  /** Advances the clock exactly to the earliest deadline. */
   tick(): void {
     const [first] = [...this.cores].sort(([, a], [, b]) => a.deadline() - b.deadline());
     this.now = Math.max(this.now, first![1].deadline());

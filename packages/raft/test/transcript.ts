@@ -1,30 +1,30 @@
 /**
- * What happens in one's hands, line by line, so that a golden file shows the run as a colleague would tell it. An entry is
- * written as its index and term, 7.3; what a node does in a step is set in below what happened to it.
+ * Records a harness run as readable text, for golden files. An entry is written as index and term, such as 7.3. A
+ * step's outputs are indented below its input.
  */
 import type { Input, Output } from '@dsys/core';
 import type { Configuration, LogEntry, RaftEvent, RaftMessage, RaftRecord, RaftTypes } from '../src/index.js';
-import type { Hand } from './harness.js';
+import type { Harness } from './harness.js';
 
 export class Transcript {
   private readonly lines: string[] = [];
-  private readonly hand: Hand;
+  private readonly harness: Harness;
 
-  constructor(hand: Hand) {
-    this.hand = hand;
-    hand.watch = (id, input, outputs) => this.lines.push(...happened(id, input), ...outputs.flatMap(done));
+  constructor(harness: Harness) {
+    this.harness = harness;
+    harness.watch = (id, input, outputs) => this.lines.push(...happened(id, input), ...outputs.flatMap(done));
   }
 
-  /** A headline. */
+  /** Adds a heading. */
   scene(title: string): void {
     this.lines.push('', `── ${title}`);
   }
 
-  /** All logs as they are now, with what each node knows to be committed. */
+  /** Adds every node's current log and commit index. */
   logs(): void {
     this.lines.push('');
-    for (const id of this.hand.ids) {
-      const { role, term, log, commitIndex } = this.hand.state(id);
+    for (const id of this.harness.ids) {
+      const { role, term, log, commitIndex } = this.harness.state(id);
       const base = log.baseIndex === 0 ? '' : `(${log.baseIndex}.${log.base.term}) `;
       const terms = log.slice(log.firstIndex, log.lastIndex).map((entry) => entry.term);
       this.lines.push(`   ${id}  ${base}${terms.join(' ')}   commit ${commitIndex}, ${role} in term ${term}`);
@@ -54,7 +54,7 @@ function happened(id: string, input: Input<RaftTypes>): string[] {
     case 'takeSnapshot':
     case 'read':
       return [`${id} is asked to ${input.type}`];
-    default: // What state machines and snapshot files answer at once.
+    default: // Immediate responses from state machines and snapshot files.
       return [];
   }
 }
@@ -105,7 +105,7 @@ function written(record: RaftRecord): string {
   }
 }
 
-/** What is not in the first version says so. */
+/** Marks messages and records that are not in version 1. */
 const spelled = (version: number | undefined): string => (version === undefined ? '' : ` (version ${version})`);
 
 const versionIn = ({ what, index, spoken, readable }: Extract<RaftEvent, { type: 'version' }>): string =>

@@ -1,122 +1,122 @@
-/** Stories of upgrades, by hand. What happened is in `golden/`, message by message; what is not in version 1 says so. */
+/** Scripted upgrade scenarios. `golden/` has their transcripts, which mark every version other than 1. */
 import { expect, test } from 'vitest';
-import { Hand, NEXT, THIS } from './harness.js';
+import { Harness, NEXT, THIS } from './harness.js';
 import { Transcript } from './transcript.js';
 
 const golden = (transcript: Transcript, name: string): Promise<void> =>
   expect(transcript.toString()).toMatchFileSnapshot(`golden/${name}.txt`);
 
-const spoken = (hand: Hand): number[] => hand.ids.map((id) => hand.state(id).version.spoken);
+const spoken = (harness: Harness): number[] => harness.ids.map((id) => harness.state(id).version.spoken);
 
-test('a rolling upgrade: one node after the other is started as the next release; with the last the version is raised', async () => {
-  const hand = new Hand(3);
-  hand.elect('n1');
+test('a rolling upgrade raises the version once the last node is upgraded', async () => {
+  const harness = new Harness(3);
+  harness.elect('n1');
   for (const id of ['n3', 'n2']) {
-    hand.install(id, NEXT);
-    hand.heartbeat('n1');
-    hand.heartbeat('n1');
+    harness.install(id, NEXT);
+    harness.heartbeat('n1');
+    harness.heartbeat('n1');
   }
-  const transcript = new Transcript(hand);
+  const transcript = new Transcript(harness);
   transcript.scene('n1, the last of the older release, is started as the next one; n2 is elected');
-  hand.install('n1', NEXT);
-  hand.elect('n2');
+  harness.install('n1', NEXT);
+  harness.elect('n2');
   transcript.scene('all have announced version 2: who goes on promises to read it');
-  hand.heartbeat('n2');
+  harness.heartbeat('n2');
   transcript.scene('all have promised: it is spoken');
-  hand.heartbeat('n2');
-  hand.propose('n2', 'first in version 2');
-  hand.settle();
-  hand.heartbeat('n2');
+  harness.heartbeat('n2');
+  harness.propose('n2', 'first in version 2');
+  harness.settle();
+  harness.heartbeat('n2');
   transcript.logs();
   await golden(transcript, 'upgrade');
-  expect(spoken(hand)).toEqual([2, 2, 2]);
+  expect(spoken(harness)).toEqual([2, 2, 2]);
 });
 
-test('the way back: one node is told to speak version 1, all do; after a snapshot the older release starts', async () => {
-  const hand = new Hand(3, { keepBytes: 0 }, undefined, NEXT);
-  hand.elect('n1');
-  for (let i = 0; i < 4; i++) hand.heartbeat('n1');
-  expect(spoken(hand)).toEqual([2, 2, 2]);
-  const transcript = new Transcript(hand);
+test('a rollback with maxVersion lowers the version, and the older release starts after a snapshot', async () => {
+  const harness = new Harness(3, { keepBytes: 0 }, undefined, NEXT);
+  harness.elect('n1');
+  for (let i = 0; i < 4; i++) harness.heartbeat('n1');
+  expect(spoken(harness)).toEqual([2, 2, 2]);
+  const transcript = new Transcript(harness);
   transcript.scene('n3 comes back with maxVersion 1');
-  hand.install('n3', NEXT, { maxVersion: 1 });
-  hand.heartbeat('n1');
+  harness.install('n3', NEXT, { maxVersion: 1 });
+  harness.heartbeat('n1');
   transcript.scene('nobody speaks version 2 any more, all read it still');
-  hand.heartbeat('n1');
+  harness.heartbeat('n1');
   transcript.scene('nor need anybody read it');
-  hand.heartbeat('n1');
-  hand.heartbeat('n1');
+  harness.heartbeat('n1');
+  harness.heartbeat('n1');
   transcript.scene('n3 has records of version 2, until it takes a snapshot');
-  expect(() => hand.install('n3', THIS)).toThrow('start the newer software again');
-  hand.install('n3', NEXT);
-  hand.heartbeat('n1');
-  hand.step('n3', { type: 'takeSnapshot' });
-  hand.settle();
+  expect(() => harness.install('n3', THIS)).toThrow('Start the newer release again');
+  harness.install('n3', NEXT);
+  harness.heartbeat('n1');
+  harness.step('n3', { type: 'takeSnapshot' });
+  harness.settle();
   transcript.scene('n3 is started as the older release');
-  hand.install('n3', THIS, {});
-  hand.heartbeat('n1');
-  hand.propose('n1', 'and on');
-  hand.settle();
-  hand.heartbeat('n1');
+  harness.install('n3', THIS, {});
+  harness.heartbeat('n1');
+  harness.propose('n1', 'and on');
+  harness.settle();
+  harness.heartbeat('n1');
   transcript.logs();
   await golden(transcript, 'way-back');
-  expect(hand.applied('n3')).toEqual(['', 'and on']);
+  expect(harness.applied('n3')).toEqual(['', 'and on']);
 });
 
-test('a node is taken back to the older release in the very moment in which the version is raised', async () => {
-  const hand = new Hand(3, {}, undefined, NEXT);
-  hand.elect('n1', ['n1', 'n2']);
-  hand.heartbeat('n1');
-  const transcript = new Transcript(hand);
+test('a node is downgraded at the moment when the version is raised', async () => {
+  const harness = new Harness(3, {}, undefined, NEXT);
+  harness.elect('n1', ['n1', 'n2']);
+  harness.heartbeat('n1');
+  const transcript = new Transcript(harness);
   transcript.scene('n1 has heard that all speak version 2; n3 is started as the older release');
-  hand.install('n3', THIS);
-  hand.heartbeat('n1');
+  harness.install('n3', THIS);
+  harness.heartbeat('n1');
   transcript.scene('n3 can’t take what follows. The others go on in version 1');
-  hand.propose('n1', 'without n3');
-  hand.settle();
-  hand.heartbeat('n1');
+  harness.propose('n1', 'without n3');
+  harness.settle();
+  harness.heartbeat('n1');
   transcript.scene('n3 is started as the next release again');
-  hand.install('n3', NEXT);
-  for (let i = 0; i < 4; i++) hand.heartbeat('n1');
+  harness.install('n3', NEXT);
+  for (let i = 0; i < 4; i++) harness.heartbeat('n1');
   transcript.logs();
   await golden(transcript, 'back-too-late');
-  expect(spoken(hand)).toEqual([2, 2, 2]);
-  expect(hand.applied('n3')).toEqual(['without n3']);
+  expect(spoken(harness)).toEqual([2, 2, 2]);
+  expect(harness.applied('n3')).toEqual(['without n3']);
 });
 
-test('R45: a member whose own tail still lowers the version is told nothing newer: the older release can start on its disk', () => {
-  const hand = new Hand(3, {}, undefined, NEXT);
-  hand.elect('n1', ['n1', 'n2']);
-  hand.heartbeat('n1');
-  hand.heartbeat('n1');
-  expect(hand.state('n3').version).toMatchObject({ spoken: 1, readable: 2 });
+test('R45: a member whose divergent suffix lowers the version receives nothing in the newer version', () => {
+  const harness = new Harness(3, {}, undefined, NEXT);
+  harness.elect('n1', ['n1', 'n2']);
+  harness.heartbeat('n1');
+  harness.heartbeat('n1');
+  expect(harness.state('n3').version).toMatchObject({ spoken: 1, readable: 2 });
 
-  // n3 leads, is told to speak version 1, and writes so: nobody else hears of it.
-  hand.install('n3', NEXT, { maxVersion: 1 });
-  hand.now += 1000;
-  for (let tries = 0; tries < 5 && hand.state('n3').role !== 'leader'; tries++) {
-    hand.step('n3', { type: 'timeout' });
-    hand.settle();
+  // n3 is the leader and appends an entry that lowers the version to 1. No other node receives it.
+  harness.install('n3', NEXT, { maxVersion: 1 });
+  harness.now += 1000;
+  for (let tries = 0; tries < 5 && harness.state('n3').role !== 'leader'; tries++) {
+    harness.step('n3', { type: 'timeout' });
+    harness.settle();
   }
-  hand.timeout('n3');
-  hand.wire = [];
-  hand.persist('n3');
-  hand.install('n3', NEXT, {});
-  expect(hand.state('n3').version).toMatchObject({ spoken: 1, readable: 1 });
+  harness.timeout('n3');
+  harness.wire = [];
+  harness.persist('n3');
+  harness.install('n3', NEXT, {});
+  expect(harness.state('n3').version).toMatchObject({ spoken: 1, readable: 1 });
 
-  // The next leader knows how far n3 agrees with it. What it sends n3 beyond that is lost.
-  hand.elect('n1', ['n1', 'n2']);
+  // The next leader knows how far n3 matches its log. Later messages to n3 are lost.
+  harness.elect('n1', ['n1', 'n2']);
   for (let round = 0; round < 4; round++) {
-    hand.timeout('n1');
-    for (let letter = hand.wire.shift(); letter !== undefined; letter = hand.wire.shift())
-      if (letter.to !== 'n3' || letter.message.type !== 'appendEntries' || letter.message.entries.length === 0)
-        hand.deliver(letter);
-    hand.persist('n2');
-    hand.persist('n3');
+    harness.timeout('n1');
+    for (let envelope = harness.wire.shift(); envelope !== undefined; envelope = harness.wire.shift())
+      if (envelope.to !== 'n3' || envelope.message.type !== 'appendEntries' || envelope.message.entries.length === 0)
+        harness.deliver(envelope);
+    harness.persist('n2');
+    harness.persist('n3');
   }
-  expect(hand.state('n1').progress.get('n3')!.matchIndex).toBeGreaterThanOrEqual(hand.state('n1').version.index);
-  expect(spoken(hand)).toEqual([1, 1, 1]);
+  expect(harness.state('n1').progress.get('n3')!.matchIndex).toBeGreaterThanOrEqual(harness.state('n1').version.index);
+  expect(spoken(harness)).toEqual([1, 1, 1]);
 
-  for (let round = 0; round < 4; round++) hand.heartbeat('n1');
-  expect(spoken(hand)).toEqual([2, 2, 2]);
+  for (let round = 0; round < 4; round++) harness.heartbeat('n1');
+  expect(spoken(harness)).toEqual([2, 2, 2]);
 });

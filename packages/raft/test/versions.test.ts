@@ -1,50 +1,50 @@
-/** Upgrades, and the way back: what may run when, and what nobody is ever told. See `version.ts`. */
+/** Upgrades and rollbacks: which release may run when, and that no node receives a format that it cannot read. */
 import { describe, expect, test } from 'vitest';
 import type { NewerDisk, RaftOptions } from '../src/index.js';
 import { nextVersion } from '../src/upgrading.js';
 import type { Version } from '../src/version.js';
-import { Hand, NEXT, THIS } from './harness.js';
-import { say } from './message-builders.js';
+import { Harness, NEXT, THIS } from './harness.js';
+import { inject } from './message-builders.js';
 
-const versionOf = (hand: Hand, id: string): string => {
-  const { spoken, readable } = hand.state(id).version;
+const versionOf = (harness: Harness, id: string): string => {
+  const { spoken, readable } = harness.state(id).version;
   return `${spoken}/${readable}`;
 };
 
-const versionsOf = (hand: Hand): string[] => hand.ids.map((id) => versionOf(hand, id));
+const versionsOf = (harness: Harness): string[] => harness.ids.map((id) => versionOf(harness, id));
 
-/** Rounds until nothing more changes. */
-function rounds(hand: Hand, leader = 'n1', count = 6): void {
-  for (let i = 0; i < count; i++) hand.heartbeat(leader);
+/** Runs heartbeat rounds until the version is stable. */
+function rounds(harness: Harness, leader = 'n1', count = 6): void {
+  for (let i = 0; i < count; i++) harness.heartbeat(leader);
 }
 
-/** As `hand.settle()`, but this node's disk does nothing: it hears, and answers what it may. */
-function settleWithout(hand: Hand, idle: string): void {
+/** Like `harness.settle()`, but this node's writes never complete. */
+function settleWithout(harness: Harness, idle: string): void {
   for (let left = 1000; left > 0; left--) {
-    const letter = hand.wire.shift();
-    const writer = hand.ids.find((id) => id !== idle && hand.nodes.get(id)!.writing.length > 0);
-    if (letter !== undefined) hand.deliver(letter);
-    else if (writer !== undefined) hand.persist(writer);
+    const envelope = harness.wire.shift();
+    const writer = harness.ids.find((id) => id !== idle && harness.nodes.get(id)!.writing.length > 0);
+    if (envelope !== undefined) harness.deliver(envelope);
+    else if (writer !== undefined) harness.persist(writer);
     else return;
   }
-  throw new Error('it goes on for ever');
+  throw new Error('the cluster never becomes idle');
 }
 
-/** A cluster whose nodes all run the next release, and speak version 2. */
-function upgraded(count = 3, founders?: readonly string[], options: Partial<RaftOptions> = {}): Hand {
-  const hand = new Hand(count, options, founders, NEXT);
-  hand.elect('n1');
-  rounds(hand);
-  return hand;
+/** A cluster in which all nodes run the next release and write version 2. */
+function upgraded(count = 3, initialMembers?: readonly string[], options: Partial<RaftOptions> = {}): Harness {
+  const harness = new Harness(count, options, initialMembers, NEXT);
+  harness.elect('n1');
+  rounds(harness);
+  return harness;
 }
 
-/** The same, after n2 was started so that it speaks version 1. */
-function lowered(): Hand {
-  const hand = upgraded();
-  hand.install('n2', NEXT, { maxVersion: 1 });
-  rounds(hand);
-  expect(versionsOf(hand)).toEqual(['1/1', '1/1', '1/1']);
-  return hand;
+/** The same cluster after n2 was restarted with `maxVersion` 1. */
+function lowered(): Harness {
+  const harness = upgraded();
+  harness.install('n2', NEXT, { maxVersion: 1 });
+  rounds(harness);
+  expect(versionsOf(harness)).toEqual(['1/1', '1/1', '1/1']);
+  return harness;
 }
 
 const refusalOf = (act: () => void): NewerDisk => {
@@ -53,10 +53,10 @@ const refusalOf = (act: () => void): NewerDisk => {
   } catch (error) {
     return error as NewerDisk;
   }
-  throw new Error('it was not refused');
+  throw new Error('the start was not rejected');
 };
 
-test('R45: from each version to each there is a way, on which nothing is spoken that need not be read, and which ends', () => {
+test('R45: every version change terminates and never writes a version that need not be readable', () => {
   const all: Version[] = [1, 2, 3, 4].flatMap((spoken) =>
     [1, 2, 3, 4].filter((readable) => readable >= spoken).map((readable) => ({ spoken, readable })),
   );
@@ -67,7 +67,8 @@ test('R45: from each version to each there is a way, on which nothing is spoken 
         const next = nextVersion(at, wanted);
         if (next === null) break;
         expect(next.spoken).toBeLessThanOrEqual(next.readable);
-        // One of the two at a time: what was spoken before is read still, and what is spoken now was read before.
+        // Each step changes one number: the previous write version stays readable, and the new one was already
+        // readable.
         expect(next.spoken).toBeLessThanOrEqual(at.readable);
         expect(at.spoken).toBeLessThanOrEqual(next.readable);
         at = next;
@@ -77,299 +78,299 @@ test('R45: from each version to each there is a way, on which nothing is spoken 
 });
 
 describe('the version is raised', () => {
-  test('once all members have announced it, and by no one before', () => {
-    const hand = new Hand(3);
-    hand.elect('n1');
+  test('only once all members have announced it', () => {
+    const harness = new Harness(3);
+    harness.elect('n1');
     for (const id of ['n3', 'n2']) {
-      hand.install(id, NEXT);
-      rounds(hand);
-      expect(versionsOf(hand)).toEqual(['1/1', '1/1', '1/1']);
+      harness.install(id, NEXT);
+      rounds(harness);
+      expect(versionsOf(harness)).toEqual(['1/1', '1/1', '1/1']);
     }
-    hand.install('n1', NEXT);
-    hand.elect('n2');
-    rounds(hand, 'n2');
-    expect(versionsOf(hand)).toEqual(['2/2', '2/2', '2/2']);
-    hand.propose('n2', 'in version 2');
-    expect(hand.take('n2', 'n3').message.version).toBe(2);
+    harness.install('n1', NEXT);
+    harness.elect('n2');
+    rounds(harness, 'n2');
+    expect(versionsOf(harness)).toEqual(['2/2', '2/2', '2/2']);
+    harness.propose('n2', 'in version 2');
+    expect(harness.take('n2', 'n3').message.version).toBe(2);
   });
 
-  test('by a single node too, and while it answers reads all the time', () => {
-    const hand = new Hand(1, {}, undefined, NEXT);
-    hand.elect('n1');
+  test('on a single node, even under constant reads', () => {
+    const harness = new Harness(1, {}, undefined, NEXT);
+    harness.elect('n1');
     for (let i = 0; i < 4; i++) {
-      hand.now++;
-      hand.read('n1');
-      hand.settle();
+      harness.now++;
+      harness.read('n1');
+      harness.settle();
     }
-    expect(versionOf(hand, 'n1')).toBe('2/2');
+    expect(versionOf(harness, 'n1')).toBe('2/2');
   });
 
-  test('R45: not while a learner speaks less', () => {
-    const hand = new Hand(3, {}, ['n1', 'n2']);
-    hand.elect('n1');
-    const ref = hand.change('n1', 'n1 n2', 'n3');
-    hand.settle();
-    hand.calm();
-    expect(hand.outcome('n1', ref)).toBe('changed');
-    for (const id of ['n1', 'n2']) hand.install(id, NEXT);
-    hand.elect('n1');
-    rounds(hand);
-    expect(versionsOf(hand)).toEqual(['1/1', '1/1', '1/1']);
-    hand.install('n3', NEXT);
-    rounds(hand);
-    expect(versionsOf(hand)).toEqual(['2/2', '2/2', '2/2']);
+  test('R45: not while a learner announces a lower version', () => {
+    const harness = new Harness(3, {}, ['n1', 'n2']);
+    harness.elect('n1');
+    const ref = harness.change('n1', 'n1 n2', 'n3');
+    harness.settle();
+    harness.calm();
+    expect(harness.outcome('n1', ref)).toBe('changed');
+    for (const id of ['n1', 'n2']) harness.install(id, NEXT);
+    harness.elect('n1');
+    rounds(harness);
+    expect(versionsOf(harness)).toEqual(['1/1', '1/1', '1/1']);
+    harness.install('n3', NEXT);
+    rounds(harness);
+    expect(versionsOf(harness)).toEqual(['2/2', '2/2', '2/2']);
   });
 
-  test('R45: not while a member is silent: it may come back as older software', () => {
-    const hand = lowered();
-    for (let i = 0; i < 10; i++) hand.heartbeat('n1', ['n1', 'n2']);
-    hand.install('n2', NEXT, { maxVersion: null });
-    for (let i = 0; i < 10; i++) hand.heartbeat('n1', ['n1', 'n2']);
-    expect(hand.state('n1').progress.get('n2')!.speaks).toBe(2);
-    expect(versionOf(hand, 'n1')).toBe('1/1');
-    rounds(hand);
-    expect(versionsOf(hand)).toEqual(['2/2', '2/2', '2/2']);
+  test('R45: not while a member is unreachable, because it may return with an older release', () => {
+    const harness = lowered();
+    for (let i = 0; i < 10; i++) harness.heartbeat('n1', ['n1', 'n2']);
+    harness.install('n2', NEXT, { maxVersion: null });
+    for (let i = 0; i < 10; i++) harness.heartbeat('n1', ['n1', 'n2']);
+    expect(harness.state('n1').progress.get('n2')!.speaks).toBe(2);
+    expect(versionOf(harness, 'n1')).toBe('1/1');
+    rounds(harness);
+    expect(versionsOf(harness)).toEqual(['2/2', '2/2', '2/2']);
   });
 
-  test('R45: by what is announced now, and not by what came late from before a node was started as older software', () => {
-    const hand = new Hand(3);
-    hand.install('n3', NEXT);
-    hand.elect('n1');
-    hand.step('n1', { type: 'timeout' });
-    hand.heartbeat('n1', ['n1', 'n2']);
-    hand.now = hand.core('n1').deadline();
-    hand.step('n1', { type: 'timeout' });
-    hand.deliver(hand.take('n1', 'n3'));
-    const late = hand.take('n3', 'n1', 'appendEntriesResult');
-    hand.settle();
-    hand.install('n3', THIS);
-    rounds(hand);
-    expect(hand.state('n1').progress.get('n3')!.speaks).toBe(1);
-    hand.deliver(late);
-    expect(hand.state('n1').progress.get('n3')!.speaks).toBe(1);
+  test('R45: based on current announcements, not on late ones from before a downgrade', () => {
+    const harness = new Harness(3);
+    harness.install('n3', NEXT);
+    harness.elect('n1');
+    harness.step('n1', { type: 'timeout' });
+    harness.heartbeat('n1', ['n1', 'n2']);
+    harness.now = harness.core('n1').deadline();
+    harness.step('n1', { type: 'timeout' });
+    harness.deliver(harness.take('n1', 'n3'));
+    const late = harness.take('n3', 'n1', 'appendEntriesResult');
+    harness.settle();
+    harness.install('n3', THIS);
+    rounds(harness);
+    expect(harness.state('n1').progress.get('n3')!.speaks).toBe(1);
+    harness.deliver(late);
+    expect(harness.state('n1').progress.get('n3')!.speaks).toBe(1);
   });
 });
 
-describe('each step waits until every disk has the one before', () => {
-  const stubborn = (maxVersion: number | null): Hand => {
-    const hand = maxVersion === null ? lowered() : upgraded();
-    hand.install('n2', NEXT, { maxVersion });
+describe('each step waits until the previous one is durable on all members', () => {
+  const stubborn = (maxVersion: number | null): Harness => {
+    const harness = maxVersion === null ? lowered() : upgraded();
+    harness.install('n2', NEXT, { maxVersion });
     for (let i = 0; i < 8; i++) {
-      hand.now = hand.core('n1').deadline();
-      hand.step('n1', { type: 'timeout' });
-      settleWithout(hand, 'n3');
+      harness.now = harness.core('n1').deadline();
+      harness.step('n1', { type: 'timeout' });
+      settleWithout(harness, 'n3');
     }
-    expect(hand.state('n1').progress.get('n3')!.ackedRound).toBe(hand.state('n1').round);
-    return hand;
+    expect(harness.state('n1').progress.get('n3')!.ackedRound).toBe(harness.state('n1').round);
+    return harness;
   };
 
-  test('R45: nobody speaks a version before all have promised to read it', () => {
-    const hand = stubborn(null);
-    expect(versionsOf(hand)).toEqual(['1/2', '1/2', '1/2']);
-    rounds(hand);
-    expect(versionsOf(hand)).toEqual(['2/2', '2/2', '2/2']);
+  test('R45: no node writes a version before all have agreed to read it', () => {
+    const harness = stubborn(null);
+    expect(versionsOf(harness)).toEqual(['1/2', '1/2', '1/2']);
+    rounds(harness);
+    expect(versionsOf(harness)).toEqual(['2/2', '2/2', '2/2']);
   });
 
-  test('R45: nobody may forget a version before all have ceased to speak it', () => {
-    const hand = stubborn(1);
-    expect(versionsOf(hand)).toEqual(['1/2', '1/2', '1/2']);
-    rounds(hand);
-    expect(versionsOf(hand)).toEqual(['1/1', '1/1', '1/1']);
+  test('R45: no node may drop support for a version before all have stopped writing it', () => {
+    const harness = stubborn(1);
+    expect(versionsOf(harness)).toEqual(['1/2', '1/2', '1/2']);
+    rounds(harness);
+    expect(versionsOf(harness)).toEqual(['1/1', '1/1', '1/1']);
   });
 });
 
-describe('older software', () => {
-  test('starts again on a disk of the newer one, as long as the version was not raised', () => {
-    const hand = new Hand(3);
-    hand.elect('n1');
-    hand.install('n3', NEXT);
-    rounds(hand);
-    hand.install('n3', THIS);
-    rounds(hand);
-    hand.propose('n1', 'goes on');
-    hand.settle();
-    hand.heartbeat('n1');
-    expect(hand.applied('n3')).toEqual(['goes on']);
+describe('the older release', () => {
+  test('starts on the newer release’s storage if the version was not raised', () => {
+    const harness = new Harness(3);
+    harness.elect('n1');
+    harness.install('n3', NEXT);
+    rounds(harness);
+    harness.install('n3', THIS);
+    rounds(harness);
+    harness.propose('n1', 'goes on');
+    harness.settle();
+    harness.heartbeat('n1');
+    expect(harness.applied('n3')).toEqual(['goes on']);
   });
 
-  test('does not start once it was: it says what to do, and changes nothing', () => {
-    const hand = upgraded();
-    const before = hand.nodes.get('n3')!.records.length;
-    const refusal = refusalOf(() => hand.install('n3', THIS));
+  test('fails with a remedy and changes nothing once the version was raised', () => {
+    const harness = upgraded();
+    const before = harness.nodes.get('n3')!.records.length;
+    const refusal = refusalOf(() => harness.install('n3', THIS));
     expect(refusal).toMatchObject({ code: 'raft-newer-disk', version: 2, highest: 1 });
-    expect(refusal.message).toContain('start the newer software again');
-    expect(hand.nodes.get('n3')!.records).toHaveLength(before);
-    hand.install('n3', NEXT);
-    rounds(hand);
-    expect(versionOf(hand, 'n3')).toBe('2/2');
+    expect(refusal.message).toContain('Start the newer release again');
+    expect(harness.nodes.get('n3')!.records).toHaveLength(before);
+    harness.install('n3', NEXT);
+    rounds(harness);
+    expect(versionOf(harness, 'n3')).toBe('2/2');
   });
 
-  test('R45: does not start where it was promised to read version 2, though nothing was written in it', () => {
-    const hand = new Hand(3, {}, undefined, NEXT);
-    hand.elect('n1');
-    while (versionOf(hand, 'n1') === '1/1') hand.heartbeat('n1');
-    expect(versionsOf(hand)).toEqual(['1/2', '1/2', '1/2']);
-    expect(hand.nodes.get('n3')!.records.every(({ bytes }) => bytes[0] === 1)).toBe(true);
-    expect(refusalOf(() => hand.install('n3', THIS)).code).toBe('raft-newer-disk');
+  test('R45: does not start after the node agreed to read version 2, even if nothing was written in it', () => {
+    const harness = new Harness(3, {}, undefined, NEXT);
+    harness.elect('n1');
+    while (versionOf(harness, 'n1') === '1/1') harness.heartbeat('n1');
+    expect(versionsOf(harness)).toEqual(['1/2', '1/2', '1/2']);
+    expect(harness.nodes.get('n3')!.records.every(({ bytes }) => bytes[0] === 1)).toBe(true);
+    expect(refusalOf(() => harness.install('n3', THIS)).code).toBe('raft-newer-disk');
   });
 
-  test('R45: that was started in that very moment follows up to there, says so once, and goes on when the newer one is back', () => {
-    const hand = new Hand(3, {}, undefined, NEXT);
-    hand.elect('n1', ['n1', 'n2']);
-    hand.heartbeat('n1');
-    hand.wire = [];
-    // All have announced version 2; the entry is on its way when n3 is started as what it was before.
-    hand.install('n3', THIS);
-    rounds(hand);
-    hand.propose('n1', 'without it');
-    rounds(hand);
-    expect(versionsOf(hand)).toEqual(['1/2', '1/2', '1/1']);
-    expect(hand.state('n3').log.lastIndex).toBe(hand.state('n1').version.index - 1);
-    expect(hand.state('n3').missedVersion).toBe(2);
-    const said = hand.nodes
+  test('R45: stops at a version entry that it cannot read, emits one event, and continues after an upgrade', () => {
+    const harness = new Harness(3, {}, undefined, NEXT);
+    harness.elect('n1', ['n1', 'n2']);
+    harness.heartbeat('n1');
+    harness.wire = [];
+    // All nodes have announced version 2. The entry is in flight when n3 is downgraded.
+    harness.install('n3', THIS);
+    rounds(harness);
+    harness.propose('n1', 'without it');
+    rounds(harness);
+    expect(versionsOf(harness)).toEqual(['1/2', '1/2', '1/1']);
+    expect(harness.state('n3').log.lastIndex).toBe(harness.state('n1').version.index - 1);
+    expect(harness.state('n3').missedVersion).toBe(2);
+    const said = harness.nodes
       .get('n3')!
       .outputs.filter((output) => output.type === 'event' && output.event.type === 'version');
     expect(said).toMatchObject([{ event: { what: 'refused', readable: 2 } }]);
-    hand.install('n3', NEXT);
-    rounds(hand);
-    expect(versionsOf(hand)).toEqual(['2/2', '2/2', '2/2']);
-    expect(hand.applied('n3')).toEqual(['without it']);
+    harness.install('n3', NEXT);
+    rounds(harness);
+    expect(versionsOf(harness)).toEqual(['2/2', '2/2', '2/2']);
+    expect(harness.applied('n3')).toEqual(['without it']);
   });
 
-  test('R45: is sent that one entry with each heartbeat, and nothing behind it', () => {
-    const hand = new Hand(3, { appendBytes: 1 }, undefined, NEXT);
-    hand.elect('n1', ['n1', 'n2']);
-    hand.heartbeat('n1');
-    hand.install('n3', THIS);
-    rounds(hand);
-    for (let i = 0; i < 8; i++) hand.propose('n1', 'without it');
-    hand.settle();
+  test('R45: is sent only the version entry on each heartbeat, and no later entries', () => {
+    const harness = new Harness(3, { appendBytes: 1 }, undefined, NEXT);
+    harness.elect('n1', ['n1', 'n2']);
+    harness.heartbeat('n1');
+    harness.install('n3', THIS);
+    rounds(harness);
+    for (let i = 0; i < 8; i++) harness.propose('n1', 'without it');
+    harness.settle();
     const entries: number[] = [];
-    hand.watch = (_id, _input, outputs) => {
+    harness.watch = (_id, _input, outputs) => {
       for (const output of outputs)
         if (output.type === 'send' && output.message.type === 'appendEntries' && [output.to].flat().includes('n3'))
           entries.push(...output.message.entries.map(({ index }) => index));
     };
-    rounds(hand, 'n1', 10);
-    const { index } = hand.state('n1').version;
+    rounds(harness, 'n1', 10);
+    const { index } = harness.state('n1').version;
     expect(entries).toEqual(Array(10).fill(index));
   });
 
-  test('R45: misses nothing any more when it leads: what it could not take was never committed', () => {
-    const hand = new Hand(3, {}, undefined, NEXT);
-    hand.elect('n1', ['n1', 'n2']);
-    hand.heartbeat('n1');
-    hand.wire = [];
-    hand.install('n3', THIS);
-    hand.heartbeat('n1', ['n1', 'n3']);
-    expect(hand.state('n3').missedVersion).toBe(2);
-    hand.elect('n3', ['n2', 'n3']);
-    expect(hand.state('n3').missedVersion).toBe(0);
+  test('R45: stops reporting an unsupported version once it is leader, because that version was never committed', () => {
+    const harness = new Harness(3, {}, undefined, NEXT);
+    harness.elect('n1', ['n1', 'n2']);
+    harness.heartbeat('n1');
+    harness.wire = [];
+    harness.install('n3', THIS);
+    harness.heartbeat('n1', ['n1', 'n3']);
+    expect(harness.state('n3').missedVersion).toBe(2);
+    harness.elect('n3', ['n2', 'n3']);
+    expect(harness.state('n3').missedVersion).toBe(0);
   });
 
-  test('R45: is refused as a new voter, with what to do; newer software on its disk is taken', () => {
-    const hand = upgraded(4, ['n1', 'n2', 'n3']);
-    hand.install('n4', THIS);
-    const ref = hand.change('n1', 'n1 n2 n3 n4');
-    hand.settle();
-    rounds(hand);
-    expect(hand.answer('n1', ref)).toMatchObject({ answer: { outcome: 'refused', reason: 'older-version' } });
-    hand.install('n4', NEXT);
-    rounds(hand);
-    const again = hand.change('n1', 'n1 n2 n3 n4');
-    hand.settle();
-    rounds(hand);
-    expect(hand.outcome('n1', again)).toBe('changed');
-    expect(versionOf(hand, 'n4')).toBe('2/2');
+  test('R45: is rejected as a new voter with a remedy, and accepted after an upgrade', () => {
+    const harness = upgraded(4, ['n1', 'n2', 'n3']);
+    harness.install('n4', THIS);
+    const ref = harness.change('n1', 'n1 n2 n3 n4');
+    harness.settle();
+    rounds(harness);
+    expect(harness.answer('n1', ref)).toMatchObject({ answer: { outcome: 'refused', reason: 'older-version' } });
+    harness.install('n4', NEXT);
+    rounds(harness);
+    const again = harness.change('n1', 'n1 n2 n3 n4');
+    harness.settle();
+    rounds(harness);
+    expect(harness.outcome('n1', again)).toBe('changed');
+    expect(versionOf(harness, 'n4')).toBe('2/2');
   });
 
-  test('R45: takes no snapshot that it could not go on from', () => {
-    const hand = upgraded(4, ['n1', 'n2', 'n3'], { keepBytes: 0 });
-    hand.propose('n1', 'before');
-    hand.settle();
-    hand.step('n1', { type: 'takeSnapshot' });
-    hand.settle();
-    hand.install('n4', THIS);
-    hand.change('n1', 'n1 n2 n3', 'n4');
-    hand.settle();
-    rounds(hand, 'n1', 10);
-    expect(hand.state('n4')).toMatchObject({ missedVersion: 2, commitIndex: 0, snapshot: null });
-    hand.install('n4', NEXT);
-    rounds(hand, 'n1', 20);
-    expect(hand.applied('n4')).toEqual(['before']);
-    expect(versionOf(hand, 'n4')).toBe('2/2');
-  });
-});
-
-describe('the way back', () => {
-  test('one node is started with `maxVersion`, the cluster speaks that, and after a snapshot older software starts', () => {
-    const hand = upgraded();
-    hand.install('n3', NEXT, { maxVersion: 1 });
-    rounds(hand);
-    expect(versionsOf(hand)).toEqual(['1/1', '1/1', '1/1']);
-    hand.propose('n1', 'in version 1');
-    expect(hand.take('n1', 'n2').message.version).toBeUndefined();
-    rounds(hand);
-    expect(refusalOf(() => hand.install('n3', THIS)).code).toBe('raft-newer-disk');
-    hand.install('n3', NEXT, { maxVersion: 1 });
-    rounds(hand);
-    hand.step('n3', { type: 'takeSnapshot' });
-    hand.settle();
-    hand.install('n3', THIS, { maxVersion: null });
-    rounds(hand);
-    hand.propose('n1', 'and on');
-    hand.settle();
-    hand.heartbeat('n1');
-    expect(hand.applied('n3')).toEqual(['in version 1', 'and on']);
+  test('R45: rejects a snapshot that requires a newer version', () => {
+    const harness = upgraded(4, ['n1', 'n2', 'n3'], { keepBytes: 0 });
+    harness.propose('n1', 'before');
+    harness.settle();
+    harness.step('n1', { type: 'takeSnapshot' });
+    harness.settle();
+    harness.install('n4', THIS);
+    harness.change('n1', 'n1 n2 n3', 'n4');
+    harness.settle();
+    rounds(harness, 'n1', 10);
+    expect(harness.state('n4')).toMatchObject({ missedVersion: 2, commitIndex: 0, snapshot: null });
+    harness.install('n4', NEXT);
+    rounds(harness, 'n1', 20);
+    expect(harness.applied('n4')).toEqual(['before']);
+    expect(versionOf(harness, 'n4')).toBe('2/2');
   });
 });
 
-test('R45: what is spoken falls with the log’s tail, like who takes part', () => {
-  const hand = new Hand(3, {}, undefined, NEXT);
-  hand.elect('n1');
-  while (versionOf(hand, 'n1') !== '1/2') hand.heartbeat('n1');
-  hand.now = hand.core('n1').deadline();
-  hand.step('n1', { type: 'timeout' });
-  hand.settle(['n1']);
-  expect(versionsOf(hand)).toEqual(['2/2', '1/2', '1/2']);
-  hand.elect('n2', ['n2', 'n3']);
-  hand.heartbeat('n2');
-  hand.heartbeat('n2');
-  expect(hand.state('n1').versions).toEqual(hand.state('n2').versions);
+describe('rollback', () => {
+  test('maxVersion on one node lowers the cluster’s version, and the older release starts after a snapshot', () => {
+    const harness = upgraded();
+    harness.install('n3', NEXT, { maxVersion: 1 });
+    rounds(harness);
+    expect(versionsOf(harness)).toEqual(['1/1', '1/1', '1/1']);
+    harness.propose('n1', 'in version 1');
+    expect(harness.take('n1', 'n2').message.version).toBeUndefined();
+    rounds(harness);
+    expect(refusalOf(() => harness.install('n3', THIS)).code).toBe('raft-newer-disk');
+    harness.install('n3', NEXT, { maxVersion: 1 });
+    rounds(harness);
+    harness.step('n3', { type: 'takeSnapshot' });
+    harness.settle();
+    harness.install('n3', THIS, { maxVersion: null });
+    rounds(harness);
+    harness.propose('n1', 'and on');
+    harness.settle();
+    harness.heartbeat('n1');
+    expect(harness.applied('n3')).toEqual(['in version 1', 'and on']);
+  });
 });
 
-test('R45: who was left out may run what it likes: it is answered in the version in which it asks', () => {
-  const hand = upgraded();
-  const ref = hand.change('n1', 'n1 n2');
-  hand.settle();
-  hand.calm();
-  expect(hand.outcome('n1', ref)).toBe('changed');
-  hand.now += 1000;
-  const { term, log } = hand.state('n2');
+test('R45: the version is rolled back when its entry is truncated', () => {
+  const harness = new Harness(3, {}, undefined, NEXT);
+  harness.elect('n1');
+  while (versionOf(harness, 'n1') !== '1/2') harness.heartbeat('n1');
+  harness.now = harness.core('n1').deadline();
+  harness.step('n1', { type: 'timeout' });
+  harness.settle(['n1']);
+  expect(versionsOf(harness)).toEqual(['2/2', '1/2', '1/2']);
+  harness.elect('n2', ['n2', 'n3']);
+  harness.heartbeat('n2');
+  harness.heartbeat('n2');
+  expect(harness.state('n1').versions).toEqual(harness.state('n2').versions);
+});
+
+test('R45: a removed node gets responses in the version of its requests', () => {
+  const harness = upgraded();
+  const ref = harness.change('n1', 'n1 n2');
+  harness.settle();
+  harness.calm();
+  expect(harness.outcome('n1', ref)).toBe('changed');
+  harness.now += 1000;
+  const { term, log } = harness.state('n2');
   const { lastIndex, lastTerm } = log;
   const preVote = { type: 'preVote', term: term + 1, incarnation: 1, lastIndex, lastTerm } as const;
-  say(hand, 'n3', 'n2', preVote);
-  expect(hand.take('n2', 'n3').message.version).toBeUndefined();
-  say(hand, 'n3', 'n2', { ...preVote, version: 2 });
-  expect(hand.take('n2', 'n3').message.version).toBe(2);
+  inject(harness, 'n3', 'n2', preVote);
+  expect(harness.take('n2', 'n3').message.version).toBeUndefined();
+  inject(harness, 'n3', 'n2', { ...preVote, version: 2 });
+  expect(harness.take('n2', 'n3').message.version).toBe(2);
 });
 
-test('R45: who was away while it was left out, and the version lowered, is fed by an older leader', () => {
-  const hand = upgraded(4);
+test('R45: an older leader replicates to a node that missed its own removal and a rollback', () => {
+  const harness = upgraded(4);
   const others = ['n1', 'n2', 'n3'];
-  hand.change('n1', 'n1 n2 n3');
-  hand.settle(others);
-  hand.install('n2', NEXT, { maxVersion: 1 });
-  // The leader gives up telling n4 after a while.
-  for (let i = 0; i < 80; i++) hand.heartbeat('n1', others);
-  hand.step('n2', { type: 'takeSnapshot' });
-  hand.settle(others);
-  hand.install('n2', THIS, { maxVersion: null });
-  hand.elect('n2', others);
-  expect(versionsOf(hand)).toEqual(['1/1', '1/1', '1/1', '2/2']);
-  const ref = hand.change('n2', 'n1 n2 n3 n4');
-  hand.settle();
-  rounds(hand, 'n2', 20);
-  expect(hand.outcome('n2', ref)).toBe('changed');
-  expect(versionOf(hand, 'n4')).toBe('1/1');
+  harness.change('n1', 'n1 n2 n3');
+  harness.settle(others);
+  harness.install('n2', NEXT, { maxVersion: 1 });
+  // The leader eventually stops notifying n4.
+  for (let i = 0; i < 80; i++) harness.heartbeat('n1', others);
+  harness.step('n2', { type: 'takeSnapshot' });
+  harness.settle(others);
+  harness.install('n2', THIS, { maxVersion: null });
+  harness.elect('n2', others);
+  expect(versionsOf(harness)).toEqual(['1/1', '1/1', '1/1', '2/2']);
+  const ref = harness.change('n2', 'n1 n2 n3 n4');
+  harness.settle();
+  rounds(harness, 'n2', 20);
+  expect(harness.outcome('n2', ref)).toBe('changed');
+  expect(versionOf(harness, 'n4')).toBe('1/1');
 });

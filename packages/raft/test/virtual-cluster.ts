@@ -1,5 +1,5 @@
-/** A cluster without faults but those that a test makes, in virtual time. */
-import { GENTLE, named, Simulation } from '@dsys/sim';
+/** A cluster in virtual time, with only the faults that a test injects. */
+import { NO_FAULTS, named, Simulation } from '@dsys/sim';
 import { type ClusterOptions, RUN, raftSystem } from '../sim/cluster.js';
 import { stateOf } from '../sim/variants.js';
 import type { Op } from '../sim/workload.js';
@@ -7,13 +7,13 @@ import type { RaftState, RaftTypes } from '../src/index.js';
 
 const FOR_EVER_US = 10_000_000_000;
 
-/** See the top of `virtual-cluster.ts`. Nobody asks for anything. */
-export class Stage extends Simulation<RaftTypes, Op> {
+/** A simulated cluster without clients or random faults. */
+export class VirtualCluster extends Simulation<RaftTypes, Op> {
   constructor(seed: number, { options, ...cluster }: ClusterOptions = {}) {
     super(raftSystem({ ...cluster, options: { ...options, seed } }), {
       ...RUN,
       seed,
-      profile: GENTLE,
+      profile: NO_FAULTS,
       clients: 0,
       maxUs: FOR_EVER_US,
     });
@@ -21,45 +21,48 @@ export class Stage extends Simulation<RaftTypes, Op> {
     this.begin();
   }
 
-  /** Goes on until it is so, and gives how many microseconds that took; throws after a minute, or when something breaks. */
+  /**
+   * Runs until the condition holds, and returns the elapsed µs. Throws on a violation or after a minute of virtual
+   * time.
+   */
   until(isSo: () => boolean): number {
     const began = this.world.now;
     while (!isSo()) {
-      if (!this.step()) throw new Error(`the world has ended: ${JSON.stringify(this.world.violation())}`);
-      if (this.world.now - began > 60_000_000) throw new Error('nothing came of it in a minute');
+      if (!this.step()) throw new Error(`the simulation has ended: ${JSON.stringify(this.world.violation())}`);
+      if (this.world.now - began > 60_000_000) throw new Error('the condition did not hold within a minute');
     }
     return this.world.now - began;
   }
 
-  /** Goes on for so long. */
+  /** Runs for this many µs. */
   rest(us: number): void {
     const end = this.world.now + us;
     this.until(() => this.world.now >= end);
   }
 
-  /** Of the nodes that run. */
+  /** The states of the running nodes. */
   get states(): Readonly<RaftState>[] {
     return [...this.world.nodes.values()].flatMap(({ executor }) =>
       executor === null ? [] : [stateOf(executor.core)],
     );
   }
 
-  /** Who leads in the latest term. */
+  /** The leader of the latest term. */
   get leader(): Readonly<RaftState> | undefined {
     return this.states.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term)[0];
   }
 
-  /** For good. */
+  /** Crashes a node permanently. */
   crash(node: string): void {
     this.world.perform(named({ type: 'crash', node, survivors: 0 }));
   }
 
-  /** All links of this node, in both directions. */
+  /** Cuts all links of this node, in both directions. */
   isolate(node: string): void {
     this.turn('cut', node);
   }
 
-  /** Makes them whole. */
+  /** Restores this node's links. */
   heal(node: string): void {
     this.turn('heal', node);
   }
@@ -73,11 +76,11 @@ export class Stage extends Simulation<RaftTypes, Op> {
   }
 }
 
-/** How long it takes to replace a leader that dies, by seed, in microseconds, rising. */
+/** Returns the leader failover time for each seed, in µs, in ascending order. */
 export function failovers(seeds: number): number[] {
   const took: number[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
-    const stage = new Stage(seed);
+    const stage = new VirtualCluster(seed);
     stage.until(() => stage.leader !== undefined);
     stage.rest(500_000 + ((seed * 7_919) % 100_000));
     const { id, term } = stage.leader!;

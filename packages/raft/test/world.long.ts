@@ -1,9 +1,9 @@
-/** The same as in `world.test.ts`, of more seeds and larger clusters, with the figures. */
+/** Like `world.test.ts`, with more seeds and larger clusters. Prints the measurements. */
 import { expect, test } from 'vitest';
 import { runOfSize } from './sizes.js';
 import { failovers } from './virtual-cluster.js';
 
-test('a leader that dies is replaced within two times the upper election timeout at p99', () => {
+test('failover takes at most twice the maximum election timeout at p99', () => {
   const took = failovers(1_000);
   const at = (share: number) => took[Math.floor((took.length - 1) * share)]!;
   const ms = [0.5, 0.9, 0.99, 1].map((share) => `p${share * 100} ${Math.round(at(share) / 1_000)}`);
@@ -22,7 +22,7 @@ test('clusters of 3 to 101 nodes elect, replicate, and answer linearizably', () 
       end: 'peace',
       verdict: 'ok',
     });
-    expect(result.acknowledgedInPeace).toBeGreaterThan(50);
+    expect(result.acknowledgedAfterRecovery).toBeGreaterThan(50);
   }
   console.log(rows.join('\n'));
 });

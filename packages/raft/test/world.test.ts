@@ -1,12 +1,12 @@
-/** What a cluster does in the world: it comes back after partitions and deaths, whatever its size. */
+/** Simulated clusters of several sizes recover from partitions and crashes. */
 import { describe, expect, test } from 'vitest';
 import { runOfSize } from './sizes.js';
-import { failovers, Stage } from './virtual-cluster.js';
+import { failovers, VirtualCluster } from './virtual-cluster.js';
 
 describe('a partition that heals', () => {
-  test('raises no term where a follower was cut off (thesis §9.6)', () => {
+  test('raises no term if a follower was isolated (thesis §9.6)', () => {
     for (let seed = 1; seed <= 10; seed++) {
-      const stage = new Stage(seed);
+      const stage = new VirtualCluster(seed);
       stage.until(() => stage.leader !== undefined);
       stage.rest(500_000);
       const { id, term } = stage.leader!;
@@ -19,9 +19,9 @@ describe('a partition that heals', () => {
     }
   });
 
-  test('raises it by one election where the leader was cut off, which has stepped down meanwhile (thesis §6.2)', () => {
+  test('causes one election if the leader was isolated and has stepped down (thesis §6.2)', () => {
     for (let seed = 1; seed <= 10; seed++) {
-      const stage = new Stage(seed);
+      const stage = new VirtualCluster(seed);
       stage.until(() => stage.leader !== undefined);
       stage.rest(500_000);
       const old = stage.leader!.id;
@@ -37,7 +37,7 @@ describe('a partition that heals', () => {
   });
 });
 
-test('a leader that dies is replaced within two times the upper election timeout', () => {
+test('failover takes at most twice the maximum election timeout', () => {
   const took = failovers(40);
   expect(took[Math.floor(took.length * 0.95)]).toBeLessThan(2 * 300_000);
 });
@@ -49,6 +49,6 @@ test.each([3, 5, 7])('%i nodes elect, replicate, and answer linearizably', (node
     end: 'peace',
     verdict: 'ok',
   });
-  expect(result.acknowledgedInPeace).toBeGreaterThan(50);
+  expect(result.acknowledgedAfterRecovery).toBeGreaterThan(50);
   expect(result.sometimes['a leader is elected']).toBe(1);
 });

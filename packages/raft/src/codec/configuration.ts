@@ -1,7 +1,7 @@
 /**
- * A configuration as bytes: those of an entry of that kind, and part of a snapshot's record.
+ * Encoding of a configuration, as used in configuration entries and snapshot records.
  *
- *     version │ voters │ 0, or 1 and the voters of before │ learners        a list: its count, then the members
+ *     version │ voters │ 0, or 1 and the outgoing voters │ learners        each list is a count and its members
  *     member: id │ incarnation │ address
  */
 import {
@@ -27,7 +27,17 @@ import { MAX_ADDRESS_BYTES, MAX_ID_BYTES, MAX_MEMBERS, VERSION } from './limits.
 const LIMITS: ListLimits = { maxCount: MAX_MEMBERS, minItemBytes: 4 };
 
 /**
- * The bytes of an entry of kind `configuration`. Throws `EncodeError` for a configuration that doesn't fit into them.
+ * Encodes the payload of a `configuration` entry.
+ *
+ * @throws EncodeError if the configuration exceeds the limits of the format.
+ * @example
+ * ```ts
+ * import { decodeConfiguration, encodeConfiguration } from '@dsys/raft';
+ *
+ * const voters = [{ id: 'n1', incarnation: 1, address: '10.0.0.1:7001' }];
+ * const bytes = encodeConfiguration({ voters, outgoing: null, learners: [] });
+ * console.log(decodeConfiguration(bytes).voters.length); // → 1
+ * ```
  */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   const writer = new ByteWriter();
@@ -35,7 +45,11 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
   return writer.view().slice();
 }
 
-/** Throws `DecodeError` for all that `encodeConfiguration` doesn't give, and for a configuration that can't be one. */
+/**
+ * Decodes the payload of a `configuration` entry.
+ *
+ * @throws DecodeError if the bytes are malformed or the configuration is invalid.
+ */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
   const reader = new ByteReader(bytes);
   const configuration = readConfiguration(reader);
@@ -43,6 +57,7 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
   return configuration;
 }
 
+/** Writes a configuration. */
 export const writeConfiguration: Write<Configuration> = (writer, { voters, outgoing, learners }) => {
   writeU8(writer, VERSION);
   writeList(writer, voters, writeMember);
@@ -50,6 +65,7 @@ export const writeConfiguration: Write<Configuration> = (writer, { voters, outgo
   writeList(writer, learners, writeMember);
 };
 
+/** Reads and validates a configuration. */
 export function readConfiguration(reader: ByteReader): Configuration {
   const version = readU8(reader, 'version');
   if (version !== VERSION) throw reader.invalid('version', `${VERSION}`, version, 'decode-unknown-version');
@@ -79,7 +95,7 @@ const readMember: Read<Member> = (reader) => {
   return { id, incarnation: readIncarnation(reader), address: readString(reader, 'address', MAX_ADDRESS_BYTES) };
 };
 
-/** From 1 on. */
+/** Reads an incarnation, which must be at least 1. */
 export function readIncarnation(reader: ByteReader): number {
   const incarnation = readVarint(reader, 'incarnation');
   if (incarnation === 0) throw reader.invalid('incarnation', '1..2^53-1', 0);

@@ -1,11 +1,11 @@
 /**
- * Entries, alike in messages and in records: those of a list follow each other, so that neither their indices nor most of
- * their terms and times need be said.
+ * Encoding of entry lists, shared by messages and records. Entries are consecutive, so indices are omitted, and terms
+ * and times are delta-encoded.
  *
- *     count │ kind │ term − term before │ timeMs − timeMs before │ length │ bytes │ kind │ …
+ *     count │ kind │ term delta │ timeMs delta │ length │ bytes │ kind │ …
  *
- * A list with a gap, or one whose terms or times fall, can't be spelled. Before the first one stand the term that the
- * message or record says, and time 0.
+ * A gap, or a decreasing term or time, cannot be encoded. The first entry is relative to the term in the enclosing
+ * message or record, and to time 0.
  */
 import {
   assert,
@@ -26,11 +26,14 @@ import { decodeConfiguration } from './configuration.js';
 import { MAX_ENTRIES, MAX_ENTRY_BYTES } from './limits.js';
 import { decodeVersion } from './version.js';
 
-/** The bytes' numbers count from 1. */
+/** The encoded kind is the position in this list plus 1. */
 const KINDS: readonly EntryKind[] = ['command', 'noop', 'configuration', 'version'];
 const LIMITS: ListLimits = { maxCount: MAX_ENTRIES, minItemBytes: 4 };
 
-/** `from` up to, and without, `to`: their indices follow `previousIndex`, and their terms are `previousTerm` or later. */
+/**
+ * Writes the entries from `from` up to but excluding `to`. They must follow `previousIndex`, with terms of at least
+ * `previousTerm`.
+ */
 export function writeEntries(
   writer: ByteWriter,
   entries: readonly LogEntry[],
@@ -46,7 +49,7 @@ export function writeEntries(
   let timeMs = 0;
   for (let i = from; i < to; i++) {
     const entry = entries[i]!;
-    assert(entry.index === ++index, 'entries follow each other');
+    assert(entry.index === ++index, 'entries are consecutive');
     writeU8(writer, entry.kind === 'command' ? 1 : KINDS.indexOf(entry.kind) + 1);
     writeVarint(writer, entry.term - term);
     writeVarint(writer, entry.timeMs - timeMs);
@@ -56,7 +59,7 @@ export function writeEntries(
   }
 }
 
-/** The last field of a message or a record. No entry may be of a later term than `maxTerm`. */
+/** Reads the entries, which are the last field of a message or record. Rejects terms above `maxTerm`. */
 export function readEntries(
   reader: ByteReader,
   previousIndex: number,
@@ -65,10 +68,10 @@ export function readEntries(
 ): LogEntry[] {
   const count = readCount(reader, 'entries', LIMITS);
   if (previousIndex + count > Number.MAX_SAFE_INTEGER)
-    throw reader.invalid('entries', 'indices up to 2^53-1', `${count} behind ${previousIndex}`, 'decode-too-large');
+    throw reader.invalid('entries', 'indices up to 2^53-1', `${count} after ${previousIndex}`, 'decode-too-large');
   if (count === 0) return [];
   const { buffer, shift } = keepFrom(reader.bytes, reader.offset);
-  // The list grows by the entries that are really there, not by the count that was said.
+  // Do not preallocate: the count is untrusted input.
   const entries: LogEntry[] = [];
   let term = previousTerm;
   let timeMs = 0;
@@ -86,9 +89,7 @@ export function readEntries(
   return entries;
 }
 
-/**
- * A noop has no bytes. Bytes that are no configuration or version are refused here, and not when a core takes them up.
- */
+/** Validates the payload of an internal entry, so that the core never sees an invalid one. A no-op must be empty. */
 function checkBytes(reader: ByteReader, kind: EntryKind, bytes: Uint8Array): void {
   if (kind === 'noop') {
     if (bytes.length > 0) throw reader.invalid('entries.bytes', 'none in a noop', `${bytes.length}`);

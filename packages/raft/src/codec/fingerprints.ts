@@ -1,9 +1,9 @@
 /**
- * Messages and records as texts. Two texts differ where a core can tell the two apart. A checker may ask for other
- * names in them.
+ * Fingerprints of messages and records, for the model checker. Two fingerprints differ if a core can distinguish the
+ * values. The checker can rename nodes for symmetry reduction.
  *
- * Times that entries carry are left out: no core acts by them, and with them a leader that waits a millisecond longer would
- * be another state, for ever. A state machine that expires sessions acts by them: check that in the simulator.
+ * Entry times are omitted. No core depends on them, and including them would make the state space infinite. Session
+ * expiry does depend on them, so test it in the simulator.
  */
 import { unreachable } from '@dsys/codec';
 import type { Rename } from '@dsys/core';
@@ -17,7 +17,7 @@ import { decodeConfiguration } from './configuration.js';
 
 const asItIs: Rename = (id) => id;
 
-/** The text of a message on its way. */
+/** Returns the fingerprint of an in-flight message. */
 export function fingerprintMessage(message: RaftMessage, rename: Rename = asItIs): string {
   const { type, term, incarnation } = message;
   const head = `${type} ${term} ${incarnation}${message.version === undefined ? '' : ` v${message.version}`}`;
@@ -55,15 +55,16 @@ export function fingerprintMessage(message: RaftMessage, rename: Rename = asItIs
 }
 
 /**
- * The state that `recover` finds in these records, however they came about: term, vote, entries, snapshot and identity.
+ * Returns the fingerprint of the state that `recover` rebuilds from these records: term, vote, entries, snapshot and
+ * identity.
  */
 export function fingerprintRecords(
   stored: readonly StoredRecord[],
   rename: Rename = asItIs,
-  spelling: ReadsRecords = THIS_RELEASE,
+  codec: ReadsRecords = THIS_RELEASE,
 ): string {
-  // The records are read as those of a damaged disk, which they may be: for a sound disk that changes nothing.
-  const { identity, term, votedFor, snapshot, entries, doubtIndex, settledIndex } = replay(stored, true, spelling);
+  // Replay in corruption-tolerant mode, because the disk may be corrupted. An intact disk gives the same result.
+  const { identity, term, votedFor, snapshot, entries, doubtIndex, settledIndex } = replay(stored, true, codec);
   const whose =
     identity === null
       ? ''
@@ -73,7 +74,7 @@ export function fingerprintRecords(
   return `${whose} | ${term} ${vote} | ${base} | ${fingerprintEntries(entries, rename)}${doubtIndex === null ? '' : ` | ${doubtIndex}?`}${settledIndex === 0 ? '' : ` | ${settledIndex}#`}`;
 }
 
-/** The text of entries in a log, a message or a record. */
+/** Returns the fingerprint of the entries in a log, message or record. */
 export function fingerprintEntries(entries: readonly LogEntry[], rename: Rename = asItIs): string {
   let text = '';
   for (const entry of entries) text += `${fingerprintEntry(entry, rename)},`;
@@ -81,8 +82,8 @@ export function fingerprintEntries(entries: readonly LogEntry[], rename: Rename 
 }
 
 /**
- * Logs, messages and forks share their entries, so the text of an entry is kept as long as the entry. A configuration
- * has a text for each way of renaming.
+ * Caches fingerprints per entry, because logs, messages and forked states share entries. A configuration entry has one
+ * fingerprint per renaming.
  */
 const known = /* @__PURE__ */ new WeakMap<Rename, WeakMap<LogEntry, string>>();
 
@@ -109,7 +110,7 @@ function fingerprintSnapshot(snapshot: SnapshotPoint, rename: Rename): string {
   return `${name} ${index} ${term} ${configurationIndex} ${configuration} ${version.spoken}/${version.readable} ${bytes} ${checksum}`;
 }
 
-/** The text of a configuration, with its members in the order of their new names. */
+/** Returns the fingerprint of a configuration, with its members sorted by their new names. */
 export function fingerprintConfiguration(configuration: Configuration, rename: Rename = asItIs): string {
   const shown = (members: readonly Member[]): string =>
     members

@@ -1,7 +1,7 @@
 /**
- * The head of a frame: version, the name of the cluster, the number of the group. It has the whole name and no hash of
- * it, so that another cluster's frame is *never* taken, and its refusal names that cluster. Names are short, and the
- * head is the same in each frame, so it is made once and compared byte by byte.
+ * The frame header: version, cluster name and group number. It carries the full name rather than a hash, so a frame
+ * from another cluster is never accepted and the error can name that cluster. The header is the same for every frame,
+ * so it is built once and compared byte by byte.
  */
 import { ByteReader, ByteWriter, readString, readU8, readVarint, writeString, writeU8, writeVarint } from '@dsys/codec';
 import { checkGroup, type RaftGroup } from '../options.js';
@@ -9,7 +9,7 @@ import { MAX_CLUSTER_BYTES, VERSION } from './limits.js';
 
 const heads = /* @__PURE__ */ new WeakMap<RaftGroup, Uint8Array>();
 
-/** The first bytes of all frames of this group. */
+/** Returns the header that all frames of this group share. */
 export function frameHead(of: RaftGroup): Uint8Array {
   let head = heads.get(of);
   if (head === undefined) {
@@ -24,6 +24,7 @@ export function frameHead(of: RaftGroup): Uint8Array {
   return head;
 }
 
+/** Writes the group's frame header. */
 export function writeFrameHead(writer: ByteWriter, of: RaftGroup): void {
   const head = frameHead(of);
   const at = writer.claim(head.length);
@@ -32,7 +33,7 @@ export function writeFrameHead(writer: ByteWriter, of: RaftGroup): void {
   for (let i = 0; i < head.length; i++) buffer[at + i] = head[i]!;
 }
 
-/** A reader behind the head, or the `DecodeError` that says whose frame it is. */
+/** Returns a reader positioned after the header. Throws a `DecodeError` that names the mismatched field. */
 export function openFrame(of: RaftGroup, bytes: Uint8Array): ByteReader {
   const head = frameHead(of);
   const reader = new ByteReader(bytes);

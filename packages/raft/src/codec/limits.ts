@@ -1,19 +1,19 @@
-/** Limits that are checked before anything is allocated: part of version 1. Sizes are bytes. */
+/** Limits of format version 1. Decoders check them before allocating. Sizes are in bytes. */
 import { MAX_ID_BYTES } from '@dsys/transport';
 
 export { MAX_ID_BYTES };
 
 /** The version of messages and records that this release writes and reads. */
 export const VERSION = 1;
-/** Longest name of a cluster, in UTF-8. */
+/** Maximum length of a cluster name, in UTF-8. */
 export const MAX_CLUSTER_BYTES = 64;
-/** Longest address of a member, in UTF-8. */
+/** Maximum length of a member's address, in UTF-8. */
 export const MAX_ADDRESS_BYTES = 255;
-/** Most members in each list: voters, former voters, learners. */
+/** Maximum number of members in each list: voters, outgoing voters and learners. */
 export const MAX_MEMBERS = 1024;
-/** Most entries of one message, and of one record. */
+/** Maximum number of entries per message or record. */
 export const MAX_ENTRIES = 65_536;
-/** Largest entry, and largest chunk of a snapshot. */
+/** Maximum size of an entry or a snapshot chunk. */
 export const MAX_ENTRY_BYTES: number = 16 << 20;
-/** Longest name of a snapshot, and longest checksum. */
+/** Maximum length of a snapshot name or checksum. */
 export const MAX_NAME_BYTES = 100;

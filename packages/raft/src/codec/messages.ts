@@ -1,10 +1,10 @@
 /**
- * Messages as bytes. Each begins with its group, its kind, and its sender's term and disk:
+ * The wire format. Every message starts with its group, its kind, and the sender's term and incarnation:
  *
- *     version │ cluster │ group │ kind │ term │ incarnation │ the fields of the kind, in the order of their declaration
+ *     version │ cluster │ group │ kind │ term │ incarnation │ the fields of that kind
  *
- * One encoding a message and one message an encoding. Values that can't be true in a message of that kind (an entry of
- * a later term than the leader's, a chunk past its snapshot's end) are refused like bytes that can't be read.
+ * The encoding is canonical: each message has exactly one encoding. Impossible values, such as an entry with a later
+ * term than the leader's or a chunk past the end of its snapshot, are rejected like malformed bytes.
  */
 import {
   type ByteReader,
@@ -19,7 +19,7 @@ import {
   writeBool,
   writeBytes,
   writeNullable,
-  writers,
+  writerPool,
   writeU8,
   writeVarint,
 } from '@dsys/codec';
@@ -31,7 +31,7 @@ import { openFrame, writeFrameHead } from './frame-head.js';
 import { MAX_ENTRY_BYTES } from './limits.js';
 import { readSnapshotPoint, writeSnapshotPoint } from './snapshot-point.js';
 
-/** The bytes' numbers. */
+/** The encoded value of each message type. */
 const KIND = {
   preVote: 1,
   preVoteResult: 2,
@@ -48,13 +48,23 @@ const KIND = {
   doubtResult: 13,
 } as const;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
 /**
- * The bytes of one frame between nodes of this group. Throws `EncodeError` for a message that doesn't fit into them.
+ * Encodes a message as one frame for this group.
+ *
+ * @throws EncodeError if the message exceeds the limits of the format.
+ * @example
+ * ```ts
+ * import { decodeMessage, encodeMessage } from '@dsys/raft';
+ *
+ * const group = { cluster: 'shop' };
+ * const frame = encodeMessage(group, { type: 'vote', term: 2, incarnation: 1, granted: true });
+ * console.log(decodeMessage(group, frame).type); // → vote
+ * ```
  */
 export function encodeMessage(group: RaftGroup, message: RaftMessage): Uint8Array {
-  const writer = writerFor(roomFor(message));
+  const writer = writerFor(sizeHint(message));
   writeFrameHead(writer, group);
   writeU8(writer, KIND[message.type]);
   writeVarint(writer, message.term);
@@ -64,8 +74,17 @@ export function encodeMessage(group: RaftGroup, message: RaftMessage): Uint8Arra
 }
 
 /**
- * Throws `DecodeError` for all that `encodeMessage` doesn't give for this group: bytes of another version, cluster or group
- * among them, and without looking at more of those than their head. The bytes must stay as they are.
+ * Decodes a frame. The result may share memory with `bytes`, so do not modify them afterwards.
+ *
+ * @throws DecodeError if the frame is invalid. A frame for another version, cluster or group is rejected after reading
+ * only its header.
+ * @example
+ * ```ts
+ * import { decodeMessage } from '@dsys/raft';
+ *
+ * declare const frame: Uint8Array;
+ * console.log(decodeMessage({ cluster: 'shop' }, frame).term);
+ * ```
  */
 export function decodeMessage(group: RaftGroup, bytes: Uint8Array): RaftMessage {
   const reader = openFrame(group, bytes);
@@ -78,8 +97,8 @@ export function decodeMessage(group: RaftGroup, bytes: Uint8Array): RaftMessage 
   return message;
 }
 
-/** A little more than the bytes of a large message; 0 for a small one. */
-function roomFor(message: RaftMessage): number {
+/** Estimates the buffer size for a large message, slightly too high. Returns 0 for a small message. */
+function sizeHint(message: RaftMessage): number {
   if (message.type === 'installSnapshot') return message.bytes.length > 4096 ? message.bytes.length + 4096 : 0;
   if (message.type !== 'appendEntries') return 0;
   let bytes = 256;

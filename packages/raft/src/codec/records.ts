@@ -1,15 +1,15 @@
 /**
- * Records as bytes. Each begins with its version and its kind; entries are spelled as in messages.
+ * The storage format. Every record starts with its version and kind. Entries are encoded as in messages.
  *
  *     1 identity    cluster │ group │ id │ incarnation
  *     2 hardState   term │ 0, or 1 and votedFor
  *     3 truncate    fromIndex
- *     4 entries     index of the first − 1 │ count │ entries, the first one's term counted from 0
+ *     4 entries     first index − 1 │ count │ entries, with the first term relative to 0
  *     5 snapshot    name │ index │ term │ timeMs │ configurationIndex │ configuration │ version │ bytes │ checksum
  *     6 doubt       0, or 1 and keptIndex
  *
- * Entries of one persist are cut into records of about 256 KiB: a log takes records of 4 MiB by default, and compaction
- * frees whole ones.
+ * The entries of one write are split into records of about 256 KiB, because the write-ahead log limits records to 4 MiB
+ * by default and compaction frees only whole records.
  */
 import {
   assert,
@@ -22,7 +22,7 @@ import {
   readVarint,
   unreachable,
   writeNullable,
-  writers,
+  writerPool,
   writeString,
   writeU8,
   writeVarint,
@@ -38,9 +38,19 @@ const KIND = { identity: 1, hardState: 2, truncate: 3, entries: 4, snapshot: 5, 
 /** A record of entries ends with the entry that reaches this size. */
 const RECORD_BYTES = 256 * 1024;
 
-const writerFor = /* @__PURE__ */ writers();
+const writerFor = /* @__PURE__ */ writerPool();
 
-/** The records of one persist, in order. Throws `EncodeError` for a record that can't be written. */
+/**
+ * Encodes records for the write-ahead log, in order. A large `entries` record is split into several.
+ *
+ * @throws EncodeError if a record exceeds the limits of the format.
+ * @example
+ * ```ts
+ * import { encodeRecords } from '@dsys/raft';
+ *
+ * console.log(encodeRecords([{ type: 'hardState', term: 2, votedFor: 'n1' }]).length); // → 1
+ * ```
+ */
 export function encodeRecords(records: readonly RaftRecord[]): Uint8Array[] {
   const encoded: Uint8Array[] = [];
   for (const record of records) {
@@ -54,7 +64,18 @@ export function encodeRecords(records: readonly RaftRecord[]): Uint8Array[] {
   return encoded;
 }
 
-/** Throws `DecodeError` for all that `encodeRecords` doesn't give. The bytes must stay as they are. */
+/**
+ * Decodes one record. The result may share memory with `bytes`, so do not modify them afterwards.
+ *
+ * @throws DecodeError if the bytes are not a valid record.
+ * @example
+ * ```ts
+ * import { decodeRecord, encodeRecords } from '@dsys/raft';
+ *
+ * const [bytes] = encodeRecords([{ type: 'truncate', fromIndex: 7 }]);
+ * console.log(decodeRecord(bytes!).type); // → truncate
+ * ```
+ */
 export function decodeRecord(bytes: Uint8Array): RaftRecord {
   return decodeOfKind(bytes, VERSION, readFields);
 }

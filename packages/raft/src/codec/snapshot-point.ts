@@ -1,4 +1,4 @@
-/** A snapshot without its bytes: in the record that names it, and in each message that carries a chunk. */
+/** Encoding of snapshot metadata, as used in snapshot records and InstallSnapshot messages. */
 import {
   type ByteReader,
   type Read,
@@ -14,6 +14,7 @@ import { readConfiguration, writeConfiguration } from './configuration.js';
 import { MAX_NAME_BYTES } from './limits.js';
 import { readVersion, writeVersion } from './version.js';
 
+/** Writes snapshot metadata. */
 export const writeSnapshotPoint: Write<SnapshotPoint> = (writer, snapshot) => {
   writeString(writer, snapshot.name, MAX_NAME_BYTES);
   writeVarint(writer, snapshot.index);
@@ -26,6 +27,7 @@ export const writeSnapshotPoint: Write<SnapshotPoint> = (writer, snapshot) => {
   writeString(writer, snapshot.checksum, MAX_NAME_BYTES);
 };
 
+/** Reads and validates snapshot metadata. */
 export const readSnapshotPoint: Read<SnapshotPoint> = (reader) => {
   const name = readName(reader);
   const index = readFrom1(reader, 'index');
@@ -39,7 +41,7 @@ export const readSnapshotPoint: Read<SnapshotPoint> = (reader) => {
   return { name, index, term, timeMs, configuration, configurationIndex, version, bytes, checksum };
 };
 
-/** A name that a file may have everywhere: the rule of `@dsys/wal`. */
+/** Accepts only portable file names, by the same rule as `@dsys/wal`. */
 function readName(reader: ByteReader): string {
   const name = readString(reader, 'name', MAX_NAME_BYTES);
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(name)) throw reader.invalid('name', 'the name of a snapshot', name);

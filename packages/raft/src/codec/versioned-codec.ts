@@ -6,10 +6,10 @@ import { decodeMessage, encodeMessage } from './messages.js';
 import { decodeRecord, encodeRecords } from './records.js';
 
 /**
- * The bytes that a release reads and writes: all versions up to its highest, each message and record in the version
- * that it names. A cluster whose nodes differ in this alone tests upgrades before there is anything to upgrade to.
+ * The codec of one release. It supports all format versions up to `highest`, and encodes each message and record in the
+ * version that the value specifies. Upgrade tests run clusters whose nodes differ only in their codec.
  */
-export interface Spelling {
+export interface VersionedCodec {
   readonly highest: number;
   encodeMessage(group: RaftGroup, message: RaftMessage): Uint8Array;
   decodeMessage(group: RaftGroup, bytes: Uint8Array): RaftMessage;
@@ -17,5 +17,5 @@ export interface Spelling {
   decodeRecord(bytes: Uint8Array): RaftRecord;
 }
 
-/** The spelling of this release. */
-export const SPELLING: Spelling = { highest: VERSION, encodeMessage, decodeMessage, encodeRecords, decodeRecord };
+/** The codec of this release. */
+export const CODEC: VersionedCodec = { highest: VERSION, encodeMessage, decodeMessage, encodeRecords, decodeRecord };

@@ -4,7 +4,10 @@ import type { Configuration } from '../configuration.js';
 import type { RaftCore } from '../core.js';
 import type { RaftTypes } from '../types.js';
 
-/** Says in the log when members can't reach one another at their addresses: at the start, and when members change. */
+/**
+ * Logs a warning if some members cannot reach others at their addresses. Checks at startup and on each membership
+ * change.
+ */
 export function watchAddresses(driver: Driver<RaftTypes>, log: Log | undefined): void {
   if (log === undefined) return;
   let known: string | null = null;
@@ -13,7 +16,7 @@ export function watchAddresses(driver: Driver<RaftTypes>, log: Log | undefined):
     const isNews = trouble !== null && trouble !== known;
     known = trouble;
     if (isNews)
-      log('warn', 'some members can not be reached from other machines', {
+      log('warn', 'some members cannot be reached from other machines', {
         node: driver.id,
         protocol: 'raft',
         trouble,
@@ -22,6 +25,6 @@ export function watchAddresses(driver: Driver<RaftTypes>, log: Log | undefined):
   driver.on('event', (event) => {
     if (event.type === 'configuration' && event.what !== 'committed') look(event.configuration);
   });
-  // An error that the log throws must not fail the start of the node.
+  // Deferred, so that an exception from the logger cannot fail the node's start.
   queueMicrotask(() => look((driver.core as RaftCore).state.configuration));
 }

@@ -1,5 +1,5 @@
-/** A backup of a cluster that runs: a file with everything that was committed when it was asked for. */
-import { type AskOptions, backUpLog, type ReadResult } from '@dsys/core/driver';
+/** Online backup: a file with everything that was committed before the request. */
+import { type CallOptions, backUpLog, type ReadResult } from '@dsys/core/driver';
 import type { SnapshotStore } from '@dsys/wal';
 import { encodeBackupHead } from '../backup.js';
 import type { Configuration } from '../configuration.js';
@@ -7,18 +7,18 @@ import type { SnapshotPoint } from '../snapshot-point.js';
 import type { RaftState } from '../state.js';
 import type { RaftNode } from './raft-node.js';
 
-/** A backup that can be read now, or why there is none. */
+/** The result of {@link RaftNode.backup}: a readable backup, or the reason why there is none. */
 export type BackupResult =
   | {
       readonly outcome: 'backed-up';
-      /** Everything up to this index is in it. */
+      /** The backup contains all entries up to this index. */
       readonly index: number;
       readonly members: Configuration;
       readonly byteLength: number;
-      /** The file, for `openBackup`. An error while it is read is thrown, so a stream that ends is whole. */
+      /** The backup file, for `openBackup`. Read errors are thrown, so a stream that ends normally is complete. */
       readonly bytes: AsyncIterable<Uint8Array>;
     }
-  /** The disk took no snapshot: it is full, or fails. Ask another node. */
+  /** The snapshot could not be written, because the disk is full or failing. Try another node. */
   | { readonly outcome: 'no-snapshot' }
   | Exclude<ReadResult, { outcome: 'readable' }>;
 
@@ -27,12 +27,12 @@ export interface BackupParts {
   readonly node: Pick<RaftNode, 'read' | 'takeSnapshot' | 'on'>;
   readonly state: () => RaftState;
   readonly snapshots: Pick<SnapshotStore, 'read'>;
-  /** Resolves when the node steps nothing any more. */
+  /** Resolves when the node has stopped. */
   readonly ended: Promise<void>;
 }
 
-/** As `RaftNode.backup`. */
-export async function backUp({ state, ...parts }: BackupParts, options: AskOptions): Promise<BackupResult> {
+/** Implements `RaftNode.backup`. */
+export async function backUp({ state, ...parts }: BackupParts, options: CallOptions): Promise<BackupResult> {
   const newest = (): SnapshotPoint | null => state().snapshot;
   const headOf = (snapshot: SnapshotPoint): Uint8Array => encodeBackupHead(state().identity, snapshot);
   const backup = await backUpLog<SnapshotPoint>({ ...parts, newest, headOf }, options);

@@ -1,13 +1,13 @@
 import { below, seededRandom, split } from '@dsys/core';
-import { MOST_NUMBERS } from '../cluster-uid.js';
+import { MAX_CLUSTER_UID } from '../cluster-uid.js';
 import type { RestartOptions } from './options.js';
 
 /**
- * The number that this node gives its cluster if it is the first to lead it (`cluster-uid.ts`). Where a clock was handed in,
- * the run may have to be repeated: then the number comes from the seed and that clock.
+ * Returns the UID that this node assigns to its cluster if it becomes the first leader. With an injected clock, the UID
+ * is derived from the seed and that clock, so that the run is reproducible.
  */
 export function randomClusterUid({ id, clock, seed = 0 }: RestartOptions): number {
-  // The driver refuses a clock that is none.
-  if (typeof clock?.now !== 'function') return 1 + Math.floor(Math.random() * MOST_NUMBERS);
-  return 1 + below(split(seededRandom(seed), `${id} begins at ${clock.now()}`), MOST_NUMBERS);
+  // The driver rejects an invalid clock later.
+  if (typeof clock?.now !== 'function') return 1 + Math.floor(Math.random() * MAX_CLUSTER_UID);
+  return 1 + below(split(seededRandom(seed), `${id} begins at ${clock.now()}`), MAX_CLUSTER_UID);
 }

@@ -1,7 +1,7 @@
-/** Raft's codes for the refusals that all nodes with a log share: see `errors.ts` of `@dsys/core/driver`. */
-import { AlreadyBegun as BaseAlreadyInitialized, NotBegun as BaseNotInitialized } from '@dsys/core/driver';
+/** The startup errors from `@dsys/core/driver`, with Raft's error codes. */
+import { AlreadyInitialized as BaseAlreadyInitialized, NotInitialized as BaseNotInitialized } from '@dsys/core/driver';
 
-/** `bootstrap` or `join` was given a disk on which this node has begun before. */
+/** Thrown by `bootstrap` and `join` if the storage is already initialized. Its `name` is `'AlreadyBegun'`. */
 export class AlreadyInitialized extends BaseAlreadyInitialized {
   override readonly code = 'raft-already-begun';
 
@@ -10,7 +10,7 @@ export class AlreadyInitialized extends BaseAlreadyInitialized {
   }
 }
 
-/** `restart` was given a disk on which no node has begun: an empty one, or one whose first write a crash cut short. */
+/** Thrown by `restart` if the storage is empty, or a crash interrupted its first write. Its `name` is `'NotBegun'`. */
 export class NotInitialized extends BaseNotInitialized {
   override readonly code = 'raft-not-begun';
 

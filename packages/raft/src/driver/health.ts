@@ -1,4 +1,4 @@
-/** How a node is, for people and for probes. */
+/** A node's status and health, for operators and probes. */
 import type { DriverStatus, Health, HealthReason, HealthWarning } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import { checkAddresses } from '../addresses.js';
@@ -7,65 +7,84 @@ import type { RaftCore } from '../core.js';
 import type { Role } from '../types.js';
 import type { Version } from '../version.js';
 
-/** Figures as of now: the driver's, and Raft's own. */
+/** The current status of a node, including the driver's status. */
 export interface RaftStatus extends DriverStatus {
+  /** The cluster name. */
   readonly cluster: string;
+  /** Generation number of this node's storage. */
   readonly incarnation: number;
+  /** This node's role. A stopped node reports `follower`. */
   readonly role: Role;
-  /** The leader of this term, as far as this node knows. */
+  /** The leader of the current term, or `null` if this node knows none. */
   readonly leader: NodeId | null;
+  /** The current term. */
   readonly term: number;
+  /** The highest index that this node knows to be committed. */
   readonly commitIndex: number;
+  /** The highest index that the state machine has applied. */
   readonly appliedIndex: number;
-  /** The last index of the log, and the last that is on this disk. */
+  /** The index of the last entry in the log. */
   readonly lastIndex: number;
+  /** The index of the last entry that is durable on this node. */
   readonly durableIndex: number;
-  /** The last index in the newest snapshot, 0 for none. */
+  /** The last index that the latest snapshot covers, or 0 if there is no snapshot. */
   readonly snapshotIndex: number;
+  /** The current configuration, which may not be committed yet. */
   readonly members: Configuration;
   /**
-   * On a leader: how far each other member is known to have come, and how long ago it last answered. Empty on other
-   * nodes.
+   * On the leader, each other member's match index and the time since its last response, in ms. Empty on other nodes.
    */
   readonly followers: readonly { readonly id: NodeId; readonly matchIndex: number; readonly silentMs: number }[];
-  /** Durable records are lost: until a leader has made it whole, the node votes for nobody and counts for nothing. */
-  readonly isInDoubt: boolean;
   /**
-   * The spoken version, and the highest that all must be able to read. Older software may be started where it knows
-   * both.
+   * Whether the node is recovering from log corruption. Until it is repaired, it does not vote or count toward a
+   * quorum.
    */
+  readonly isInDoubt: boolean;
+  /** The cluster's format version. An older release can be started only if it supports both numbers. */
   readonly version: Version;
-  /** Tells the cluster from another one of its name. Null until this node knows it, and where the first release has always led. */
+  /**
+   * The UID that distinguishes this cluster from others with the same name. It is `null` until this node has learned
+   * it, and in a cluster whose leaders have all run the first release, which assigns no UID.
+   */
   readonly clusterUid: number | null;
   /** @deprecated Use `clusterUid`. */
   readonly clusterNumber: number | null;
 }
 
-/** A reason of the driver, or that nobody is known to lead, or that the leader can’t be followed by this release. */
+/** A reason why a node is not ready. */
 export interface RaftHealthReason {
+  /**
+   * A driver code, or one of Raft's: no leader is known, this release is too old for the cluster, a leader of another
+   * cluster was rejected, or this leader cannot commit.
+   */
   readonly code: HealthReason['code'] | 'no-leader' | 'older-release' | 'other-cluster' | 'not-committing';
+  /** A description for operators. */
   readonly detail: string;
 }
 
-/** A warning of the driver, or that some members can't be reached from other machines. */
+/** A problem that does not affect readiness. */
 export interface RaftHealthWarning {
+  /** A driver code, or `addresses` if some members cannot be reached from other machines. */
   readonly code: HealthWarning['code'] | 'addresses';
+  /** A description for operators. */
   readonly detail: string;
 }
 
 /**
- * For the probes of an orchestrator. A node that knows no leader, or lacks entries that the others count on, is live
- * and not ready.
+ * Liveness and readiness, for an orchestrator's probes. A node is live but not ready while it knows no leader or is
+ * missing entries that it needs.
  */
 export interface RaftHealth extends Omit<Health, 'reasons' | 'warnings'> {
+  /** Why the node is not ready. Empty if it is ready. */
   readonly reasons: readonly RaftHealthReason[];
+  /** Problems that need attention but do not affect readiness. */
   readonly warnings: readonly RaftHealthWarning[];
 }
 
-/** A node that runs always has a deadline. */
+/** Derives the current time from the core's deadline, which a running node always has. */
 const nowOf = ({ timeoutInMs }: DriverStatus, core: RaftCore): number => (core.deadline() ?? 0) - (timeoutInMs ?? 0);
 
-/** The status of a node under a driver, for `RaftNode.status`. */
+/** Implements `RaftNode.status`. */
 export function statusOf(driver: DriverStatus, core: RaftCore): RaftStatus {
   const s = core.state;
   const isRunning = driver.state === 'running';
@@ -95,9 +114,7 @@ export function statusOf(driver: DriverStatus, core: RaftCore): RaftStatus {
   };
 }
 
-/**
- * The driver's health, with Raft's own reasons: no leader is known, it can't be followed, or this node lacks entries.
- */
+/** Adds Raft's reasons and warnings to the driver's health. */
 export function withLeader(health: Health, driver: DriverStatus, core: RaftCore): RaftHealth {
   if (!health.live) return health;
   const known = health.reasons.map(({ code }): string => code);
@@ -112,43 +129,45 @@ export function withLeader(health: Health, driver: DriverStatus, core: RaftCore)
   return { live: true, ready: reasons.length === 0, reasons, warnings };
 }
 
-/** A leader that commits nothing for so many election timeouts is of no use, though it is heard. */
+/** A leader that commits none of its pending entries for this many election timeouts is reported as not ready. */
 const STUCK_TIMEOUTS = 4;
 
-/** A leader of another cluster that was silent for so many election timeouts is no trouble any more. */
-const STRANGER_TIMEOUTS = 10;
+/** A foreign leader is no longer reported after this many election timeouts without a message from it. */
+const FOREIGN_LEADER_TIMEOUTS = 10;
 
-function strangerDetail(
+function foreignLeaderDetail(
   s: RaftCore['state'],
   { id, clusterNumber }: NonNullable<RaftCore['state']['stranger']>,
 ): string {
   const { cluster } = s.identity;
-  const other = clusterNumber === 0 ? '' : `, number ${clusterNumber}`;
-  return `${id} leads another cluster called ${cluster}${other}, and this node belongs to number ${s.version.clusterNumber}: ${cluster} was begun twice, and the data differ. Keep one of the two; stop the nodes of the other, and let them join on empty disks`;
+  const other = clusterNumber === 0 ? '' : ` (UID ${clusterNumber})`;
+  return `${id} leads another cluster named ${cluster}${other}, but this node's cluster has UID ${s.version.clusterNumber}: ${cluster} was bootstrapped twice, and the data differs. Keep one cluster; stop the nodes of the other and join them on empty storage`;
 }
 
 function reasonsOf(s: RaftCore['state'], now: number): RaftHealthReason[] {
   const reasons: RaftHealthReason[] = [];
   const add = (code: RaftHealthReason['code'], detail: string) => reasons.push({ code, detail });
-  if (s.leader === null) add('no-leader', 'no leader is known: an election is under way, or no majority is reached');
+  if (s.leader === null)
+    add('no-leader', 'no leader is known: an election is in progress, or no majority is reachable');
   else if (s.missedVersion !== 0)
     add(
       'older-release',
-      `the cluster has agreed on version ${s.missedVersion}, which this release does not read: start a newer one`,
+      `the cluster uses format version ${s.missedVersion}, which this release cannot read: upgrade this node`,
     );
   const { max } = s.settings.electionTimeoutMs;
   if (s.role === 'leader' && s.stuckSince !== null && now - s.stuckSince >= STUCK_TIMEOUTS * max)
     add(
       'not-committing',
-      `this node leads, and has committed nothing for ${Math.round((now - s.stuckSince) / 1000)} s though entries wait: a majority does not take them. Look at the disks and the largest frames of the others`,
+      `this leader has committed nothing for ${Math.round((now - s.stuckSince) / 1000)} s although entries are pending: a majority is not accepting them. Check the disks and frame size limits of the other nodes`,
     );
   const { stranger } = s;
-  if (stranger !== null && now - stranger.at < STRANGER_TIMEOUTS * s.settings.electionTimeoutMs.max)
-    add('other-cluster', strangerDetail(s, stranger));
-  // The disk is sound again with the first write, the node only when it has the entries that the others count on.
-  if (s.doubt !== null) add('log-damaged', 'its disk was damaged, and the leader is making it whole');
+  if (stranger !== null && now - stranger.at < FOREIGN_LEADER_TIMEOUTS * s.settings.electionTimeoutMs.max)
+    add('other-cluster', foreignLeaderDetail(s, stranger));
+  // The storage recovers with the first write, but the node is repaired only once it has the entries that it had
+  // acknowledged.
+  if (s.doubt !== null) add('log-damaged', 'the log was corrupted, and the leader is repairing it');
   const isReceiving = s.receiving !== null && s.receiving.point.index > s.commitIndex;
   if (isReceiving || s.appliedIndex < (s.snapshot?.index ?? 0))
-    add('lagging', 'a snapshot is on its way to the state machine, which answers nothing before it is there');
+    add('lagging', 'a snapshot is being received or installed, and the state machine cannot serve requests until then');
   return reasons;
 }

@@ -1,7 +1,6 @@
 /**
- * Raft in a service: `RaftNode` is one node of a cluster, over any transport and storage, in Node, a browser or a worker.
- *
- * Start reading at `raft-node.ts`.
+ * Runs Raft in a service. {@link RaftNode} is one node of a cluster. It works with any transport and storage, in
+ * Node.js, a browser or a worker.
  *
  * @module
  */

@@ -14,31 +14,41 @@ import {
 } from '../options.js';
 import type { RaftTypes } from '../types.js';
 
-/** A node that has run before needs its id, its parts, and the options of `raft` for tuning. Its members are on its disk. */
+/**
+ * Options of {@link RaftNode.restart} and {@link RaftNode.join}. The membership comes from the storage or from the
+ * leader.
+ */
 export interface RestartOptions
   extends RaftGroup,
     Omit<RaftOptions, 'bootstrap' | 'initialClusterUid' | 'drawnNumber' | 'entryBytes'>,
     LogNodeOptions<RaftTypes> {}
 
-/** One of the nodes with which a cluster begins. */
+/** An initial member of a new cluster. */
 export interface FirstMember {
+  /** The node's ID. */
   readonly id: NodeId;
   /**
-   * Where the other nodes reach it, for the transport; it may listen elsewhere. A memory network needs none. Default `''`.
-   * `0.0.0.0` is no such address: `127.0.0.1` is put in its place.
+   * The address at which other nodes reach this member, which may differ from its listen address. An in-memory network
+   * needs none. `0.0.0.0` is replaced by `127.0.0.1`.
+   *
+   * @defaultValue `''`
    */
   readonly address?: string;
-  /** The incarnation of its disk. Default 1. */
+  /**
+   * Generation number of the member's storage.
+   *
+   * @defaultValue `1`
+   */
   readonly incarnation?: number;
 }
 
-/** The options of a node of a new cluster. */
+/** Options of {@link RaftNode.bootstrap}. */
 export interface BootstrapOptions extends RestartOptions {
-  /** The first voters: the same on all of them, in any order, this node among them. */
+  /** The initial voters, including this node. All of them must pass the same list, in any order. */
   readonly members: readonly FirstMember[];
 }
 
-/** The configuration with which all first members begin. Throws `RangeError` or `TypeError` naming the option. */
+/** Builds the initial configuration. Throws a `RangeError` or `TypeError` that names the invalid option. */
 export function firstConfiguration(options: BootstrapOptions): Configuration {
   const { id, incarnation = 1, members } = options;
   if (!Array.isArray(members)) throw wrongType('members', 'an array of members', members);
@@ -50,7 +60,7 @@ export function firstConfiguration(options: BootstrapOptions): Configuration {
   if (self === undefined)
     throw outOfRange(
       'members',
-      `a list with this node, ${String(id)}, in it`,
+      `a list that includes this node, ${String(id)}`,
       voters.map((member) => member.id).join(', '),
     );
   if (self.incarnation !== incarnation)
@@ -58,10 +68,10 @@ export function firstConfiguration(options: BootstrapOptions): Configuration {
   return { voters, outgoing: null, learners: [] };
 }
 
-/** The core refuses an address that is no text. */
+/** Passes a non-string through, for the core to reject. */
 const advertised = (address: string): string => (typeof address === 'string' ? advertisedAddress(address) : address);
 
-/** The same members with addresses that others may be told. The core refuses a target that is none. */
+/** Replaces wildcard addresses in a target. Passes an invalid target through, for the core to reject. */
 export function advertisedTarget(target: Target): Target {
   const listed = (members: readonly Member[]): readonly Member[] =>
     Array.isArray(members)
@@ -70,12 +80,12 @@ export function advertisedTarget(target: Target): Target {
   return target && { ...target, voters: listed(target.voters), learners: listed(target.learners) };
 }
 
-/** The README asks a record and a frame to hold so much beside a command. */
-const BESIDE_BYTES = 100;
+/** Bytes that a record or frame needs in addition to the command. */
+const OVERHEAD_BYTES = 100;
 
-/** The largest entry that this node's disk and transport can take; null where they don't say. */
+/** Returns the largest entry that this node's storage and transport accept, or null if they report no limit. */
 export function entryBytesOf({ storage, transport }: RestartOptions): number | null {
-  const most = Math.min(storage?.maxRecordBytes, transport?.maxFrameBytes) - BESIDE_BYTES;
+  const most = Math.min(storage?.maxRecordBytes, transport?.maxFrameBytes) - OVERHEAD_BYTES;
   return Number.isSafeInteger(most) && most > 0 ? most : null;
 }
 

@@ -1,8 +1,8 @@
 import { resolveOptions } from '@dsys/codec';
 import type { CoreOf, Ref } from '@dsys/core';
 import {
-  type AskOptions,
-  beginLog,
+  type CallOptions,
+  startLogDriver,
   CALL_OPTION_NAMES,
   type Driver,
   type DriverEvents,
@@ -12,7 +12,7 @@ import {
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import { SPELLING } from '../codec/versioned-codec.js';
+import { CODEC } from '../codec/versioned-codec.js';
 import type { RaftCore } from '../core.js';
 import { hasRoom } from '../leader.js';
 import type { Target } from '../membership-plan.js';
@@ -34,23 +34,25 @@ import {
   tuningOf,
 } from './options.js';
 
-/** The events of a node: Raft's own, and those of the driver: `failed`, `closing`, `disk`, `rejected`, `trouble`. */
+/** The events of a {@link RaftNode}, including the driver's events. */
 export interface RaftNodeEvents extends Omit<DriverEvents<RaftTypes>, 'event'> {
-  /** The node became leader, candidate or follower, or learned which node leads. */
+  /** The node's role or its known leader changed. */
   readonly role: Extract<RaftEvent, { type: 'role' }>;
+  /** A snapshot was taken, sent or installed, or could not be written. */
   readonly snapshot: Extract<RaftEvent, { type: 'snapshot' }>;
-  /** The members have changed, or are about to. */
+  /** A configuration was appended, committed or rolled back. */
   readonly configuration: Extract<RaftEvent, { type: 'configuration' }>;
-  /** On the leader: how a learner that shall vote gets on. */
+  /** On the leader: the catch-up progress of a learner that is being promoted. */
   readonly catchUp: Extract<RaftEvent, { type: 'catchUp' }>;
+  /** A leadership transfer started, sent TimeoutNow, or failed. */
   readonly transfer: Extract<RaftEvent, { type: 'transfer' }>;
-  /** The node's disk has lost durable records, or the node is being made whole again. */
+  /** Log corruption was detected, is being repaired, was repaired or was ignored. */
   readonly damage: Extract<RaftEvent, { type: 'damage' }>;
   /** This node rejected a leader of a different cluster with the same name. The cluster was bootstrapped twice. */
   readonly clusterMismatch: ClusterMismatchEvent;
   /** @deprecated Use `clusterMismatch`. */
   readonly otherCluster: Extract<RaftEvent, { type: 'otherCluster' }>;
-  /** Another version of the bytes is spoken, or is to be read; or this release can't follow. */
+  /** The format version changed, or this release cannot read the leader's version. */
   readonly version: Extract<RaftEvent, { type: 'version' }>;
 }
 
@@ -66,17 +68,14 @@ export interface ClusterMismatchEvent {
   readonly ownClusterUid: number;
 }
 
-/** The outcome of a change of members. After `unknown` ask the next leader for the same: that does no harm. */
+/** The result of a membership change. After `unknown`, it is safe to repeat the request on the next leader. */
 export type ChangeResult =
   | Extract<RaftAnswer, { outcome: 'changed' | 'cancelled' | 'refused' | 'transferring' | 'busy' | 'not-leader' }>
-  /**
-   * `reasons` has the transport's reason for each member where it knows one, such as an address at which nobody
-   * listens.
-   */
+  /** `reasons` has the transport's error for each member, if it knows one, such as a refused connection. */
   | (Extract<RaftAnswer, { outcome: 'not-caught-up' }> & { readonly reasons: Readonly<Record<NodeId, string>> })
   | { readonly outcome: 'unknown' };
 
-/** The outcome of handing leadership over. */
+/** The result of {@link RaftNode.transferLeadership}. */
 export type TransferResult =
   | Extract<
       RaftAnswer,
@@ -84,51 +83,85 @@ export type TransferResult =
     >
   | { readonly outcome: 'unknown' };
 
-/** Raft's own refusals of a proposal. */
+/** The Raft-specific reasons for rejecting a proposal. */
 export type ProposeRefusal = Extract<RaftAnswer, { outcome: 'not-leader' | 'superseded' | 'transferring' }>;
 
 /**
- * The outcome of a proposal. All but `applied` and `unknown` say that the command was not applied by this attempt, and
- * never will be.
+ * The result of a proposal. Every outcome except `applied` and `unknown` means that this attempt did not apply the
+ * command and never will.
  */
 export type ProposeResult = ProposeResultOf<ProposeRefusal>;
 
-/** A session, or why there is none. After `unknown` a session may be open that nobody uses; it expires. */
+/** The result of opening a session. After `unknown`, an unused session may exist until it expires. */
 export type OpenResult = OpenResultOf<ProposeRefusal>;
 
 /**
- * One node of a Raft cluster that runs: a state machine, a transport and a storage, kept in step with the others'.
+ * One running node of a Raft cluster. It replicates your state machine over the given transport and storage.
  *
- *     propose ──► leader ──► log of a majority ──► state machine of each node ──► answer
+ *     propose ──► leader ──► log on a majority ──► state machine on each node ──► result
  *
- * Nothing is forwarded: a client of a follower is told which node leads. A read works on leaders and followers; it
- * costs a round of heartbeats that all reads of the moment share, on a follower a question to the leader too. From the
- * start on, transport and storage belong to the node, and are closed with it.
+ * Proposals are not forwarded: a follower returns `not-leader` with a leader hint. Reads work on every node. They cost
+ * one heartbeat round, which concurrent reads share, plus a request to the leader on a follower. After a successful
+ * start, the node owns the transport and the storage, and closes them when it closes.
+ *
+ * @example
+ * ```ts
+ * import type { StateMachine } from '@dsys/core';
+ * import { RaftNode } from '@dsys/raft/driver';
+ * import { memoryNetwork } from '@dsys/transport';
+ * import { openMemory } from '@dsys/wal';
+ *
+ * declare const stateMachine: StateMachine;
+ * const node = await RaftNode.bootstrap({
+ *   cluster: 'shop',
+ *   id: 'n1',
+ *   members: [{ id: 'n1' }],
+ *   transport: memoryNetwork().join('n1'),
+ *   storage: openMemory(),
+ *   stateMachine,
+ * });
+ * while (!node.health().ready) await new Promise((resolve) => setTimeout(resolve, 10));
+ * const result = await node.propose(Uint8Array.of(7));
+ * if (result.outcome === 'applied') console.log(result.index, result.answer);
+ * await node.close();
+ * ```
  */
 export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents> {
   private readonly snapshots: Storage['snapshots'];
 
   /**
-   * Begins a new cluster together with the other `members`, each of which does the same, once. Rejects with `AlreadyInitialized`
-   * on a disk where this node has begun, with `WrongDisk` on one of another node or cluster, with `RangeError` or
-   * `TypeError` naming a bad option; transport and storage are then the caller's to close, and nothing was written.
+   * Starts an initial member of a new cluster. Each node in `members` calls this once, on its first start. After any of
+   * the errors below, nothing was written, and the caller must close the transport and storage.
+   *
+   * @throws {@link AlreadyInitialized} if this node has already initialized the storage.
+   * @throws WrongDisk if the storage belongs to another node or cluster.
+   * @throws RangeError or TypeError if an option is invalid.
    */
   static async bootstrap(options: BootstrapOptions): Promise<RaftNode> {
     checkOptionNames(options);
     return RaftNode.start(options, 'bootstrap', firstConfiguration(options));
   }
 
-  /** Goes on from the disk: its members, term and log are there. Rejects with `NotInitialized` on an empty one; else as `bootstrap`. */
+  /**
+   * Starts a node from its existing storage, which holds its membership, term and log.
+   *
+   * @throws {@link NotInitialized} if the storage is empty.
+   * @throws WrongDisk if the storage belongs to another node or cluster.
+   * @throws NewerDisk if the storage needs a newer release.
+   * @throws RangeError or TypeError if an option is invalid.
+   */
   static async restart(options: RestartOptions): Promise<RaftNode> {
     checkOptionNames(options);
     return RaftNode.start(options, 'restart', null);
   }
 
   /**
-   * Starts a node for a cluster that runs. Its disk is empty, and it is silent until a leader is asked for a target
-   * with it. Open its transport with all present members as peers: a leader that is not among them is refused, and
-   * can't let it in. Where the disk takes the place of another of this id, `incarnation` is higher than that one's.
-   * Rejects as `bootstrap`.
+   * Starts a new node for an existing cluster, on empty storage. The node waits until {@link RaftNode.changeMembers} on
+   * the leader adds it.
+   *
+   * Open its transport with all current members as peers, because it rejects a leader that is not a peer. If the node
+   * replaces a failed disk, pass a higher `incarnation` than before. Throws the same errors as
+   * {@link RaftNode.bootstrap}.
    */
   static async join(options: RestartOptions): Promise<RaftNode> {
     checkOptionNames(options);
@@ -140,15 +173,22 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
     how: 'bootstrap' | 'join' | 'restart',
     bootstrap: RaftOptions['bootstrap'],
   ): Promise<RaftNode> {
-    const protocol = raftOf(options, SPELLING);
+    const protocol = raftOf(options, CODEC);
     const settings = {
       ...tuningOf(options),
       bootstrap,
       initialClusterUid: randomClusterUid(options),
       entryBytes: entryBytesOf(options),
     };
-    const errors = { AlreadyBegun: AlreadyInitialized, NotBegun: NotInitialized };
-    const driver = await beginLog(options, { how, protocol, options: settings, hasBegun, face: 'RaftNode', errors });
+    const errors = { AlreadyInitialized, NotInitialized };
+    const driver = await startLogDriver(options, {
+      how,
+      protocol,
+      options: settings,
+      isInitialized,
+      className: 'RaftNode',
+      errors,
+    });
     return new RaftNode(driver, options);
   }
 
@@ -159,44 +199,63 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
   }
 
   /**
-   * Asks the leader for these members, in as many steps as that takes: new members learn first, and vote once they have
-   * caught up. Resolves when all is done and committed, or with why it is not. After an abort the change goes on.
+   * Changes the membership. Call it on the leader. New voters first catch up as learners, and a change of several
+   * voters uses joint consensus. Aborting the call does not cancel the change.
+   *
+   * @param target - The complete new membership.
+   * @returns `changed` once the target is committed, or the reason why it is not.
+   * @example
+   * ```ts
+   * import type { RaftNode } from '@dsys/raft/driver';
+   *
+   * declare const leader: RaftNode;
+   * const { voters, learners } = leader.status().members;
+   * const added = { id: 'n4', incarnation: 1, address: '10.0.0.4:7001' };
+   * const { outcome } = await leader.changeMembers({ voters: [...voters, added], learners });
+   * console.log(outcome);
+   * ```
    */
-  async changeMembers(target: Target, options: AskOptions = {}): Promise<ChangeResult> {
+  async changeMembers(target: Target, options: CallOptions = {}): Promise<ChangeResult> {
     const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: advertisedTarget(target) }) as const;
     const answer = (await this.driver.ask(make, callOptions(options))) as ChangeResult;
     if (answer.outcome !== 'not-caught-up') return answer;
-    const known = this.driver.status().troubles.filter(({ peer }) => answer.members.includes(peer));
+    const known = this.driver.status().warnings.filter(({ peer }) => answer.members.includes(peer));
     return { ...answer, reasons: Object.fromEntries(known.map(({ peer, detail }) => [peer, detail])) };
   }
 
-  /** Gives up a change of members whose last step is not in the log yet. A learner that was to vote stays one. */
-  async cancelChange(options: AskOptions = {}): Promise<ChangeResult> {
+  /**
+   * Cancels a membership change whose last step is not in the log yet. Learners that were being promoted remain
+   * learners.
+   */
+  async cancelChange(options: CallOptions = {}): Promise<ChangeResult> {
     return (await this.driver.ask((ref) => ({ type: 'cancelChange', ref }), callOptions(options))) as ChangeResult;
   }
 
-  /** Hands leadership to this voter. Meanwhile proposals are answered `transferring`; after the longest election timeout it is given up. */
-  async transferLeadership(to: NodeId, options: AskOptions = {}): Promise<TransferResult> {
+  /**
+   * Transfers leadership to a voter. Proposals return `transferring` until the transfer ends. It fails after the
+   * maximum election timeout.
+   */
+  async transferLeadership(to: NodeId, options: CallOptions = {}): Promise<TransferResult> {
     return (await this.driver.ask((ref) => ({ type: 'transfer', ref, to }), callOptions(options))) as TransferResult;
   }
 
   /**
-   * A file with all that was committed when this was called, for a new cluster: `openBackup`, `recoverFromSurvivor` and
-   * `restoreCluster` make one of it. Works on leaders and followers, and takes a snapshot for it if the newest is older.
+   * Creates a backup of everything that was committed before the call. It works on any node, and takes a snapshot if
+   * the latest one is too old. To restore it, use `openBackup`, `recoverFromSurvivor` and {@link restoreCluster}.
    */
-  async backup(options: AskOptions = {}): Promise<BackupResult> {
+  async backup(options: CallOptions = {}): Promise<BackupResult> {
     const { driver, snapshots } = this;
     return backUp({ node: this, state: () => this.core.state, snapshots, ended: driver.ended }, callOptions(options));
   }
 
-  /** Figures as of now. */
+  /** Returns the node's current role, term, log indices, membership and statistics. */
   status(): RaftStatus {
     return statusOf(this.driver.status(), this.core);
   }
 
   /**
-   * Whether the node is of use, and if not, why: live and not ready while it knows no leader, or lacks entries that
-   * others count on.
+   * Returns liveness and readiness, with reasons. A node is live but not ready while it knows no leader or is missing
+   * entries that it needs.
    */
   health(): RaftHealth {
     return withLeader(this.driver.health(), this.driver.status(), this.core);
@@ -221,7 +280,7 @@ export class RaftNode extends LogNode<RaftTypes, ProposeRefusal, RaftNodeEvents>
   }
 }
 
-const callOptions = (options: AskOptions): AskOptions => resolveOptions('RaftNode', options, CALL_OPTION_NAMES);
+const callOptions = (options: CallOptions): CallOptions => resolveOptions('RaftNode', options, CALL_OPTION_NAMES);
 
 const EVENTS = [
   'role',
@@ -235,10 +294,10 @@ const EVENTS = [
 ] as const satisfies readonly RaftEvent['type'][];
 
 /**
- * Whether a node has begun on this disk. A first write that a crash cut short has no entry, and its node has sent
- * nothing: it begins again.
+ * Returns whether the storage is initialized. If a crash interrupted the first write, the log has no entry and the node
+ * has sent nothing, so it can be initialized again.
  */
-function hasBegun(core: CoreOf<RaftTypes>): boolean {
+function isInitialized(core: CoreOf<RaftTypes>): boolean {
   const { durable, snapshot, doubt } = (core as RaftCore).state;
   return durable.lastIndex > 0 || snapshot !== null || durable.term > 1 || doubt !== null;
 }

@@ -1,4 +1,4 @@
-/** The disk of a new cluster's first node, made from the disk of a survivor, or from a backup. */
+/** Initializes the storage of a new cluster's first node from a survivor's disk or a backup. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { appendAll } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
@@ -6,16 +6,33 @@ import { encodeRecords } from '../codec/records.js';
 import type { RecoveryResult } from '../disaster-recovery.js';
 import type { RaftRecord } from '../record.js';
 
-/** A snapshot that was copied is not the one that its record names. */
+/** Thrown when the copied snapshot does not match the size or checksum in its record. */
 export class WrongSnapshot extends Error {
   override readonly name: string = 'WrongSnapshot';
   readonly code = 'raft-wrong-snapshot';
 }
 
 /**
- * Writes the result of `recoverFromSurvivor` to an empty storage; `RaftNode.restart` goes on from there. `snapshot`
- * gives the bytes of `survived.snapshot`. Rejects with `RangeError` for a storage that holds something, and with
- * `WrongSnapshot`. After any failure nothing that was written is of use: throw the storage away.
+ * Writes the result of `recoverFromSurvivor` to empty storage. Start the node afterwards with {@link RaftNode.restart}.
+ * If this function fails, discard the storage.
+ *
+ * @param survived - The result of `recoverFromSurvivor`.
+ * @param snapshot - The data of `survived.snapshot`, or `null` if there is no snapshot.
+ * @throws RangeError if the storage is not empty.
+ * @throws {@link WrongSnapshot} if the data does not match the snapshot record.
+ * @example
+ * ```ts
+ * import { openBackup, recoverFromSurvivor } from '@dsys/raft';
+ * import { restoreCluster } from '@dsys/raft/driver';
+ * import type { Storage } from '@dsys/wal';
+ *
+ * declare const file: AsyncIterable<Uint8Array>;
+ * declare const storage: Storage;
+ * const backup = await openBackup(file);
+ * const member = { id: 'n1', incarnation: 1, address: '10.0.0.1:7001' };
+ * const result = recoverFromSurvivor(backup.records, { to: { cluster: 'shop-2' }, member });
+ * await restoreCluster(storage, result, backup.bytes);
+ * ```
  */
 export async function restoreCluster(
   storage: Storage,
@@ -25,8 +42,8 @@ export async function restoreCluster(
   if (typeof storage?.status !== 'function') throw wrongType('storage', 'a storage', storage);
   if (!Array.isArray(survived?.records)) throw wrongType('survived', '{ records, snapshot }', survived);
   if (storage.status().nextPosition !== 1)
-    throw new RangeError('storage must be empty: what is on this one would be mixed with another cluster');
-  const { records, snapshot: point } = withoutNumber(survived);
+    throw new RangeError('storage must be empty, or its records would be mixed with the restored cluster');
+  const { records, snapshot: point } = withoutUid(survived);
   if (point !== null) {
     if (snapshot === null) throw outOfRange('snapshot', `the bytes of "${point.name}"`, snapshot);
     if (typeof snapshot !== 'object' || !(Symbol.asyncIterator in snapshot || Symbol.iterator in snapshot))
@@ -35,16 +52,15 @@ export async function restoreCluster(
     for await (const chunk of snapshot) await writer.write(chunk);
     const { bytes, checksum } = await writer.finish();
     if (bytes !== point.bytes || checksum !== point.checksum)
-      throw new WrongSnapshot(`Snapshot "${point.name}" is not the one that the log names: take another survivor.`);
+      throw new WrongSnapshot(`Snapshot "${point.name}" does not match its record in the log. Use another survivor.`);
   }
-  // The identity comes last. A crash before it leaves a disk that is nobody's, and no node goes on from a part of the
-  // records.
+  // Write the identity last, so that no node can start from the partial records that a crash would leave.
   const inOrder = [...records.filter(isNoIdentity), ...records.filter((record) => !isNoIdentity(record))];
   await appendAll(storage, encodeRecords(inOrder));
 }
 
-/** The snapshot's name ends with the number of the old cluster. Each copy of a backup becomes a cluster with a number of its own. */
-function withoutNumber({
+/** Removes the old cluster's UID from the snapshot name, so that each restored cluster gets a new UID. */
+function withoutUid({
   records,
   snapshot,
 }: Pick<RecoveryResult, 'records' | 'snapshot'>): Pick<RecoveryResult, 'records' | 'snapshot'> {

@@ -1,9 +1,8 @@
 /**
- * A node's face for its operators: status, health, members, leadership and backups over HTTP, for `dsys raft`, probes
- * and programs of your own. It authenticates nobody: bind it to localhost, or put it behind TLS that demands a
- * certificate.
+ * The HTTP admin API of a Raft node: status, health probes, membership changes, leadership transfer and backups. `dsys
+ * raft` uses it.
  *
- * Start reading at `routes.ts`.
+ * It has no authentication. Bind it to localhost, or serve it over mutual TLS.
  *
  * @module
  */

@@ -1,14 +1,14 @@
 /**
- * The routes of a Raft node; `@dsys/core/operator` has the frame round them.
+ * The admin API routes. `@dsys/core/operator` provides the router.
  *
- *     GET  status       figures and health                      200
- *     GET  live, ready  for probes                              200, or 503 with the reasons
- *     GET  backup       the file of `RaftNode.backup`            200
- *     POST members      { voters, learners, from? }             200 when it is done and committed
- *     POST cancel       {}                                      gives up a change of members
- *     POST transfer     { to }                                  200 when the other one leads
+ *     GET  status       status and health               200
+ *     GET  live, ready  probes                          200, or 503 with the reasons
+ *     GET  backup       the file from RaftNode.backup   200
+ *     POST members      { voters, learners, from? }     200 once the change is committed
+ *     POST cancel       {}                              cancels a membership change
+ *     POST transfer     { to }                          200 once the target is leader
  *
- * A refusal by the cluster is 409, 503 or 504, with `outcome` as `RaftNode` has it.
+ * If the cluster rejects a request, the status is 409, 503 or 504, and the body has the `outcome` from `RaftNode`.
  */
 import { wrongType } from '@dsys/codec';
 import {
@@ -22,7 +22,7 @@ import {
   type OutgoingReply,
   outcomeReply,
   probes,
-  type Question,
+  type AdminRequest,
   type Reply,
   type Routes,
 } from '@dsys/core/operator';
@@ -30,20 +30,42 @@ import type { RaftNode } from '../driver/raft-node.js';
 import type { Target } from '../membership-plan.js';
 import { operatorStatus } from './status.js';
 
-/** The face for `createServer` of `node:http` and `node:https`: `(request, response) => …`. Imports nothing of Node's. */
+/**
+ * Returns a request listener that serves the admin API. Pass it to `http.createServer` or `https.createServer`.
+ *
+ * @example
+ * ```ts
+ * import { createServer } from 'node:http';
+ * import type { RaftNode } from '@dsys/raft/driver';
+ * import { operatorListener } from '@dsys/raft/operator';
+ *
+ * declare const node: RaftNode;
+ * createServer(operatorListener(node)).listen(9001, '127.0.0.1');
+ * ```
+ */
 export function operatorListener(node: RaftNode): (request: IncomingRequest, response: OutgoingReply) => void {
   return listenerFor(routesOf(node));
 }
 
 /**
- * The face for servers that speak `Request` and `Response`: Deno, Bun, workers, and frameworks of Node. It answers
- * every request, and never rejects.
+ * Returns a Fetch API handler that serves the admin API, for Deno, Bun, workers and Node.js frameworks. The handler
+ * never rejects.
+ *
+ * @example
+ * ```ts
+ * import type { RaftNode } from '@dsys/raft/driver';
+ * import { operatorHandler } from '@dsys/raft/operator';
+ *
+ * declare const node: RaftNode;
+ * const response = await operatorHandler(node)(new Request('http://localhost/status'));
+ * console.log(await response.json());
+ * ```
  */
 export function operatorHandler(node: RaftNode): (request: Request) => Promise<Response> {
   return handlerFor(routesOf(node));
 }
 
-/** Refuses a node that answers none of these requests. A stand-in for a node may answer only some. */
+/** Rejects an object that has none of the required methods. A test double may implement only some of them. */
 function routesOf(node: RaftNode): Routes {
   const answering = [node?.status, node?.health, node?.backup, node?.changeMembers, node?.transferLeadership];
   if (!answering.some((method) => typeof method === 'function')) throw wrongType('node', 'a RaftNode', node);
@@ -51,26 +73,25 @@ function routesOf(node: RaftNode): Routes {
     status: { GET: () => jsonReply(200, operatorStatus(node)) },
     ...probes({ health: () => node.health() }),
     backup: { GET: async ({ signal }) => backupReply(await node.backup({ signal })) },
-    members: { POST: (question) => changeMembers(node, question) },
+    members: { POST: (request) => changeMembers(node, request) },
     cancel: {
-      POST: async (question) =>
-        (await jsonOf(question)) && answer(await node.cancelChange({ signal: question.signal })),
+      POST: async (request) => (await jsonOf(request)) && answer(await node.cancelChange({ signal: request.signal })),
     },
-    transfer: { POST: (question) => transfer(node, question) },
+    transfer: { POST: (request) => transfer(node, request) },
   };
 }
 
-async function changeMembers(node: RaftNode, question: Question): Promise<Reply> {
-  const { voters, learners, from } = await jsonOf(question);
+async function changeMembers(node: RaftNode, request: AdminRequest): Promise<Reply> {
+  const { voters, learners, from } = await jsonOf(request);
   const { members } = node.status();
-  // An operator has worked out this target from the members that they saw. It must not undo a change that somebody else
-  // has made since.
+  // The operator computed the target from the membership in `from`. Reject it if the membership has changed since, so
+  // that it does not undo that change.
   if (from !== undefined && shown(from) !== shown(members))
     return jsonReply(409, { outcome: 'members-changed', members });
-  return answer(await node.changeMembers({ voters, learners } as Target, { signal: question.signal }));
+  return answer(await node.changeMembers({ voters, learners } as Target, { signal: request.signal }));
 }
 
-/** The same text for the same members, in whatever order a program writes their fields, and whether or not it writes null. */
+/** Serializes a configuration canonically, regardless of field order and of whether `outgoing: null` is present. */
 const shown = (members: unknown): string =>
   JSON.stringify({ outgoing: null, ...(members as object) }, [
     'voters',
@@ -81,10 +102,10 @@ const shown = (members: unknown): string =>
     'address',
   ]);
 
-async function transfer(node: RaftNode, question: Question): Promise<Reply> {
-  const { to } = await jsonOf(question);
+async function transfer(node: RaftNode, request: AdminRequest): Promise<Reply> {
+  const { to } = await jsonOf(request);
   if (typeof to !== 'string') throw new BadRequest(400, 'to must be the id of a voter');
-  return answer(await node.transferLeadership(to, { signal: question.signal }));
+  return answer(await node.transferLeadership(to, { signal: request.signal }));
 }
 
 const answer = (result: { readonly outcome: string }): Reply => outcomeReply(result, ['changed', 'transferred']);

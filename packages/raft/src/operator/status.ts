@@ -2,28 +2,30 @@ import type { RaftHealth, RaftStatus } from '../driver/health.js';
 import type { RaftNode } from '../driver/raft-node.js';
 import type { Version } from '../version.js';
 
-/** The answer to `GET status`: plain data, to which later releases may add. */
+/** The JSON response to `GET status`. Later releases may add fields. */
 export interface OperatorStatus extends Omit<RaftStatus, 'storage' | 'counts' | 'outstanding' | 'lag' | 'version'> {
+  /** Identifies the type of this document. */
   readonly kind: 'dsys-raft-status';
+  /** The version of this document's schema. */
   readonly version: 1;
-  /**
-   * Versions of the bytes that nodes write for each other: the spoken one, and the highest that all are ready to read.
-   */
+  /** The cluster's wire and storage format version. */
   readonly versions: Version;
-  /** Count of the requests that wait for an answer. */
+  /** The number of pending requests. */
   readonly waiting: number;
-  /** Entries that wait for the state machine. */
+  /** The number of entries that the state machine has yet to apply. */
   readonly lagEntries: number;
+  /** The state of the storage: whether it is full, its size in bytes, and a description of any corruption. */
   readonly disk: {
     readonly state: 'open' | 'damaged' | 'failed' | 'closed';
     readonly full: boolean;
     readonly bytes: number;
     readonly damage: string | null;
   };
+  /** Liveness and readiness. */
   readonly health: RaftHealth;
 }
 
-/** A node's status and health, ready for JSON. */
+/** Returns a node's status and health as JSON-compatible data. */
 export function operatorStatus(node: Pick<RaftNode, 'status' | 'health'>): OperatorStatus {
   const { storage, counts: _, outstanding, lag, version: versions, ...status } = node.status();
   const { state, full, bytes, damage } = storage;

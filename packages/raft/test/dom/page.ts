@@ -1,17 +1,17 @@
-/** Three workers with a message channel between each two; the one that leads is ended, and the others count on. */
+/** Three workers, connected pairwise by message channels. The leader is terminated, and the others keep counting. */
 const PAUSE_MS = 10;
 
 async function countInWorkers(source: string): Promise<{ readonly counted: number[]; readonly read: number[] }> {
   const url = URL.createObjectURL(new Blob([source], { type: 'text/javascript' }));
   const ids = ['n1', 'n2', 'n3'];
   const workers = new Map(ids.map((id) => [id, new Worker(url)]));
-  const channels = ids.map(() => new MessageChannel()); // from each to the next
+  const channels = ids.map(() => new MessageChannel()); // From each worker to the next.
   for (const [i, [id, worker]] of [...workers].entries()) {
     const ports = [channels[i]!.port1, channels[(i + 2) % 3]!.port2];
     worker.postMessage({ id, ids, ports }, ports);
   }
 
-  /** Asks one after the other until one has an answer. */
+  /** Tries the workers in turn until one succeeds. */
   async function ask(question: 'add' | 'read', of: Iterable<string>): Promise<{ id: string; count: number }> {
     for (;;) {
       for (const id of of) {

@@ -1,4 +1,4 @@
-/** A node in a worker, with a port to each other one. The page tells it to add or to read, and is told the count, or null. */
+/** A node in a worker, with a port to each peer. The page sends `add` or `read`, and receives the count or null. */
 import { RaftNode } from '@dsys/raft/driver';
 import { openMessagePorts } from '@dsys/transport/message-port';
 import { openMemory } from '@dsys/wal';

@@ -1,96 +1,96 @@
-/** Who leads, who may, and what a leader sends. */
+/** Regression tests for leader election and for what a leader sends. */
 import { describe, expect, test } from 'vitest';
-import { Hand } from '../harness.js';
-import { behind, matched, preVoteResult, say } from '../message-builders.js';
+import { Harness } from '../harness.js';
+import { behind, matched, preVoteResult, inject } from '../message-builders.js';
 
 describe('pre-votes', () => {
-  test('R23, R25: the only node with the whole log is of an earlier term, and leads all the same', () => {
-    const hand = new Hand();
-    hand.elect('n1');
-    hand.propose('n1', 'x');
-    hand.settle(['n1', 'n3']); // n1 and n3 have it, n2 has not
-    hand.wire = [];
-    // n1 is gone. n2 has heard of a later term, and lacks what was committed.
-    say(hand, 'n1', 'n2', preVoteResult(20, false));
-    hand.settle(['n2', 'n3']);
-    expect([hand.state('n2').term, hand.state('n3').term]).toEqual([20, 2]);
-    hand.now += 1000;
-    for (let tries = 0; tries < 4 && hand.state('n3').role !== 'leader'; tries++) {
-      hand.timeout('n3');
-      hand.settle(['n2', 'n3']);
+  test('R23, R25: the only node with the whole log is elected even though its term is behind', () => {
+    const harness = new Harness();
+    harness.elect('n1');
+    harness.propose('n1', 'x');
+    harness.settle(['n1', 'n3']); // n1 and n3 have the entry, but n2 does not.
+    harness.wire = [];
+    // n1 is down. n2 has a later term, but is missing the committed entry.
+    inject(harness, 'n1', 'n2', preVoteResult(20, false));
+    harness.settle(['n2', 'n3']);
+    expect([harness.state('n2').term, harness.state('n3').term]).toEqual([20, 2]);
+    harness.now += 1000;
+    for (let tries = 0; tries < 4 && harness.state('n3').role !== 'leader'; tries++) {
+      harness.timeout('n3');
+      harness.settle(['n2', 'n3']);
     }
-    expect(hand.state('n3')).toMatchObject({ role: 'leader', term: 21 });
+    expect(harness.state('n3')).toMatchObject({ role: 'leader', term: 21 });
   });
 
-  test('R24: while some use pre-vote and some do not yet, each can be elected', () => {
+  test('R24: any node can be elected while only some nodes use pre-vote', () => {
     for (const updated of [['n1'], ['n1', 'n2']]) {
-      const hand = new Hand(3, { preVote: false });
-      for (const id of updated) hand.start(id, { preVote: true });
+      const harness = new Harness(3, { preVote: false });
+      for (const id of updated) harness.start(id, { preVote: true });
       for (const id of ['n1', 'n2', 'n3', 'n1']) {
-        const others = hand.ids.filter((each) => each !== id);
-        // The leader of before is silent, one of the others is left to help.
-        const quorum = [id, others.find((each) => hand.state(each).role !== 'leader')!];
-        hand.now += 1000;
-        for (let tries = 0; tries < 4 && hand.state(id).role !== 'leader'; tries++) {
-          hand.step(id, { type: 'timeout' });
-          hand.settle(quorum);
-          hand.now += 1000;
+        const others = harness.ids.filter((each) => each !== id);
+        // The previous leader is down, and one other node can vote.
+        const quorum = [id, others.find((each) => harness.state(each).role !== 'leader')!];
+        harness.now += 1000;
+        for (let tries = 0; tries < 4 && harness.state(id).role !== 'leader'; tries++) {
+          harness.step(id, { type: 'timeout' });
+          harness.settle(quorum);
+          harness.now += 1000;
         }
-        expect(hand.state(id).role, `${id}, where ${updated.join()} use it`).toBe('leader');
-        hand.heartbeat(id);
+        expect(harness.state(id).role, `${id}, where ${updated.join()} use it`).toBe('leader');
+        harness.heartbeat(id);
       }
     }
   });
 });
 
 describe('leaders', () => {
-  test('R27: a leader that is heard and hears nobody gives way to one that has a majority', () => {
-    const hand = new Hand(5);
-    hand.elect('n1');
+  test('R27: a leader that can send but not receive is replaced', () => {
+    const harness = new Harness(5);
+    harness.elect('n1');
     const others = ['n2', 'n3', 'n4', 'n5'];
-    // All that goes to n1 is lost, what comes from it arrives.
+    // All messages to n1 are lost, but its own messages arrive.
     for (let i = 0; i < 10; i++) {
-      if (hand.state('n1').role === 'leader') hand.timeout('n1');
-      else hand.now += 20;
-      hand.wire = hand.wire.filter(({ to }) => to !== 'n1');
-      for (let letter = hand.wire.shift(); letter !== undefined; letter = hand.wire.shift())
-        if (letter.to !== 'n1') hand.deliver(letter);
+      if (harness.state('n1').role === 'leader') harness.timeout('n1');
+      else harness.now += 20;
+      harness.wire = harness.wire.filter(({ to }) => to !== 'n1');
+      for (let envelope = harness.wire.shift(); envelope !== undefined; envelope = harness.wire.shift())
+        if (envelope.to !== 'n1') harness.deliver(envelope);
     }
-    expect(hand.state('n1').role).toBe('follower');
-    for (let tries = 0; tries < 3 && hand.state('n2').role !== 'leader'; tries++) {
-      hand.timeout('n2');
-      hand.settle(others);
+    expect(harness.state('n1').role).toBe('follower');
+    for (let tries = 0; tries < 3 && harness.state('n2').role !== 'leader'; tries++) {
+      harness.timeout('n2');
+      harness.settle(others);
     }
-    expect(hand.state('n2').role).toBe('leader');
+    expect(harness.state('n2').role).toBe('leader');
   });
 
-  test('R10: nobody is elected while a lease holds, for nobody is handed the leadership', () => {
-    const hand = new Hand(3, { preVote: false, leaseReads: { maxDriftPpm: 1000 } });
-    hand.elect('n1');
-    // n3 hears nothing any more; n1 and n2 do, of each other.
-    for (let i = 0; i < 5; i++) hand.heartbeat('n1', ['n1', 'n2']);
-    hand.now = Math.max(hand.now, hand.core('n3').deadline());
-    hand.step('n3', { type: 'timeout' });
-    expect(hand.state('n3').role).toBe('candidate');
-    hand.settle(['n2', 'n3']);
-    hand.propose('n3', 'newer');
-    hand.settle(['n2', 'n3']);
-    expect(hand.outcome('n1', hand.read('n1'))).toBe('readable');
-    expect(hand.applied('n3')).toEqual(hand.applied('n1'));
-    expect(hand.state('n3').role).toBe('candidate');
+  test('R10: no node is elected during a lease unless leadership is transferred', () => {
+    const harness = new Harness(3, { preVote: false, leaseReads: { maxDriftPpm: 1000 } });
+    harness.elect('n1');
+    // n3 receives nothing more. n1 and n2 stay connected.
+    for (let i = 0; i < 5; i++) harness.heartbeat('n1', ['n1', 'n2']);
+    harness.now = Math.max(harness.now, harness.core('n3').deadline());
+    harness.step('n3', { type: 'timeout' });
+    expect(harness.state('n3').role).toBe('candidate');
+    harness.settle(['n2', 'n3']);
+    harness.propose('n3', 'newer');
+    harness.settle(['n2', 'n3']);
+    expect(harness.outcome('n1', harness.read('n1'))).toBe('readable');
+    expect(harness.applied('n3')).toEqual(harness.applied('n1'));
+    expect(harness.state('n3').role).toBe('candidate');
   });
 });
 
-test('R16: what a follower has said to have is not sent to it again', () => {
-  const hand = new Hand(3, { appendBytes: 1 });
-  hand.elect('n1');
-  hand.timeout('n1');
-  hand.propose('n1', 'a', 'b');
-  const last = hand.state('n1').log.lastIndex;
-  // The two appends overtake each other: n2 refuses the second, then has both; so far one of them is sent again.
-  const { term, round } = hand.state('n1');
+test('R16: acknowledged entries are not resent', () => {
+  const harness = new Harness(3, { appendBytes: 1 });
+  harness.elect('n1');
+  harness.timeout('n1');
+  harness.propose('n1', 'a', 'b');
+  const last = harness.state('n1').log.lastIndex;
+  // The two messages are reordered: n2 rejects the second and then has both, so one resend is expected.
+  const { term, round } = harness.state('n1');
   const refusal = { matched: false, rejectedIndex: last - 1, conflictTerm: 2, conflictIndex: 2 } as const;
-  say(hand, 'n2', 'n1', {
+  inject(harness, 'n2', 'n1', {
     type: 'appendEntriesResult',
     term,
     incarnation: 1,
@@ -99,36 +99,37 @@ test('R16: what a follower has said to have is not sent to it again', () => {
     speaks: 1,
     result: refusal,
   });
-  expect(hand.state('n1').progress.get('n2')).toMatchObject({ mode: 'probe', nextIndex: 3 });
-  hand.wire = [];
-  say(hand, 'n2', 'n1', matched(term, last, round));
-  expect(hand.state('n1').progress.get('n2')).toMatchObject({ matchIndex: last, nextIndex: last + 1 });
-  hand.propose('n1', 'c');
-  expect(hand.take('n1', 'n2').message).toMatchObject({ prevLogIndex: last, entries: [{ index: last + 1 }] });
+  expect(harness.state('n1').progress.get('n2')).toMatchObject({ mode: 'probe', nextIndex: 3 });
+  harness.wire = [];
+  inject(harness, 'n2', 'n1', matched(term, last, round));
+  expect(harness.state('n1').progress.get('n2')).toMatchObject({ matchIndex: last, nextIndex: last + 1 });
+  harness.propose('n1', 'c');
+  expect(harness.take('n1', 'n2').message).toMatchObject({ prevLogIndex: last, entries: [{ index: last + 1 }] });
 });
 
-test('R38, R41: of a snapshot that ends early, or can not be read, nothing is sent', () => {
+test('R38, R41: the end of a truncated or unreadable snapshot is never sent', () => {
   for (const left of [6, 0]) {
-    const hand = behind();
-    hand.start('n1');
-    hand.elect('n1', ['n1', 'n2']);
+    const harness = behind();
+    harness.start('n1');
+    harness.elect('n1', ['n1', 'n2']);
     // The disk loses the end of it, or all.
-    const { snapshots } = hand.nodes.get('n1')!;
+    const { snapshots } = harness.nodes.get('n1')!;
     for (const [name, bytes] of snapshots)
       if (left === 0) snapshots.delete(name);
       else snapshots.set(name, bytes.slice(0, left));
     const chunks: number[] = [];
     for (let i = 0; i < 6; i++) {
-      hand.timeout('n1');
-      for (let letter = hand.wire.shift(); letter !== undefined; letter = hand.wire.shift()) {
-        if (letter.message.type === 'installSnapshot') chunks.push(letter.message.offset + letter.message.bytes.length);
-        hand.deliver(letter);
-        for (const id of hand.ids) hand.persist(id);
+      harness.timeout('n1');
+      for (let envelope = harness.wire.shift(); envelope !== undefined; envelope = harness.wire.shift()) {
+        if (envelope.message.type === 'installSnapshot')
+          chunks.push(envelope.message.offset + envelope.message.bytes.length);
+        harness.deliver(envelope);
+        for (const id of harness.ids) harness.persist(id);
       }
     }
-    expect(hand.nodes.get('n1')!.outputs.some(({ type }) => type === 'readSnapshot')).toBe(true);
-    // The chunks that are whole may go, again and again; what comes behind them never.
+    expect(harness.nodes.get('n1')!.outputs.some(({ type }) => type === 'readSnapshot')).toBe(true);
+    // Intact chunks may be sent repeatedly, but nothing after them.
     expect([...new Set(chunks)]).toEqual(left === 0 ? [] : [4]);
-    expect(hand.applied('n3')).toEqual([]);
+    expect(harness.applied('n3')).toEqual([]);
   }
 });
