@@ -35,10 +35,18 @@ interface Manifest {
 export function load(app: Application): void {
   app.options.addReader(entryPointsFromExports);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, welcomeComments);
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, hideDeprecated);
   app.on(Application.EVENT_PROJECT_REVIVE, nameModulesByImport, 1000);
   app.renderer.on(MarkdownPageEvent.END, (page) => {
     if (page.contents) page.contents = titleByImport(page.model, forVue(page.contents));
   });
+}
+
+/** Deprecated aliases keep old programs working. The reference shows only the current names. */
+function hideDeprecated({ project }: Context): void {
+  for (const reflection of Object.values(project.reflections)) {
+    if (reflection instanceof DeclarationReflection && reflection.isDeprecated()) project.removeReflection(reflection);
+  }
 }
 
 /**

@@ -62,6 +62,7 @@ export function configurable<T extends object>(serve: T, recreate: (options: Adm
  * @param allowedHosts - See {@link AdminOptions.allowedHosts}. Replaces the previous list.
  * @throws TypeError if `serve` is any other value.
  * @throws RangeError if a name has a scheme, port or wildcard.
+ * @typeParam T - The type of the listener or handler.
  * @example
  * ```ts
  * import { listenerFor, probes, withAllowedHosts } from '@dsys/core/operator';
