@@ -1,4 +1,4 @@
-/** More of `accuracy.test.ts`: more filters, more rates, larger ones. The figures are printed. */
+/** Extends `accuracy.test.ts` with more and larger filters, and prints the measurements. */
 import { describe, expect, test } from 'vitest';
 import { ScalableBloomFilter } from '../src/index.js';
 import { measuredRate } from './accuracy.js';
@@ -12,7 +12,7 @@ describe.each(['split-block', 'classic'] as const)('the rate of %s', (layout) =>
     [0.001, 10_000, 50, 200_000],
     [0.0001, 10_000, 20, 500_000],
     [0.01, 1_000_000, 2, 1_000_000],
-  ])('asked for %f with %d items, is so within 3 sigma', (falsePositiveRate, expected, trials, probes) => {
+  ])('is within 3 sigma of the requested %f with %d items', (falsePositiveRate, expected, trials, probes) => {
     const measured = measuredRate({ expected, falsePositiveRate, layout }, trials * scale, probes);
     console.log(
       `${layout} ${falsePositiveRate}: ${measured.wrong} wrong answers for ${measured.expected.toFixed(0)}, ${measured.sigmas.toFixed(2)} sigma`,
@@ -21,7 +21,7 @@ describe.each(['split-block', 'classic'] as const)('the rate of %s', (layout) =>
   });
 });
 
-test('a scalable filter of 300,000 items that began with a thousand keeps its 1 %', () => {
+test('a scalable filter keeps its rate of 1 % while growing from 1,000 to 300,000 items', () => {
   const filter = ScalableBloomFilter.create({ falsePositiveRate: 0.01, initialCapacity: 1000 });
   filter.addMany(randomHashes(300_000, 7n));
   const wrong = filter.hasMany(randomHashes(300_000, 1n << 62n)).reduce((sum, yes) => sum + yes, 0);

@@ -9,12 +9,12 @@ describe.each(['split-block', 'classic'] as const)('the rate of %s', (layout) =>
     [0.1, 2_000],
     [0.01, 10_000],
     [0.001, 100_000],
-  ])('asked for %f, is so within 3 sigma', (falsePositiveRate, probes) => {
+  ])('is within 3 sigma of the requested %f', (falsePositiveRate, probes) => {
     const { wrong, expected, sigmas } = measuredRate({ expected: 5000, falsePositiveRate, layout }, 10, probes);
     expect(Math.abs(sigmas), `${wrong} wrong answers for ${expected}`).toBeLessThan(3);
   });
 
-  test('is what a filter estimates of itself, and the count is within 3 sigma', () => {
+  test('matches the filter’s own estimate, and the count estimate is within 3 sigma', () => {
     for (let trial = 0; trial < 5; trial++) {
       const filter = BloomFilter.forItems({ expected: 5000, falsePositiveRate: 0.01, layout });
       filter.addMany(randomHashes(5000, BigInt(trial) << 40n));
@@ -27,7 +27,7 @@ describe.each(['split-block', 'classic'] as const)('the rate of %s', (layout) =>
   });
 });
 
-test('what was made for 1 % by Parquet’s own formula gives 1.46 %, which is why ours is another', () => {
+test('a filter sized for 1 % by Parquet’s formula has a rate of 1.46 %', () => {
   const n = 20_000;
   const bitCount = 256 * Math.ceil((9.6815 * n) / 256);
   let wrong = 0;

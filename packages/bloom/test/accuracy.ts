@@ -1,8 +1,8 @@
-/** Measured rates beside the theory of `sizing.ts`, over filters of different keys: each is the sum of all of them. */
+/** Compares measured false positive rates with the theory in `sizing.ts`, summed over filters with different keys. */
 import { BloomFilter, type ItemOptions, planBloomFilter } from '../src/index.js';
 import { randomHashes } from './support.js';
 
-/** What was measured: `sigmas` says by how many standard deviations of the count it is off. */
+/** A measurement. `sigmas` is its deviation from theory, in standard deviations. */
 export interface Measured {
   readonly wrong: number;
   readonly expected: number;
@@ -10,9 +10,8 @@ export interface Measured {
 }
 
 /**
- * Fills `trials` filters with as many keys as they were made for, and asks each for `probes` others. Wrong answers of one
- * filter hang together, since all rest on the same bits: its own variance, σ² of the rate between filters, is measured and
- * added to that of counting.
+ * Fills `trials` filters to capacity and queries each with `probes` absent keys. The false positives of one filter are
+ * correlated, so the variance between filters is measured and added to the sampling variance.
  */
 export function measuredRate(options: ItemOptions, trials: number, probes: number): Measured {
   const plan = planBloomFilter(options);

@@ -1,4 +1,4 @@
-/** What callers get wrong: each a `RangeError` or `TypeError` with `code: 'bad-option'` that names it. */
+/** Invalid options throw a `RangeError` or `TypeError` with `code: 'bad-option'` for an invalid option. */
 import { describe, expect, test } from 'vitest';
 import { BloomFilter, planBloomFilter } from '../src/index.js';
 
@@ -10,13 +10,13 @@ describe.each([
   ['a rate that is NaN', { falsePositiveRate: Number.NaN }, 'falsePositiveRate must be above 0 and below 1, got NaN'],
   ['a rate that is text', { falsePositiveRate: '1%' }, 'falsePositiveRate must be above 0 and below 1, got "1%"'],
   ['no items', { expected: 0 }, 'expected must be a positive integer, got 0'],
-  ['items below none', { expected: -1 }, 'expected must be a positive integer, got -1'],
+  ['a negative item count', { expected: -1 }, 'expected must be a positive integer, got -1'],
   ['half an item', { expected: 0.5 }, 'expected must be a positive integer, got 0.5'],
   ['NaN items', { expected: Number.NaN }, 'expected must be a positive integer, got NaN'],
-  ['a layout that is none', { layout: 'cuckoo' }, "layout must be 'auto', 'split-block' or 'classic', got \"cuckoo\""],
+  ['an unknown layout', { layout: 'cuckoo' }, "layout must be 'auto', 'split-block' or 'classic', got \"cuckoo\""],
   ['more than 2^32 bits', { expected: 2 ** 40 }, 'expected must be few enough for 2^32 bits'],
 ])('%s', (_, change, message) => {
-  test('is refused', () => {
+  test('is rejected', () => {
     for (const call of [planBloomFilter, (options: typeof items) => BloomFilter.forItems(options)]) {
       expect(() => call({ ...items, ...change } as typeof items)).toThrow(message);
       try {
@@ -39,11 +39,11 @@ test.each([
   [{ layout: 'classic', bitCount: 32, hashCount: 0 }, 'hashCount must be an integer in 1..64, got 0'],
   [{ layout: 'classic', bitCount: 32, hashCount: 65 }, 'hashCount must be an integer in 1..64, got 65'],
   [{ layout: 'xor', bitCount: 32, hashCount: 3 }, "layout must be 'split-block' or 'classic', got \"xor\""],
-])('the parameters %j are refused', (parameters, message) => {
+])('the parameters %j are rejected', (parameters, message) => {
   expect(() => BloomFilter.create(parameters as never)).toThrow(message);
 });
 
-test('parts that are none are refused', () => {
+test('invalid parts are rejected', () => {
   const parts = BloomFilter.create({ layout: 'split-block', bitCount: 512 }).toParts();
   expect(() => new BloomFilter({ ...parts, words: [0] as never })).toThrow('words must be a Uint32Array, got object');
   expect(() => new BloomFilter({ ...parts, words: new Uint32Array(7) })).toThrow('bitCount must be a multiple of 256');
@@ -55,7 +55,7 @@ test.each([[0], [-1], [1.5], [4], [Number.NaN]])('a filter of 3 blocks can’t b
   expect(() => filter.fold(factor)).toThrow(`factor must be a divisor of 3, got ${factor}`);
 });
 
-test('what is no key is refused, alone or among others', () => {
+test('an invalid key is rejected, alone or in a batch', () => {
   const filter = BloomFilter.forItems(items);
   for (const key of [null, undefined, true, {}, [], Symbol('x')] as never[]) {
     expect(() => filter.add(key)).toThrow(TypeError);

@@ -19,7 +19,7 @@ const made = (
 };
 const bytesOf = (filter: BloomFilter): string => Buffer.from(filter.toBytes()).toString('hex');
 
-test('a place is the upper half of the product, for every size of filter', () => {
+test('multiplyHigh returns the upper half of the product for every filter size', () => {
   const places = (hash: number, count: number): void => {
     const exact = Number((BigInt(hash) * BigInt(count)) >> 32n);
     if (multiplyHigh(hash, count) !== exact || multiplyHigh(hash | 0, count) !== exact)
@@ -49,14 +49,14 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     );
   });
 
-  test('denies almost all others: of 20,000 about 200', () => {
+  test('has about 200 false positives among 20,000 absent keys', () => {
     const filter = made(layout, keysOf(200));
     const wrong = filter.hasMany(keysOf(20_000, 0, 'miss')).reduce((sum, yes) => sum + yes, 0);
     expect(wrong).toBeGreaterThan(100);
     expect(wrong).toBeLessThan(300);
   });
 
-  test('is the same whatever the order, one by one or in batches, hashed before or not', () => {
+  test('does not depend on order, batching or prehashing', () => {
     holds(
       fc.property(fc.array(anyKey, { maxLength: 100 }), (keys) => {
         const expected = bytesOf(made(layout, keys));
@@ -72,7 +72,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
   });
 
   test.each(['wasm', 'typescript'] as const)(
-    'takes columns and packed keys for the keys that they are, by the kernel %s',
+    'treats typed arrays and packed keys like single keys, with the %s kernel',
     (kernel) => {
       withHashKernel(kernel, () => {
         const numbers = Array.from({ length: 3000 }, (_, i) => i * 7919);
@@ -92,7 +92,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     },
   );
 
-  test('answers for batches what it answers for each', () => {
+  test('hasMany matches has', () => {
     const filter = made(layout, keysOf(200));
     const keys = keysOf(12_000, 0, 'miss');
     const each = keys.map((key) => (filter.has(key) ? 1 : 0));
@@ -101,7 +101,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     expect([...filter.hasMany(packKeys(keys))]).toEqual(each);
   });
 
-  test('addIfNew tells what is certainly new, and adds it', () => {
+  test('addIfNew adds a key and reports whether it was definitely new', () => {
     const filter = made(layout);
     expect(filter.addIfNew('a')).toBe(true);
     expect(filter.addIfNew('a')).toBe(false);
@@ -109,7 +109,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     expect(bytesOf(filter)).toBe(bytesOf(made(layout, ['a'])));
   });
 
-  test('merging is the filter of all keys: it commutes, associates, and twice is once', () => {
+  test('merge computes the union, and is commutative, associative and idempotent', () => {
     const some = fc.array(anyKey, { maxLength: 60 });
     holds(
       fc.property(some, some, some, (a, b, c) => {
@@ -133,7 +133,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     expect(a.has('key:0')).toBe(true);
   });
 
-  test('folded, it is the filter that would have been made so small', () => {
+  test('folding equals building the smaller filter directly', () => {
     const bitCount = 256 * 60;
     const create = (bits: number): BloomFilter =>
       layout === 'classic'
@@ -155,7 +155,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     );
   });
 
-  test('says how many keys are in, within a few percent', () => {
+  test('estimates the number of keys within a few percent', () => {
     expect(made(layout).estimateCount()).toBe(0);
     for (const count of [100, 1000, 2000]) {
       const filter = made(layout, keysOf(count), 2000);
@@ -167,7 +167,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     expect(full.estimateFalsePositiveRate()).toBe(1);
   });
 
-  test('clears, and clones into memory of its own', () => {
+  test('clear empties it, and clone shares no memory', () => {
     const filter = made(layout, keysOf(10));
     const copy = filter.clone();
     expect(copy).toBeInstanceOf(BloomFilter);
@@ -176,7 +176,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     expect(filter.estimateFalsePositiveRate()).toBe(0);
   });
 
-  test('refuses to work once its words were posted away', () => {
+  test('throws after its buffer is transferred', () => {
     const filter = made(layout, ['a']);
     const { port1, port2 } = new MessageChannel();
     port1.postMessage(filter.toParts(), [filter.words.buffer as ArrayBuffer]);
@@ -203,7 +203,7 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
   });
 });
 
-test('the lean filter is the same filter, and each reads the other’s parts', () => {
+test('the lean filter has the same bits, and each accepts the other’s parts', () => {
   const lean = LeanFilter.forItems({ expected: 100, falsePositiveRate: 0.01 });
   for (const key of keysOf(100)) lean.add(key);
   const full = new BloomFilter(lean.toParts());
@@ -213,7 +213,7 @@ test('the lean filter is the same filter, and each reads the other’s parts', (
   expect(lean.fold(1)).toBeInstanceOf(LeanFilter);
 });
 
-test('merging unlike filters throws, and says in what they differ', () => {
+test('merging incompatible filters throws an error that names the difference', () => {
   const split = BloomFilter.create({ layout: 'split-block', bitCount: 512 });
   const larger = BloomFilter.create({ layout: 'split-block', bitCount: 1024 });
   const classic = BloomFilter.create({ layout: 'classic', bitCount: 512, hashCount: 8 });

@@ -18,7 +18,7 @@ describe.each(Object.entries(kinds))('bytes of the kind %s', (kind, { fromBytes,
   });
   for (const law of laws) test(law.name, () => void law.check());
 
-  test('begin with the head that all sketches have: XXH64, seed 0, keys by the rules of @dsys/hash', () => {
+  test('start with the common header: XXH64, seed 0 and the key encoding of @dsys/hash', () => {
     for (const filter of Object.values(samples)) {
       const bytes = filter.toBytes();
       expect(peekEnvelope(bytes)).toMatchObject({ kind, version: 1 });
@@ -27,7 +27,7 @@ describe.each(Object.entries(kinds))('bytes of the kind %s', (kind, { fromBytes,
     }
   });
 
-  test('of another hash, seed or key domain, of another kind or version are refused, and the error says so', () => {
+  test('with another hash, seed, key domain, kind or version throw a descriptive error', () => {
     const [sample] = Object.values(samples);
     const { payload } = openEnvelope(sample!.toBytes(), { kind, versions: [1], maxBytes: 1e6 });
     const edited = (at: number): Uint8Array =>
@@ -47,17 +47,17 @@ describe.each(Object.entries(kinds))('bytes of the kind %s', (kind, { fromBytes,
 });
 
 describe.each(Object.entries(jsonOf('frozen/v1.json') as Record<string, { kind: string; keys: number }>))(
-  'what version 1 wrote: %s',
+  'version 1 fixture: %s',
   (name, { kind, keys }) => {
     const bytes = fileOf(`frozen/v1-${name.replace(/\W+/g, '-')}.bin`);
 
-    test('is read as it was meant', () => {
+    test('is decoded correctly', () => {
       const filter = kinds[kind]!.fromBytes(bytes);
       expect(keysOf(keys).every((key) => filter.has(key))).toBe(true);
       expect(hexOf(filter.toBytes())).toBe(hexOf(bytes));
     });
 
-    test('is written still, bit for bit', () => {
+    test('is reproduced bit for bit', () => {
       expect(hexOf(kinds[kind]!.samples[name]!.toBytes())).toBe(hexOf(bytes));
     });
   },
@@ -71,7 +71,7 @@ test('every kind has frozen bytes', () => {
 describe('a filter over bytes', () => {
   const filter = kinds['bloom']!.samples['split-block'] as BloomFilter;
 
-  test('is a copy by default, and a view where asked', () => {
+  test('is a copy by default, and a view on request', () => {
     const bytes = filter.toBytes();
     const before = hexOf(bytes);
     BloomFilter.fromBytes(bytes).add('another');
@@ -84,7 +84,7 @@ describe('a filter over bytes', () => {
     expect(hexOf(view.toBytes())).not.toBe(hexOf(bytes)); // its checksum is right again
   });
 
-  test('that lie askew can be copied, not viewed', () => {
+  test('that are misaligned can be copied, but not viewed', () => {
     const askew = new Uint8Array(filter.toBytes().length + 1);
     askew.set(filter.toBytes(), 1);
     expect(BloomFilter.fromBytes(askew.subarray(1)).words).toEqual(filter.words);

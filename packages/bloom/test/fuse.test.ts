@@ -31,7 +31,7 @@ describe.each(truths)('the fingerprints of xor_singleheader for $n keys', (truth
     fingerprints: fileOf(`vectors/binary-fuse/${truth.file}`),
   });
 
-  test('have every key, and as many others as their makers counted', () => {
+  test('contain every key, with the same number of false positives as the reference', () => {
     expect([...keys].every((key) => theirs.hasHash(key))).toBe(true);
     expect([...misses()].filter((key) => theirs.hasHash(key))).toHaveLength(truth.falsePositivesOf100000);
   });
@@ -47,7 +47,7 @@ describe.each(truths)('the fingerprints of xor_singleheader for $n keys', (truth
   });
 });
 
-test('a filter has every key, of every kind, and their order and repetitions make no difference', () => {
+test('a filter contains keys of every type, regardless of order and duplicates', () => {
   holds(
     fc.property(fc.array(anyKey, { maxLength: 300 }), fc.constantFrom(8, 16), (keys, fingerprintBits) => {
       const options = { fingerprintBits } as const;
@@ -67,7 +67,7 @@ test('a filter has every key, of every kind, and their order and repetitions mak
   );
 });
 
-test('the empty filter has nothing, and one key is enough', () => {
+test('filters of zero keys and one key work', () => {
   const empty = BinaryFuseFilter.build([]);
   expect(empty.keyCount).toBe(0);
   expect(empty.hasMany(keysOf(1000)).some((yes) => yes === 1)).toBe(false);
@@ -95,7 +95,7 @@ test('sizes follow the paper: for a million keys 2^13 places a segment and 12.5 
   expect(((segmentCount + 2) * segmentLength) / 1_000_000).toBeCloseTo(1.13, 2);
 });
 
-test('options, parts and words that are none are refused', () => {
+test('invalid options, invalid parts and a transferred buffer are rejected', () => {
   const parts = BinaryFuseFilter.build(keysOf(10)).toParts();
   expect(() => BinaryFuseFilter.build([], { fingerprintBits: 9 as 8 })).toThrow(
     'fingerprintBits must be 8 or 16, got 9',
@@ -104,7 +104,9 @@ test('options, parts and words that are none are refused', () => {
   expect(() => new BinaryFuseFilter({ ...parts, segmentCount: 0 })).toThrow(RangeError);
   expect(() => new BinaryFuseFilter({ ...parts, keyCount: 1000 })).toThrow('keyCount must be 0..48');
   expect(() => new BinaryFuseFilter({ ...parts, seedLow: -1 })).toThrow('seedLow must be 0..2^32-1');
-  expect(() => new BinaryFuseFilter({ ...parts, fingerprints: new Uint8Array(7) })).toThrow('fingerprints must be 48');
+  expect(() => new BinaryFuseFilter({ ...parts, fingerprints: new Uint8Array(7) })).toThrow(
+    'fingerprints must be of length 48',
+  );
   expect(() => new BinaryFuseFilter({ ...parts, fingerprints: [] as never })).toThrow(TypeError);
   expect(() => BinaryFuseFilter.ofHashes(BigUint64Array.of(2n, 1n))).toThrow('hashes must be sorted and distinct');
   expect(() => BinaryFuseFilter.ofHashes(BigUint64Array.of(1n, 1n))).toThrow(RangeError);

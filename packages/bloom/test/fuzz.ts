@@ -1,6 +1,6 @@
 /**
- * Throws bytes at everything that reads some: made up, or real ones with edits, behind right checksums where there are
- * any. Each must be read or refused by a `DecodeError`, quickly, and without asking for more memory than it has bytes for.
+ * Fuzzes every decoder with random and mutated inputs, with corrected checksums. Each input must decode or throw a
+ * `DecodeError` quickly, without allocating more memory than its size justifies.
  */
 import { isDecodeError, openEnvelope, sealEnvelope } from '@dsys/codec';
 import { Random } from '@dsys/codec/testing';
@@ -82,7 +82,7 @@ function edited(bytes: Uint8Array, random: Random): Uint8Array {
   return new Uint8Array(edit);
 }
 
-/** Throws so many byte strings, and says how many were taken. Throws with the bytes that broke a promise. */
+/** Runs the given number of inputs and returns how many were accepted. On a failure, the error includes the input. */
 export function fuzz(runs: number, seed: number): { taken: number } {
   const random = new Random(seed);
   let taken = 0;

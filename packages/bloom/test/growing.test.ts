@@ -36,7 +36,7 @@ describe('a scalable filter', () => {
     expect(filter.bitCount).toBeLessThan(10_000 * 30);
   });
 
-  test('a key that it has takes no room, and addIfNew tells', () => {
+  test('a duplicate key uses no capacity, and addIfNew reports it', () => {
     const filter = create();
     for (let i = 0; i < 1000; i++) filter.add('same');
     expect([filter.count, filter.layerCount]).toEqual([1, 1]);
@@ -45,7 +45,7 @@ describe('a scalable filter', () => {
     expect([filter.count, filter.has('same')]).toEqual([0, false]);
   });
 
-  test('goes on after bytes as if nothing had been', () => {
+  test('continues identically after serialization', () => {
     const filter = create();
     filter.addMany(keysOf(250));
     const back = ScalableBloomFilter.fromBytes(filter.toBytes());
@@ -54,7 +54,7 @@ describe('a scalable filter', () => {
     expect(back.layerCount).toBe(4);
   });
 
-  test('options and parts that make no sense are refused', () => {
+  test('invalid options and parts are rejected', () => {
     const of = (options: object) => () => ScalableBloomFilter.create({ falsePositiveRate: 0.01, ...options });
     expect(of({ falsePositiveRate: 0 })).toThrow('falsePositiveRate must be above 0 and below 1, got 0');
     expect(of({ initialCapacity: 0 })).toThrow('initialCapacity must be a positive integer, got 0');
@@ -100,7 +100,7 @@ describe.each([4, 8] as const)('a counting filter with counters of %d bits', (co
     );
   });
 
-  test('does not remove what is certainly not in', () => {
+  test('does not remove a key that is definitely absent', () => {
     const filter = create();
     filter.addMany(keysOf(100));
     const before = bytesOf(filter);
@@ -110,7 +110,7 @@ describe.each([4, 8] as const)('a counting filter with counters of %d bits', (co
     expect(bytesOf(filter)).toBe(before);
   });
 
-  test('a counter that is full stays full, so that nobody else’s key is lost', () => {
+  test('a saturated counter stays saturated, so that no other key is lost', () => {
     const filter = create();
     const most = 2 ** counterBits - 1;
     for (let i = 0; i < most + 10; i++) filter.add('often');
@@ -149,7 +149,7 @@ describe.each([4, 8] as const)('a counting filter with counters of %d bits', (co
     expect(filter.estimateFalsePositiveRate()).toBe(plain.estimateFalsePositiveRate());
   });
 
-  test('clears, clones, and refuses once it was posted away', () => {
+  test('clears, clones, and throws after its buffer is transferred', () => {
     const filter = create();
     filter.add('a');
     const copy = filter.clone();
@@ -164,7 +164,7 @@ describe.each([4, 8] as const)('a counting filter with counters of %d bits', (co
   });
 });
 
-test('a counting filter refuses parameters that make no sense', () => {
+test('a counting filter rejects invalid parameters', () => {
   const good = { counterCount: 64, hashCount: 3, counterBits: 4 as const };
   const of = (change: object) => () => CountingBloomFilter.create({ ...good, ...change });
   expect(of({ counterBits: 5 })).toThrow('counterBits must be 4 or 8, got 5');
@@ -178,7 +178,7 @@ describe('a rotating filter', () => {
   const create = (generations = 3): RotatingBloomFilter =>
     RotatingBloomFilter.forItems({ expected: 500, falsePositiveRate: 0.01, generations });
 
-  test('has what was added lately, and forgets it after so many turns', () => {
+  test('contains recent keys, and drops them after enough rotations', () => {
     const filter = create();
     filter.add('old');
     filter.rotate();
@@ -191,7 +191,7 @@ describe('a rotating filter', () => {
     expect([filter.has('old'), filter.has('young')]).toEqual([false, false]);
   });
 
-  test('never denies a key of the last generations − 1 turns', () => {
+  test('has no false negatives within generations − 1 rotations', () => {
     const step = fc.oneof(fc.record({ key: anyKey }), fc.constant({ rotate: true as const }));
     holds(
       fc.property(fc.array(step, { maxLength: 80 }), fc.integer({ min: 2, max: 4 }), (steps, generations) => {
@@ -213,7 +213,7 @@ describe('a rotating filter', () => {
     );
   });
 
-  test('a key that comes again is young again, and addIfNew tells', () => {
+  test('adding a key again renews it, and addIfNew reports the duplicate', () => {
     const filter = create(2);
     expect(filter.addIfNew('a')).toBe(true);
     filter.rotate();
@@ -237,7 +237,7 @@ describe('a rotating filter', () => {
     expect(filter.has('key:1')).toBe(false);
   });
 
-  test('merges generation by generation, and throws for unlike ones', () => {
+  test('merges generation by generation, and rejects incompatible filters', () => {
     const [a, b, both] = [create(), create(), create()];
     for (const filter of [a, b, both]) filter.rotate();
     a.addMany(keysOf(10));
@@ -252,7 +252,7 @@ describe('a rotating filter', () => {
     expect(a.bitCount % 3).toBe(0);
   });
 
-  test('options and parts that make no sense are refused', () => {
+  test('invalid options and parts are rejected', () => {
     const of = (options: object) => () =>
       RotatingBloomFilter.forItems({ expected: 10, falsePositiveRate: 0.01, ...options });
     expect(of({ generations: 1 })).toThrow('generations must be an integer from 2 to 255, got 1');

@@ -24,20 +24,20 @@ describe.each(jsonOf('vectors/guava/guava.json') as Truth[])('the filter $name t
   const bytes = fileOf(`vectors/guava/${truth.file}`);
   const probe = (i: number): string | number => (truth.name.startsWith('long') ? -1 - i : `miss:${i}`);
 
-  test('has every key, and is wrong about exactly the same others', () => {
+  test('contains every key, with the same false positives', () => {
     const filter = GuavaBloomFilter.fromBytes(bytes);
     for (const key of added[truth.name]!) expect(filter.has(key)).toBe(true);
     const wrong = Array.from({ length: 20_000 }, (_, i) => i).filter((i) => filter.has(probe(i)));
     expect(wrong).toEqual(truth.falsePositiveIndexes);
   });
 
-  test('says of itself what Guava says of it', () => {
+  test('reports the same estimates as Guava', () => {
     const filter = GuavaBloomFilter.fromBytes(bytes);
     expect(Math.round(filter.estimateCount())).toBe(truth.approximateElementCount);
     expect(filter.estimateFalsePositiveRate()).toBeCloseTo(truth.expectedFpp, 12);
   });
 
-  test('comes out of our own hands byte for byte', () => {
+  test('is reproduced byte for byte', () => {
     const { expectedInsertions, fpp } = truth;
     const filter = GuavaBloomFilter.create({ expectedInsertions, fpp });
     for (const key of added[truth.name]!) filter.add(key);
@@ -75,7 +75,7 @@ test('an int is 4 bytes, little-endian; unencoded chars are UTF-16', () => {
   expect(() => guavaKey('longFunnel' as never, 1 as never)).toThrow(RangeError);
 });
 
-test('what is no filter is refused', () => {
+test('invalid bytes and options are rejected', () => {
   const good = fileOf('vectors/guava/unicode.bin');
   const edited = (at: number, byte: number): Uint8Array => good.map((old, i) => (i === at ? byte : old));
   expect(() => GuavaBloomFilter.fromBytes(edited(0, 2))).toThrow(

@@ -7,7 +7,7 @@ import { KERNEL } from '../src/kernel.bytes.js';
 import { insertBySimd } from '../src/kernel.js';
 import { holds, keysOf, randomHashes } from './support.js';
 
-/** Of WebAssembly, which Node's types don't know. */
+/** The part of WebAssembly that is missing from Node's types. */
 interface ModuleClass {
   new (binary: Uint8Array): object;
   imports(module: object): unknown[];
@@ -52,7 +52,7 @@ test('sets the very bits that TypeScript sets, in filters of any size, one after
   );
 });
 
-test('what was in before stays in, whatever the keys are held in', () => {
+test('existing keys survive a batch of any type', () => {
   for (const more of [keysOf(1000, 5000), packKeys(keysOf(1000, 5000)), randomHashes(1000, 9n)]) {
     const [simd, plain] = [create(256 * 100), create(256 * 100)];
     for (const filter of [simd, plain]) filter.addMany(keysOf(300));
@@ -95,7 +95,7 @@ test('is used for batches whose number of keys is known, and is at least twice t
   withHashKernel('typescript', () => expect(used(keys)).toBe(false));
 });
 
-test('what is added to the filter while a batch is read is in', () => {
+test('keys added while a batch is being read are kept', () => {
   const filter = create(256 * 100);
   const keys = [...keysOf(3000)];
   Object.defineProperty(keys, 1500, {
@@ -110,7 +110,7 @@ test('what is added to the filter while a batch is read is in', () => {
   expect(filter.words).toEqual(oneByOne(256 * 100, all));
 });
 
-test('after an error the filter has what was read before it, and the next batch is as good as any', () => {
+test('after an error, earlier keys are kept and the next batch works', () => {
   const filter = create(256 * 100);
   expect(() => filter.addMany([...keysOf(5000), null as never])).toThrow(TypeError);
   expect(filter.has('key:0')).toBe(true);

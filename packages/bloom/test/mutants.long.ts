@@ -1,4 +1,4 @@
-/** In the long run, since two dozen faults take a minute; each is tried at the scale of a short one. */
+/** The mutation tests take about a minute, so they belong to the long run. Each uses the short tests' scale. */
 import { mutationTests } from '@dsys/mutation-kit';
 import { mutants } from './mutants.js';
 

@@ -8,11 +8,11 @@ const BYTES = ['test/bytes.test.ts'];
 const WAITING = ['test/waiting.test.ts'];
 const ACCURACY = ['test/accuracy.test.ts'];
 
-/** Faults that Bloom filters shipped elsewhere, and some that ours could have. */
+/** Bugs found in other Bloom filter libraries, and plausible bugs in this one. */
 export const mutants: readonly Mutant[] = [
   {
     id: 'B1',
-    sentence: 'The size follows from Parquet’s own formula, which takes all blocks for equally full.',
+    sentence: 'Sizing uses Parquet’s formula, which assumes equally full blocks.',
     file: 'src/sizing.ts',
     find: 'rate += poisson * (1 - unset) ** 8;',
     replace: 'rate = (1 - (31 / 32) ** itemsPerBlock) ** 8;',
@@ -20,7 +20,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B2',
-    sentence: 'Two words of a block go by the same salt.',
+    sentence: 'Two words of a block use the same salt.',
     file: 'src/split-block.ts',
     find: '  words[at + 7]! |= 1 << (Math.imul(low, 0x5c6bfb31) >>> 27);',
     replace: '  words[at + 7]! |= 1 << (Math.imul(low, 0x9efc4947) >>> 27);',
@@ -53,7 +53,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B6',
-    sentence: 'A filter whose memory was posted away answers no.',
+    sentence: 'A filter whose buffer was transferred returns false negatives.',
     file: 'src/core-bloom-filter.ts',
     find: 'if (this.#words.length === 0) throw moved();',
     replace: '',
@@ -61,7 +61,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B7',
-    sentence: 'Filters of other parameters are merged, and deny their keys.',
+    sentence: 'Filters with different parameters are merged, causing false negatives.',
     file: 'src/errors.ts',
     find: 'if (a !== b)',
     replace: 'if (false)',
@@ -85,7 +85,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B10',
-    sentence: 'A counter that is full is counted down, and keys of others are lost.',
+    sentence: 'A saturated counter is decremented, and other keys are lost.',
     file: 'src/counting-bloom-filter.ts',
     find: 'if (count === this.#most || count === 0) continue;',
     replace: 'if (count === 0) continue;',
@@ -93,7 +93,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B11',
-    sentence: 'A counter runs over, into its neighbour.',
+    sentence: 'A counter overflows into its neighbor.',
     file: 'src/counting-bloom-filter.ts',
     find: 'if (this.#at(counters, place) === this.#most) continue;',
     replace: '',
@@ -101,7 +101,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B12',
-    sentence: 'Removing what is not in takes others out.',
+    sentence: 'Removing an absent key removes other keys.',
     file: 'src/counting-bloom-filter.ts',
     find: 'if (this.#least(low, high) === 0) return false;',
     replace: 'this.#least(low, high);',
@@ -109,7 +109,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B13',
-    sentence: 'Each layer is as lax as the first, so that the rates add up to more than was promised.',
+    sentence: 'Layers are not tightened, so their rates add up to more than the target.',
     file: 'src/scalable-bloom-filter.ts',
     find: '(1 - this.tightening) * this.tightening ** i',
     replace: '1',
@@ -117,7 +117,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B14',
-    sentence: 'Only the last layer is asked.',
+    sentence: 'Only the last layer is searched.',
     file: 'src/scalable-bloom-filter.ts',
     find: 'i >= 0; i--',
     replace: 'i >= this.#layers.length - 1; i--',
@@ -133,7 +133,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B16',
-    sentence: 'Keys that come twice can’t be peeled.',
+    sentence: 'Duplicate keys make peeling fail.',
     file: 'src/binary-fuse-filter.ts',
     find: 'if (i === 0 || hashes[i] !== hashes[i - 1])',
     replace: 'if (true)',
@@ -141,7 +141,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B17',
-    sentence: 'The empty static filter has whatever has the fingerprint 0.',
+    sentence: 'An empty binary fuse filter matches keys with fingerprint 0.',
     file: 'src/binary-fuse-filter.ts',
     find: 'if (this.keyCount === 0) return false;',
     replace: '',
@@ -149,7 +149,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B18',
-    sentence: 'Bytes of another seed are read, and all keys denied.',
+    sentence: 'Bytes with another seed are accepted, causing false negatives.',
     file: 'src/format.ts',
     find: "  expect('seed', SEED, readU64Number(reader, 'seed'));",
     replace: "  readU64Number(reader, 'seed');",
@@ -157,7 +157,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B19',
-    sentence: 'A size is believed, and memory given for it, before it is checked.',
+    sentence: 'Memory is allocated before the size is validated.',
     file: 'src/bloom-filter.ts',
     find: 'if (!view) return',
     replace: 'new Uint32Array(wordCount); if (!view) return',
@@ -165,7 +165,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B20',
-    sentence: 'What follows the filter in its bytes is left unread.',
+    sentence: 'Trailing bytes are ignored.',
     file: 'src/bloom-filter.ts',
     find: '    reader.end();\n    return new BloomFilter(parts);',
     replace: '    return new BloomFilter(parts);',
@@ -197,7 +197,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B24',
-    sentence: 'Structs in structs in a footer overflow the stack.',
+    sentence: 'Deeply nested structs in a footer overflow the stack.',
     file: 'src/parquet/thrift.ts',
     find: 'readStruct(reader, name, () => false, depth + 1);',
     replace: 'readStruct(reader, name, () => false, 0);',
@@ -205,7 +205,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B25',
-    sentence: 'What somebody adds while a batch is read is overwritten at its end.',
+    sentence: 'Keys added while a batch is being read are overwritten.',
     file: 'src/kernel.ts',
     find: 'words[i]! |= blocks[i]!;',
     replace: 'words[i] = blocks[i]!;',
@@ -213,7 +213,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B26',
-    sentence: 'The blocks of the last filter are put over the next.',
+    sentence: 'The previous filter’s blocks leak into the next filter.',
     file: 'src/kernel.ts',
     find: 'else if (!hasBegun) blocks.fill(0);',
     replace: '',
@@ -221,7 +221,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B27',
-    sentence: 'What was in a filter before is lost when a column is added.',
+    sentence: 'Adding a typed array erases the existing keys.',
     file: 'src/kernel.ts',
     find: 'if (!hasBegun && isQuiet) blocks.set(words);',
     replace: 'if (!hasBegun && isQuiet) blocks.fill(0);',
@@ -229,7 +229,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B28',
-    sentence: 'A filter is read while keys still wait, and denies them.',
+    sentence: 'A filter is read without flushing deferred keys, causing false negatives.',
     file: 'src/bloom-filter.ts',
     find: '    flushKeys(this);',
     replace: '',
@@ -237,7 +237,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B29',
-    sentence: 'A key waits though its words are looked at by others, who miss it.',
+    sentence: 'A key is deferred although the words are shared, so other readers miss it.',
     file: 'src/core-bloom-filter.ts',
     find: '    this.isAlone = false;\n    return this.#words;',
     replace: '    return this.#words;',

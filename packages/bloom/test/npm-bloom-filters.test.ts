@@ -1,4 +1,4 @@
-/** Against npm `bloom-filters` itself, which is installed beside us for this. */
+/** Compares with npm `bloom-filters` itself, which is a development dependency. */
 import { CountingBloomFilter, PartitionedBloomFilter, BloomFilter as Theirs } from 'bloom-filters';
 import { describe, expect, test } from 'vitest';
 import { NpmBloomFilter, type NpmBloomFilterJson } from '../src/npm-bloom-filters/index.js';
@@ -21,14 +21,14 @@ describe.each([
   ['BloomFilter, small', () => Theirs.create(100, 0.1)],
   ['PartitionedBloomFilter', () => PartitionedBloomFilter.create(500, 0.05)],
 ] as const)('a %s that npm bloom-filters saved', (_, make) => {
-  test.each([[undefined], [1], [-1], [2 ** 40 + 3]])('answers here as it does there, with the seed %s', (seed) => {
+  test.each([[undefined], [1], [-1], [2 ** 40 + 3]])('gives the same results as the original, with seed %s', (seed) => {
     const theirs = filled(make() as never, seed) as unknown as Theirs;
     const ours = NpmBloomFilter.fromJSON(json(theirs));
     expect(keys.every((key) => ours.has(key))).toBe(true);
     expect(others.filter((key) => ours.has(key))).toEqual(others.filter((key) => theirs.has(key)));
   });
 
-  test('is filled here as it would be there, and goes back', () => {
+  test('is updated like the original, which can load the result', () => {
     const ours = NpmBloomFilter.fromJSON(json(make()));
     for (const key of keys) ours.add(key);
     const theirs = filled(make() as never);
@@ -36,12 +36,12 @@ describe.each([
   });
 });
 
-test('it says what it is', () => {
+test('reports its parameters', () => {
   const ours = NpmBloomFilter.fromJSON(json(new Theirs(100, 3)));
   expect([ours.bitCount, ours.hashCount]).toEqual([100, 3]);
 });
 
-test('what is no such filter is refused, with the field', () => {
+test('invalid JSON throws an error that names the field', () => {
   const good = json(filled(new Theirs(100, 3) as never)) as unknown as Record<string, unknown>;
   const load = (change: object) => () => NpmBloomFilter.fromJSON({ ...good, ...change } as never);
   expect(() => NpmBloomFilter.fromJSON(null as never)).toThrow('json must be an object');

@@ -27,7 +27,7 @@ const columns: Record<string, (i: number) => [ParquetType, ParquetValue]> = {
   dt: (i) => ['INT32', 18_262 + i],
 };
 
-test('the filters of a file that DuckDB wrote are found where it says', () => {
+test('filters in a DuckDB file are found at the offsets that DuckDB reports', () => {
   expect(findParquetBloomFilters(duckdb)).toEqual(
     truth.metadata.map(({ col, type, bloom_filter_offset, bloom_filter_length }) => ({
       rowGroup: 0,
@@ -119,7 +119,7 @@ test('a size for Parquet is a power of two', () => {
   expect(parquetBitCount({ expected: 2e8, falsePositiveRate: 0.01 })).toBe(2 ** 30);
 });
 
-test('values that a type does not have are refused', () => {
+test('values that do not fit the type are rejected', () => {
   expect(() => parquetKey('INT32', 2 ** 31)).toThrow('value must be an INT32, got 2147483648');
   expect(() => parquetKey('INT32', 0.5)).toThrow(RangeError);
   expect(() => parquetKey('INT64', 2n ** 63n)).toThrow('value must be an INT64');
@@ -135,7 +135,7 @@ test('values that a type does not have are refused', () => {
   expect([...parquetKey('INT64', -1)]).toEqual([255, 255, 255, 255, 255, 255, 255, 255]);
 });
 
-test('what is no filter is refused with what was found and what is understood', () => {
+test('invalid input throws an error with the expected and actual values', () => {
   const good = duckdb.subarray(findParquetBloomFilters(duckdb)[0]!.offset);
   const edited = (at: number, byte: number): Uint8Array => {
     const bytes = good.slice();
@@ -153,7 +153,7 @@ test('what is no filter is refused with what was found and what is understood', 
   expect(() => findParquetBloomFilters(Buffer.from('\0\0\0\0PARE'))).toThrow(/a footer in plain text, found PARE/);
 });
 
-test('a footer of structs in structs in structs ends in an error, not in the stack', () => {
+test('a deeply nested footer throws instead of overflowing the stack', () => {
   const deep = new Uint8Array(100_000).fill(0x1c);
   const end = new Uint8Array(deep.length + 8);
   end.set(deep);

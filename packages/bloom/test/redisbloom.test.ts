@@ -15,7 +15,7 @@ const plain = (chunks: Iterable<RedisBloomChunk>): unknown =>
   [...chunks].map(({ iterator, data }) => ({ iterator, data: Buffer.from(data).toString('hex') }));
 
 describe('a filter that RedisBloom dumped', () => {
-  test('has every key, and is wrong about exactly the same others', () => {
+  test('contains every key, with the same false positives', () => {
     const filter = RedisBloomFilter.fromChunks(dump);
     expect(keysOf(1000).every((key) => filter.has(key))).toBe(true);
     const wrong = Array.from({ length: 20_000 }, (_, i) => i).filter((i) => filter.has(`miss:${i}`));
@@ -23,7 +23,7 @@ describe('a filter that RedisBloom dumped', () => {
     expect([filter.count, filter.capacity, filter.layerCount]).toEqual([992, 1500, 4]);
   });
 
-  test('comes out of our own hands chunk for chunk, bit for bit', () => {
+  test('is reproduced bit for bit, in the same chunks', () => {
     const filter = RedisBloomFilter.reserve({ errorRate: 0.01, capacity: 100 });
     for (const key of keysOf(1000)) filter.add(key);
     expect(plain(filter.chunks())).toEqual(plain(dump));
@@ -39,7 +39,7 @@ describe('a filter that RedisBloom dumped', () => {
     expect(plain(RedisBloomFilter.fromChunks(ended).chunks())).toEqual(plain(dump));
   });
 
-  test('goes on growing as the server would', () => {
+  test('continues to grow like the server’s filter', () => {
     const [here, there] = [
       RedisBloomFilter.fromChunks(dump),
       RedisBloomFilter.reserve({ errorRate: 0.01, capacity: 100 }),
@@ -50,7 +50,7 @@ describe('a filter that RedisBloom dumped', () => {
   });
 });
 
-test('without scaling a full filter says so, and what it has stays', () => {
+test('a full non-scaling filter throws and keeps its keys', () => {
   const filter = RedisBloomFilter.reserve({ errorRate: 0.01, capacity: 10, nonScaling: true });
   for (const key of keysOf(10)) expect(filter.add(key)).toBe(true);
   expect(() => filter.add('another')).toThrow('without scaling');
@@ -71,7 +71,7 @@ test('a filter that was reserved with EXPANSION 0 is read, and does not grow', (
   expect(plain(filter.chunks())).toEqual(plain([header!, ...bits]));
 });
 
-test('what is no dump is refused', () => {
+test('an invalid dump is rejected', () => {
   const edited = (at: number, byte: number): RedisBloomChunk[] => [
     { iterator: 1, data: dump[0]!.data.map((old, i) => (i === at ? byte : old)) },
     ...dump.slice(1),
@@ -94,7 +94,7 @@ test('what is no dump is refused', () => {
   expect(load(edited(27, 16))).toThrow(/bytes .*expected at most 536870912/);
 });
 
-test('options that make no sense are refused', () => {
+test('invalid options are rejected', () => {
   expect(() => RedisBloomFilter.reserve({ errorRate: 0, capacity: 1 })).toThrow(
     'errorRate must be above 0 and below 1',
   );
@@ -108,7 +108,7 @@ test('options that make no sense are refused', () => {
   );
 });
 
-test('RedisBloom 8 takes an error rate above 0.25 for 0.25 (BF_ERROR_RATE_CAP of its config.h)', () => {
+test('capErrorRate caps the rate at 0.25, like BF_ERROR_RATE_CAP in RedisBloom 8', () => {
   const reserve = (errorRate: number, capErrorRate?: boolean): unknown =>
     plain(RedisBloomFilter.reserve({ errorRate, capacity: 100, ...(capErrorRate && { capErrorRate }) }).chunks());
   expect(reserve(0.5, true)).toEqual(reserve(0.25));

@@ -9,7 +9,7 @@ describe('the rate of split blocks, by the Poisson sum', () => {
     [10, 0.0126],
     [12, 0.00542],
     [16, 0.00132],
-  ])('%d bits an item: %f', (bits, rate) => {
+  ])('%d bits per item: %f', (bits, rate) => {
     expect(splitBlockRate(256 / bits)).toBeCloseTo(rate, rate < 0.01 ? 5 : 4);
   });
 
@@ -38,7 +38,7 @@ describe('the rate of split blocks, by the Poisson sum', () => {
   });
 });
 
-test('1 % takes 10.53 bits an item in split blocks and 9.59 anywhere; 0.1 % takes 16.89 and 14.38', () => {
+test('1 % needs 10.53 bits per item (split-block) or 9.59 (classic); 0.1 % needs 16.89 or 14.38', () => {
   const bits = (falsePositiveRate: number, layout: 'split-block' | 'classic'): number =>
     planBloomFilter({ expected: 1e6, falsePositiveRate, layout }).bitsPerItem;
   expect(bits(0.01, 'split-block')).toBeCloseTo(10.529, 2);
@@ -54,7 +54,7 @@ test('auto takes split blocks down to 0.1 %, and classic below', () => {
   expect([0.000_999, 1e-6].map(layout)).toEqual(['classic', 'classic']);
 });
 
-test('a plan keeps the rate that was asked for, and is what forItems makes', () => {
+test('a plan meets the requested rate and matches forItems', () => {
   const rate = fc.double({ min: 1e-9, max: 0.99, noNaN: true });
   holds(
     fc.property(
@@ -90,7 +90,7 @@ test('a rate next to 1 still makes a filter that has what was added', () => {
   }
 });
 
-test('up to 2^32 bits can be had, and no more', () => {
+test('filters are limited to 2^32 bits', () => {
   expect(planBloomFilter({ expected: 4e8, falsePositiveRate: 0.01 }).bitCount).toBeLessThanOrEqual(2 ** 32);
   for (const layout of ['split-block', 'classic'] as const)
     expect(() => planBloomFilter({ expected: 5e8, falsePositiveRate: 0.01, layout })).toThrow(

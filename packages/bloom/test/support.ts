@@ -6,7 +6,7 @@ const seed = Number(process.env['DSYS_SEED'] ?? 3);
 export const scale: number = Number(process.env['DSYS_SCALE'] ?? 1);
 
 /**
- * Checks a law on examples that follow from one seed: `DSYS_SEED=7 vitest run test/NAME.test.ts` tries others, and
+ * Checks a property on seeded examples: `DSYS_SEED=7 vitest run test/NAME.test.ts` tries others, and
  * replays a failure.
  */
 export function holds<T>(property: IPropertyWithHooks<T>, runs = 100): void {
@@ -31,8 +31,8 @@ export const fileOf = (path: string): Uint8Array<ArrayBuffer> =>
   new Uint8Array(readFileSync(new URL(path, import.meta.url)));
 
 /**
- * The folder of other projects' own test files: an extra check for whoever has them. Tests that read them are registered
- * where `DSYS_VECTORS` names it.
+ * The folder of other projects' own test files: an extra check if they are available. Tests that read them are
+ * registered where `DSYS_VECTORS` names it.
  */
 export const OTHERS: string | undefined = process.env['DSYS_VECTORS'];
 export const othersFile = (path: string): Uint8Array<ArrayBuffer> =>

@@ -1,4 +1,7 @@
-/** Keys that wait show in nothing: a filter that lets them wait and one that does not (of `/lean`) answer alike. */
+/**
+ * Deferred hashing is unobservable: a filter that defers keys gives the same results as the `/lean` filter, which does
+ * not.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BloomFilter } from '../src/index.js';
@@ -44,11 +47,11 @@ const questions: [name: string, ask: (filter: BloomFilter) => unknown, expected:
   ],
 ];
 
-test.each(questions)('%s knows the keys that wait', (_, ask, expected) => {
+test.each(questions)('%s includes deferred keys', (_, ask, expected) => {
   for (const n of [0, 1, 3, 30, 1023, 1024, 1100]) expect(ask(make(0, n))).toEqual(expected(n));
 });
 
-test('once the words are known outside, a key is in them when add returns', () => {
+test('once the words are shared, add takes effect immediately', () => {
   const known: [filter: BloomFilter, words: Uint32Array][] = [];
   const byWords = BloomFilter.forItems(PLAN);
   known.push([byWords, byWords.words]);
@@ -69,7 +72,7 @@ test('once the words are known outside, a key is in them when add returns', () =
 
 const manyKeys = (count: number): string[] => Array.from({ length: count }, (_, i) => `key:${i}`);
 
-test('filters that take turns, and keys of all kinds, leave the same bits', () => {
+test('interleaved filters and mixed key types produce the same bits', () => {
   const key = fc.oneof(
     fc.nat(300).map((i) => `key:${i}`),
     fc.string({ unit: 'binary', maxLength: 12 }),
@@ -99,7 +102,7 @@ test('filters that take turns, and keys of all kinds, leave the same bits', () =
   fc.assert(law, { numRuns: 30, seed: 7 });
 });
 
-test('what is no key throws where it is added', () => {
+test('add throws immediately for an invalid key', () => {
   const filter = BloomFilter.forItems(PLAN);
   filter.add('a');
   expect(() => filter.add(undefined as never)).toThrow(TypeError);

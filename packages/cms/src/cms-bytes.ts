@@ -174,7 +174,7 @@ export function decodeSketch(bytes: Uint8Array, update: UpdateRule, options: Rea
     throw reader.invalid(
       'update',
       `${update}, which this class reads`,
-      `${UPDATES[own]}: read it by ${update === 'plain' ? 'ConservativeCountMin' : 'CountMinSketch'}`,
+      `${UPDATES[own]}: use ${update === 'plain' ? 'ConservativeCountMin' : 'CountMinSketch'}`,
     );
   const table = readTable(reader, counterBits, update === 'plain', view);
   reader.end();

@@ -1,6 +1,6 @@
 /**
- * The promise, measured: of many sketches, on streams of different skew, the share of keys that err by more than epsilon
- * of N, beside delta; and the same for ranges. Prints what it found.
+ * Measures the error bound on many sketches and streams of different skew: the fraction of keys and ranges whose error
+ * exceeds epsilon · N, compared with delta. Prints the results.
  */
 import { expect, test } from 'vitest';
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin } from '../src/index.js';

@@ -17,7 +17,7 @@ describe.each([1.1, 0.8, 0])('a Zipf stream of exponent %s', (exponent) => {
     }
   });
 
-  test('no row may err more than Markov allows: the mean error of one row is N/width', () => {
+  test('the mean error of one row is N/width', () => {
     const sketch = CountMinSketch.create({ width: 500, depth: 1 });
     const { mean } = measure(sketch, truth, 2);
     const expected = sketch.total / 500;
@@ -27,7 +27,7 @@ describe.each([1.1, 0.8, 0])('a Zipf stream of exponent %s', (exponent) => {
   });
 });
 
-test('the trial that double hashing failed: width 1,024, the worst error stays below epsilon of N', () => {
+test('at width 1,024, where double hashing fails, the worst error stays below epsilon · N', () => {
   const truth = truthOf({ keys: 50_000, exponent: 1.1, length: 250_000, seed: 5 });
   for (let salt = 0; salt < 3; salt++) {
     const sketch = CountMinSketch.create({ width: 1024, depth: 7 });
@@ -36,7 +36,7 @@ test('the trial that double hashing failed: width 1,024, the worst error stays b
   }
 });
 
-test('on skewed streams conservative update errs by a fraction of the plain one', () => {
+test('on skewed streams, conservative update has a fraction of the plain error', () => {
   const truth = truthOf({ keys: 20_000, exponent: 1.1, length: 100_000, seed: 2 });
   const draws = new Zipf({ keys: 20_000, exponent: 1.1, seed: 2 });
   const [plain, conservative] = [CountMinSketch, ConservativeCountMin].map((Sketch) =>
@@ -83,7 +83,7 @@ describe('a dyadic sketch of latencies', () => {
   sketch.addMany(values);
   const sorted = Float64Array.from(values).sort();
 
-  test('keeps its promise with few counters', () => {
+  test('meets its error bound with few counters', () => {
     expect(sketch.epsilon).toBeLessThanOrEqual(0.01);
     expect(sketch.delta).toBeLessThanOrEqual(0.01);
     expect(sketch.memoryBytes).toBeLessThan(800_000);
@@ -100,7 +100,7 @@ describe('a dyadic sketch of latencies', () => {
     }
   });
 
-  test('ranges are never under the truth, and above it by at most epsilon but for delta of them', () => {
+  test('ranges are never underestimated, and at most delta of them exceed epsilon', () => {
     const random = new Zipf({ keys: 2 ** 20, exponent: 0, seed: 9 });
     let beyond = 0;
     for (let i = 0; i < 500; i++) {
@@ -114,7 +114,7 @@ describe('a dyadic sketch of latencies', () => {
     expect(beyond / 500).toBeLessThanOrEqual(sketch.delta);
   });
 
-  test('no value that came more often than asked for is missing, and none below the noise is listed', () => {
+  test('heavyHitters lists every value above the threshold, and none below the noise level', () => {
     const counts = new Map<number, number>();
     for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
     const above = 0.005;
@@ -137,7 +137,7 @@ test('a stream of one value, and the ends of the domain', () => {
   expect(sketch.heavyHitters({ above: 0.5 }).map(({ value }) => value)).toEqual([2 ** 53 - 1]);
 });
 
-describe('the keys that came most', () => {
+describe('top-k lists', () => {
   const keys = Array.from({ length: 100_000 }, () => '');
   const draws = new Zipf({ keys: 50_000, exponent: 1.1, seed: 3 });
   for (let i = 0; i < keys.length; i++) keys[i] = `key:${draws.next()}`;

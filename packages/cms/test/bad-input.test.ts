@@ -25,7 +25,7 @@ function refusal(act: () => unknown): string {
   return 'nothing was thrown';
 }
 
-test.each([0, 1, -0.1, 2, Number.NaN, undefined])('epsilon and delta are shares: not %s', (bad) => {
+test.each([0, 1, -0.1, 2, Number.NaN, undefined])('epsilon and delta must be between 0 and 1: rejects %s', (bad) => {
   const value = bad as number;
   for (const make of [CountMinSketch, ConservativeCountMin]) {
     expect(refusal(() => make.forError({ epsilon: value, delta: 0.1 }))).toBe('RangeError bad-option epsilon');
@@ -47,7 +47,7 @@ test.each([0, 1, -0.1, 2, Number.NaN, undefined])('epsilon and delta are shares:
 });
 
 test.each([0, -1, 1.5, Number.NaN, Infinity, 2 ** 28 + 1, '10', undefined])(
-  'width and depth are integers in their range: not %s',
+  'width and depth must be integers in range: rejects %s',
   (bad) => {
     const value = bad as number;
     expect(refusal(() => CountMinSketch.create({ width: value, depth: 2 }))).toBe('RangeError bad-option width');
@@ -57,7 +57,7 @@ test.each([0, -1, 1.5, Number.NaN, Infinity, 2 ** 28 + 1, '10', undefined])(
   },
 );
 
-test('options that are none of the words', () => {
+test('invalid option values are rejected', () => {
   const odd = { update: 'clever' } as never as { update: 'plain' };
   expect(refusal(() => CountMinSketch.create({ ...small, ...odd }))).toBe('TypeError bad-option update');
   expect(refusal(() => CountMinSketch.forError({ epsilon: 0.1, delta: 0.1, rule: 'mine' as never }))).toBe(
@@ -84,24 +84,27 @@ test('options that are none of the words', () => {
   );
 });
 
-test.each([-1, 0.5, Number.NaN, Infinity, 2 ** 53, '1'])('a count is an integer from 0: not %s', (bad) => {
-  const n = bad as number;
-  for (const sketch of [
-    CountMinSketch.create(small),
-    ConservativeCountMin.create(small),
-    WindowedCountMin.create({ ...small, panes: 2 }),
-    TopK.spaceSaving({ capacity: 3 }),
-    TopK.countMin({ ...small, k: 3 }),
-    RedisBloomCountMin.byDim(small),
-    DataSketchesCountMin.create({ width: 3, depth: 1 }),
-  ])
-    expect(refusal(() => sketch.add('a', n))).toBe('RangeError bad-option n');
-  expect(refusal(() => DyadicCountMin.create({ ...small, bits: 4 }).add(1, n))).toBe('RangeError bad-option n');
-  expect(refusal(() => CountMinSketch.create(small).remove('a', n))).toBe('RangeError bad-option n');
-  expect(refusal(() => CountMinSketch.create(small).addMany(['a'], [n]))).toBe('RangeError bad-option counts[0]');
-});
+test.each([-1, 0.5, Number.NaN, Infinity, 2 ** 53, '1'])(
+  'a count must be a non-negative integer: rejects %s',
+  (bad) => {
+    const n = bad as number;
+    for (const sketch of [
+      CountMinSketch.create(small),
+      ConservativeCountMin.create(small),
+      WindowedCountMin.create({ ...small, panes: 2 }),
+      TopK.spaceSaving({ capacity: 3 }),
+      TopK.countMin({ ...small, k: 3 }),
+      RedisBloomCountMin.byDim(small),
+      DataSketchesCountMin.create({ width: 3, depth: 1 }),
+    ])
+      expect(refusal(() => sketch.add('a', n))).toBe('RangeError bad-option n');
+    expect(refusal(() => DyadicCountMin.create({ ...small, bits: 4 }).add(1, n))).toBe('RangeError bad-option n');
+    expect(refusal(() => CountMinSketch.create(small).remove('a', n))).toBe('RangeError bad-option n');
+    expect(refusal(() => CountMinSketch.create(small).addMany(['a'], [n]))).toBe('RangeError bad-option counts[0]');
+  },
+);
 
-test('what is no key is refused, and nothing is counted', () => {
+test('an invalid key is rejected, and nothing is counted', () => {
   const sketch = CountMinSketch.create(small);
   for (const key of [null, undefined, {}, [1], true]) {
     expect(refusal(() => sketch.add(key as never))).toMatch(/^TypeError key-type/);
@@ -112,7 +115,7 @@ test('what is no key is refused, and nothing is counted', () => {
   expect(sketch.total).toBe(0);
 });
 
-test('a counter never passes what it can hold, and the sketch stays as it was', () => {
+test('an add that would overflow a counter throws and changes nothing', () => {
   const wide = { width: 1000, depth: 2 };
   for (const sketch of [CountMinSketch.create(wide), ConservativeCountMin.create(wide)]) {
     sketch.add('a', 0xffff_ffff);
@@ -131,7 +134,7 @@ test('a counter never passes what it can hold, and the sketch stays as it was', 
   }
 });
 
-test('nor after a merge', () => {
+test('a merge that would overflow a counter throws', () => {
   const [a, b] = [CountMinSketch.create(small), CountMinSketch.create(small)];
   a.add('a', 2 ** 31);
   b.add('a', 2 ** 31);
@@ -145,7 +148,7 @@ test('nor after a merge', () => {
   expect(a.toBytes()).toEqual(before);
 });
 
-test('more than was added can’t be removed', () => {
+test('removing more than was added throws', () => {
   const sketch = CountMinSketch.create(small);
   sketch.add('a', 3);
   const before = sketch.toBytes();
@@ -157,7 +160,7 @@ test('more than was added can’t be removed', () => {
   expect(dyadic.total).toBe(3);
 });
 
-test('sketches that differ are not merged, and the message says in what', () => {
+test('merging incompatible sketches throws an error that names the difference', () => {
   const sketch = CountMinSketch.create(small);
   const merging = (other: unknown): string => refusal(() => sketch.merge(other as CountMinSketch));
   expect(merging(CountMinSketch.create({ width: 11, depth: 2 }))).toMatch(
@@ -187,7 +190,7 @@ test('sketches that differ are not merged, and the message says in what', () => 
   );
 });
 
-test('factors, quantiles, shares and panes outside of their range', () => {
+test('out-of-range factors, quantiles, thresholds and panes are rejected', () => {
   const sketch = CountMinSketch.create(small);
   for (const factor of [0, 1, -1, Number.NaN])
     expect(refusal(() => sketch.decay(factor))).toBe('RangeError bad-option factor');
@@ -208,11 +211,11 @@ test('factors, quantiles, shares and panes outside of their range', () => {
   expect(refusal(() => window.count('a', { last: 4 }))).toBe('RangeError bad-option last');
 });
 
-test('blobs of others are told apart', () => {
+test('bytes of another sketch type are rejected', () => {
   const bytes = CountMinSketch.create(small).toBytes();
   const decoding = (read: () => unknown): string => refusal(read).replace(/ at byte \d+/, '');
   expect(decoding(() => ConservativeCountMin.fromBytes(bytes))).toBe(
-    'DecodeError decode-invalid-value update: expected conservative, which this class reads, found plain: read it by CountMinSketch',
+    'DecodeError decode-invalid-value update: expected conservative, which this class reads, found plain: use CountMinSketch',
   );
   expect(decoding(() => DyadicCountMin.fromBytes(bytes))).toMatch(/decode-other-kind kind: expected dyadic, found cms/);
   expect(decoding(() => TopK.fromBytes(bytes))).toMatch(/decode-other-kind/);
@@ -223,7 +226,7 @@ test('blobs of others are told apart', () => {
   expect(() => CountMinSketch.fromBytes(undefined as never)).toThrow(TypeError);
 });
 
-test('a view is refused where there can be none', () => {
+test('a view is rejected if the counters cannot be used in place', () => {
   const bytes = CountMinSketch.create(small).toBytes();
   const shifted = new Uint8Array(bytes.length + 1);
   shifted.set(bytes, 1);
@@ -234,7 +237,7 @@ test('a view is refused where there can be none', () => {
   expect(refusal(() => CountMinSketch.fromBytes(wide, { view: true }))).toBe('RangeError bad-option view');
 });
 
-test('top-k names keys, so it takes no hashes and no endless keys', () => {
+test('top-k lists reject hashed keys and oversized keys', () => {
   const { hash } = { hash: { algorithm: 'xxh64', low: 1, high: 2 } };
   for (const top of [TopK.spaceSaving({ capacity: 3 }), TopK.countMin({ ...small, k: 3 })]) {
     expect(refusal(() => top.add(hash as never))).toBe('TypeError bad-option key');
@@ -247,7 +250,7 @@ test('top-k names keys, so it takes no hashes and no endless keys', () => {
   }
 });
 
-test('messages that are none of toTransferable', () => {
+test('invalid transfer messages are rejected', () => {
   for (const message of [null, {}, { tables: [] }, { tables: [null], kind: 'plain' }])
     expect(refusal(() => fromTransferable(message as never))).toMatch(/^TypeError bad-option/);
   const { message } = toTransferable(CountMinSketch.create(small));
@@ -259,6 +262,6 @@ test('messages that are none of toTransferable', () => {
   expect(refusal(() => toTransferable({} as never))).toBe('TypeError bad-option sketch');
 });
 
-test('errors of bytes are DecodeErrors', () => {
+test('invalid bytes throw a DecodeError', () => {
   expect(() => TopK.fromBytes(new Uint8Array(3))).toThrow(DecodeError);
 });

@@ -17,11 +17,11 @@ const frozen = (name: string): Uint8Array =>
   new Uint8Array(readFileSync(new URL(`frozen/${name}-v1.bin`, import.meta.url)));
 
 describe('version 1 is frozen', () => {
-  test.each(Object.keys(samples) as (keyof typeof samples)[])('%s is written as it was', (name) => {
+  test.each(Object.keys(samples) as (keyof typeof samples)[])('%s is written unchanged', (name) => {
     expect(hexOf(samples[name]().toBytes())).toBe(hexOf(frozen(name)));
   });
 
-  test('and read as it was', () => {
+  test('the fixtures are decoded correctly', () => {
     const plain = CountMinSketch.fromBytes(frozen('plain'));
     expect([plain.width, plain.depth, plain.counterBits, plain.total]).toEqual([5, 3, 32, 1006]);
     expect(plain.count('a').estimate).toBe(3);
@@ -49,7 +49,7 @@ describe('version 1 is frozen', () => {
   });
 });
 
-describe('what the head says is checked', () => {
+describe('header validation', () => {
   /** The sample with some bytes of its payload replaced. */
   function altered(at: number, ...bytes: number[]): Uint8Array {
     const payload = openEnvelope(frozen('plain'), { kind: 'cms', versions: [1], maxBytes: 1000 }).payload.slice();
@@ -67,20 +67,20 @@ describe('what the head says is checked', () => {
     ['no columns', altered(16, 0), /width.*at least 1/],
     ['65 rows', altered(20, 65), /depth.*1\.\.64/],
     ['more counters than there may be', altered(16, 0, 0, 0, 16), /2\^28 counters/],
-    ['a total that the counters don’t come to', altered(24, 0xef), /counters.*a sum of 1007 in row 0/],
+    ['a total that does not match the counters', altered(24, 0xef), /counters.*a sum of 1007 in row 0/],
     ['a negative rounding', altered(32, 0, 0, 0, 0, 0, 0, 0xf0, 0xbf), /rounding/],
   ] as const)('%s', (_, bytes, message) => {
     expect(() => CountMinSketch.fromBytes(bytes)).toThrow(message);
   });
 
-  test('a later version says to upgrade', () => {
+  test('a newer version throws an error that suggests upgrading', () => {
     const { payload } = openEnvelope(frozen('plain'), { kind: 'cms', versions: [1], maxBytes: 1000 });
     expect(() => CountMinSketch.fromBytes(sealEnvelope({ kind: 'cms', version: 2 }, payload))).toThrow(
       /upgrade to read it/,
     );
   });
 
-  test('it is the head of all sketches: 10 bytes', () => {
+  test('the common header has 10 bytes', () => {
     const writer = new ByteWriter();
     writeHead(writer);
     const head = writer.finish();
@@ -89,7 +89,7 @@ describe('what the head says is checked', () => {
   });
 });
 
-test('a few bytes that state a huge size cost nothing', () => {
+test('a short input that claims a huge size allocates nothing', () => {
   for (const name of Object.keys(samples) as (keyof typeof samples)[]) {
     const bytes = frozen(name);
     const kind = Buffer.from(bytes.subarray(4, 11)).toString().replace(/\0+$/, '');

@@ -7,11 +7,11 @@ import { holds } from './properties.js';
 const lanes = new Uint32Array(2);
 const hashOf = (key: number): [low: number, high: number] => {
   xxh64Lanes(key, lanes);
-  // Few homes in the table, so that keys push each other along, round its end too.
+  // Use few distinct buckets, so that keys collide and probing wraps around.
   return [(lanes[0]! & 3) - 2, lanes[1]!].map((lane) => lane >>> 0) as [number, number];
 };
 
-test('what is watched is found, and the root is the least, through every insertion, replacement and rise', () => {
+test('after every insertion, replacement and increase, tracked keys are found and the root is the minimum', () => {
   holds(
     fc.property(
       fc.integer({ min: 1, max: 40 }),

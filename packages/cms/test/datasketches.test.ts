@@ -20,7 +20,7 @@ describe('against the library', () => {
     expect(sketch.toBytes()).toEqual(stored);
   });
 
-  test('the same stream comes to the same bytes: rows hash as there', () => {
+  test('the same stream produces the same bytes', () => {
     expect(stream(DataSketchesCountMin.create({ width: 64, depth: 3 })).toBytes()).toEqual(stored);
   });
 
@@ -66,13 +66,13 @@ test('merged, it is the sketch of both streams', () => {
   expect(a!.merge(b!).toBytes()).toEqual(both!.toBytes());
 });
 
-test('an empty sketch is its head', () => {
+test('an empty sketch serializes to only its header', () => {
   const bytes = DataSketchesCountMin.create({ width: 64, depth: 3 }).toBytes();
   expect(Buffer.from(bytes).toString('hex')).toBe('02011201000000004000000003cc9300');
   expect(DataSketchesCountMin.fromBytes(bytes).toBytes()).toEqual(bytes);
 });
 
-describe('blobs that are not ours to read', () => {
+describe('invalid input', () => {
   const altered = (at: number, ...bytes: number[]): Uint8Array => {
     const copy = stored.slice();
     copy.set(bytes, at);
@@ -100,7 +100,7 @@ describe('blobs that are not ours to read', () => {
     expect(() => DataSketchesCountMin.fromBytes(bytes)).toThrow(message);
   });
 
-  test('every cut and every flipped bit of the head is read or refused', () => {
+  test('every truncation and header bit flip either decodes or is rejected', () => {
     for (let i = 0; i < 200; i++)
       for (const bytes of [stored.slice(0, i), altered(i, stored[i]! ^ (1 << (i % 8)))])
         try {

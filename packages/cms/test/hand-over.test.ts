@@ -28,7 +28,7 @@ function filled(): Record<string, Transferable> {
 }
 
 describe.each(Object.keys(filled()))('%s', (kind) => {
-  test('goes by structured clone without a copy, and leaves an empty sketch behind', () => {
+  test('is transferred without copying, and the original is left empty', () => {
     const sketch = filled()[kind]!;
     const before = hexOf(sketch.toBytes());
     const { message, transfer } = toTransferable(sketch);
@@ -44,7 +44,7 @@ describe.each(Object.keys(filled()))('%s', (kind) => {
   });
 });
 
-test('a view is copied first: the bytes are the caller’s', () => {
+test('a view is copied before transfer, because the caller owns the bytes', () => {
   const sketch = CountMinSketch.create({ width: 50, depth: 2 });
   sketch.add('a');
   const bytes = sketch.toBytes();
@@ -53,8 +53,8 @@ test('a view is copied first: the bytes are the caller’s', () => {
   expect(CountMinSketch.fromBytes(bytes).count('a').estimate).toBe(1);
 });
 
-test('a worker counts on, and hands the sketch back', async () => {
-  // Of Node 20 `--import` does not reach a worker's own file: it has to ask for TypeScript itself.
+test('a worker updates the sketch and transfers it back', async () => {
+  // In Node.js 20, `--import` does not apply to a worker's entry file, so it must load TypeScript itself.
   const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx/esm/api')).href;
   const own = new URL('worker.ts', import.meta.url).href;
   const worker = new Worker(`import('${tsx}').then(({ register }) => (register(), import('${own}')))`, {

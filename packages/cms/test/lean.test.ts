@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { CountMinSketch } from '../src/index.js';
 import * as lean from '../src/lean.js';
 
-test('the lean sketch counts as the whole one does, which can go on with its counters', () => {
+test('the lean sketch has the same counters as the full one, which can reuse them', () => {
   const options = { epsilon: 0.05, delta: 0.05 };
   const [small, whole] = [lean.CountMinSketch.forError(options), CountMinSketch.forError(options)];
   for (const sketch of [small, whole]) {

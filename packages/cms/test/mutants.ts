@@ -8,11 +8,11 @@ const BYTES = ['test/bytes.test.ts'];
 const REDIS = ['test/redisbloom.test.ts'];
 const DATASKETCHES = ['test/datasketches.test.ts'];
 
-/** Faults that sketches shipped, or that ours could have had, put back. */
+/** Bugs found in other sketch libraries, and plausible bugs in this one. */
 export const mutants: readonly Mutant[] = [
   {
     id: 'C1',
-    sentence: 'Rows are h1 + row · h2 (double hashing): keys that meet twice meet everywhere.',
+    sentence: 'Rows use double hashing (h1 + row · h2), so keys that collide twice collide in every row.',
     file: 'src/rows.ts',
     find: '  let hash = Math.imul(low ^ k, 0x85ebca6b);',
     // 0x144cbc89 is the inverse of ROW_STEP: k times it is the row's number.
@@ -22,7 +22,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C2',
-    sentence: 'All rows take the same column: depth buys nothing.',
+    sentence: 'All rows use the same column, so depth has no effect.',
     file: 'src/rows.ts',
     find: 'Math.imul(low ^ k, 0x85ebca6b)',
     replace: 'Math.imul(low, 0x85ebca6b)',
@@ -30,7 +30,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C3',
-    sentence: 'A counter runs over, and a frequent key is rare again.',
+    sentence: 'A counter overflows, and a frequent key appears rare.',
     file: 'src/table.ts',
     find: 'cell + n, maxCounter(counterBits)',
     replace: '0, maxCounter(counterBits)',
@@ -46,7 +46,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C5',
-    sentence: 'A merge that is refused has changed half of the counters.',
+    sentence: 'A rejected merge leaves half of the counters changed.',
     file: 'src/table.ts',
     find: '  if (total > most || weight < 0)\n    for',
     replace:
@@ -55,7 +55,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C6',
-    sentence: 'Decay forgets that it has rounded: the upper bound is below the truth.',
+    sentence: 'Decay does not record its rounding, so the upper bound is below the true count.',
     file: 'src/table.ts',
     find: 'table.rounding = table.rounding * factor + 1;',
     replace: 'table.rounding = 0;',
@@ -63,15 +63,15 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C7',
-    sentence: 'More is removed than came, and counters are negative.',
+    sentence: 'Removing more than was added makes counters negative.',
     file: 'src/table.ts',
-    find: 'if (n > least) throw',
-    replace: 'if (n > Infinity) throw',
+    find: 'if (n > least)',
+    replace: 'if (n > Infinity)',
     killedBy: BAD_INPUT,
   },
   {
     id: 'C8',
-    sentence: 'A window that skips panes keeps what was in their places.',
+    sentence: 'A window that skips panes keeps stale counts in their slots.',
     file: 'src/windowed.ts',
     find: 'for (let i = 1; i <= steps; i++)',
     replace: 'for (let i = steps; i <= steps; i++)',
@@ -79,7 +79,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C9',
-    sentence: 'Windows are merged place by place, whatever time their panes are of.',
+    sentence: 'Windows are merged by slot instead of by pane number.',
     file: 'src/windowed.ts',
     find: 'const theirs = other.#tableAt(pane);',
     replace: 'const theirs = other.#tables[pane % this.panes]!;',
@@ -95,7 +95,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C11',
-    sentence: 'A key that takes another one’s place in SpaceSaving takes no error with it.',
+    sentence: 'In Space-Saving, a key that replaces another does not record its error.',
     file: 'src/top-k/space-saving.ts',
     find: 'candidates.replaceRoot(low, high, stored, floor + n, floor);',
     replace: 'candidates.replaceRoot(low, high, stored, floor + n, 0);',
@@ -103,7 +103,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C12',
-    sentence: 'A merge of SpaceSaving forgets what the other one may have let go.',
+    sentence: 'A Space-Saving merge ignores keys that the other list may have evicted.',
     file: 'src/top-k/space-saving.ts',
     find: 'count: count + other.upper,',
     replace: 'count: count + other.lower,',
@@ -111,7 +111,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C13',
-    sentence: 'The heap keeps a key at its place when its count has grown.',
+    sentence: 'The heap does not move a key whose count has grown.',
     file: 'src/top-k/candidates.ts',
     find: '    this.counts[slot] = count;\n    this.#down(this.#place[slot]!);',
     replace: '    this.counts[slot] = count;',
@@ -119,7 +119,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C14',
-    sentence: 'A key taken out of the hash table hides those that had been pushed past it.',
+    sentence: 'Deleting a key from the hash table hides later keys in its probe sequence.',
     file: 'src/top-k/candidates.ts',
     find: '      table[hole] = table[at]!;\n      hole = at;',
     replace: '      break;',
@@ -127,7 +127,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C15',
-    sentence: 'Bytes whose counters don’t come to their total are believed.',
+    sentence: 'Bytes whose counters do not sum to their total are accepted.',
     file: 'src/cms-bytes.ts',
     find: 'if (exact ? sum !== total : sum > total)',
     replace: 'if (sum < 0)',
@@ -144,7 +144,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C17',
-    sentence: 'A batch is counted without the sum of all counts, and bounds are too narrow.',
+    sentence: 'A batch does not update the total, so the bounds are too narrow.',
     file: 'src/batches.ts',
     find: '  table.total += count;',
     replace: '',
@@ -152,7 +152,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C18',
-    sentence: 'A sketch that was handed over counts on in what the worker has.',
+    sentence: 'A transferred sketch keeps using the transferred counters.',
     file: 'src/hand-over.ts',
     find: '  sketch.table.cells = emptyCells(sketch.table);\n',
     replace: '',
@@ -168,7 +168,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C20',
-    sentence: 'A full counter of RedisBloom starts again at 0.',
+    sentence: 'A saturated RedisBloom counter wraps to 0.',
     file: 'src/redisbloom/redisbloom-count-min.ts',
     find: 'Math.min(this.#cells[at]! + n, MOST)',
     replace: '(this.#cells[at]! + n) % 2 ** 32',
@@ -176,7 +176,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C21',
-    sentence: 'A copy of LZF that reaches into itself is taken for one that does not.',
+    sentence: 'An overlapping LZF back-reference is copied as if it did not overlap.',
     file: 'src/redisbloom/lzf.ts',
     find: 'for (let i = 0; i < length; i++) out[end + i] = out[from + i]!;',
     replace: 'out.set(out.slice(from, from + length), end);',
@@ -184,7 +184,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C22',
-    sentence: 'A dump is believed without its checksum.',
+    sentence: 'A dump’s checksum is not verified.',
     file: 'src/redisbloom/dump.ts',
     find: 'if (stored.getUint32(0, true) !== found[0] ||',
     replace: 'if (false &&',
@@ -200,7 +200,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C24',
-    sentence: 'Java’s hash is taken for an unsigned one.',
+    sentence: 'Java’s hash is treated as unsigned.',
     file: 'src/datasketches/datasketches-count-min.ts',
     find: "(this.rows === 'java' ? hash[1]! | 0 : hash[1]!)",
     replace: 'hash[1]!',
@@ -208,7 +208,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'C25',
-    sentence: 'Bytes made with another seed are read as if with ours.',
+    sentence: 'Bytes written with another seed are accepted.',
     file: 'src/datasketches/datasketches-count-min.ts',
     find: 'if (seedHash !== seedHashOf(seed))',
     replace: 'if (seedHash < 0)',

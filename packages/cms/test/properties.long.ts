@@ -1,2 +1,2 @@
-/** The laws again, on as many more examples as `DSYS_SCALE` says, which `properties.ts` reads. `DSYS_SEED` chooses others. */
+/** Runs the property tests with `DSYS_SCALE` times as many examples. `DSYS_SEED` selects other examples. */
 import './properties.test.js';

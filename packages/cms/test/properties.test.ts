@@ -32,7 +32,7 @@ describe('plain sketches', () => {
     );
   });
 
-  test('never under the truth, whatever was removed, merged or decayed', () => {
+  test('never underestimate, after any removal, merge or decay', () => {
     holds(
       fc.property(
         anyShape,
@@ -59,7 +59,7 @@ describe('plain sketches', () => {
     );
   });
 
-  test('bytes come back as the same sketch, whatever the keys', () => {
+  test('round-trip through bytes for any keys', () => {
     holds(
       fc.property(anyShape, fc.array(anyKey), fc.constantFrom(32, 53), (shape, keys, counterBits) => {
         const sketch = CountMinSketch.create({ ...shape, counterBits: counterBits as 32 | 53 });
@@ -73,7 +73,7 @@ describe('plain sketches', () => {
 });
 
 describe('conservative sketches', () => {
-  test('are never under the truth, nor above a plain one, merged or not', () => {
+  test('never underestimate or exceed a plain sketch, merged or not', () => {
     holds(
       fc.property(anyShape, anyStream, anyStream, (shape, a, b) => {
         const of = (stream: readonly (readonly [string, number])[]): ConservativeCountMin => {
@@ -148,7 +148,7 @@ describe('dyadic sketches', () => {
     return sketch;
   };
 
-  test('no range is under the truth, removals and merges included', () => {
+  test('never underestimate a range, including after removals and merges', () => {
     holds(
       fc.property(values, values, fc.integer({ min: 0, max: 255 }), fc.integer({ min: 0, max: 255 }), (a, b, x, y) => {
         const sketch = dyadicOf(a).merge(dyadicOf(b)).merge(dyadicOf(b));
@@ -193,7 +193,7 @@ describe('top-k', () => {
     spaceSaving: () => TopK.spaceSaving({ capacity: 7 }),
     countMin: () => TopK.countMin({ k: 7, width: 12, depth: 3 }),
   };
-  test.each(Object.entries(makers))('%s: bounds hold for every key, watched or not, merged or not', (_, make) => {
+  test.each(Object.entries(makers))('%s: bounds hold for tracked and untracked keys, merged or not', (_, make) => {
     holds(
       fc.property(anyStream, anyStream, anyStream, (a, b, c) => {
         const of = (stream: readonly (readonly [string, number])[]): TopK => {

@@ -26,19 +26,19 @@ function stream(sketch: RedisBloomCountMin): RedisBloomCountMin {
 describe('against RedisBloom 2.4.23', () => {
   const [{ width, depth, query }] = cms as [(typeof cms)[0]];
 
-  test('what DUMP gave answers as CMS.QUERY did', () => {
+  test('a decoded DUMP gives the same results as CMS.QUERY', () => {
     const sketch = RedisBloomCountMin.fromDump(dump);
     expect([sketch.width, sketch.depth, sketch.total]).toEqual([width, depth, 2494]);
     expect(query.length).toBeGreaterThanOrEqual(500);
     expect(query.map((_, i) => sketch.count(`key:${i}`).estimate)).toEqual(query);
   });
 
-  test('the same stream comes to the same counters', () => {
+  test('the same stream produces the same counters', () => {
     const sketch = stream(RedisBloomCountMin.byDim({ width, depth }));
     expect(sketch.toDump()).toEqual(RedisBloomCountMin.fromDump(dump).toDump());
   });
 
-  test('what we write begins and ends as what the server wrote', () => {
+  test('toDump writes the same header and footer as the server', () => {
     const ours = stream(RedisBloomCountMin.byDim({ width, depth })).toDump();
     // Up to the counters, which the server compresses; then the end and the version.
     expect(ours.subarray(0, 18)).toEqual(dump.subarray(0, 18));
@@ -48,13 +48,13 @@ describe('against RedisBloom 2.4.23', () => {
 });
 
 describe('what CMS.INCRBY and CMS.MERGE do', () => {
-  test('INCRBY answers the estimate, QUERY too', () => {
+  test('INCRBY and QUERY return the estimate', () => {
     const sketch = RedisBloomCountMin.byDim({ width: 100, depth: 3 });
     expect([sketch.add('a', 3), sketch.add(Buffer.from('a'), 4), sketch.count('a').estimate]).toEqual([3, 7, 7]);
     expect(() => sketch.add(42 as never)).toThrow('key must be a string or Uint8Array');
   });
 
-  test('a counter that is full stays full, and knows no upper bound', () => {
+  test('a saturated counter stays saturated and has no upper bound', () => {
     const sketch = RedisBloomCountMin.byDim({ width: 10, depth: 2 });
     expect(sketch.add('a', 2 ** 32 - 2)).toBe(2 ** 32 - 2);
     expect(sketch.add('a', 5)).toBe(2 ** 32 - 1);
@@ -87,7 +87,7 @@ describe('what CMS.INCRBY and CMS.MERGE do', () => {
   });
 });
 
-describe('blobs that are not ours to read', () => {
+describe('invalid input', () => {
   /** The dump with some bytes replaced, and its checksum made right. */
   function altered(at: number, ...bytes: number[]): Uint8Array {
     const copy = dump.slice();
@@ -130,7 +130,7 @@ describe('blobs that are not ours to read', () => {
     expect(() => RedisBloomCountMin.fromDump(bytes())).toThrow(message);
   });
 
-  test('no cut, no flipped bit and no noise behind a good checksum does more than a DecodeError', () => {
+  test('truncations, bit flips and noise with a valid checksum cause at most a DecodeError', () => {
     let refused = 0;
     const attack = (bytes: Uint8Array): void => {
       try {
@@ -153,7 +153,7 @@ test('CRC-64 of Redis: its check value', () => {
   expect([...crc64(Buffer.from('123456789'), 0, 9)].map((half) => half.toString(16))).toEqual(['c4b8d9ca', 'e9c6d914']);
 });
 
-test('LZF: runs, copies that reach into themselves, and nothing past the end', () => {
+test('LZF decodes literals and overlapping copies, and stays within bounds', () => {
   expect(inflateLzf(Uint8Array.of(1, 65, 66, 0x60, 1), 7)).toEqual(Uint8Array.from(Buffer.from('ABABABA')));
   expect(inflateLzf(Uint8Array.of(0, 65, 0xe0, 3, 0), 13)).toEqual(new Uint8Array(13).fill(65));
   for (const [bytes, length] of [

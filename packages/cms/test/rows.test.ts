@@ -54,7 +54,7 @@ test('each row spreads keys evenly: chi-squared within four standard deviations'
   }
 });
 
-test('that two keys meet in one row says nothing about the others, also when the width is a power of two', () => {
+test('collisions in different rows are independent, also if the width is a power of two', () => {
   const KEYS = 4000;
   const pairs = (KEYS * (KEYS - 1)) / 2;
   for (const width of [64, 61]) {
@@ -80,7 +80,7 @@ test('that two keys meet in one row says nothing about the others, also when the
   }
 });
 
-test('keys that differ in few bits of their hashes part too', () => {
+test('hashes that differ in few bits still map to different columns', () => {
   // Neighbouring integers as hashes: what a structured hash would look like.
   for (const [dLow, dHigh] of [
     [1, 0],
@@ -98,7 +98,7 @@ test('keys that differ in few bits of their hashes part too', () => {
   }
 });
 
-test('stored bytes depend on the columns: these stay', () => {
+test('columns match frozen samples, because the serialized format depends on them', () => {
   const lanes = new Uint32Array(2);
   xxh64Lanes('key:0', lanes);
   const found = Array.from({ length: 8 }, (_, row) =>

@@ -12,7 +12,7 @@ test('width is e/epsilon and depth ln 1/delta, both rounded up (§3)', () => {
   expect(delta).toBeLessThanOrEqual(0.001);
 });
 
-test('the rule of RedisBloom gives another shape for the same promise', () => {
+test('the RedisBloom rule gives a different size for the same error bound', () => {
   const { width, depth } = CountMinSketch.forError({ epsilon: 0.001, delta: 0.001, rule: 'redisbloom' });
   expect([width, depth]).toEqual([2000, 10]);
   // Of the error that it is asked for, it is as sure as the paper's is.
@@ -22,7 +22,7 @@ test('the rule of RedisBloom gives another shape for the same promise', () => {
 });
 
 describe.each([CountMinSketch, ConservativeCountMin])('%o', (Sketch) => {
-  test('a key that came is counted, one that did not is not, when there is room for all', () => {
+  test('counts are exact when there are no collisions', () => {
     const sketch = Sketch.forError(errors);
     sketch.add('a');
     sketch.add('a', 4);
@@ -42,7 +42,7 @@ describe.each([CountMinSketch, ConservativeCountMin])('%o', (Sketch) => {
     expect(sketch.count('42').estimate).toBe(0);
   });
 
-  test('many keys at once are the same keys one by one', () => {
+  test('addMany equals adding keys separately', () => {
     const keys = Array.from({ length: 10_000 }, (_, i) => `key:${i % 777}`);
     const [single, array, iterable, packed] = [1, 2, 3, 4].map(() => Sketch.create({ width: 100, depth: 3 }));
     for (const key of keys) single!.add(key);
@@ -56,7 +56,7 @@ describe.each([CountMinSketch, ConservativeCountMin])('%o', (Sketch) => {
     expect([...single!.countMany(keys)]).toEqual(keys.map((key) => single!.count(key).estimate));
   });
 
-  test('columns of integers are their integers', () => {
+  test('64-bit typed arrays are treated as integer keys', () => {
     const sketch = Sketch.forError(errors);
     sketch.addMany(BigUint64Array.of(1n, 2n, 2n, 2n ** 64n - 1n));
     expect([1, 2, -1].map((key) => sketch.count(key).estimate)).toEqual([1, 2, 1]);
@@ -76,7 +76,7 @@ describe.each([CountMinSketch, ConservativeCountMin])('%o', (Sketch) => {
     expect(lower).toBe(Math.ceil(estimate - (Math.E / 100) * 1000));
   });
 
-  test('decay makes old counts less, and the bounds know what it rounded off', () => {
+  test('decay scales the counts, and the bounds account for rounding', () => {
     const sketch = Sketch.forError(errors);
     sketch.add('a', 9);
     sketch.add('b', 1);
@@ -84,12 +84,12 @@ describe.each([CountMinSketch, ConservativeCountMin])('%o', (Sketch) => {
     expect(sketch.count('a')).toEqual({ estimate: 4, lower: 4, upper: 5 });
     expect(sketch.count('b')).toMatchObject({ estimate: 0, upper: 1 });
     sketch.decay(0.5);
-    // 2.25 is the truth.
+    // 2.25 is the true count.
     expect(sketch.count('a')).toMatchObject({ estimate: 2, upper: 4 });
     expect(sketch.total).toBe(3);
   });
 
-  test('a copy goes its own way, and clear forgets', () => {
+  test('a copy is independent, and clear resets the counts', () => {
     const sketch = Sketch.forError(errors);
     sketch.add('a');
     const copy = sketch.copy();
@@ -98,7 +98,7 @@ describe.each([CountMinSketch, ConservativeCountMin])('%o', (Sketch) => {
     expect([sketch.count('a').estimate, sketch.total, copy.count('a').estimate]).toEqual([0, 0, 2]);
   });
 
-  test('a view counts in the bytes it was read from, a copy does not', () => {
+  test('a view updates the source bytes, and a copy does not', () => {
     const sketch = Sketch.create({ width: 50, depth: 2 });
     sketch.add('a', 3);
     const bytes = sketch.toBytes();
@@ -120,7 +120,7 @@ describe.each([CountMinSketch, ConservativeCountMin])('%o', (Sketch) => {
 });
 
 describe('plain sketches', () => {
-  test('what was removed is as if it had never come', () => {
+  test('remove undoes add', () => {
     const sketch = CountMinSketch.create({ width: 20, depth: 3 });
     sketch.add('a', 5);
     const before = sketch.toBytes();
@@ -129,7 +129,7 @@ describe('plain sketches', () => {
     expect(sketch.toBytes()).toEqual(before);
   });
 
-  test('a merge is the sketch of both streams, weights multiply, −1 takes back', () => {
+  test('merge gives the sketch of both streams, applies weights, and subtracts with −1', () => {
     const [a, b, both] = [1, 2, 3].map(() => CountMinSketch.create({ width: 20, depth: 3 }));
     a!.addMany(['x', 'y', 'z']);
     const before = a!.toBytes();
@@ -139,7 +139,7 @@ describe('plain sketches', () => {
     expect(a!.merge(b!, { weight: -1 }).merge(b!, { weight: -1 }).toBytes()).toEqual(before);
   });
 
-  test('a sketch that has decayed is taken back: no counter runs over, and the bytes can be read again', () => {
+  test('subtracting a decayed sketch causes no overflow, and the result still round-trips', () => {
     const source = CountMinSketch.create({ width: 1000, depth: 5 });
     source.addMany(Array.from({ length: 100 }, (_, i) => i));
     const all = source.copy().merge(source);
@@ -176,7 +176,7 @@ test('a conservative sketch is never above a plain one of the same stream', () =
   expect(less).toBeGreaterThan(100);
 });
 
-test('a window that its own keys move forward counts none too low', () => {
+test('a window that advances during addMany never underestimates', () => {
   const window = WindowedCountMin.create({ width: 64, depth: 3, panes: 2 });
   function* replayed(): Generator<string> {
     for (const [minute, key] of [

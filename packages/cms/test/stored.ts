@@ -3,7 +3,7 @@ import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCou
 import { hexOf } from './properties.js';
 import * as made from './samples.js';
 
-/** What has a stored form. */
+/** What has a serialized form. */
 export interface Stored {
   toBytes(): Uint8Array;
 }

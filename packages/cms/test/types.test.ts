@@ -5,7 +5,7 @@ const shape = { width: 10, depth: 2 };
 /** Code that is never run: it has only to compile, or not. */
 const compiles = (_: () => unknown): void => undefined;
 
-test('what conservative update gives up is not there, in types and at run time', () => {
+test('a conservative sketch lacks the unsound methods, in its type and at run time', () => {
   const plain = CountMinSketch.create(shape);
   const conservative = CountMinSketch.create({ ...shape, update: 'conservative' });
   expectTypeOf(plain).toEqualTypeOf<CountMinSketch>();
@@ -31,7 +31,7 @@ test('what conservative update gives up is not there, in types and at run time',
   }
 });
 
-test('the kinds are told apart by a word', () => {
+test('a discriminant distinguishes the sketch types', () => {
   const sketch = CountMinSketch.create(shape) as CountMinSketch | ConservativeCountMin;
   if (sketch.update === 'plain') expectTypeOf(sketch).toEqualTypeOf<CountMinSketch>();
   const top = TopK.spaceSaving({ capacity: 1 }) as TopK;

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import * as hashes from '../src/index.js';
 import { anyText } from './inputs.js';
 
-describe('faces', () => {
+describe('lane and bigint variants', () => {
   const lanes = new Uint32Array(4);
   const asBigInt = (count: number): bigint =>
     [...lanes].slice(0, count).reduce((sum, lane, i) => sum + (BigInt(lane) << BigInt(32 * i)), 0n);
@@ -26,7 +26,7 @@ describe('faces', () => {
     );
   });
 
-  test('so are those of murmur3_x86_128, whose seed has 32 bits', () => {
+  test('the lanes of murmur3_x86_128 match its bigint, with a 32-bit seed', () => {
     fc.assert(
       fc.property(anyText, fc.nat(0xffffffff), (text, seed) => {
         hashes.murmur3_x86_128Lanes(text, lanes, seed);
@@ -38,7 +38,7 @@ describe('faces', () => {
   test.each([
     ['fnv1_64', hashes.fnv1_64, hashes.fnv1_64Lanes],
     ['fnv1a_64', hashes.fnv1a_64, hashes.fnv1a_64Lanes],
-  ] as const)('so are those of %s, for both signs of bytes', (_, whole, byLanes) => {
+  ] as const)('the lanes of %s match its bigint, for signed and unsigned bytes', (_, whole, byLanes) => {
     fc.assert(
       fc.property(anyText, fc.constantFrom('signed', 'unsigned'), (text, sign) => {
         byLanes(text, lanes, sign);
@@ -76,7 +76,7 @@ describe('faces', () => {
     ['murmur64aLanes', () => hashes.murmur64aLanes('a', new Uint32Array(1))],
     ['murmur3_x64_128Lanes', () => hashes.murmur3_x64_128Lanes('a', new Uint32Array(2))],
     ['murmur3_x86_128Lanes', () => hashes.murmur3_x86_128Lanes('a', new Uint32Array(2))],
-  ])('%s refuses an array that is too short for its lanes', (_, call) => {
+  ])('%s rejects an array that is too short for its lanes', (_, call) => {
     expect(call).toThrow(RangeError);
     expect(call).toThrow(/out must hold at least \d lanes, got a length of \d/);
   });
@@ -114,7 +114,7 @@ describe('ranges of bytes', () => {
     [0.5, 2],
     [0, Number.NaN],
     [5, 5],
-  ])('[%d, %d) of 4 bytes is refused', (start, end) => {
+  ])('[%d, %d) of 4 bytes is rejected', (start, end) => {
     const bytes = new Uint8Array(4);
     for (const call of [
       () => hashes.xxh32Bytes(bytes, start, end),
@@ -125,7 +125,7 @@ describe('ranges of bytes', () => {
     }
   });
 
-  test('a refused range leaves the result array as it was', () => {
+  test('a rejected range leaves the output array unchanged', () => {
     lanes.set([7, 8]);
     expect(() => hashes.xxh64Bytes(new Uint8Array(4), 0, 9, lanes)).toThrow(RangeError);
     expect([...lanes]).toEqual([7, 8]);

@@ -2,8 +2,8 @@ import type { Key } from '../src/index.js';
 import * as hashes from '../src/index.js';
 
 /**
- * Every hash function of the package under its name, as text of its bits, with seeds that differ from 0 beside those
- * that don't. Whoever adds a function without adding it here is told so by `properties.test.ts`.
+ * Every hash function by name, returning its result as text, with zero and non-zero seeds. `properties.test.ts` fails
+ * if a function is missing here.
  */
 export const functions: Record<string, (key: Key) => string> = {
   crc16: (key) => `${hashes.crc16(key)}`,
@@ -31,7 +31,7 @@ export const functions: Record<string, (key: Key) => string> = {
   xxh64: (key) => `${hashes.xxh64(key)} ${hashes.xxh64(key, 0xfedcba9876543210n)}`,
 };
 
-/** Exports that are no hash function of a key alone: other faces of those above, and helpers. */
+/** Exports that are not hash functions of a single key: variants of the above, and helpers. */
 export const others: readonly string[] = [
   'fnv1_64Lanes',
   'fnv1a_64Lanes',

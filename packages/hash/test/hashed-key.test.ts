@@ -23,7 +23,7 @@ describe('a key that has been hashed', () => {
     }
   });
 
-  test('stays what it was when others are hashed', () => {
+  test('is unaffected by later hashing', () => {
     const first = hash('first');
     const copy = { ...first };
     hash('second');
@@ -38,7 +38,7 @@ describe('a key that has been hashed', () => {
     ['a signed lane', { algorithm: 'xxh64', low: -1, high: 1 }],
     ['a fraction', { algorithm: 'xxh64', low: 0.5, high: 1 }],
     ['a lane of more than 32 bits', { algorithm: 'xxh64', low: 2 ** 32, high: 1 }],
-  ])('is told from %s', (_, value) => {
+  ])('is distinguished from %s', (_, value) => {
     expect(isHashedKey(value)).toBe(false);
     if (typeof value === 'object') expect(() => hashedLanes(value as HashedKey, lanes)).toThrow(TypeError);
   });

@@ -55,7 +55,7 @@ describe('the bytes of a key', () => {
     }
   });
 
-  test('they are a copy, the caller’s to keep', () => {
+  test('keyBytes returns a copy', () => {
     for (const key of [new Uint8Array([1, 2, 3]), Buffer.from([1, 2, 3])]) {
       const copy = keyBytes(key);
       copy[0] = 9;
@@ -87,7 +87,7 @@ describe('the bytes of a key', () => {
   );
 });
 
-describe('what is no key', () => {
+describe('invalid keys', () => {
   test.each<[string, unknown, string]>([
     ['undefined', undefined, 'Undefined'],
     ['null', null, 'Null'],
@@ -102,7 +102,7 @@ describe('what is no key', () => {
     ['clamped bytes', new Uint8ClampedArray(1), 'Uint8ClampedArray'],
     ['a String object', new String('a'), 'String'],
     ['a key that has been hashed', hash('a'), 'Object'],
-  ])('%s is refused with its type', (_, value, name) => {
+  ])('%s is rejected with its type in the message', (_, value, name) => {
     for (const call of [() => xxh32(value as Key), () => xxh64(value as Key), () => keyBytes(value as Key)]) {
       expect(call).toThrow(TypeError);
       expect(call).toThrow(`a key must be a string, Uint8Array, number or bigint, got ${name}`);
@@ -114,7 +114,7 @@ describe('what is no key', () => {
     [2n ** 64n, '18446744073709551616'],
     [-(2n ** 63n) - 1n, '-9223372036854775809'],
     [10n ** 30n, '1000000000000000000000000000000'],
-  ])('a bigint beyond 64 bits is refused with the range', (key, shown) => {
+  ])('a bigint beyond 64 bits is rejected', (key, shown) => {
     for (const call of [() => xxh32(key), () => xxh64(key), () => hash(key), () => keyBytes(key)]) {
       expect(call).toThrow(RangeError);
       expect(call).toThrow(`a bigint key must fit in 64 bits, got ${shown}`);

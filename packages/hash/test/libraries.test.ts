@@ -19,7 +19,7 @@ import {
 
 const bytes = fc.uint8Array({ maxLength: 400 });
 
-describe('the libraries beside which our own code stands', () => {
+describe('comparison with other libraries', () => {
   let wasm: XXHashAPI;
   beforeAll(async () => {
     wasm = await xxhash();
@@ -61,7 +61,7 @@ describe('the libraries beside which our own code stands', () => {
     );
   });
 
-  test('node:crypto gives the same MD5 at every length round the ends of blocks, as text and as bytes', () => {
+  test('node:crypto gives the same MD5 at every length near a block boundary, for text and bytes', () => {
     for (const length of [...Array(260).keys(), 1000, 4095, 4096, 4097, 1_000_003]) {
       const text = 'abcdefghijklmnopqrstuvwxyz'.repeat(length / 26 + 1).slice(0, length);
       const expected = createHash('md5').update(text).digest('hex');

@@ -52,7 +52,7 @@ describe.each(names)('%s', (name) => {
     }
   });
 
-  test('a string that the engine has pieced together or cut out hashes as a plain one', () => {
+  test('concatenated and sliced strings hash like flat ones', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary-ascii', minLength: 20, maxLength: 60 }), fc.nat(19), (text, at) => {
         const joined = text.slice(0, at) + text.slice(at);
@@ -101,7 +101,7 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  test('a call leaves nothing behind that changes the next', () => {
+  test('calls do not affect each other', () => {
     fc.assert(
       fc.property(anyText, anyText, fc.uint8Array({ maxLength: 300 }), (a, b, bytes) => {
         const alone = of(a);
@@ -138,7 +138,7 @@ test.each(names.filter((name) => name !== 'wt6' && name !== 'hsieh'))('changing 
   );
 });
 
-test('crc32 goes on where another left off', () => {
+test('crc32 continues from a previous CRC', () => {
   fc.assert(
     fc.property(anyText, anyText, (a, b) => {
       const joined = new Uint8Array([...utf8(a), ...utf8(b)]);

@@ -17,7 +17,7 @@ async function* generate(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
 }
 
 describe('hashing a stream', () => {
-  test('gives the hash of the whole, wherever it is cut and whatever the seed', async () => {
+  test('gives the hash of the concatenation, for any chunking and seed', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.uint8Array({ maxLength: 300 }),
@@ -62,7 +62,7 @@ describe('hashing a stream', () => {
     expect(seen).toEqual([1, 70_000, 70_000, 199_999, 200_000]);
   });
 
-  test('refuses a chunk of text and says what to do', async () => {
+  test('rejects a string chunk and suggests a remedy', async () => {
     const text = Readable.from(['abc'], { encoding: 'utf8' });
     await expect(xxh64Stream(text)).rejects.toThrow(
       'a chunk must be a Uint8Array, got string; text goes through a TextEncoderStream first',
@@ -183,8 +183,8 @@ describe('aborting', () => {
   });
 });
 
-describe('hashing by pieces', () => {
-  test('digest may be asked for in between', async () => {
+describe('incremental hashing', () => {
+  test('digest can be called between updates', async () => {
     const hasher = await createXxh64(7n);
     expect(hasher.digest()).toBe(xxh64('', 7n));
     hasher.update(input.subarray(0, 100)).update(input.subarray(100, 150));
@@ -213,7 +213,7 @@ describe('hashing by pieces', () => {
     expect(hasher.digest()).toBe(xxh32(input.subarray(0, 50)));
   });
 
-  test('anything but bytes is refused', async () => {
+  test('anything but bytes is rejected', async () => {
     const hasher = await createXxh64();
     expect(() => hasher.update('abc' as never)).toThrow('a chunk must be a Uint8Array, got string');
   });

@@ -50,7 +50,7 @@ test('both kernels agree on any key and any seed', () => {
   );
 });
 
-test('a sketch gets the same hash of a string as everybody else, at every length and with any last character', () => {
+test('hashedLanes matches xxh64 for strings of every length and any last character', () => {
   const out = new Uint32Array(2);
   const text = 'user:4711/visits of 2026-12-24, all day';
   for (let length = 0; length <= text.length; length++) {

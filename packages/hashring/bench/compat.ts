@@ -1,5 +1,5 @@
 /**
- * The rings of other clients: looking up, building and changing, beside npm `hashring` 3.2.0 where there is a peer in JavaScript.
+ * The rings of other clients: lookups, construction and changes, compared with npm `hashring` 3.2.0 where there is a peer in JavaScript.
  *
  *     pnpm build && tsx bench/compat.ts [--only TEXT] [--quick] [--json]
  */
@@ -31,7 +31,7 @@ const PeerRing = Untyped as new (servers: string[]) => Peer;
 
 const servers = (n: number): string[] => Array.from({ length: n }, (_, i) => `10.0.${i >> 8}.${i & 255}:11211`);
 
-/** Strings that no round has seen before, so that no cache helps; flat, as a parser hands them over. */
+/** Previously unseen strings, so that no cache helps. They are flat, like the output of a parser. */
 function freshKeys(round: number, count: number): string[] {
   return Array.from({ length: count }, (_, i) => Buffer.from(`user:${round}:${i}:profile`).toString('latin1'));
 }
@@ -84,7 +84,7 @@ await bench.compare({
 const repeated = freshKeys(-1, 1000);
 const sameStrings = Array.from({ length: KEYS }, (_, i) => repeated[(i * 7) % repeated.length]!);
 await bench.compare({
-  title: 'lookup, 1,000 strings again and again, the same objects',
+  title: 'lookup, 1,000 repeated strings, the same objects',
   unit: 'lookups',
   operations: KEYS,
   contenders: [
@@ -99,7 +99,7 @@ const prepareCopies = (): void => {
   keys = sameStrings.map((key) => Buffer.from(key, 'latin1').toString('latin1'));
 };
 await bench.compare({
-  title: 'lookup, 1,000 strings again and again, read anew each time',
+  title: 'lookup, 1,000 repeated strings, decoded again each time',
   unit: 'lookups',
   operations: KEYS,
   contenders: [

@@ -1,12 +1,11 @@
 /**
- * The ring beside npm `hashring` 3.2.0, `consistent-hash` and `node-hashring`: looking up, building, changing, memory,
- * balance; what more points a node cost and bring; and the other strategies beside the ring. The rings of other clients
- * are in `compat.ts`.
+ * Compares the ring with npm `hashring` 3.2.0, `consistent-hash` and `node-hashring` (lookups, construction, changes,
+ * memory and balance), and measures the effect of `pointsPerNode` and the other strategies. The dialects are measured
+ * in `compat.ts`.
  *
  *     pnpm build && tsx bench/hashring.ts [--only TEXT] [--quick] [--json]
  *
- * All of it runs on one thread, and is timed by the processor's clock, which other programs of a busy machine don't
- * move.
+ * Everything runs on one thread and is measured in CPU time, which is less sensitive to other load on the machine.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -43,15 +42,15 @@ const NodeHashRing = UntypedNodeHashRing as new (nodes: string[], virtualNodes: 
 const bench = new Bench('hashring', { peers: ['hashring', 'consistent-hash', 'node-hashring'], from: import.meta.url });
 
 const POINTS = 160;
-/** Making them takes longer than looking them up. */
+/** Generating the keys takes longer than looking them up. */
 const KEYS = bench.isQuick ? 100_000 : 400_000;
-/** As many for all whose lookups are compared: 400,000 fresh strings are read from memory, and 20,000 from a cache. */
+/** The same count for all contenders, because 20,000 strings fit in the CPU cache and 400,000 do not. */
 const LOOKUPS = 50_000;
 const PEER_KEYS = 20_000;
 const CIRCLE = 2 ** 32;
 
 const servers = (count: number): string[] => Array.from({ length: count }, (_, i) => `10.0.${i >> 8}.${i & 255}:11211`);
-/** As npm `hashring` has it by default, 40 hashes of 4 points; the others are given as many points. */
+/** npm `hashring` defaults to 40 hashes of 4 points, so the other rings get the same number. */
 const ring160 = (nodes: string[]): Ring<string> => Ring.of(nodes, { pointsPerNode: POINTS });
 function consistentHash(nodes: string[]): ConsistentHash {
   // Its own range of 100,003 places is less than the points of 1,000 nodes. Its hash has 29 bits: with a larger range, keys
@@ -62,14 +61,11 @@ function consistentHash(nodes: string[]): ConsistentHash {
   return ring;
 }
 
-/** Strings that no round has seen before, so that no cache helps; flat, as a parser hands them over. */
+/** Previously unseen strings, so that no cache helps. They are flat, like the output of a parser. */
 const freshKeys = (round: number, count: number): string[] =>
   Array.from({ length: count }, (_, i) => Buffer.from(`user:${round}:${i}:profile`).toString('latin1'));
 
-/**
- * A loop of its own for each contender, so that an engine fits it to that one as it does in a program that has one
- * ring.
- */
+/** A separate loop for each contender, so that the JIT specializes it as in a program with one ring. */
 const newLoop = (): ((of: (key: string) => unknown, keys: readonly string[]) => unknown) =>
   new Function(
     'of',
@@ -189,8 +185,7 @@ for (const count of [100, 1000]) {
     baseline: 'npm hashring',
     ...(count === 1000 ? { atLeast: 5 } : {}),
   });
-  // The peers change in place: what one comparison adds, its next round's preparation takes away, and the other way
-  // round.
+  // The peers mutate in place, so each round's preparation undoes the previous round's change.
   const changes = (adding: boolean): Contender[] => {
     const peers: [string, (node: string) => unknown, (node: string) => unknown][] = [
       ['npm hashring', (node) => peer.add(node), (node) => peer.remove(node)],
@@ -317,7 +312,7 @@ if (!bench.skips('points per node')) {
       'build ms': round3(1000 / figures[1]!.perSecond),
     });
   }
-  bench.table('points per node, 100 nodes: what they bring and cost', rows);
+  bench.table('points per node, 100 nodes: balance and cost', rows);
 }
 
 for (const count of [10, 100, 1000]) {

@@ -12,7 +12,7 @@ import {
 } from '../src/index.js';
 
 const ring = Ring.of([{ id: 'a' }, { id: 'b', weight: 2 }, { id: 'c' }]);
-/** What a ring is, to see that a failure left it alone. */
+/** Captures a ring's state, to check that a failed call leaves it unchanged. */
 const stateOf = (r: Ring<never> | typeof ring) => ({
   bytes: Buffer.from(r.toBytes()).toString('hex'),
   points: r.points(),
@@ -89,7 +89,7 @@ describe.each(Object.entries(makers))('%s.of', (_, of) => {
     ['one string', 'abc', 'TypeError', 'bad-option', 'nodes must be an iterable, got "abc"'],
     ['nothing', undefined, 'TypeError', 'bad-option', 'nodes must be an iterable, got undefined'],
     ['a bare object', { id: 'a' }, 'TypeError', 'bad-option', 'nodes must be an iterable, got object'],
-  ])('refuses %s', (_case, nodes, name, code, message) => {
+  ])('rejects %s', (_case, nodes, name, code, message) => {
     expect(() => of(nodes)).toThrow(
       expect.objectContaining({ name, code, message: expect.stringContaining(message) as string }),
     );
@@ -102,19 +102,19 @@ test('the longest id and the greatest weight are accepted', () => {
 });
 
 describe('options of a ring', () => {
-  test.each([0, -1, 1.5, 65_537, Number.NaN, Infinity, '160'])('refuse %s points a node', (pointsPerNode) => {
+  test.each([0, -1, 1.5, 65_537, Number.NaN, Infinity, '160'])('reject %s points per node', (pointsPerNode) => {
     const make = () => Ring.of(['a'], { pointsPerNode: pointsPerNode as number });
     expect(make).toThrow(expect.objectContaining({ name: 'RangeError', code: 'bad-option', option: 'pointsPerNode' }));
     expect(make).toThrow('pointsPerNode must be an integer 1..65536, got');
   });
 
-  test('refuse more points in all than a ring can have, before any is made', () => {
+  test('reject too many points before computing any', () => {
     const heavy = [{ id: 'a', weight: 1e6 }];
     expect(() => Ring.of(heavy)).toThrow('number of points must be at most 8388608, got 512000000');
     expect(() => ring.with({ id: 'd', weight: 1e6 })).toThrow(RangeError);
   });
 
-  test('hold a dialect to the weights that it knows', () => {
+  test('reject weights that the dialect does not support', () => {
     const dialect = { ...ring.dialect, name: 'whole', weight: { min: 1, max: 255, integer: true } };
     expect(() => Ring.of([{ id: 'a', weight: 1.5 }], { dialect })).toThrow(
       'weight in the dialect whole must be an integer 1..255, got 1.5',
@@ -123,7 +123,7 @@ describe('options of a ring', () => {
     expect(() => Ring.of([{ id: 'a' }], { dialect }).reweight('a', 0.5)).toThrow('got 0.5');
   });
 
-  test('refuse a dialect that leaves every node without a point', () => {
+  test('reject a dialect that gives every node zero points', () => {
     const dialect = { ...ring.dialect, name: 'none', points: () => [Uint32Array.of()] };
     expect(() => Ring.of(['a'], { dialect })).toThrow(
       expect.objectContaining({ name: 'RingError', code: 'no-points' }),
@@ -156,7 +156,7 @@ test.each<[string, () => unknown, string, string]>([
   ['reweighting to NaN', () => ring.reweight('a', Number.NaN), 'bad-option', 'weight must be a number above 0'],
   ['reweighting to 10^9', () => ring.reweight('a', 1e9), 'bad-option', 'weight must be a number above 0'],
   ['a preview of a bad change', () => ring.preview({ remove: ['x'] }), 'unknown-node', '"x"'],
-  ['the weight of nobody', () => ring.weightOf('x'), 'unknown-node', '"x"'],
+  ['the weight of an unknown node', () => ring.weightOf('x'), 'unknown-node', '"x"'],
   ['no owners', () => ring.owners('k', { n: 0 }), 'bad-option', 'n must be an integer of 1 or more, got 0'],
   ['half an owner', () => ring.owners('k', { n: 1.5 }), 'bad-option', 'got 1.5'],
   [
@@ -193,23 +193,23 @@ test.each<[string, () => unknown, string, string]>([
     'bad-option',
     "event must be 'change'",
   ],
-])('%s is refused by name, and the ring stays as it was', (_, attempt, code, message) => {
+])('%s throws a descriptive error and leaves the ring unchanged', (_, attempt, code, message) => {
   const before = stateOf(ring);
   expect(attempt).toThrow(expect.objectContaining({ code, message: expect.stringContaining(message) as string }));
   expect(stateOf(ring)).toEqual(before);
 });
 
-test('a key that is none is refused', () => {
+test('an invalid key is rejected', () => {
   for (const key of [null, undefined, {}, [], true, Symbol.iterator])
     expect(() => ring.owner(key as never)).toThrow(TypeError);
   expect(() => ring.owner(2n ** 64n)).toThrow(RangeError);
 });
 
-test('more owners than nodes are a shorter list', () => {
+test('requesting more owners than there are nodes returns a shorter list', () => {
   expect(ring.owners('key', { n: 9 })).toHaveLength(3);
 });
 
-test('rings of two dialects have no plan', () => {
+test('diff rejects rings with different dialects', () => {
   const other = Ring.of(['a'], { dialect: { ...ring.dialect, name: 'other' } });
   expect(() => diff(ring, other)).toThrow(expect.objectContaining({ name: 'RingError', code: 'different-dialects' }));
 });
@@ -217,7 +217,7 @@ test('rings of two dialects have no plan', () => {
 describe('stored bytes', () => {
   const bytes = ring.toBytes();
 
-  test('that are cut short, altered or something else are refused with what was wrong', () => {
+  test('that are truncated, corrupted or of another kind throw a descriptive error', () => {
     for (let length = 0; length < bytes.length; length++)
       expect(() => Ring.from(bytes.subarray(0, length))).toThrow(expect.objectContaining({ name: 'DecodeError' }));
     const altered = Uint8Array.from(bytes, (byte, i) => (i === 20 ? byte ^ 1 : byte));
@@ -227,7 +227,7 @@ describe('stored bytes', () => {
     );
   });
 
-  test('that ask for more points than a ring can have are refused as bytes', () => {
+  test('that specify too many points throw a DecodeError', () => {
     const heavy = Ring.of([{ id: 'a', weight: 1e6 }], { pointsPerNode: 1 }).toBytes();
     const few = { ...ring.dialect, pointsPerNode: { default: 1, min: 1, max: 8 }, points: ring.dialect.points };
     const dense = Ring.of([{ id: 'a', weight: 20 }], {
@@ -241,7 +241,7 @@ describe('stored bytes', () => {
     expect(() => Ring.from(dense.toBytes())).toThrow('pointsPerNode must be an integer 1..65536');
   });
 
-  test('of another dialect ask for it', () => {
+  test('of another dialect require that dialect as an option', () => {
     const other = Ring.of(['a'], { dialect: { ...ring.dialect, name: 'other' } });
     for (const source of [other.toBytes(), other.toJSON()]) {
       expect(() => Ring.from(source)).toThrow(expect.objectContaining({ name: 'RingError', code: 'unknown-dialect' }));
@@ -267,7 +267,7 @@ test.each<[string, (json: RingJson) => unknown, string, string]>([
     'fingerprint must be',
   ],
   ['bad points', (json) => ({ ...json, pointsPerNode: '512' }), 'bad-option', 'pointsPerNode must be an integer'],
-])('the JSON of a ring with %s is refused', (_, change, code, message) => {
+])('the JSON of a ring with %s is rejected', (_, change, code, message) => {
   expect(() => Ring.from(change(ring.toJSON()) as RingJson)).toThrow(
     expect.objectContaining({ code, message: expect.stringContaining(message) as string }),
   );
@@ -301,7 +301,7 @@ test.each<[string, (json: PlanJson) => unknown, string]>([
     'ranges[1] must be a range within 5..',
   ],
   ['a range past the end', (json) => ({ ...json, ranges: [[0, 2 ** 32 + 1, [0], [1]]] }), 'ranges[0] must be a range'],
-  ['a range from nobody', (json) => ({ ...json, ranges: [[0, 5, [], [1]]] }), 'ranges[0].from must be'],
+  ['a range without a source node', (json) => ({ ...json, ranges: [[0, 5, [], [1]]] }), 'ranges[0].from must be'],
   ['a node twice', (json) => ({ ...json, replicas: 2, ranges: [[0, 5, [0], [1, 1]]] }), 'ranges[0].to must be'],
   ['more nodes than replicas', (json) => ({ ...json, ranges: [[0, 5, [0], [0, 1]]] }), 'ranges[0].to must be'],
   [
@@ -310,7 +310,7 @@ test.each<[string, (json: PlanJson) => unknown, string]>([
     'ranges[0].to must be a list of indices into ids, got 99',
   ],
   ['a range that is no range', (json) => ({ ...json, ranges: [['0', 5, [0], [1]]] }), 'ranges[0] must be a range'],
-])('the JSON of a plan with %s is refused', (_, change, message) => {
+])('the JSON of a plan with %s is rejected', (_, change, message) => {
   const json = diff(ring, ring.with('d')).toJSON();
   expect(() => MigrationPlan.from(change(json) as PlanJson)).toThrow(
     expect.objectContaining({

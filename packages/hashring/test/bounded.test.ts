@@ -14,7 +14,7 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ type: fc.constantFrom('down' as const, 'up' as const), node: fc.nat(7) }) },
 );
 
-test('whatever happens, no acquire takes a node above its capacity, and none fails while a node is up', () => {
+test('acquire never exceeds a node’s capacity, and never fails while a node is up', () => {
   holds(
     fc.property(
       nodesOf(1, 8),
@@ -68,7 +68,7 @@ test('whatever happens, no acquire takes a node above its capacity, and none fai
 });
 
 describe('a key', () => {
-  test('goes to its owner while that has room, and then along the ring', () => {
+  test('goes to its owner until that is full, and then to the next node on the ring', () => {
     const ring = Ring.of(['a', 'b', 'c', 'd']);
     const loads = bounded(ring, { epsilon: 0.25 });
     const [first, second, third] = ring.owners('hot', { n: 3 });
@@ -78,7 +78,7 @@ describe('a key', () => {
     expect(loads.capacityOf('a')).toBe(Math.ceil((1.25 * 5) / 4));
   });
 
-  test('with all the room in the world is placed as on the ring itself', () => {
+  test('goes to its owner if capacity is ample', () => {
     const ring = Ring.of(['a', 'b', 'c']);
     const loads = bounded(ring, { epsilon: 1000 });
     for (const key of keysOf(500)) expect(loads.acquire(key).node).toBe(ring.owner(key));
@@ -92,7 +92,7 @@ describe('a key', () => {
   });
 });
 
-test('keys spread within the bound, and few of them leave their owner', () => {
+test('loads stay within the bound, and most keys stay with their owner', () => {
   const ring = Ring.of(Array.from({ length: 20 }, (_, i) => `node-${i}`));
   const count = 20_000;
   for (const [epsilon, most] of [
@@ -106,7 +106,7 @@ test('keys spread within the bound, and few of them leave their owner', () => {
   }
 });
 
-test('when one node goes down, the keys that move are few more than those it had', () => {
+test('when a node goes down, few keys other than its own move', () => {
   const ring = Ring.of(Array.from({ length: 20 }, (_, i) => `node-${i}`));
   const keys = keysOf(20_000);
   const placed = (down: string[]) => {
@@ -122,7 +122,7 @@ test('when one node goes down, the keys that move are few more than those it had
   expect(moved).toBeLessThan(2 * had);
 });
 
-test('it can follow the ring: loads and downs of the nodes that stay are kept', () => {
+test('follow keeps the load and state of the remaining nodes', () => {
   const ring = Ring.of(['a', 'b', 'c']);
   const loads = bounded(ring, { epsilon: 1000 });
   const leases = keysOf(30).map((key) => loads.acquire(key));
@@ -139,7 +139,7 @@ test('it can follow the ring: loads and downs of the nodes that stay are kept', 
   expect([loads.inFlight, loads.loadOf('a'), loads.loadOf('c')]).toEqual([0, 0, 0]);
 });
 
-test('nodes that no point stands for are given nothing, and don’t count', () => {
+test('nodes without points receive no requests and add no capacity', () => {
   const dialect = { ...Ring.of(['a']).dialect, name: 'sparse', points: () => [Uint32Array.of(1), Uint32Array.of()] };
   const loads = bounded(Ring.of(['a', 'b'], { dialect }), { epsilon: 0.01 });
   for (const key of keysOf(50)) expect(loads.acquire(key).node).toBe('a');

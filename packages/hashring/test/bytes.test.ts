@@ -11,13 +11,11 @@ import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
 
 const small = { pointsPerNode: 4 };
 const { dialect: own } = Ring.of(['a']);
-/** As our own, but with one point a node: bytes that ask for much cost a test little. */
+/** The default dialect with one point per node, so that inputs that specify many points stay cheap. */
 const light: RingDialect = { ...own, name: 'light', points: (members) => members.map((_, i) => Uint32Array.of(i)) };
 const listed: RingDialect = { ...light, name: 'listed', ties: 'first' };
 
-/**
- * That bytes name another dialect is a refusal too, if not the bytes' fault: what the laws ask for is that it is one.
- */
+/** Treats an unknown dialect as a decoding error, which is what the codec properties expect. */
 function refusing<T>(read: () => T): T {
   try {
     return read();
@@ -54,7 +52,7 @@ describe.each([own, listed])('the codec of the bytes, in the dialect $name', (di
   for (const law of codecLaws(codec)) test(law.name, () => void law.check());
 });
 
-describe('a ring out of bytes, by way of a dialect of few points', () => {
+describe('decoding with a dialect that has few points', () => {
   const codec: CodecUnderTest<Ring<Member>> = {
     encode: (ring) => ring.toBytes(),
     decode: (bytes) => refusing(() => Ring.from(bytes, { dialect: listed })),
@@ -71,7 +69,7 @@ describe('a ring out of bytes, by way of a dialect of few points', () => {
   for (const law of codecLaws(codec)) test(law.name, () => void law.check());
 });
 
-test('a ring comes back from bytes and from JSON with every key where it was', () => {
+test('a ring round-trips through bytes and JSON without moving any key', () => {
   holds(
     fc.property(nodesOf(1, 10), anyWeight, (nodes, weight) => {
       const ring = Ring.of(nodes, small).reweight(nodes[0]!.id, weight);
@@ -88,7 +86,7 @@ test('a ring comes back from bytes and from JSON with every key where it was', (
   );
 });
 
-test('equal rings have equal bytes and fingerprints, however they are listed and whatever else the nodes hold', () => {
+test('equal rings have equal bytes and fingerprints, regardless of node order and extra fields', () => {
   holds(
     fc.property(
       nodesOf(1, 10).chain((nodes) => fc.tuple(fc.constant(nodes), shuffled(nodes))),
@@ -106,7 +104,7 @@ test('equal rings have equal bytes and fingerprints, however they are listed and
   );
 });
 
-test('whatever tells two rings apart changes the fingerprint', () => {
+test('every difference between two rings changes the fingerprint', () => {
   const of = (weight: number, zone: string, options = {}) => Ring.of([{ id: 'a', weight, zone }, { id: 'b' }], options);
   const rings = [
     of(1, ''),
@@ -122,7 +120,7 @@ test('whatever tells two rings apart changes the fingerprint', () => {
   for (const { fingerprint } of rings) expect(fingerprint).toMatch(/^[0-9a-f]{16}$/);
 });
 
-test('the bytes are those of the README, field by field', () => {
+test('the bytes match the README, field by field', () => {
   const ring = Ring.of(
     [
       { id: 'b', weight: 2 },
@@ -164,13 +162,16 @@ const frozen = JSON.parse(readFileSync(new URL('vectors/ring-v1.json', import.me
   Frozen
 >;
 
-test.each(Object.entries(frozen))('version 1 is read and written as ever: %s', (_, { hex, json, keys, owners }) => {
-  const ring = Ring.from(bytesOf(hex));
-  expect(hexOf(ring.toBytes())).toBe(hex);
-  expect(ring.toJSON()).toEqual(json);
-  expect(hexOf(Ring.from(json).toBytes())).toBe(hex);
-  expect(keys.map((key) => ring.owner(key).id)).toEqual(owners);
-});
+test.each(Object.entries(frozen))(
+  'version 1 fixtures are read and written unchanged: %s',
+  (_, { hex, json, keys, owners }) => {
+    const ring = Ring.from(bytesOf(hex));
+    expect(hexOf(ring.toBytes())).toBe(hex);
+    expect(ring.toJSON()).toEqual(json);
+    expect(hexOf(Ring.from(json).toBytes())).toBe(hex);
+    expect(keys.map((key) => ring.owner(key).id)).toEqual(owners);
+  },
+);
 
 describe('revive', () => {
   const servers = new Map([
@@ -181,7 +182,7 @@ describe('revive', () => {
     .reweight('a', 3)
     .toBytes();
 
-  test('puts the caller’s own nodes in the place of the stored ones, whose weight and zone count', () => {
+  test('substitutes the caller’s nodes, and keeps the stored weights and zones', () => {
     const ring = Ring.from(bytes, { revive: ({ id }) => servers.get(id)! });
     expect([...servers.values()]).toContain(ring.owner('key'));
     expect(ring.weightOf('a')).toBe(3);
@@ -192,7 +193,7 @@ describe('revive', () => {
   test.each([
     ['another id', () => 'x'],
     ['nothing', () => undefined as never],
-  ])('may not give %s', (_, revive) => {
+  ])('must not return %s', (_, revive) => {
     expect(() => Ring.from(bytes, { revive })).toThrow(
       expect.objectContaining({ name: 'RingError', code: 'different-node' }),
     );

@@ -5,7 +5,7 @@ import { keysOf } from './properties.js';
 const named = (count: number, set = 0): string[] => Array.from({ length: count }, (_, i) => `s${set}-node-${i}`);
 const mean = (list: readonly number[]): number => list.reduce((sum, x) => sum + x, 0) / list.length;
 
-test('“consistent hashing moves only K/N keys” is true in expectation: a node more takes 1/(N+1), on average over names', () => {
+test('adding a node moves 1/(N+1) of the keys on average', () => {
   for (const nodes of [1, 4, 9, 24]) {
     const moved = Array.from(
       { length: 60 },
@@ -20,13 +20,13 @@ test('“consistent hashing moves only K/N keys” is true in expectation: a nod
   }
 });
 
-test('and of a modulus it is false: 1/(N+1) of the keys stay, the others all move', () => {
+test('with modulo hashing, adding a node moves all but 1/(N+1) of the keys', () => {
   const keys = Array.from({ length: 20_000 }, (_, i) => i);
   const moved = keys.filter((key) => key % 9 !== key % 10).length / keys.length;
   expect(moved).toBeCloseTo(1 - 1 / 10, 2);
 });
 
-test('“the load of a failed server falls on its neighbour” is true of a ring with one point a node', () => {
+test('with one point per node, a failed node’s load goes to its neighbor', () => {
   for (let set = 0; set < 20; set++) {
     const ring = Ring.of(named(10, set), { pointsPerNode: 1 });
     for (const failed of ring.nodes) {
@@ -38,7 +38,7 @@ test('“the load of a failed server falls on its neighbour” is true of a ring
   }
 });
 
-test('“extra points spread it” is true: with 512 points a node, each of the other nine takes about a ninth', () => {
+test('with 512 points per node, a failed node’s load spreads evenly over the other nine', () => {
   const ring = Ring.of(named(10));
   for (const failed of ring.nodes) {
     const { moved, nodes } = ring.preview({ remove: [failed] });

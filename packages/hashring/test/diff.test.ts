@@ -30,30 +30,27 @@ const anyOptions = fc.record({
   spread: fc.constantFrom(undefined, 'zone' as const),
 });
 
-test.each(searches)(
-  'a plan says of every position what the two rings say, at the ends of its ranges too (%s)',
-  (search) => {
-    holds(
-      fc.property(twoLists, anyOptions, fc.array(fc.nat(CIRCLE - 1)), ([a, b], { replicas, spread }, positions) => {
-        const options = { dialect: dialectOf(search), pointsPerNode: 4 };
-        const before = Ring.of(a, options);
-        const after = Ring.of(b, options);
-        const plan = diff(before, after, { replicas, spread });
-        const ends = plan.ranges
-          .flatMap(({ start, end }) => [start - 1, start, end - 1, end])
-          .filter((at) => at >= 0 && at < CIRCLE);
-        for (const at of [...positions, ...ends]) {
-          const from = ids(before.owners(at, { n: replicas, spread }));
-          const to = ids(after.owners(at, { n: replicas, spread }));
-          const range = plan.moves(at);
-          if ([...from].sort().join() === [...to].sort().join()) expect(range, `position ${at}`).toBeUndefined();
-          else expect(range, `position ${at}`).toMatchObject({ from, to });
-        }
-      }),
-      60,
-    );
-  },
-);
+test.each(searches)('a plan agrees with both rings at every position, including range boundaries (%s)', (search) => {
+  holds(
+    fc.property(twoLists, anyOptions, fc.array(fc.nat(CIRCLE - 1)), ([a, b], { replicas, spread }, positions) => {
+      const options = { dialect: dialectOf(search), pointsPerNode: 4 };
+      const before = Ring.of(a, options);
+      const after = Ring.of(b, options);
+      const plan = diff(before, after, { replicas, spread });
+      const ends = plan.ranges
+        .flatMap(({ start, end }) => [start - 1, start, end - 1, end])
+        .filter((at) => at >= 0 && at < CIRCLE);
+      for (const at of [...positions, ...ends]) {
+        const from = ids(before.owners(at, { n: replicas, spread }));
+        const to = ids(after.owners(at, { n: replicas, spread }));
+        const range = plan.moves(at);
+        if ([...from].sort().join() === [...to].sort().join()) expect(range, `position ${at}`).toBeUndefined();
+        else expect(range, `position ${at}`).toMatchObject({ from, to });
+      }
+    }),
+    60,
+  );
+});
 
 test('ranges are in order, apart or different from their neighbours, and add up to what moves', () => {
   holds(
@@ -76,7 +73,7 @@ test('ranges are in order, apart or different from their neighbours, and add up 
   );
 });
 
-test('copies bring the keys of a range to each node that lacks them, from one that has them', () => {
+test('every new replica copies its range from an old replica', () => {
   holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
       const plan = diff(Ring.of(a, { pointsPerNode: 4 }), Ring.of(b, { pointsPerNode: 4 }), options);
@@ -96,7 +93,7 @@ test('copies bring the keys of a range to each node that lacks them, from one th
   );
 });
 
-more('with one replica and one node more, everything goes to that node, from each in proportion to what it had', () => {
+more('with one replica, an added node receives all moved keys, in proportion to the old shares', () => {
   const before = Ring.of(['a', 'b', 'c']);
   const plan = diff(before, before.with('d'));
   expect(plan.matrix.map(({ to }) => to)).toEqual(['d', 'd', 'd']);
@@ -114,7 +111,7 @@ more('with one replica and one node more, everything goes to that node, from eac
   }
 });
 
-more('a plan comes back from JSON as it was, so that an executor can go on with it', () => {
+more('a plan round-trips through JSON', () => {
   holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
       const plan = diff(Ring.of(a, { pointsPerNode: 4 }), Ring.of(b, { pointsPerNode: 4 }), options);
@@ -126,25 +123,25 @@ more('a plan comes back from JSON as it was, so that an executor can go on with 
   );
 });
 
-test('a plan whose node is no index into its ids is refused', () => {
+test('a plan with an invalid node index is rejected', () => {
   const ring = Ring.of(['a', 'b']);
   const json = JSON.parse(JSON.stringify(diff(ring, ring.with('c'))));
   json.ranges = [[0, 10, ['length'], [0]]];
   expect(() => MigrationPlan.from(json)).toThrow(expect.objectContaining({ code: 'bad-json' }));
 });
 
-test('a plan knows the fingerprints of its rings', () => {
+test('a plan records the fingerprints of both rings', () => {
   const before = Ring.of(['a', 'b']);
   const after = before.without('a');
   expect(diff(before, after)).toMatchObject({ before: before.fingerprint, after: after.fingerprint, replicas: 1 });
 });
 
-test('between equal rings there is nothing to do', () => {
+test('the plan between equal rings is empty', () => {
   const ring = Ring.of(['a', 'b', 'c']);
   expect(diff(ring, Ring.of(['c', 'b', 'a']), { replicas: 2 })).toMatchObject({ ranges: [], moved: 0, matrix: [] });
 });
 
-test('in a dialect of 64 bits ranges have fractions, and keys on either side of a boundary are told apart', () => {
+test('a 64-bit dialect has fractional ranges that separate keys on either side of a boundary', () => {
   const wide: RingDialect = {
     ...own,
     name: 'wide',

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Ring } from '../src/index.js';
 import { keysOf } from './properties.js';
 
-test('an explanation names hash, point, virtual node and the way there', () => {
+test('explain reports the position, point, virtual node and distance', () => {
   const ring = Ring.of(['a', 'b', 'c'], { pointsPerNode: 4 });
   const points = ring.points();
   let wraps = 0;
@@ -26,7 +26,7 @@ test('an explanation names hash, point, virtual node and the way there', () => {
   expect(wraps).toBeGreaterThan(0);
 });
 
-test('the next nodes are those of the preference list, each at its first point after the key', () => {
+test('the next nodes follow the preference list, each at its first point after the key', () => {
   const ring = Ring.of(['a', 'b', 'c', 'd'], { pointsPerNode: 4 });
   const points = ring.points();
   for (const key of keysOf(100)) {

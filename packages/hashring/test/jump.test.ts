@@ -64,7 +64,7 @@ test('jump hash follows the paper’s generator: key · 2862933555777941757 + 1,
 });
 
 describe.each(Object.entries(functions))('%s', (_, bucketOf) => {
-  test('with one bucket more a key stays or goes to the new one', () => {
+  test('adding a bucket leaves a key in place or moves it to the new bucket', () => {
     holds(
       fc.property(
         anyHash,
@@ -80,7 +80,7 @@ describe.each(Object.entries(functions))('%s', (_, bucketOf) => {
     );
   });
 
-  test.each([0, -1, 1.5, 2 ** 31, Number.NaN, '8'])('refuses %s buckets', (buckets) => {
+  test.each([0, -1, 1.5, 2 ** 31, Number.NaN, '8'])('rejects %s buckets', (buckets) => {
     expect(() => bucketOf(lanesOf(1n), buckets as number)).toThrow(RangeError);
     expect(() => bucketOf(lanesOf(1n), buckets as number)).toThrow('buckets must be an integer 1..2147483647');
   });
@@ -94,7 +94,7 @@ const strategies = [
 describe.each(strategies)('$name', ({ of }) => {
   const keys = keysOf(20_000);
 
-  test('gives each node its share, within what chance allows', () => {
+  test('distributes keys uniformly (chi-squared test)', () => {
     const counts = new Map<NumberedNode, number>();
     for (const node of of(['a', 'b', 'c', 'd', 'e', 'f', 'g']).ownerMany(keys))
       counts.set(node, (counts.get(node) ?? 0) + 1);
@@ -113,7 +113,7 @@ describe.each(strategies)('$name', ({ of }) => {
     }
   });
 
-  test('the node that came last can leave, and its keys go back', () => {
+  test('removing the last node restores the previous placement', () => {
     const two = of([{ id: 'a' }, { id: 'b' }]);
     const three = two.with({ id: 'c' });
     expect(three.withoutLast().ownerMany(keys.slice(0, 500))).toEqual(two.ownerMany(keys.slice(0, 500)));
@@ -127,7 +127,7 @@ describe.each(strategies)('$name', ({ of }) => {
     expect(other).toEqual(one.map((node) => swap[String(node)]));
   });
 
-  test('refuses weights, duplicates and emptiness', () => {
+  test('rejects weights, duplicates and an empty list', () => {
     expect(() => of([{ id: 'a', weight: 2 as never }])).toThrow('weight must be absent');
     expect(() => of(['a', 'a'])).toThrow(expect.objectContaining({ code: 'duplicate-node' }));
     expect(() => of([])).toThrow(expect.objectContaining({ code: 'empty-ring' }));

@@ -3,7 +3,7 @@ import { Ring } from '../src/index.js';
 import * as lean from '../src/lean.js';
 import { keysOf } from './properties.js';
 
-test('the lean ring places every key as the whole one does, through every change', () => {
+test('the lean ring places every key like the full ring, after every change', () => {
   const nodes = [
     { id: 'a', zone: 'x' },
     { id: 'b', weight: 2, zone: 'y' },
@@ -26,7 +26,7 @@ test('the lean ring places every key as the whole one does, through every change
   }
 });
 
-test('what comes of changing a whole ring is a whole ring', () => {
+test('changing a full ring returns a full ring', () => {
   const ring: Ring<string> = Ring.of(['a', 'b']);
   for (const changed of [ring.with('c'), ring.without('a'), ring.reweight('a', 2), ring.apply({ add: ['c'] })])
     expect(changed.fingerprint).toMatch(/^[0-9a-f]{16}$/);

@@ -28,7 +28,7 @@ test('each change is a new ring, a new epoch and one event', () => {
   expect(first.nodes).toEqual(['a', 'b', 'c']);
 });
 
-test('the event offers the migration plan, with the options that one asks for', () => {
+test('the event computes a migration plan with the given options', () => {
   const held = manager();
   let change: RingChanged<string> | undefined;
   held.on('change', (told) => {
@@ -39,7 +39,7 @@ test('the event offers the migration plan, with the options that one asks for', 
   expect(change!.plan({ replicas: 2 }).moved).toBeGreaterThan(change!.plan().moved);
 });
 
-test('it answers from the ring in force', () => {
+test('lookups use the current ring', () => {
   const held = manager();
   held.remove('a');
   expect(held.owner('key')).toBe(held.ring.owner('key'));
@@ -47,7 +47,7 @@ test('it answers from the ring in force', () => {
   expect(held.preview({ remove: ['b'] })).toEqual(held.ring.preview({ remove: ['b'] }));
 });
 
-test('a change that fails leaves ring and epoch as they were, and tells nobody', () => {
+test('a failed change leaves the ring and epoch unchanged and emits no event', () => {
   const held = manager();
   const { ring } = held;
   held.on('change', () => expect.unreachable());
@@ -65,7 +65,7 @@ test('a change that fails leaves ring and epoch as they were, and tells nobody',
   expect(held.epoch).toBe(0);
 });
 
-test('a listener sees the ring already swapped, and may change it: the others hear of both changes in order', () => {
+test('a listener sees the new ring and may change it, and other listeners receive both events in order', () => {
   const held = manager();
   const heard: string[] = [];
   held.on('change', ({ epoch, after }) => {
@@ -79,7 +79,7 @@ test('a listener sees the ring already swapped, and may change it: the others he
   expect(held.ring.nodes).toEqual(['a', 'b', 'c', 'd', 'e']);
 });
 
-test('a listener that throws keeps no other from being told, and the change stands', () => {
+test('if a listener throws, the others are still called and the change remains', () => {
   const held = manager();
   const heard: number[] = [];
   const broken = new Error('broken listener');

@@ -18,7 +18,7 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
   const options = { dialect, pointsPerNode: 8 };
   const anyRing = (min: number, max: number) => nodesOf(min, max).map((nodes) => Ring.of(nodes, options));
 
-  test('begins with the owner, names distinct nodes, and is as long as asked or as there are nodes', () => {
+  test('starts with the owner and has min(n, size) distinct nodes', () => {
     holds(
       fc.property(anyRing(1, 12), fc.integer({ min: 1, max: 20 }), (ring, n) => {
         for (const key of keys) {
@@ -30,7 +30,7 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
     );
   });
 
-  test.each([undefined, 'zone'] as const)('for n is the beginning of the list for n + 1, spread: %s', (spread) => {
+  test.each([undefined, 'zone'] as const)('for n is a prefix of the list for n + 1, spread: %s', (spread) => {
     holds(
       fc.property(anyRing(1, 14), fc.array(fc.nat(13), { maxLength: 4 }), (ring, down) => {
         const skip = down.flatMap((i) => ring.members[i]?.id ?? []);
@@ -43,7 +43,7 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
     );
   });
 
-  test('goes on as if each node on it had left in turn', () => {
+  test('lists the successive owners as each node is removed', () => {
     holds(
       fc.property(anyRing(2, 8), (ring) => {
         for (const key of keys.slice(0, 10)) {
@@ -59,7 +59,7 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
   });
 
   test.each([undefined, 'zone'] as const)(
-    'without skipped nodes is that of a ring without them, spread: %s',
+    'with skipped nodes equals the list of a ring without them, spread: %s',
     (spread) => {
       holds(
         fc.property(anyRing(2, 12), fc.uniqueArray(fc.nat(11), { maxLength: 6 }), (ring, down) => {
@@ -95,7 +95,7 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
   });
 });
 
-test('a predicate is asked at most once a node and call', () => {
+test('a skip predicate is called at most once per node and call', () => {
   const ring = Ring.of(['a', 'b', 'c', 'd']);
   for (const key of keys) {
     const asked: string[] = [];
@@ -111,7 +111,7 @@ test('when every node is skipped the list is empty', () => {
   expect(ring.owners('key', { n: 2, spread: 'zone', skip: () => true })).toEqual([]);
 });
 
-test('a node without a point is on no list, and nothing waits for it', () => {
+test('a node without points is never listed, and the search still terminates', () => {
   const dialect = { ...own, name: 'sparse', points: () => [Uint32Array.of(1), Uint32Array.of(), Uint32Array.of(9)] };
   const ring = Ring.of(['a', 'b', 'c'], { dialect });
   expect(ring.owners('key', { n: 3 }).sort()).toEqual(['a', 'c']);

@@ -55,7 +55,7 @@ test.each(searches)('shares add up to 1, and are the lengths of the ranges (%s)'
   );
 });
 
-test('exact shares are what sampled keys show', () => {
+test('exact shares match sampled keys', () => {
   const ring = Ring.of([{ id: 'a' }, { id: 'b', weight: 2 }, { id: 'c', weight: 0.5 }]);
   const count = 200_000;
   const met = new Map<string, number>();
@@ -79,7 +79,7 @@ more('at 100 nodes the default is within 15 % of even: the median of 40 sets of 
   expect(balance[20]).toBeLessThanOrEqual(1.15);
 });
 
-test('a preview tells what the change then does', () => {
+test('preview predicts the effect of a change', () => {
   holds(
     fc.property(nodesOf(3, 9), anyWeight, (nodes, weight) => {
       const [a, b, c, ...rest] = nodes as [(typeof nodes)[0], (typeof nodes)[0], (typeof nodes)[0], ...typeof nodes];

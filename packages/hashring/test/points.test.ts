@@ -68,7 +68,7 @@ const contentOf = (table: PointTable) => ({
 });
 
 describe.each(['at-or-above', 'above', 'nearest'] as const)('the search for the point that is %s', (search) => {
-  test.each(['first', 'last'] as const)('finds what reading all points finds, ties going to the %s', (ties) => {
+  test.each(['first', 'last'] as const)('matches a linear scan, with ties going to the %s', (ties) => {
     holds(
       fc.property(anyPoints(1), fc.array(anyPosition, { minLength: 1 }), (nodes, keys) => {
         const table = tableFor(nodes, false, ties);
@@ -84,7 +84,7 @@ describe.each(['at-or-above', 'above', 'nearest'] as const)('the search for the 
   });
 });
 
-test('points of 64 bits are told apart by their lower halves where the upper ones are equal', () => {
+test('64-bit points with equal upper halves are ordered by their lower halves', () => {
   holds(
     fc.property(anyPoints(2), fc.array(fc.tuple(anyPosition, anyPosition), { minLength: 1 }), (nodes, keys) => {
       const table = tableFor(nodes, true, 'first');
@@ -98,7 +98,7 @@ test('points of 64 bits are told apart by their lower halves where the upper one
   );
 });
 
-test('a table into which points were merged is the one that would have been built of all', () => {
+test('merging points gives the same table as building from scratch', () => {
   holds(
     fc.property(
       fc.constantFrom<1 | 2>(1, 2).chain((perPoint) => fc.tuple(fc.constant(perPoint === 2), anyPoints(perPoint))),
@@ -144,7 +144,7 @@ test('a table into which points were merged is the one that would have been buil
   );
 });
 
-test('a bucket that thousands of points crowd into is still searched right', () => {
+test('a bucket with thousands of points is searched correctly', () => {
   const crowd = Uint32Array.from({ length: 5000 }, (_, i) => 0x12340000 + 3 * i);
   const others = Uint32Array.from({ length: 100 }, (_, i) => i * 40_000_000);
   const nodes = [crowd, others];
@@ -156,7 +156,7 @@ test('a bucket that thousands of points crowd into is still searched right', () 
     );
 });
 
-test('owners beyond 65,535 are kept apart', () => {
+test('node indices above 65,535 stay distinct', () => {
   const nodes = Array.from({ length: 70_000 }, (_, i) => Uint32Array.of(i * 61_000));
   const table = tableFor(nodes, false, 'id');
   expect(table.owners[table.atOrAbove(69_999 * 61_000)]).toBe(69_999);

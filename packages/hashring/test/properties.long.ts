@@ -1,4 +1,4 @@
-/** The laws again, on as many more examples as `DSYS_SCALE` says, which `properties.ts` reads. `DSYS_SEED` chooses others. */
+/** Runs the property tests with `DSYS_SCALE` times as many examples. `DSYS_SEED` selects other examples. */
 import './bounded.test.js';
 import './diff.test.js';
 import './owners.test.js';

@@ -5,7 +5,7 @@ const seed = Number(process.env['DSYS_SEED'] ?? 3);
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 
 /**
- * Checks a law on examples that follow from one seed: `DSYS_SEED=7 vitest run test/NAME.test.ts` tries others, and
+ * Checks a property on seeded examples: `DSYS_SEED=7 vitest run test/NAME.test.ts` tries others, and
  * replays a failure.
  */
 export function holds<T>(property: IPropertyWithHooks<T>, runs = 100): void {

@@ -6,7 +6,7 @@ import { Recent } from '../src/recent.js';
 const NODES = Array.from({ length: 20 }, (_, i) => `node-${i}`);
 const keys = (count: number, of: string): string[] => Array.from({ length: count }, (_, i) => `${of}:${i}`);
 
-test('a ring that is asked again and again answers as one that remembers nothing', () => {
+test('cached lookups match uncached lookups', () => {
   const ring = Ring.of(NODES, { pointsPerNode: 16 });
   const plain = CoreRing.of(NODES, { pointsPerNode: 16 });
   const few = keys(1000, 'few');
@@ -17,7 +17,7 @@ test('a ring that is asked again and again answers as one that remembers nothing
   expect(few.map((key) => ring.owner(key))).toEqual(expected);
 });
 
-/** Asks for each, and says how many were known. */
+/** Looks up each key and returns the number of cache hits. */
 const ask = (recent: Recent, list: readonly string[]): number => {
   let known = 0;
   for (const key of list)
@@ -26,7 +26,7 @@ const ask = (recent: Recent, list: readonly string[]): number => {
   return known;
 };
 
-test('the memory goes on while it knows the answers, and rests longer each time when it does not', () => {
+test('the cache stays active while it hits, and is bypassed for longer after each run of misses', () => {
   const recent = new Recent();
   recent.rest = 0;
   const few = keys(1000, 'few');
@@ -40,7 +40,7 @@ test('the memory goes on while it knows the answers, and rests longer each time 
   expect(ask(recent, few)).toBe(0);
 });
 
-test('the memory keeps short strings alone, and no more than 4,096 of them', () => {
+test('the cache holds only short strings, and at most 4,096', () => {
   const recent = new Recent();
   const long = ['x'.repeat(33)];
   expect(ask(recent, long) + ask(recent, long)).toBe(0);
@@ -51,7 +51,7 @@ test('the memory keeps short strings alone, and no more than 4,096 of them', () 
   expect(ask(recent, more)).toBe(2096);
 });
 
-test('a ring behind a proxy, as frameworks keep reactive state, still finds owners', () => {
+test('lookups work on a ring wrapped in a Proxy', () => {
   const ring = Ring.of(NODES, { pointsPerNode: 16 });
   const wrapped = new Proxy(ring, {});
   expect(wrapped.owner('user:1')).toBe(ring.owner('user:1'));

@@ -51,7 +51,7 @@ describe('the rules of the default dialect', () => {
       expect(Ring.of([{ id: 'a', weight }]).pointCount, `weight ${weight}`).toBe(count);
   });
 
-  test('the points of a node are a beginning of those that it has with more weight', () => {
+  test('increasing a node’s weight only appends points', () => {
     const light = Ring.of([{ id: 'a', weight: 0.7 }]).points();
     const heavy = Ring.of([{ id: 'a', weight: 1.9 }]).points();
     const key = ({ position, virtualNode }: { position: number; virtualNode: number }) => `${virtualNode}@${position}`;
@@ -62,7 +62,7 @@ describe('the rules of the default dialect', () => {
 describe('what a change moves', () => {
   const keys = keysOf(400);
 
-  test('a node that comes takes keys for itself, and moves none between two others', () => {
+  test('adding a node moves keys only to that node', () => {
     holds(
       fc.property(nodesOf(2, 12), (nodes) => {
         const [added, ...rest] = nodes as [RingNodeObject, ...RingNodeObject[]];
@@ -76,7 +76,7 @@ describe('what a change moves', () => {
     );
   });
 
-  test('a node that goes gives its keys away, and moves none between two others', () => {
+  test('removing a node moves keys only from that node', () => {
     holds(
       fc.property(nodesOf(2, 12), (nodes) => {
         const [gone] = nodes as [RingNodeObject];
@@ -91,7 +91,7 @@ describe('what a change moves', () => {
     );
   });
 
-  test('a node that gets more weight takes keys, one that gets less gives some, and none moves between two others', () => {
+  test('reweighting a node moves keys only to or from that node', () => {
     holds(
       fc.property(nodesOf(2, 12), anyWeight, (nodes, weight) => {
         const [changed] = nodes as [RingNodeObject];
@@ -107,7 +107,7 @@ describe('what a change moves', () => {
     );
   });
 
-  test('a zone is where a node stands, and moves no key', () => {
+  test('changing a zone moves no key', () => {
     holds(
       fc.property(nodesOf(1, 12), (nodes) => {
         const moved = nodes.map((node) => ({ ...node, zone: 'elsewhere' }));
@@ -116,7 +116,7 @@ describe('what a change moves', () => {
     );
   });
 
-  test('any way to the same nodes gives the same ring', () => {
+  test('the ring does not depend on the history of changes', () => {
     holds(
       fc.property(
         nodesOf(1, 10).chain((nodes) => fc.tuple(fc.constant(nodes), shuffled(nodes), nodesOf(0, 4))),
@@ -136,7 +136,7 @@ describe('what a change moves', () => {
     );
   });
 
-  test('several changes at once are those changes one by one', () => {
+  test('a combined change equals the same changes applied separately', () => {
     holds(
       fc.property(nodesOf(4, 10), anyWeight, (nodes, weight) => {
         const [a, b, c, ...rest] = nodes as [RingNodeObject, RingNodeObject, RingNodeObject, ...RingNodeObject[]];
@@ -149,7 +149,7 @@ describe('what a change moves', () => {
     );
   });
 
-  test('one change can put another node in the place of one with the same id', () => {
+  test('one change can replace a node with another of the same id', () => {
     const ring = Ring.of([
       { id: 'a', port: 1 },
       { id: 'b', port: 1 },
@@ -159,7 +159,7 @@ describe('what a change moves', () => {
     expect(replaced.fingerprint).toBe(ring.fingerprint);
   });
 
-  test('a ring stays as it was when others are made from it', () => {
+  test('deriving a ring leaves the original unchanged', () => {
     const ring = Ring.of(['a', 'b', 'c']);
     const before = { bytes: ring.toBytes(), points: ring.points(), nodes: [...ring.nodes] };
     ring.with('d').without('a').reweight('b', 3);
@@ -194,8 +194,8 @@ describe('points at one position', () => {
   });
 });
 
-describe('the nodes that come out', () => {
-  test('are the very objects that were put in', () => {
+describe('returned nodes', () => {
+  test('are the same objects that were passed in', () => {
     const nodes = [
       { id: 'a', url: new URL('http://a') },
       { id: 'b', url: new URL('http://b') },
@@ -208,7 +208,7 @@ describe('the nodes that come out', () => {
     expect([ring.has('b'), ring.has('c'), ring.get('c')]).toEqual([true, false, undefined]);
   });
 
-  test('of many keys at once are those of each key, into the array given', () => {
+  test('from ownerMany match owner, and fill the given array', () => {
     const ring = Ring.of(['a', 'b', 'c']);
     const keys = keysOf(50);
     const out = new Array<string>(99).fill('?');

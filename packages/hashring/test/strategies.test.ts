@@ -45,7 +45,7 @@ describe('rendezvous hashing', () => {
     );
   });
 
-  test('the preference list begins with the owner and goes on as if each node on it had left in turn', () => {
+  test('the preference list contains the successive owners as each node is removed', () => {
     holds(
       fc.property(nodesOf(2, 7), (nodes) => {
         const all = Rendezvous.of(nodes);
@@ -65,7 +65,7 @@ describe('rendezvous hashing', () => {
     );
   });
 
-  test('shares follow weights, within what chance allows', () => {
+  test('shares follow weights (chi-squared test)', () => {
     const nodes = [1, 2, 3, 0.5, 3.5].map((weight, i) => ({ id: `n${i}`, weight }));
     const many = keysOf(50_000);
     const counts = countsOf(Rendezvous.of(nodes).ownerMany(many));
@@ -86,7 +86,7 @@ describe('rendezvous hashing', () => {
     expect(keys.map((key) => withLogs.owners(key, { n: 1, skip: ['tiny'] })[0]!.id)).toEqual(plain);
   });
 
-  test('a few keys are where they were when this was written', () => {
+  test('placement matches frozen samples', () => {
     const nodes = [
       { id: 'a', weight: 1 },
       { id: 'b', weight: 2.5 },
@@ -118,7 +118,7 @@ describe('the logarithm made of + − × ÷', () => {
     );
   });
 
-  test('falls strictly from one bid to the next', () => {
+  test('is strictly decreasing', () => {
     const from = (u: number) => {
       for (let i = u; i < u + 5000; i++)
         expect(minusLog((i + 1.5) / 2 ** 32)).toBeLessThan(minusLog((i + 0.5) / 2 ** 32));
@@ -129,7 +129,7 @@ describe('the logarithm made of + − × ÷', () => {
 });
 
 describe('Maglev hashing', () => {
-  test('the table of the paper comes out (Eisenbud et al., table 1)', () => {
+  test('reproduces table 1 of Eisenbud et al.', () => {
     // B0: 3 0 4 1 5 2 6, B1: 0 2 4 6 1 3 5, B2: 3 4 5 6 0 1 2
     const turns = [
       [3, 4],
@@ -147,7 +147,7 @@ describe('Maglev hashing', () => {
     expect(maxOverMean).toBeLessThanOrEqual(1.03);
   });
 
-  test('with weights a share is its due, within the entries of a round or two', () => {
+  test('with weights, each share is within a round or two of its target', () => {
     holds(
       fc.property(nodesOf(1, 12), (nodes) => {
         const maglev = Maglev.of(nodes, { tableSize: 2503 });
@@ -192,7 +192,7 @@ describe('Maglev hashing', () => {
     expect(large).toBeLessThan(0.01);
   });
 
-  test('the preference list begins with the owner, names distinct nodes and passes over skipped ones', () => {
+  test('the preference list starts with the owner, has distinct nodes and omits skipped ones', () => {
     const maglev = Maglev.of(['a', 'b', 'c', 'd'], { tableSize: 251 });
     for (const key of keys) {
       const list = maglev.owners(key, { n: 9 });
@@ -210,18 +210,18 @@ describe('Maglev hashing', () => {
     expect(maglev.reweight('b', 2).ownership().nodes[1]!.share).toBeCloseTo(0.5, 2);
   });
 
-  test.each([0, 1, 4, 65_536, 5_000_013, 2.5, Number.NaN, '7'])('refuses a table of %s entries', (tableSize) => {
+  test.each([0, 1, 4, 65_536, 5_000_013, 2.5, Number.NaN, '7'])('rejects a table of %s entries', (tableSize) => {
     expect(() => Maglev.of(['a'], { tableSize: tableSize as number })).toThrow('tableSize must be a prime 3..5000011');
   });
 
-  test('refuses fewer entries than nodes', () => {
+  test('rejects fewer entries than nodes', () => {
     expect(() => Maglev.of(['a', 'b', 'c', 'd'], { tableSize: 3 })).toThrow(
       'tableSize must be at least the number of nodes, 4, got 3',
     );
   });
 });
 
-test('a ring, rendezvous and maglev are asked alike', () => {
+test('Ring, Rendezvous and Maglev share one interface', () => {
   for (const placement of [Ring.of(['a', 'b']), Rendezvous.of(['a', 'b']), Maglev.of(['a', 'b'])]) {
     expect(placement.size).toBe(2);
     expect(placement.nodes).toEqual(['a', 'b']);

@@ -21,7 +21,7 @@ const jumpBack = JumpBack.of(['a', 'b', 'c']);
 /** Code that is never run: it has only to compile, or not. */
 const compiles = (_: () => unknown): void => undefined;
 
-test('a strategy has the face of what it can do, and its capabilities say the same', () => {
+test('each strategy’s interfaces match its capabilities', () => {
   const faces: [Placement<string>, Ranked<string>?, Removable<string>?, Weighted<string>?][] = [
     [ring, ring, ring, ring],
     [rendezvous, rendezvous, rendezvous, rendezvous],
@@ -40,7 +40,7 @@ test('a strategy has the face of what it can do, and its capabilities say the sa
   }
 });
 
-test('what a strategy can’t do does not compile', () => {
+test('unsupported methods do not compile', () => {
   // @ts-expect-error: only the node that came last can leave
   compiles(() => jump.without('a'));
   // @ts-expect-error: only the node that came last can leave
@@ -88,7 +88,7 @@ test('nodes keep their own types', () => {
   compiles(() => Ring.of(servers).owners('key', { n: 1, skip: (node) => node.startsWith('a') }));
 });
 
-test('values that are read-only are read-only', () => {
+test('read-only values cannot be assigned', () => {
   // @ts-expect-error: nodes of a ring never change
   compiles(() => ring.nodes.push('d'));
   // @ts-expect-error: nor does its dialect

@@ -5,7 +5,7 @@ import { HyperLogLog, UltraLogLog } from '../src/index.js';
 import { hllOf, ullOf } from './good-codecs.js';
 import { toHex } from './support.js';
 
-/** Written by version 0.1.0 and never again: what was stored then is read, and written alike, for ever. */
+/** Fixtures written by version 0.1.0. Every later version must read and reproduce them. */
 const frozen = (name: string): Uint8Array => new Uint8Array(readFileSync(new URL(`./frozen/${name}`, import.meta.url)));
 
 export const FROZEN: readonly [name: string, make: () => { toBytes(): Uint8Array }][] = [
@@ -38,7 +38,7 @@ test('the layout is the one in the README', () => {
   expect(bytes.length).toBe(16 + 21 + 8);
 });
 
-test('a martingale goes on from where it was stored, to the last bit', () => {
+test('the martingale continues exactly after serialization', () => {
   for (const [sketch, more] of [
     [hllOf(5000, 10), HyperLogLog.fromBytes(hllOf(5000, 10).toBytes())],
     [ullOf(5000, 9), UltraLogLog.fromBytes(ullOf(5000, 9).toBytes())],
@@ -72,7 +72,7 @@ describe('a view', () => {
   });
 });
 
-describe('what is refused', () => {
+describe('invalid input', () => {
   const payload = (change: (payload: Uint8Array) => void): Uint8Array => {
     const bytes = hllOf(100, 4).toBytes();
     const inner = bytes.slice(16, -8);
@@ -82,7 +82,7 @@ describe('what is refused', () => {
   test.each([
     ['an UltraLogLog', ullOf(5, 3).toBytes(), /kind .* hll, found ull/, 'decode-other-kind'],
     [
-      'a version of tomorrow',
+      'a future version',
       sealEnvelope({ kind: 'hll', version: 2 }, new Uint8Array(30)),
       /version/,
       'decode-newer-version',
@@ -112,7 +112,7 @@ describe('what is refused', () => {
     expect(() => HyperLogLog.fromBytes(bytes)).toThrow(expect.objectContaining({ code }));
   });
 
-  test('no bytes at all, and what is no bytes', () => {
+  test('empty input and non-byte values', () => {
     expect(() => HyperLogLog.fromBytes(new Uint8Array(0))).toThrow(
       expect.objectContaining({ code: 'decode-truncated' }),
     );

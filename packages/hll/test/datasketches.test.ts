@@ -22,7 +22,8 @@ test.each(vectorJson<{ hll: readonly Made[] }>('datasketches/made.json').hll)(
     const ours = DataSketchesHyperLogLog.create({ precision: 12, type: read.type });
     ours.addMany(keys(0, n));
     expect(ours.registers()).toEqual(read.registers());
-    // A set is laid out anew, and its gaps are lost. C++ calls registers of 6 and 8 bits compact, Java and we do not.
+    // A set is laid out again, so its gaps are lost. C++ marks 6- and 8-bit registers as compact; Java and this package
+    // do not.
     const expected = bytes.slice();
     if (read.representation === 'hll' && read.type !== 'HLL_4') expected[5]! &= ~8;
     if (read.representation !== 'set') expect(toHex(read.toBytes())).toBe(toHex(expected));
@@ -57,18 +58,18 @@ if (OTHERS !== undefined)
         const written = ours.toBytes({ type });
         if (n > 384) written.set(bytes.subarray(8, 16), 8);
         expect(toHex(written)).toBe(toHex(bytes));
-        // A compact table has lost its gaps, so whoever reads it lays it out anew: DataSketches, too.
+        // A compact table has no gaps, so every reader, including DataSketches, lays it out again.
         if (read.representation !== 'set') expect(toHex(read.toBytes())).toBe(toHex(bytes));
         else expect([...read.toBytes()].sort()).toEqual([...bytes].sort());
       },
     );
   });
 
-test('a set gives way to registers once more than three quarters of its 512 places are taken', () => {
+test('a set switches to registers when more than three quarters of its 512 slots are used', () => {
   expect([of(384), of(385)].map(({ representation }) => representation)).toEqual(['set', 'hll']);
 });
 
-test('every form becomes every other one', () => {
+test('every type converts to every other type', () => {
   const sketch = own.get(100_000)!;
   for (const from of TYPES)
     for (const to of TYPES) {
@@ -90,7 +91,7 @@ test('a union of overlapping halves has the registers of the whole, out of order
   expect(Math.abs(merged.estimate() / 100_000 - 1)).toBeLessThan(0.05);
 });
 
-test('across precisions the lower one counts, in lists, sets and registers', () => {
+test('a merge uses the lower precision, for lists, sets and registers', () => {
   for (const n of [5, 300, 20_000])
     for (const k of [5, 300, 20_000]) {
       const low = of(n, 'HLL_8', 9);
@@ -150,7 +151,7 @@ test.each([
   ['a coupon twice', patched(of(5).toBytes(), 12, ...of(5).toBytes().subarray(8, 12)), /coupon/],
   ['a coupon without a value', patched(of(5).toBytes(), 8, 1, 0, 0, 0), /coupon/],
   ['a list and half a coupon', of(5).toBytes().subarray(0, 26), /coupons/],
-])('%s is refused', (_, bytes, message) => {
+])('%s is rejected', (_, bytes, message) => {
   expect(() => DataSketchesHyperLogLog.fromBytes(bytes)).toThrow(message);
   expect(() => DataSketchesHyperLogLog.fromBytes(bytes)).toThrow(
     expect.objectContaining({ code: expect.stringMatching(/^decode-/) }),
@@ -208,7 +209,7 @@ describe('updatable images, which keep the gaps of their tables', () => {
   });
 });
 
-test('strings count as UTF-16 where Hive and Druid have counted them so', () => {
+test('strings: utf16 matches Hive and Druid', () => {
   const visitors = [...keys(0, 1000), 'Zürich', '東京', '😀'];
   const hive = DataSketchesHyperLogLog.create();
   for (const visitor of visitors) hive.add(Buffer.from(visitor, 'utf16le')); // update(char[])

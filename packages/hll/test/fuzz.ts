@@ -4,8 +4,8 @@ import type { Reader } from './good-codecs.js';
 import { generator } from './support.js';
 
 /**
- * Random edits of good bytes, cut, lengthened, and bytes from nowhere: each is refused by a `DecodeError`, or read as a
- * sketch that is written and read again as the same. Returns how many were refused and accepted.
+ * Random edits of good bytes, cut, lengthened, and bytes from nowhere: each is rejected by a `DecodeError`, or read as
+ * a sketch that is written and read again as the same. Returns how many were rejected and accepted.
  */
 export function attack({ samples, read }: Reader, runs: number, seed: number): { refused: number; accepted: number } {
   const random = generator(seed);

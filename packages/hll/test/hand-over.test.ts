@@ -17,8 +17,8 @@ function sent(sketch: HyperLogLog): HyperLogLog {
   return fromTransferable(received.message);
 }
 
-test('a worker counts on without a copy, and hands the sketch back', async () => {
-  // Of Node 20 `--import` does not reach a worker's own file: it has to ask for TypeScript itself.
+test('a worker updates the sketch without copying and transfers it back', async () => {
+  // In Node.js 20, `--import` does not apply to a worker's entry file, so it must load TypeScript itself.
   const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx/esm/api')).href;
   const own = new URL('worker.ts', import.meta.url).href;
   const worker = new Worker(`import('${tsx}').then(({ register }) => (register(), import('${own}')))`, {
@@ -50,12 +50,12 @@ test('a worker counts on without a copy, and hands the sketch back', async () =>
   }
 });
 
-describe('handing over', () => {
+describe('transferring', () => {
   test.each([
     ['exact', 10],
     ['sparse', 500],
     ['dense', 50_000],
-  ])('an %s sketch moves without a copy, and goes on counting', (representation, n) => {
+  ])('an %s sketch moves without copying and remains usable', (representation, n) => {
     const sketch = hllOf(n, 14);
     expect(sketch.representation).toBe(representation);
     const bytes = sketch.toBytes();
@@ -68,7 +68,7 @@ describe('handing over', () => {
     expect(Math.abs(there.estimate() / (n + 5000) - 1)).toBeLessThan(0.04);
   });
 
-  test('a view copies first: your bytes stay', () => {
+  test('a view is copied first, so the caller’s bytes remain', () => {
     const bytes = hllOf(50_000, 12).toBytes();
     const there = sent(HyperLogLog.fromBytes(bytes, { view: true }));
     expect(there.toBytes()).toEqual(bytes);
@@ -84,8 +84,8 @@ describe('handing over', () => {
     ['a precision out of range', { ...toTransferable(hllOf(50_000, 12)).message, precision: 40 }],
     ['registers as words', { ...toTransferable(hllOf(50_000, 12)).message, state: new Uint32Array(3073) }],
     ['more tokens than the table has slots', { ...toTransferable(hllOf(300, 12)).message, count: 5000 }],
-    ['more hashes than there is room for', { ...toTransferable(hllOf(3, 12)).message, count: 50 }],
-  ])('%s is refused', (_, message) => {
+    ['more hashes than the capacity', { ...toTransferable(hllOf(3, 12)).message, count: 50 }],
+  ])('%s is rejected', (_, message) => {
     expect(() => fromTransferable(message as never)).toThrow(expect.objectContaining({ code: 'bad-option' }));
   });
 });

@@ -55,7 +55,7 @@ test('merging across precisions, folding, and becoming a HyperLogLog, as hash4j 
   }
 });
 
-test('a state of another length, or with registers that no hash leaves, is refused by name', () => {
+test('a state with an invalid length or impossible registers throws a descriptive error', () => {
   expect(() => ultraLogLogOfHash4j(new Uint8Array(100))).toThrow(/state .* expected 2\^3 to 2\^26 bytes, found 100/);
   expect(() => hyperLogLogOfHash4j(new Uint8Array(100))).toThrow(/state .* found 100/);
   const bad = new Uint8Array(256).fill(1);

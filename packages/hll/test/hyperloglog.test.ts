@@ -25,7 +25,7 @@ describe('counting', () => {
     expect(sketch.bounds()).toEqual({ lower: 32, estimate: 32, upper: 32 });
   });
 
-  test('goes on with tokens, and with registers when those take no more room', () => {
+  test('switches to tokens, and then to registers when they are no larger', () => {
     const sketch = HyperLogLog.create({ precision: 14 });
     let before = sketch.representation;
     const turns: [number, string][] = [];
@@ -44,7 +44,7 @@ describe('counting', () => {
   });
 
   test.each([4, 5, 6, 7, 8, 9, 10, 11, 12, 16, 18])(
-    'at precision %i stays within four standard errors at every turn',
+    'at precision %i stays within four standard errors at every change of representation',
     (precision) => {
       const sketch = HyperLogLog.create({ precision });
       for (let n = 1; n <= 4000; n++) {
@@ -101,8 +101,8 @@ describe('counting', () => {
   });
 });
 
-describe('hashes of the caller', () => {
-  test('feed a sketch that refuses keys; one that is fed with keys refuses hashes', () => {
+describe('caller-supplied hashes', () => {
+  test('require a sketch that rejects keys, and are rejected by a sketch of keys', () => {
     const sketch = HyperLogLog.create({ hash: 'other', precision: 10 });
     feed(sketch, 0, 50_000);
     expect(Math.abs(sketch.estimate() / 50_000 - 1)).toBeLessThan(3 * sketch.error);
@@ -129,7 +129,7 @@ describe('merging', () => {
     expect(Math.abs(merged.estimate() / 100_000 - 1)).toBeLessThan(3 * merged.error);
   });
 
-  test('an empty sketch ends no martingale', () => {
+  test('merging an empty sketch keeps the martingale', () => {
     const sketch = of(keys(0, 10_000));
     const before = sketch.estimate();
     expect(sketch.merge(HyperLogLog.create()).estimate()).toBe(before);
@@ -147,7 +147,7 @@ describe('merging', () => {
     }
   });
 
-  test('before many tokens come into few there is room for all of them', () => {
+  test('the token table grows before a large merge', () => {
     const few = of(keys(0, 40), 18);
     const many = of(keys(0, 24_000), 18);
     const widen = vi.spyOn(Tokens.prototype, 'widen');
@@ -158,7 +158,7 @@ describe('merging', () => {
     expect(widen.mock.calls).toEqual([[many.parts.tokens!.table.length]]);
   });
 
-  test('across precisions the lower one counts: as if all had been counted there', () => {
+  test('the result equals counting all items at the lower precision', () => {
     for (const [n, k] of [
       [10, 10],
       [10, 900],
@@ -193,7 +193,7 @@ describe('merging', () => {
     }
   });
 
-  test('what is no sketch of this kind is refused, and told why', () => {
+  test('an incompatible value throws a descriptive error', () => {
     const redis = { dialect: { name: 'redis', rule: 'MurmurHash64A' } };
     expect(() => of(['a']).merge(redis as never)).toThrow(
       /a dsys sketch \(XXH64, seed 0.*a redis sketch \(MurmurHash64A\).*rebuild both/,
@@ -202,8 +202,8 @@ describe('merging', () => {
   });
 });
 
-describe('the rest', () => {
-  test('clear forgets everything', () => {
+describe('other methods', () => {
+  test('clear empties the sketch', () => {
     for (const n of [5, 500, 50_000]) {
       const sketch = of(keys(0, n));
       sketch.clear();
@@ -234,12 +234,12 @@ describe('the rest', () => {
     ['NaN sigmas', () => of([]).bounds(Number.NaN)],
     ['folding up', () => of([]).fold(15)],
     ['folding to 3', () => of([]).fold(3)],
-  ])('%s is refused by name', (_, call) => {
+  ])('%s throws a descriptive error', (_, call) => {
     expect(call).toThrow(expect.objectContaining({ code: 'bad-option', option: expect.any(String) }));
   });
 });
 
-test('a merge of items that are there already takes no more memory than a sketch may', () => {
+test('merging duplicates stays within the memory limit', () => {
   const sketch = HyperLogLog.create({ precision: 14 });
   for (let i = 0; i < 1536; i++) sketch.add(i);
   expect([sketch.representation, sketch.memoryBytes]).toEqual(['sparse', 8192]);
@@ -247,7 +247,7 @@ test('a merge of items that are there already takes no more memory than a sketch
   expect([sketch.representation, sketch.memoryBytes]).toEqual(['sparse', 8192]);
 });
 
-test('an exact count has no bounds but itself, by infinitely many sigmas neither', () => {
+test('an exact count has zero-width bounds, even for infinite sigmas', () => {
   const sketch = HyperLogLog.create();
   sketch.add('a');
   expect(sketch.bounds(Number.POSITIVE_INFINITY)).toMatchObject({ lower: 1, upper: 1 });

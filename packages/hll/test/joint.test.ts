@@ -24,7 +24,7 @@ test('small sets are counted one by one', () => {
   expect(intersection(of(0, 20), of(10, 300)).estimate).toBeCloseTo(10, 3);
 });
 
-test('the same set is all in common, another one nothing', () => {
+test('identical sets overlap completely, and disjoint sets do not', () => {
   const a = of(0, 100_000);
   const same = joint(a, a.copy());
   expect(same.jaccard.estimate).toBeGreaterThan(0.999);
@@ -34,7 +34,7 @@ test('the same set is all in common, another one nothing', () => {
   expect(apart.both.error).toBeLessThan(2000);
 });
 
-describe('errors are what they say: seeded trials', () => {
+describe('reported errors match seeded trials', () => {
   test.each([
     [20_000, 20_000, 20_000],
     [50_000, 50_000, 2_000],
@@ -74,7 +74,7 @@ describe('errors are what they say: seeded trials', () => {
     expect(expected).toBeLessThan(1.25 * plain);
   });
 
-  test('a few items that left no trace beside very many others are not absent for certain', () => {
+  test('a small set hidden by a much larger one has a non-zero error', () => {
     const trials = 25;
     let [squares, jaccards] = [0, 0];
     for (let trial = 0; trial < trials; trial++) {
@@ -94,7 +94,7 @@ describe('errors are what they say: seeded trials', () => {
   });
 });
 
-test('of two precisions the lower one counts', () => {
+test('sketches are compared at the lower precision', () => {
   const found = joint(of(0, 60_000, 14), of(30_000, 90_000, 11));
   expect(Math.abs(found.both.estimate - 30_000)).toBeLessThan(4 * found.both.error);
 });
@@ -115,7 +115,7 @@ test.each([
   },
 );
 
-test('sketches of two dialects have nothing in common that could be counted', () => {
+test('sketches of different dialects are rejected', () => {
   expect(() => intersection(of(0, 5), RedisHyperLogLog.create())).toThrow(
     expect.objectContaining({ code: 'different-dialects' }),
   );
@@ -147,7 +147,7 @@ describe('of UltraLogLogs', () => {
     expect(Math.abs(intersection(ultra(0, 20_000, one), plain).estimate - 10_000)).toBeLessThan(4 * both.error + 500);
   });
 
-  test('what is no sketch is refused by name', () => {
+  test('a value that is not a sketch throws a descriptive error', () => {
     expect(() => joint(undefined as never, ultra(0, 1))).toThrow('a must be a sketch, got undefined');
     expect(() => joint(ultra(0, 1), {} as never)).toThrow('b must be a sketch');
   });

@@ -10,7 +10,7 @@ const DATASKETCHES = ['test/datasketches.test.ts'];
 const JOINT = ['test/joint.test.ts'];
 const ACCURACY = ['test/accuracy.test.ts'];
 
-/** Faults that sketches shipped, and such as are easily made, put back into ours. */
+/** Bugs found in other sketch libraries, and plausible bugs in this one. */
 export const mutants: readonly Mutant[] = [
   {
     id: 'H1',
@@ -22,7 +22,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H2',
-    sentence: 'The batched path places a hash otherwise than the single one.',
+    sentence: 'The batch path places a hash differently from the single-key path.',
     file: 'src/registers.ts',
     find: 'drop + 1 + Math.clz32(lanes[i]!)',
     replace: 'drop + Math.clz32(lanes[i]!)',
@@ -30,7 +30,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H3',
-    sentence: 'A token forgets the zeros of the lower word.',
+    sentence: 'A token ignores the zeros of the lower word.',
     file: 'src/place.ts',
     find: 'Math.clz32(rest) : 6 + Math.clz32(low);',
     replace: 'Math.clz32(rest) : 6;',
@@ -38,7 +38,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H4',
-    sentence: 'A register is written over by a lower rank.',
+    sentence: 'A register is overwritten by a lower rank.',
     file: 'src/registers.ts',
     find: 'if (rank <= old) return false;',
     replace: 'if (rank === old) return false;',
@@ -63,7 +63,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H7',
-    sentence: 'The martingale lives on after a merge, and counts what both had twice or never.',
+    sentence: 'The martingale survives a merge, and miscounts common items.',
     file: 'src/parts.ts',
     find: 'if (parts.registers !== null) parts.registers.martingale = NONE;\n}\n\n/** Adds all items of `from`, which has',
     replace: '}\n\n/** Adds all items of `from`, which has',
@@ -121,7 +121,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H15',
-    sentence: 'A view is written to: the stored bytes change under their owner.',
+    sentence: 'A view is modified, which changes the caller’s bytes.',
     file: 'src/registers.ts',
     find: 'if (this.#isView) this.own();',
     replace: '',
@@ -129,7 +129,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H16',
-    sentence: 'Registers from outside are not checked, and a rank of 63 gives an estimate of nonsense.',
+    sentence: 'Decoded registers are not validated, so a rank of 63 gives a meaningless estimate.',
     file: 'src/hll-bytes.ts',
     find: 'for (let rank = 63; rank > most; rank--)',
     replace: 'for (let rank = 63; rank > 63; rank--)',
@@ -153,7 +153,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H19',
-    sentence: 'The lower half of a band is above the estimate.',
+    sentence: 'The lower bound is above the estimate.',
     file: 'src/improved.ts',
     find: 'estimate / (1 + width)',
     replace: 'estimate / (1 - width)',
@@ -161,7 +161,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H20',
-    sentence: 'The intersection is that of inclusion and exclusion, errors and all.',
+    sentence: 'The intersection uses inclusion-exclusion, which has larger errors.',
     file: 'src/joint-fit.ts',
     find: 'for (let round = 0; round < MOST_ROUNDS; round++)',
     replace: 'for (let round = 0; round < 0; round++)',
@@ -169,7 +169,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H21',
-    sentence: 'Two registers that are equal are taken as unrelated: what is in both is not seen.',
+    sentence: 'Equal registers are treated as unrelated, so common items are missed.',
     file: 'src/joint-fit.ts',
     find: 'const h = Math.expm1(-(a + x) * z) * Math.expm1(-(b + x) * z) - none * Math.expm1(-x * z);',
     replace: 'const h = Math.expm1(-(a + x) * z) * Math.expm1(-(b + x) * z);',
@@ -193,7 +193,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'U3',
-    sentence: 'The quick way out of a batch skips ranks that would still count.',
+    sentence: 'The batch fast path skips ranks that would change a register.',
     file: 'src/ultra-registers.ts',
     find: 'if (top < (old >>> 2) - 2) continue;',
     replace: 'if (top < (old >>> 2)) continue;',
@@ -201,7 +201,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R1',
-    sentence: 'Redis, PostgreSQL: of the zeros above the index those of the upper word are forgotten.',
+    sentence: 'Redis, PostgreSQL: zeros in the upper word are ignored when computing the rank.',
     file: 'src/place.ts',
     find: '63 - precision - Math.clz32(high & -high) : 64 - precision',
     replace: '32 - precision : 64 - precision',
@@ -209,7 +209,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R2',
-    sentence: 'Redis: runs that do not add up to 16,384 registers are taken.',
+    sentence: 'Redis: runs that do not add up to 16,384 registers are accepted.',
     file: 'src/redis/hyll.ts',
     find: 'if (index !== COUNT) throw',
     replace: 'if (index > COUNT) throw',
@@ -225,7 +225,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'R4',
-    sentence: 'Redis: a count that is out of date is taken for one.',
+    sentence: 'Redis: a stale cached count is treated as valid.',
     file: 'src/redis/hyll.ts',
     find: 'const isStale = cached[7]! > 0x7f;',
     replace: 'const isStale = false as boolean;',
@@ -241,7 +241,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'P2',
-    sentence: 'PostgreSQL: a rank above what a register can hold runs over.',
+    sentence: 'PostgreSQL: a rank overflows its register.',
     file: 'src/postgres/postgres-hyperloglog.ts',
     find: 'Math.min(zeros + 1, this.#maxRank)',
     replace: 'zeros + 1',
@@ -249,7 +249,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'P3',
-    sentence: 'PostgreSQL: sketches of other parameters are joined.',
+    sentence: 'PostgreSQL: sketches with different parameters are merged.',
     file: 'src/postgres/postgres-hyperloglog.ts',
     find: 'if (mine !== theirs)',
     replace: 'if (mine === undefined)',
@@ -265,7 +265,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'D2',
-    sentence: 'DataSketches: a set gives way to registers one coupon late, and the martingale with it.',
+    sentence: 'DataSketches: a set switches to registers one coupon late, which delays the martingale.',
     file: 'src/datasketches/coupons.ts',
     find: 'if (4 * this.count <= 3 * this.slots.length) return true;',
     replace: 'if (4 * this.count <= 3 * this.slots.length + 4) return true;',
@@ -281,7 +281,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H22',
-    sentence: 'A sketch is read while keys still wait, and has not counted them.',
+    sentence: 'A sketch is read without flushing deferred keys.',
     file: 'src/hyperloglog.ts',
     find: '    flushKeys(this);',
     replace: '',
@@ -289,7 +289,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'H23',
-    sentence: 'Tokens go into a small table in the order of a larger one, and each walks past all before it.',
+    sentence: 'Tokens are inserted into a small table in the order of a larger one, which takes quadratic time.',
     file: 'src/parts.ts',
     find: '    parts.tokens?.widen(tokens.table.length);\n',
     replace: '',

@@ -88,8 +88,8 @@ test('hashes can be written as registers, registers never as hashes', () => {
   expect(() => sketch.toBytes({ representation: 'empty' })).toThrow(/can't be written as empty/);
 });
 
-test('sketches of other parameters are refused, and the error says which', () => {
-  expect(() => of(['a']).merge(of(['b'], { registerBits: 6 }))).toThrow(/registerBits is 5 here and 6 there/);
+test('merging sketches with different parameters throws an error that names the parameter', () => {
+  expect(() => of(['a']).merge(of(['b'], { registerBits: 6 }))).toThrow(/same registerBits, got 5 and 6/);
   expect(() => of(['a']).fold(10)).toThrow(expect.objectContaining({ code: 'different-parameters' }));
 });
 
@@ -108,7 +108,7 @@ test.each([
 test.each([
   ['another version', '218b7f', /version .* expected 1, found 2/],
   ['UNDEFINED', '108b7f', /type .* found 0/],
-  ['a type of tomorrow', '158b7f', /type .* found 5/],
+  ['an unknown type', '158b7f', /type .* found 5/],
   ['log2m of 3', '11837f', /log2m .* 4\.\.17/],
   ['regwidth of 8', '11eb7f', /regwidth/],
   ['EMPTY with data', '118b7f00', /data .* nothing/],
@@ -121,7 +121,7 @@ test.each([
   ['SPARSE with a register of 0', '138b7f0020', /above 0/],
   ['SPARSE with ones behind', '138b7f00210001', /./],
   ['nothing', '', /version/],
-])('%s is refused', (_, text, message) => {
+])('%s is rejected', (_, text, message) => {
   expect(() => PostgresHyperLogLog.fromBytes(hex(text))).toThrow(message);
   expect(() => PostgresHyperLogLog.fromBytes(hex(text))).toThrow(
     expect.objectContaining({ code: expect.stringMatching(/^decode-/) }),

@@ -101,7 +101,7 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
     );
   });
 
-  test('merging is counting: the union of two ranges has the state of both counted by one', () => {
+  test('merging two ranges equals adding both to one sketch', () => {
     holds(
       fc.property(anyRange, anyRange, fc.constantFrom(...precisions), (r, s, precision) => {
         const [a, b, whole] = [make(precision), make(precision), make(precision)];
@@ -114,7 +114,7 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
     );
   });
 
-  test('the order of items never matters, nor how often they come', () => {
+  test('order and duplicates do not matter', () => {
     holds(
       fc.property(anyRange, fc.constantFrom(...precisions), fc.nat(), ({ from, count }, precision, twist) => {
         const [a, b] = [make(precision), make(precision)];
@@ -127,7 +127,7 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
     );
   });
 
-  test('bytes come back as the same sketch, and it goes on alike', () => {
+  test('a sketch round-trips through bytes and continues identically', () => {
     holds(
       fc.property(anySketch, anyRange, (sketch, { from, count }) => {
         const again = read(sketch.toBytes());
@@ -141,7 +141,7 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
 });
 
 describe('sparse and dense', () => {
-  test('agree: what a sparse sketch knows is what its registers would say', () => {
+  test('a sparse sketch has the same registers as a dense one', () => {
     holds(
       fc.property(anyRange, fc.constantFrom(8, 11, 14), ({ from, count }, precision) => {
         const sketch = HyperLogLog.create({ precision });

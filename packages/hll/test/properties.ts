@@ -3,7 +3,10 @@ import fc, { type IPropertyWithHooks } from 'fast-check';
 const seed = Number(process.env['DSYS_SEED'] ?? 3);
 const scale = Number(process.env['DSYS_SCALE'] ?? 1) * (process.env['DSYS_SCALE'] === undefined ? 1 : 8);
 
-/** Checks a law on examples that follow from one seed; `DSYS_SEED=7 vitest run test/properties.test.ts` tries others, and replays a failure. */
+/**
+ * Checks a property on seeded examples; `DSYS_SEED=7 vitest run test/properties.test.ts` tries others, and replays a
+ * failure.
+ */
 export function holds<T>(property: IPropertyWithHooks<T>, runs = 25): void {
   fc.assert(property, { seed, numRuns: runs * scale });
 }

@@ -67,7 +67,7 @@ test('merging gives the registers of PFMERGE', () => {
   }
 });
 
-test('the cached count is read, told to be out of date, and left out where asked', () => {
+test('the cached count is read, recognized as stale, and omitted on request', () => {
   const sketch = of(keys(0, 10));
   expect(RedisHyperLogLog.fromBytes(sketch.toBytes()).storedCount).toBe(10n);
   const stale = sketch.toBytes({ cacheCount: false });
@@ -75,7 +75,7 @@ test('the cached count is read, told to be out of date, and left out where asked
   expect(RedisHyperLogLog.fromBytes(stale).storedCount).toBeNull();
 });
 
-test('a value above 32 has no place in the sparse form', () => {
+test('the sparse encoding cannot hold a value above 32', () => {
   const dense = RedisHyperLogLog.create().toBytes({ encoding: 'dense' });
   dense[16] = 33;
   const sketch = RedisHyperLogLog.fromBytes(dense);
@@ -89,8 +89,8 @@ test('a value above 32 has no place in the sparse form', () => {
   expect(last.registers()[0]).toBe(32);
 });
 
-test('a number is refused, since a client would send its digits', () => {
-  expect(() => RedisHyperLogLog.create().add(42 as unknown as string)).toThrow(/digits: String\(n\)/);
+test('a number is rejected, since a client would send its digits', () => {
+  expect(() => RedisHyperLogLog.create().add(42 as unknown as string)).toThrow(/pass a number as String\(n\)/);
   expect(() => RedisHyperLogLog.create().addMany(BigUint64Array.of(1n) as never)).toThrow(TypeError);
 });
 
@@ -101,12 +101,12 @@ test.each([
   ['dense and short', 'decode-truncated', vector('redis/hll-n2000.hyll').subarray(0, 12303)],
   ['dense and long', 'decode-trailing-bytes', Uint8Array.from([...vector('redis/hll-n2000.hyll'), 0])],
   ['runs that end early', 'decode-invalid-value', vector('redis/hll-n10.hyll').subarray(0, 45)],
-  ['runs that go on', 'decode-invalid-value', Uint8Array.from([...vector('redis/hll-n10.hyll'), 0])],
+  ['runs that are too long', 'decode-invalid-value', Uint8Array.from([...vector('redis/hll-n10.hyll'), 0])],
   [
     'a rank that no element has',
     'decode-invalid-value',
     RedisHyperLogLog.create().toBytes({ encoding: 'dense' }).fill(63, 16, 17),
   ],
-])('%s is refused', (_, code, bytes) => {
+])('%s is rejected', (_, code, bytes) => {
   expect(() => RedisHyperLogLog.fromBytes(bytes)).toThrow(expect.objectContaining({ code }));
 });

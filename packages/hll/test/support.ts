@@ -8,8 +8,8 @@ export function vector(path: string): Uint8Array {
 }
 
 /**
- * The folder of other projects' own test files: an extra check for whoever has them. Tests that read them are registered
- * where `DSYS_VECTORS` names it.
+ * The folder of other projects' own test files: an extra check if they are available. Tests that read them are
+ * registered where `DSYS_VECTORS` names it.
  */
 export const OTHERS: string | undefined = process.env['DSYS_VECTORS'];
 export const othersFile = (path: string): Uint8Array => new Uint8Array(readFileSync(`${OTHERS}/sketches/${path}`));

@@ -1,4 +1,7 @@
-/** Two installed copies of this package share no classes and no private fields: what they say of themselves has to do. */
+/**
+ * Two installed copies of this package share no classes or private fields, so they must interoperate through public
+ * properties.
+ */
 import { expect, test, vi } from 'vitest';
 import { DataSketchesHyperLogLog } from '../src/datasketches/index.js';
 import { HyperLogLog, joint, UltraLogLog } from '../src/index.js';
@@ -38,7 +41,7 @@ test.each(pairs)('a %s merges with one of another copy', (_, mine, theirs) => {
   }
 });
 
-test('two copies have intersections, and hand sketches over', () => {
+test('intersections and transfers work across two copies', () => {
   const [a, b] = [HyperLogLog.create(), other.HyperLogLog.create()];
   a.addMany(keys(0, 20));
   b.addMany(keys(10, 30));

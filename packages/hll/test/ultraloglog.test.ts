@@ -11,7 +11,7 @@ const of = (from: number, to: number, precision = 10): UltraLogLog => {
   return sketch;
 };
 
-test('a register tells the highest rank, and whether the two below it were seen', () => {
+test('a register records the highest rank, and whether the two below it were seen', () => {
   // By the definition, against every set of up to four ranks.
   const byDefinition = (tops: readonly number[]): number => {
     if (tops.length === 0) return 0;
@@ -75,14 +75,14 @@ test('a merge ends the martingale, an empty sketch does not', () => {
   expect(merged.estimate()).toBe(merged.estimate('fgra'));
 });
 
-test('a full one counts as infinitely many', () => {
+test('a saturated sketch estimates Infinity', () => {
   const sketch = UltraLogLog.create({ precision: 3, hash: 'other' });
   for (let index = 0; index < 8; index++) for (const low of [0, 1, 2]) sketch.addHash(low, (index << 29) >>> 0);
   expect(sketch.estimate('likelihood')).toBe(Infinity);
   expect(sketch.estimate('fgra')).toBeGreaterThan(1e18);
 });
 
-test('bad options and foreign things are refused', () => {
+test('invalid options and incompatible inputs are rejected', () => {
   const badOption = expect.objectContaining({ code: 'bad-option' });
   for (const precision of [2, 27, 3.5, Number.NaN]) expect(() => UltraLogLog.create({ precision })).toThrow(badOption);
   expect(() => UltraLogLog.create({ hash: 'md5' as never })).toThrow(badOption);
@@ -101,7 +101,7 @@ test('bad options and foreign things are refused', () => {
   expect(() => UltraLogLog.create({ precision: 3 }).toHyperLogLog()).toThrow(badOption);
 });
 
-test('keys are counted though their iterable merges another sketch on the way', () => {
+test('keys are counted even if their iterable merges another sketch', () => {
   const [sketch, other] = [UltraLogLog.create({ precision: 8 }), UltraLogLog.create({ precision: 6 })];
   other.add('c');
   sketch.addMany(

@@ -1,4 +1,7 @@
-/** Keys that wait show in nothing: a sketch that lets them wait and one that does not (of `/lean`) answer alike. */
+/**
+ * Deferred hashing is unobservable: a sketch that defers keys gives the same results as the `/lean` sketch, which does
+ * not.
+ */
 import { hash } from '@dsys/hash';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -48,11 +51,11 @@ const questions: [name: string, ask: (sketch: HyperLogLog) => unknown, expected:
   ['merge of it', (sketch) => stateOf(filled(50, 400).merge(sketch)), (n) => stateOf(lean(50, 400).merge(lean(0, n)))],
 ];
 
-test.each(questions)('%s knows the keys that wait', (_, ask, expected) => {
+test.each(questions)('%s includes deferred keys', (_, ask, expected) => {
   for (const n of [0, 1, 3, 20, 70, 500, 1023, 1024, 1100, 3000]) expect(ask(filled(0, n))).toEqual(expected(n));
 });
 
-test('keys of all kinds come in the order in which they were added', () => {
+test('keys of mixed types are applied in order', () => {
   const key = fc.oneof(
     fc.nat(5000).map((i) => `key:${i}`),
     fc.nat(5000),
@@ -73,7 +76,7 @@ test('keys of all kinds come in the order in which they were added', () => {
   fc.assert(law, { numRuns: 30, seed: 7 });
 });
 
-test('what is no key throws where it is added, and what waits is not lost', () => {
+test('add throws immediately for an invalid key, and deferred keys are kept', () => {
   const sketch = HyperLogLog.create();
   sketch.add('a');
   expect(() => sketch.add(null as never)).toThrow(TypeError);
@@ -81,7 +84,7 @@ test('what is no key throws where it is added, and what waits is not lost', () =
   expect(sketch.estimate()).toBe(1);
 });
 
-test('an UltraLogLog lets keys wait just so', () => {
+test('an UltraLogLog defers keys in the same way', () => {
   for (const n of [1, 100, 1024, 2000]) {
     const waiting = UltraLogLog.create({ precision: 6 });
     const direct = UltraLogLog.create({ precision: 6 });

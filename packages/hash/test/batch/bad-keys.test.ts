@@ -19,10 +19,10 @@ test.each([
   ['a hashed key', { algorithm: 'xxh64', low: 1, high: 2 }, 'TypeError', 'keys-type', /got Object$/],
   ['a key that is an object', [{}], 'TypeError', 'key-type', /got Object/],
   ['a hole', Object.assign([], { length: 2 }), 'TypeError', 'key-type', /got Undefined/],
-  ['a bigint of 65 bits', [2n ** 64n], 'RangeError', 'key-out-of-range', /of 64 bits/],
+  ['a bigint of 65 bits', [2n ** 64n], 'RangeError', 'key-out-of-range', /fit in 64 bits/],
   ['another hash', [{ algorithm: 'xxh3', low: 1, high: 2 }], 'TypeError', 'key-type', /got Object/],
   ['a key of another kind among strings', ['a', 'b', 'c', 'd', Symbol('e')], 'TypeError', 'key-type', /got Symbol/],
-])('in place of keys, %s is refused and nothing is visited', (_, keys, name, code, message) => {
+])('%s is rejected as a batch, and nothing is visited', (_, keys, name, code, message) => {
   expect(() => hashBatches(keys as unknown as KeyBatch, never)).toThrow(
     expect.objectContaining({ name, code, message: expect.stringMatching(message) }),
   );
@@ -37,7 +37,7 @@ describe('packed keys', () => {
     ['end far after the bytes', [0, 2 ** 32 - 1], /got 4294967295$/],
     ['begin after the bytes', [11], /within 0\.\.10 .*got 11$/],
     ['are not there', [], /must have n \+ 1 .*got none$/],
-  ])('whose offsets %s are refused and nothing is visited', (_, offsets, message) => {
+  ])('whose offsets %s are rejected, and nothing is visited', (_, offsets, message) => {
     expect(() => hashBatches({ bytes, offsets: Uint32Array.from(offsets) }, never)).toThrow(
       expect.objectContaining({
         name: 'RangeError',
@@ -47,7 +47,7 @@ describe('packed keys', () => {
     );
   });
 
-  test('are refused for a fault in the last of many batches before the first is visited', () => {
+  test('with an error in the last chunk are rejected before the first is visited', () => {
     const offsets = Uint32Array.from({ length: 10_001 }, (_, i) => (i === 10_000 ? 11 : i >>> 10));
     expect(() => hashBatches({ bytes, offsets }, never)).toThrow(/within 0\.\.10 .*got 11$/);
   });
@@ -62,7 +62,7 @@ describe('packed keys', () => {
     );
   });
 
-  test('that show other columns at each look are looked at once', () => {
+  test('with getters have each array read only once', () => {
     let looks = 0;
     const keys = {
       bytes,
@@ -98,13 +98,13 @@ describe('packed keys', () => {
     expect(() => packKeys('abc')).toThrow(expect.objectContaining({ code: 'keys-type' }));
   });
 
-  test('have room for as many as come, byte by byte', () => {
+  test('grow to hold any number of bytes', () => {
     const bytes = Uint8Array.from({ length: 5_000 }, (_, i) => i);
     const packed = packKeys(Array.from(bytes, (byte) => Uint8Array.of(byte)));
     expect(packed).toEqual({ bytes, offsets: Uint32Array.from({ length: 5_001 }, (_, i) => i) });
   });
 
-  test('are the bytes and where they end', () => {
+  test('consist of the bytes and their offsets', () => {
     const { bytes, offsets } = packKeys(['one', Uint8Array.of(1, 2), '', 'größe', '\ud800'.repeat(50)]);
     expect([...offsets]).toEqual([0, 3, 5, 5, 12, 162]);
     expect(Buffer.from(bytes.subarray(0, 12)).toString('latin1')).toBe('one\x01\x02gr\xc3\xb6\xc3\x9fe');
@@ -112,7 +112,7 @@ describe('packed keys', () => {
   });
 });
 
-test('a column whose memory a visit gives away ends in an error, not in wrong hashes', () => {
+test('transferring a typed array during a visit throws instead of producing wrong hashes', () => {
   const column = new BigUint64Array(5_000);
   const keep = () => void structuredClone(column.buffer, { transfer: [column.buffer] });
   expect(() => hashBatches(column, keep)).toThrow(TypeError);

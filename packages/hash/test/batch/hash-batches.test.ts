@@ -51,7 +51,7 @@ const manyKeys: fc.Arbitrary<(Key | HashedKey)[]> = fc
   .map((runs) => runs.flat());
 
 describe.each(KERNELS)('in %s', (kernel) => {
-  test('a generator may hand out one buffer again and again', () => {
+  test('a generator may reuse one buffer', () => {
     const record = new Uint8Array(8);
     function* records(): Generator<Uint8Array> {
       for (let i = 0; i < 10; i++) yield record.fill(i);
@@ -62,7 +62,7 @@ describe.each(KERNELS)('in %s', (kernel) => {
 
   const on = (name: string, body: () => void): void => test(name, () => withHashKernel(kernel, body));
 
-  on('batches are hashed by what was asked for', () => expect(hashKernel()).toBe(kernel));
+  on('the requested kernel is used', () => expect(hashKernel()).toBe(kernel));
 
   on('strings, bytes, numbers, bigints and hashed keys, mixed, hash as one by one', () => {
     fc.assert(
@@ -121,7 +121,7 @@ describe.each(KERNELS)('in %s', (kernel) => {
     expect(hashesOf(halves)).toEqual(oneByOne(halves));
   });
 
-  on('many keys come in batches of as many as there is room for, in order', () => {
+  on('many keys are delivered in order, in chunks of the maximum size', () => {
     for (const length of [0, 1, BATCH - 1, BATCH, BATCH + 1, 2 * BATCH, 2 * BATCH + 3]) {
       const texts = Array.from({ length }, (_, i) => `key:${i}`);
       expect(hashesOf(texts)).toEqual(oneByOne(texts));
@@ -136,7 +136,7 @@ describe.each(KERNELS)('in %s', (kernel) => {
     expect(counts).toEqual([BATCH, BATCH, 3]);
   });
 
-  on('keys that together, or each alone, have no room hash all the same', () => {
+  on('keys that exceed the buffer, together or alone, are still hashed', () => {
     for (const length of [CAPACITY / 3 - 1, CAPACITY / 3 + 1, CAPACITY - 1, CAPACITY, CAPACITY + 1, 3 * CAPACITY]) {
       const long = 'x'.repeat(length);
       const texts = ['a', long, 'b', 'c', 'd', long, long, '字'.repeat(length), 'e'];
@@ -155,7 +155,7 @@ describe.each(KERNELS)('in %s', (kernel) => {
     }
   });
 
-  on('batch after batch is made in the same place, also after one has failed', () => {
+  on('the scratch buffer is reused, also after a failure', () => {
     const places = new Set<Uint32Array>();
     const keys = Array.from({ length: BATCH + 1 }, (_, i) => i);
     hashBatches(keys, (lanes) => void places.add(lanes));
@@ -166,7 +166,7 @@ describe.each(KERNELS)('in %s', (kernel) => {
     expect(places.size).toBe(1);
   });
 
-  on('a visit, an iterable and a hashed key that hash batches of their own disturb nobody', () => {
+  on('reentrant calls from a visit, an iterable or a hashed key do not interfere', () => {
     const texts = Array.from({ length: 2 * BATCH + 10 }, (_, i) => `outer:${i}`);
     const inner = Array.from({ length: BATCH + 10 }, (_, i) => `inner:${i}`);
     const checkInner = (): void => expect(hashesOf(inner)).toEqual(oneByOne(inner));
@@ -226,7 +226,7 @@ describe.each(KERNELS)('in %s', (kernel) => {
     expect(visits).toBe(2);
   });
 
-  on('an array with an iterator of its own is iterated over', () => {
+  on('an array’s custom iterator is respected', () => {
     const keys = Object.assign(['a', 'b'], {
       *[Symbol.iterator]() {
         yield 'c';

@@ -3,7 +3,7 @@ import { hashKernel, withHashKernel } from '../../src/batch/index.js';
 import { xxh64 } from '../../src/index.js';
 import { KERNEL } from '../../src/kernel.bytes.js';
 
-/** Of WebAssembly, which Node's types don't know. */
+/** The part of WebAssembly that is missing from Node's types. */
 interface ModuleClass {
   new (binary: Uint8Array): object;
   imports(module: object): unknown[];

@@ -1,4 +1,4 @@
-/** Keys that wait are hashed as if they had not: the same hashes, in the same order, for whoever they were meant. */
+/** Deferred keys produce the same hashes in the same order, and each taker receives only its own. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { deferKey, flushKeys, type HashKernel, withHashKernel } from '../../src/batch/index.js';
@@ -9,7 +9,7 @@ class Taker {
   readonly hashes: bigint[] = [];
   readonly batches: number[] = [];
 
-  /** By waiting, or, where the room is closed, at once. */
+  /** Defers the key, or hashes it immediately if deferral is suspended. */
   add(key: string): void {
     if (deferKey(this, key)) return;
     flushKeys(this);
@@ -32,7 +32,7 @@ const manyKeys = (count: number): string[] => Array.from({ length: count }, (_, 
 const kernels: HashKernel[] = ['wasm', 'typescript'];
 
 describe.each(kernels)('with %s', (kernel) => {
-  test('several takers get the hashes of their own keys, in order, however they take turns and ask', () => {
+  test('interleaved takers each receive their own hashes, in order', () => {
     const key = fc.oneof(
       fc.string({ maxLength: 40 }),
       fc.string({ unit: 'binary', maxLength: 20 }),
@@ -64,7 +64,7 @@ describe.each(kernels)('with %s', (kernel) => {
   });
 });
 
-test('at most 1,024 keys wait, and at most 32,768 units', () => {
+test('at most 1,024 keys and 32,768 code units are buffered', () => {
   const many = new Taker();
   for (let i = 0; i < 2100; i++) many.add(`key:${i}`);
   expect(many.batches).toEqual([1024, 1024]);
@@ -75,14 +75,14 @@ test('at most 1,024 keys wait, and at most 32,768 units', () => {
   expect(long.settled().length).toBe(600);
 });
 
-test('a key of more than 128 units does not wait, nor does anything before it wait any longer than it', () => {
+test('a key of more than 128 code units is not deferred, and earlier keys are flushed first', () => {
   const taker = new Taker();
   taker.add('a');
   taker.add('b'.repeat(129));
   expect(taker.hashes).toEqual([xxh64('a'), xxh64('b'.repeat(129))]);
 });
 
-test('who comes hands over what waits for another one', () => {
+test('a new taker flushes the previous taker’s keys', () => {
   const [one, other] = [new Taker(), new Taker()];
   for (let i = 0; i < 10; i++) one.add(`${i}`);
   expect(one.hashes).toEqual([]);
@@ -91,7 +91,7 @@ test('who comes hands over what waits for another one', () => {
   expect(other.settled()).toEqual([xxh64('x')]);
 });
 
-test('takers that take turns at every key are let in no more for a while, and then again', () => {
+test('deferral is temporarily suspended if takers alternate on every key', () => {
   const [one, other] = [new Taker(), new Taker()];
   for (let i = 0; i < 100; i++) for (const taker of [one, other]) taker.add(`${i}`);
   // Eight turns of one key; all others were hashed at once.

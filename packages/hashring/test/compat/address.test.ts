@@ -31,8 +31,8 @@ test('the default port is left out of the short form and put into the full one',
   ]);
 });
 
-describe('nodesOf gives servers the ids that their clients know them by', () => {
-  test('id before name before address', () => {
+describe('nodesOf assigns the IDs that clients use', () => {
+  test('prefers id to name, and name to address', () => {
     const ids = nodesOf([
       { id: 7, name: 'a', host: '10.0.0.1', port: 80 },
       { name: 'cache-01', host: '10.0.0.1', port: 11_211 },
@@ -58,7 +58,7 @@ describe('nodesOf gives servers the ids that their clients know them by', () => 
     expect(nodesOf([server])).toEqual([{ ...server, id: 'a:1' }]);
   });
 
-  test('a server that has nothing to be known by is refused', () => {
+  test('rejects a server without an id, name or host', () => {
     expect(() => nodesOf([{ port: 1 }])).toThrow(TypeError);
     expect(() => nodesOf([{ host: '' }])).toThrow(/needs an id, a name or a host/);
   });

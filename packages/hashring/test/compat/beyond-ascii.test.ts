@@ -19,8 +19,8 @@ import { Ring, type RingDialect } from '../../src/index.js';
 import { read } from './ground-truth.js';
 
 /**
- * What the thousand keys of the other vectors have none of: text beyond ASCII, hash tags, keys of one byte and of 239; and servers with names, without
- * ports, on IPv6 and on Unix sockets, with fractions for weights. Made by the real programs as well.
+ * Cases that the other vectors lack: non-ASCII keys, hash tags, keys of 1 and 239 bytes, and servers with names,
+ * without ports, on IPv6, on Unix sockets or with fractional weights. The real programs generated these too.
  */
 interface Truth {
   readonly keys: readonly string[];
@@ -69,7 +69,7 @@ function expectSame(
   expect(got).toEqual(Object.fromEntries(truth.keys.map((key, i) => [key, map[i]])));
 }
 
-test('the keys are what they are for', () => {
+test('the keys cover the intended cases', () => {
   expect(truth.keys.filter((key) => /[^\x00-\x7f]/.test(key)).length).toBeGreaterThan(50);
   expect(truth.keys.some((key) => new TextEncoder().encode(key).length > 230)).toBe(true);
   expect(truth.keys.some((key) => key.length === 1)).toBe(true);

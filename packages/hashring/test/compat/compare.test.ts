@@ -21,8 +21,8 @@ import { keys } from './ground-truth.js';
 const servers = (n: number, port: number): string[] => Array.from({ length: n }, (_, i) => `10.0.0.${i}:${port}`);
 const rules = ({ differences }: Comparison): Difference['rule'][] => differences.map(({ rule }) => rule);
 
-describe('exact, where both hash keys alike', () => {
-  test('libketama and uhashring agree on 10 servers but for the search, which matters on the points alone', () => {
+describe('exact comparison, if both use the same key hash', () => {
+  test('on 10 servers, libketama and uhashring differ only for keys exactly on a point', () => {
     const found = compare(libketama(), uhashring(), servers(10, 11_211));
     expect(found.method).toBe('exact');
     expect(found.error).toBe(0);
@@ -42,7 +42,7 @@ describe('exact, where both hash keys alike', () => {
     expect(found.sentence).toContain('61 of 61 nodes have other numbers of points (10.0.0.0:80: 156 and 160)');
   });
 
-  test('port 11211 in the label is a ring of its own', () => {
+  test('including port 11211 in the label gives an unrelated ring', () => {
     const found = compare(libmemcachedWeighted(), libketama(), servers(10, 11_211));
     expect(rules(found)).toEqual(['label']);
     expect(found.differences[0]).toMatchObject({ a: '10.0.0.0', b: '10.0.0.0:11211', nodes: 10 });
@@ -52,7 +52,7 @@ describe('exact, where both hash keys alike', () => {
     expect(compare(libmemcachedWeighted(), libketama(), servers(10, 11_212)).moved).toBe(0);
   });
 
-  test('the share found by ranges is the share of many keys', () => {
+  test('the exact share matches a large sample of keys', () => {
     const pairs = [
       [libketama(), pythonHashRing()],
       [libmemcachedWeighted(), spymemcached()],
@@ -71,7 +71,7 @@ describe('exact, where both hash keys alike', () => {
     }
   });
 
-  test('flows tell who would send how much to whom, greatest first, and both ways add up for every node', () => {
+  test('flows are sorted by share, and add up for every node', () => {
     const nodes = servers(5, 80);
     const [a, b] = [libketama(), pythonHashRing()];
     const { flows, moved } = compare(a, b, nodes);
@@ -91,7 +91,7 @@ describe('exact, where both hash keys alike', () => {
     expect(moved).toBeLessThan(1);
   });
 
-  test('a dialect and itself agree, in two words', () => {
+  test('a dialect agrees with itself under two names', () => {
     const found = compare(twemproxy({ hash: 'md5' }), libmemcachedWeighted(), servers(10, 11_211));
     expect(found).toMatchObject({ moved: 0, method: 'exact', error: 0, sampleSize: 0, flows: [], differences: [] });
     expect(found.sentence).toBe(
@@ -99,7 +99,7 @@ describe('exact, where both hash keys alike', () => {
     );
   });
 
-  test('64-bit rings too', () => {
+  test('supports 64-bit rings', () => {
     const nodes = servers(10, 80);
     expect(compare(envoyRing(), envoyRing(), nodes).moved).toBe(0);
     const found = compare(envoyRing(), envoyRing({ minimumRingSize: 4096 }), nodes);
@@ -123,13 +123,13 @@ describe('sampled, where keys are hashed differently', () => {
     expect(found.sentence).toMatch(/± 0\.\d+ %, 100000 keys tried/);
   });
 
-  test('the same samples each time', () => {
+  test('uses the same sample every time', () => {
     const once = compare(twemproxy(), libketama(), servers(4, 80), { sampleSize: 1000 });
     expect(compare(twemproxy(), libketama(), servers(4, 80), { sampleSize: 1000 })).toEqual(once);
     expect(once.sampleSize).toBe(1000);
   });
 
-  test('a strategy that is no ring, given as a function', () => {
+  test('accepts a function that builds a strategy other than a ring', () => {
     const nodes = servers(10, 80);
     const found = compare(envoyRing({ minimumRingSize: 65_536 }), (list) => EnvoyMaglev.of(list), nodes, {
       sampleSize: 5000,
@@ -147,14 +147,14 @@ describe('sampled, where keys are hashed differently', () => {
     expect(same).toMatchObject({ moved: 0, error: 0.03 });
   });
 
-  test('our own ring, given as a function', () => {
+  test('accepts a function that builds the default ring', () => {
     const found = compare((list) => Ring.of(list), npmHashringDialect(), servers(5, 80), { sampleSize: 2000 });
     expect(rules(found)[0]).toBe('key-hash');
     expect(found.sentence).toContain('keys are hashed by XXH32 with the seed "dsys" and by MD5');
   });
 });
 
-test('keys that are given are counted, and that is all that is claimed', () => {
+test('with the keys option, only those keys are compared', () => {
   const found = compare(libketama(), uhashring(), servers(61, 80), { keys });
   expect(found).toMatchObject({ method: 'keys', sampleSize: 1000, error: 0 });
   expect(found.moved * 1000).toBeCloseTo(Math.round(found.moved * 1000), 9);
@@ -162,15 +162,15 @@ test('keys that are given are counted, and that is all that is claimed', () => {
   expect(compare(libketama(), uhashring(), servers(3, 80), { keys: [] }).moved).toBe(0);
 });
 
-test('ties are a difference where there are any', () => {
-  // The same server in two writings has the same points twice over.
+test('tie-breaking is reported as a difference only if there are ties', () => {
+  // Two spellings of one address produce the same points.
   const nodes = ['10.0.0.1:11211', '10.0.0.1', '10.0.0.2:80'];
   const found = compare(libmemcachedWeighted(), { ...libmemcachedWeighted(), name: 'last', ties: 'last' }, nodes);
   expect(found.differences).toEqual([{ rule: 'ties', a: 'first', b: 'last', positions: 160 }]);
   expect(found.moved).toBeGreaterThan(0.5);
 });
 
-test('nodes that one of the two cannot read are refused, as Ring.of refuses them', () => {
+test('nodes that either dialect cannot parse are rejected, as in Ring.of', () => {
   expect(() => compare(libketama(), haproxy(), ['10.0.0.1:80'])).toThrow(/numeric HAProxy id/);
   expect(() => compare(libketama(), libketama(), [])).toThrow(/at least one node/);
   expect(() => compare(libketama(), libketama(), ['a'], { sampleSize: 0 })).toThrow(/sampleSize must be/);

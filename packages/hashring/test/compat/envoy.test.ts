@@ -184,7 +184,7 @@ function filledByTheBook(hosts: readonly { id: string; weight: number }[], table
   return table as string[];
 }
 
-test('a maglev table is filled in turns, by the book, for any weights', () => {
+test('a Maglev table matches the reference algorithm for any weights', () => {
   const hosts = fc.uniqueArray(fc.record({ id: fc.domain(), weight: fc.integer({ min: 1, max: 12 }) }), {
     selector: ({ id }) => id,
     minLength: 1,
@@ -232,7 +232,7 @@ test('counting up to the running sum one by one, as Envoy does, gives the same n
   );
 });
 
-test('positions are 64 bits wide: a key is told from a point by the lower half where the upper halves are equal', () => {
+test('the lower 32 bits decide if a key and a point have equal upper halves', () => {
   const ring = Ring.of(['a', 'b', 'c'], { dialect: envoyRing() });
   const { dialect } = ring;
   const points = points64(['a', 'b', 'c'], {});
@@ -243,7 +243,7 @@ test('positions are 64 bits wide: a key is told from a point by the lower half w
   }
 });
 
-describe('a maglev table changes as Envoy would build it anew', () => {
+describe('a changed Maglev table equals one built from scratch', () => {
   const hosts = Array.from({ length: 20 }, (_, i) => `10.0.0.${i}:80`);
   const table = EnvoyMaglev.of<string | { id: string; weight: number }>(hosts, { tableSize: 1009 });
 
@@ -258,17 +258,17 @@ describe('a maglev table changes as Envoy would build it anew', () => {
     expect(Math.abs(entries - (1009 * 4) / 23)).toBeLessThan(4);
   });
 
-  test('ownerMany is owner of each', () => {
+  test('ownerMany matches owner for each key', () => {
     const out: (string | { id: string; weight: number })[] = ['left over', 'x'];
     expect(table.ownerMany(keys.slice(0, 30), out)).toBe(out);
     expect(out).toEqual(keys.slice(0, 30).map((key) => table.owner(key)));
   });
 
-  test.each([8, 1, 0, -7, 2.5, Number.NaN, 5_000_077])('a table of %d entries is refused', (tableSize) => {
+  test.each([8, 1, 0, -7, 2.5, Number.NaN, 5_000_077])('a table of %d entries is rejected', (tableSize) => {
     expect(() => EnvoyMaglev.of(hosts, { tableSize })).toThrow(/tableSize must be a prime/);
   });
 
-  test('weights that are not whole are refused', () => {
+  test('fractional weights are rejected', () => {
     expect(() => EnvoyMaglev.of([{ id: 'a', weight: 0.5 }])).toThrow(/weight must be a whole number/);
   });
 });
@@ -278,6 +278,6 @@ test.each([
   [{ minimumRingSize: 20, maximumRingSize: 10 }],
   [{ maximumRingSize: 8_388_609 }],
   [{ hashFunction: 'MD5' as never }],
-])('%o is refused', (options) => {
+])('%o is rejected', (options) => {
   expect(() => envoyRing(options)).toThrow(/must be/);
 });

@@ -49,11 +49,11 @@ const DIALECTS: CompatDialect[] = [
 ];
 const named = DIALECTS.map((dialect) => [dialect.name, dialect] as const);
 
-test('names stand for all parameters, so no two dialects share one', () => {
+test('dialect names include all parameters and are unique', () => {
   expect(new Set(DIALECTS.map(({ name }) => name)).size).toBe(DIALECTS.length);
 });
 
-/** Also what the vectors have none of: bytes beyond ASCII, and tags. */
+/** Adds non-ASCII keys and hash tags, which the vectors lack. */
 const moreKeys = [...keys, 'größe', 'clé', '鍵', '🔑', 'a{b}c', 'a$b$c'];
 const text = fc.oneof(fc.string({ maxLength: 100 }), fc.string({ unit: 'binary', maxLength: 100 }));
 
@@ -61,7 +61,7 @@ describe.each(named)('%s', (_, dialect) => {
   const servers = Array.from({ length: 12 }, (_, i) => ({ id: `10.0.0.${i}:${11_205 + i}`, weight: 1 + (i % 3) }));
   const ring = Ring.of(servers, { dialect });
 
-  test('a string is its UTF-8 bytes, and its position a whole number below 2^32', () => {
+  test('a string hashes as its UTF-8 bytes, to an integer position below 2^32', () => {
     fc.assert(
       fc.property(text, (key) => {
         const bytes = new TextEncoder().encode(key);
@@ -73,7 +73,7 @@ describe.each(named)('%s', (_, dialect) => {
     );
   });
 
-  test('answers what a ring answers: owner, owners, explain, shares, diff, and comes back from its bytes', () => {
+  test('supports owner, owners, explain, shares, diff and serialization', () => {
     const again = Ring.from(ring.toBytes(), { dialect });
     expect(again.fingerprint).toBe(ring.fingerprint);
     for (const key of keys.slice(0, 100)) {
@@ -88,7 +88,7 @@ describe.each(named)('%s', (_, dialect) => {
     expect(plan.moved).toBeGreaterThan(nodes.find(({ id }) => id === servers[3]!.id)!.share - 1e-6);
   });
 
-  test('a ring that is changed is the ring built anew, and an independent one moves no key between servers that stay', () => {
+  test('a changed ring equals a rebuilt one, and an independent dialect moves no key between remaining servers', () => {
     const less = ring.without(servers[3]!.id);
     const anew = Ring.of(
       servers.filter((_, i) => i !== 3),
@@ -101,13 +101,13 @@ describe.each(named)('%s', (_, dialect) => {
     }
   });
 
-  test('says what its rules are', () => {
+  test('describes its rules', () => {
     const { program, keyHash, pointHash, labelOf } = dialect.rules;
     for (const part of [program, keyHash, pointHash, labelOf(servers[0]!.id)]) expect(part).not.toBe('');
   });
 });
 
-describe('dialects of one key hash place a key alike, and only those', () => {
+describe('dialects give keys the same positions exactly if they name the same key hash', () => {
   test.each(named)('%s', (_, dialect) => {
     for (const other of DIALECTS) {
       const same = moreKeys.every((key) => dialect.position(key) === other.position(key));

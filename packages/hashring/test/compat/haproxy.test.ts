@@ -19,7 +19,7 @@ describe('HAProxy 2.6.12 sends every key where the real one does', () => {
   );
 });
 
-test('hash-type consistent alone is sdbm with avalanche; a function named has none unless it is asked for', () => {
+test('the default is sdbm with avalanche, and a named function has no avalanche by default', () => {
   expect(haproxy().name).toBe('haproxy(sdbm,avalanche)');
   expect(haproxy({ hash: 'sdbm' }).name).toBe('haproxy(sdbm)');
   expect(haproxy({ hash: 'wt6', avalanche: true }).name).toBe('haproxy(wt6,avalanche)');
@@ -32,7 +32,7 @@ test('hash-type consistent alone is sdbm with avalanche; a function named has no
 });
 
 describe('the nearest point owns, whichever side it is on', () => {
-  // Found by asking every server: distance mod 2^32, the lower point at equal distance.
+  // Brute force over all servers: distance mod 2^32, and the lower point on a tie.
   test.each(['sdbm', 'crc32'] as const)('%s', (hash) => {
     const dialect = haproxy({ hash, avalanche: true });
     const ids = Array.from({ length: 9 }, (_, i) => String(i + 1));
@@ -62,7 +62,7 @@ describe('ids', () => {
     for (const key of keys) expect(String(ids[named.owner(key) as keyof typeof ids])).toBe(numbered.owner(key));
   });
 
-  test('as listed: 1, 2, 3 …, so that leaving the list moves those behind, and with ids of their own it does not', () => {
+  test('with listed ids, removing a server moves the later ones; with explicit ids it does not', () => {
     const listed = Ring.of(servers, { dialect: haproxy({ ids: 'listed' }) });
     const numbered = Ring.of(['1', '2', '3', '4'], { dialect: haproxy() });
     for (const key of keys) expect(`app${numbered.owner(key)}`).toBe(listed.owner(key));
@@ -89,7 +89,7 @@ describe('ids', () => {
     ['a property of all objects', () => Ring.of(['constructor'], { dialect: haproxy({ ids: {} }) })],
     ['weight 257', () => Ring.of([{ id: '1', weight: 257 }], { dialect: haproxy() })],
     ['an unknown function', () => haproxy({ hash: 'md5' as never })],
-  ])('%s is refused', (_, make) => {
+  ])('%s is rejected', (_, make) => {
     expect(make).toThrow(/must be/);
   });
 });

@@ -34,7 +34,7 @@ test('the nodes are the partitions, in their order', () => {
   expect(reversed.nodes).toEqual(['p4', 'p3', 'p2', 'p1', 'p0']);
 });
 
-test('one partition more sends all but 1/n of the keys elsewhere', () => {
+test('adding a partition moves all but 1/n of the keys', () => {
   const moved = keys.filter((key) => kafkaPartition(key, 10) !== kafkaPartition(key, 11)).length / keys.length;
   expect(moved).toBeGreaterThan(0.85);
 });
@@ -43,11 +43,11 @@ test.each<[string, () => unknown, RegExp]>([
   ['no partitions', () => kafkaPartition('a', 0), /partitions must be/],
   ['half a partition', () => kafkaPartition('a', 1.5), /partitions must be/],
   ['a number as key: how it is written is up to its serializer', () => kafkaPartition(7 as never, 3), /key must be/],
-])('%s is refused', (_, make, message) => {
+])('%s is rejected', (_, make, message) => {
   expect(make).toThrow(message);
 });
 
-test('no nodes are a RingError', () => {
+test('an empty node list throws a RingError', () => {
   expect(() => KafkaPartitions.of([])).toThrow(RingError);
 });
 
@@ -64,13 +64,13 @@ const LIBRDKAFKA: [key: string, ...partitions: number[]][] = [
   ['😀', 0, 1, 4, 756, 88978756],
 ];
 
-test.each(LIBRDKAFKA)('librdkafka sends %s where it does', (key, ...found) => {
+test.each(LIBRDKAFKA)('the partition of %s matches librdkafka', (key, ...found) => {
   const counts = [1, 3, 12, 1000, 2 ** 31 - 1];
   expect(counts.map((partitions) => kafkaPartition(key, partitions, 'librdkafka'))).toEqual(found);
   expect(KafkaPartitions.of(['p0', 'p1', 'p2'], { client: 'librdkafka' }).owner(key)).toBe(`p${found[1]}`);
 });
 
-test('librdkafka has no place for an empty key, and there is no third client', () => {
+test('an empty key for librdkafka and an unknown client are rejected', () => {
   expect(() => kafkaPartition('', 3, 'librdkafka')).toThrow('key must be not empty');
   expect(() => kafkaPartition('a', 3, 'ruby' as never)).toThrow('client must be "java" or "librdkafka"');
   expect(() => KafkaPartitions.of(['p0'], { client: 'ruby' as never })).toThrow('client must be');

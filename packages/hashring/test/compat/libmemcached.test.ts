@@ -40,7 +40,7 @@ describe('libmemcached 1.1.4: every key, every count and the first points', () =
   });
 });
 
-describe('a name of libhashkit stands for its function', () => {
+describe('libhashkit names map to the right functions', () => {
   const NAMES: Record<string, LibmemcachedHash> = {
     MD5: 'md5',
     DEFAULT_jenkins_oaat: 'default',
@@ -130,7 +130,7 @@ test('equal points go to the server that is listed first, whatever its id', () =
   }
 });
 
-test('a char without sign, as on ARM, changes where keys beyond ASCII go, and no others', () => {
+test('unsigned char, as on ARM, affects only non-ASCII keys', () => {
   const servers = Array.from({ length: 10 }, (_, i) => `10.0.0.${i}:11211`);
   const x86 = Ring.of(servers, { dialect: libmemcached() });
   const arm = Ring.of(servers, { dialect: libmemcached({ char: 'unsigned' }) });
@@ -154,7 +154,7 @@ test('the Java client: 160 points for equal servers however many, no slash, the 
   expect(new Set(keys.map((key) => twins.owner(key)))).toEqual(new Set(['10.0.0.1:1']));
 });
 
-test('weights that libmemcached has no integer for, and unknown hashes, are refused by name', () => {
+test('unsupported weights and unknown hashes throw descriptive errors', () => {
   const dialect = libmemcachedWeighted();
   expect(() => Ring.of([{ id: 'a', weight: 1.5 }], { dialect })).toThrow(
     /weight in the dialect libmemcached-ketama-weighted must be an integer/,

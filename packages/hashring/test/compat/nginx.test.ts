@@ -40,7 +40,7 @@ describe('points are chained CRCs of host, zero byte and port, as the server dir
   });
 });
 
-test('a server that joins takes keys and moves none between the others; more weight adds points behind the old ones', () => {
+test('adding a server moves no key between the others, and a higher weight only appends points', () => {
   const ids = Array.from({ length: 20 }, (_, i) => `10.0.0.${i}:80`);
   const before = Ring.of(ids, { dialect: nginx() });
   const after = before.with('10.0.1.1:80');

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RecentAnswers } from '../../src/compat/npm-cache.js';
 
-describe('the recent answers', () => {
-  test('are what was set, and never more than may be kept', () => {
+describe('the lookup cache', () => {
+  test('returns stored values and stays within its size', () => {
     const asked = fc.array(fc.integer({ min: 0, max: 30 }).map(String), { maxLength: 300 });
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 20 }), asked, (size, keys) => {
@@ -17,7 +17,7 @@ describe('the recent answers', () => {
     );
   });
 
-  test('keep what is asked again and again through any number of other keys', () => {
+  test('retains frequent keys among any number of other keys', () => {
     const recent = new RecentAnswers(10);
     recent.set('often', 'a');
     for (let i = 0; i < 1000; i++) {
@@ -26,7 +26,7 @@ describe('the recent answers', () => {
     }
   });
 
-  test('are those of the last half of the size at least', () => {
+  test('retains at least the most recent half of its size', () => {
     const recent = new RecentAnswers(10);
     for (let i = 0; i < 100; i++) {
       recent.set(`${i}`, `${i}`);
@@ -34,7 +34,7 @@ describe('the recent answers', () => {
     }
   });
 
-  test('are none with a size of 0, and none after clear', () => {
+  test('is empty with a size of 0 and after clear', () => {
     const none = new RecentAnswers(0);
     none.set('a', 'b');
     expect([none.get('a'), none.count]).toEqual([undefined, 0]);

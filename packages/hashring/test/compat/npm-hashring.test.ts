@@ -89,7 +89,7 @@ const options: fc.Arbitrary<NpmHashringOptions> = fc.record(
   },
   { requiredKeys: [] },
 );
-/** What the original's cache chokes on is tested apart. */
+/** Keys that break the original's cache are tested separately. */
 const keys = fc.array(
   fc
     .oneof(fc.string({ maxLength: 60 }), fc.string({ unit: 'binary', maxLength: 60 }))
@@ -97,7 +97,7 @@ const keys = fc.array(
   { minLength: 5, maxLength: 60 },
 );
 
-describe('it answers as npm hashring 3.2.0 does', () => {
+describe('matches npm hashring 3.2.0', () => {
   test('the original is that version', () => expect(Original.version).toBe(NpmHashring.version));
 
   test('for any servers, weights, options and keys', () => {
@@ -181,7 +181,7 @@ describe('it answers as npm hashring 3.2.0 does', () => {
     expectSame(ours.add('c'), original.add('c'), ['k1', 'k2', 'k3', 'k4', 'k5']);
   });
 
-  test('for keys that are no strings, as text', () => {
+  test('for non-string keys, which are converted to strings', () => {
     const [ours, original] = both(['a', 'b', 'c']);
     for (const key of [1, 0, -5.5, true, null, undefined, [1, 2]] as unknown as string[]) {
       expect(ours.get(key)).toBe(original.get(key));
@@ -235,7 +235,7 @@ describe('the dialect is the same ring', () => {
   });
 });
 
-describe('it leaves out faults that have no part in where keys go', () => {
+describe('fixes defects that do not affect placement', () => {
   test('server objects may have a weight, and are not written into', () => {
     const servers = [
       { host: '10.0.0.1', port: 1, weight: 3 },
@@ -248,7 +248,7 @@ describe('it leaves out faults that have no part in where keys go', () => {
     expect(servers[1]).toEqual({ host: '10.0.0.2', port: 1 });
   });
 
-  test('keys named like properties of objects are keys like others', () => {
+  test('keys such as __proto__ work like any other key', () => {
     const ring = new NpmHashring(['a', 'b', 'c', 'd']);
     for (const key of ['__proto__', 'constructor', 'toString', 'hasOwnProperty']) {
       const before = ring.get(key);
@@ -273,7 +273,7 @@ describe('bad input is a typed error, and the ring stays as it was', () => {
     ['a server that is a number', () => new NpmHashring([7] as never), /a server must be/],
     ['vnode count', () => new NpmHashring(['a'], 'md5', { 'vnode count': Number.NaN }), /vnode count/],
     ['replicas', () => new NpmHashring(['a'], 'md5', { replicas: 65 }), /replicas/],
-    ['an algorithm that nobody has', () => new NpmHashring(['a'], 'md7'), /./],
+    ['an unknown algorithm', () => new NpmHashring(['a'], 'md7'), /./],
     ['too many points', () => new NpmHashring({ a: { vnodes: 1e9 } }), /number of points/],
     ['weights that cancel out', () => new NpmHashring({ a: 1, b: -1 }), /number of points/],
     ['remove of nothing', () => new NpmHashring(['a']).remove([]), /server to remove|server must be/],

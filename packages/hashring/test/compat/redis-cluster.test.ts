@@ -47,7 +47,7 @@ describe('slots of keys', () => {
   });
 });
 
-describe('the slots that redis-cli gives to n masters', () => {
+describe('evenSlots matches redis-cli', () => {
   test.each([
     [1, [[0, 16_383]]],
     [
@@ -96,7 +96,7 @@ describe('the slots that redis-cli gives to n masters', () => {
     }
   });
 
-  test.each([0, -1, 1.5, 16_385, Number.NaN])('%d masters are refused', (masters) => {
+  test.each([0, -1, 1.5, 16_385, Number.NaN])('%d masters are rejected', (masters) => {
     expect(() => evenSlots(masters)).toThrow(/masters must be/);
   });
 });
@@ -109,7 +109,7 @@ describe('a cluster', () => {
     { id: 'c', slots: [c!] },
   ]);
 
-  test('sends a key to the node that has its slot, and gives back the very object', () => {
+  test('returns the node object that owns the key’s slot', () => {
     for (const key of keys) {
       const node = cluster.owner(key);
       expect(cluster.nodes).toContain(node);
@@ -143,9 +143,9 @@ describe('a cluster', () => {
   });
 
   test.each<[string, () => unknown, RegExp]>([
-    ['a slot that nobody has', () => RedisCluster.of([{ id: 'a', slots: [[0, 16_382]] }]), /none for 16383/],
+    ['an unassigned slot', () => RedisCluster.of([{ id: 'a', slots: [[0, 16_382]] }]), /none for 16383/],
     [
-      'a slot that two have',
+      'a slot assigned twice',
       () =>
         RedisCluster.of([
           { id: 'a', slots: [[0, 16_383]] },
@@ -154,7 +154,7 @@ describe('a cluster', () => {
       /free of slot 7/,
     ],
     ['a slot out of range', () => RedisCluster.of([{ id: 'a', slots: [[0, 16_384]] }]), /within 0\.\.16383/],
-    ['a range upside down', () => RedisCluster.of([{ id: 'a', slots: [[9, 3]] }]), /within/],
+    ['a reversed range', () => RedisCluster.of([{ id: 'a', slots: [[9, 3]] }]), /within/],
     ['slots that are no ranges', () => RedisCluster.of([{ id: 'a', slots: [7] as never }]), /\[first, last\]/],
     [
       'two nodes of one id',
@@ -166,11 +166,11 @@ describe('a cluster', () => {
       /id/,
     ],
     ['a slot asked for out of range', () => cluster.ownerOfSlot(16_384), /slot must be/],
-  ])('%s is refused', (_, make, message) => {
+  ])('%s is rejected', (_, make, message) => {
     expect(make).toThrow(message);
   });
 
-  test('no nodes are a RingError', () => {
+  test('an empty node list throws a RingError', () => {
     expect(() => RedisCluster.of([])).toThrow(RingError);
   });
 });

@@ -24,7 +24,7 @@ describe('nutcracker 0.5.0 sends every key where the real one does', () => {
   );
 });
 
-describe('names are hashed as they stand, whatever they look like', () => {
+describe('server names are hashed verbatim', () => {
   // Where nutcracker's own ketama_update and ketama_dispatch send the first keys.
   test.each<[string, string[], number[]]>([
     [
@@ -59,7 +59,7 @@ const DOCUMENTED: TwemproxyHash[] = [
   'jenkins',
 ];
 
-test('every hash that its documentation names is there, each a function of its own', () => {
+test('every documented hash is supported and distinct', () => {
   expect(Object.keys(TWEMPROXY_HASHES).sort()).toEqual([...DOCUMENTED].sort());
   const names = DOCUMENTED.map((hash) => hashNamed(TWEMPROXY_HASHES, hash).name);
   expect(new Set(names).size).toBe(DOCUMENTED.length);
@@ -127,7 +127,7 @@ test('the empty key has hash 0 whatever the function, as server_pool_hash has it
   }
 });
 
-test('a Unix socket keeps the colon of its line, a name is taken as it stands', () => {
+test('a Unix socket label keeps its trailing colon, and a name is used verbatim', () => {
   const { labelOf } = twemproxy().rules;
   expect([labelOf('/run/mc.sock'), labelOf('cache-01'), labelOf('10.0.0.1:11211'), labelOf('10.0.0.1:6379')]).toEqual([
     '/run/mc.sock:',
@@ -137,7 +137,7 @@ test('a Unix socket keeps the colon of its line, a name is taken as it stands', 
   ]);
 });
 
-test('its points are those of libmemcached', () => {
+test('the points match libmemcached’s', () => {
   const servers = Array.from({ length: 25 }, (_, i) => ({ id: `10.0.0.${i}:11211`, weight: 1 + (i % 3) }));
   const points = (dialect: ReturnType<typeof twemproxy>) =>
     Ring.of(servers, { dialect })

@@ -204,7 +204,9 @@ export class DataSketchesHyperLogLog {
     checkDialect(this.dialect, other);
     // This class can't read the private state of a sketch from another installed copy of this package.
     if (!(#coupons in other))
-      return this.merge(DataSketchesHyperLogLog.fromBytes((other as DataSketchesHyperLogLog).toBytes(), this));
+      return this.merge(
+        DataSketchesHyperLogLog.fromBytes((other as DataSketchesHyperLogLog).toBytes(), { strings: this.strings }),
+      );
     if (other.#coupons?.count === 0) return this.#lower(other.#precision);
     if (this.#coupons?.count === 0) {
       const copied = other.copy().#lower(this.#precision);
