@@ -1,5 +1,6 @@
 /**
- * A persistent map for monitor state: `with` returns a new map. Keys of the same generation share a bucket, and only changed buckets are copied:
+ * A persistent map for monitor state: `with` returns a new map. Keys of the same generation share a bucket, and only
+ * changed buckets are copied:
  *
  *     12.0  12.1  12.3  │  13.0  13.2  │  14.1
  */

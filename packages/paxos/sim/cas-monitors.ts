@@ -1,6 +1,6 @@
 /** CASPaxos invariants, checked after each event against messages and records rather than the cores' own claims. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
-import { keepsState, hasQuorum } from '../src/cas/members.js';
+import { hasQuorum, keepsState } from '../src/cas/members.js';
 import { comesFrom, isSameValue, nextBallot } from '../src/cas/vote.js';
 import {
   type Ballot,

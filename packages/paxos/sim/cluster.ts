@@ -2,7 +2,7 @@
 import { below } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import { type PaxosInstance, paxos } from '../src/index.js';
-import { allDecided, FIRST_FAULT_FREE_INSTANCE, coverage } from './coverage.js';
+import { allDecided, coverage, FIRST_FAULT_FREE_INSTANCE } from './coverage.js';
 import { textOf } from './decisions.js';
 import { decisionsAgree, memoriesLast, votesAgree } from './monitors.js';
 import { type Row, type RowTypes, rowOf, writeOf } from './row.js';

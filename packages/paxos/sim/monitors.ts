@@ -3,7 +3,7 @@ import type { Monitor, Report, WorldEvent } from '@dsys/sim';
 import { type Ballot, compareBallots, hasQuorum, type PaxosRecord, type PaxosState, type Vote } from '../src/index.js';
 import { textOf } from './decisions.js';
 import { stateOf } from './instance.js';
-import { type PagedMap, entryOf, withEntry } from './monitor-state.js';
+import { entryOf, type PagedMap, withEntry } from './monitor-state.js';
 import type { Row, RowTypes } from './row.js';
 
 type Event = WorldEvent<RowTypes>;

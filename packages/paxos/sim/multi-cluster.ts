@@ -3,7 +3,7 @@ import type { Protocol } from '@dsys/core';
 import type { Monitor, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import { type MultiPaxosGroup, type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../src/index.js';
 import { disksHold, stateOf } from './multi-disks.js';
-import { logsConverged, coverage, slotsAgree } from './multi-logs.js';
+import { coverage, logsConverged, slotsAgree } from './multi-logs.js';
 import {
   INITIAL_MEMBERS,
   type MembersOp,

@@ -22,7 +22,7 @@ import type { PaxosMessage } from './message.js';
 import { beginBallot, onPromise, onRefused, propose, takeOver } from './proposer.js';
 import type { Outputs, PaxosState } from './state.js';
 import type { PaxosTypes } from './types.js';
-import { recordPeerVersion, applyWriteVersion } from './version.js';
+import { applyWriteVersion, recordPeerVersion } from './version.js';
 
 /**
  * The deterministic state machine of a single-decree Paxos node. It does no I/O. Created by `recover` on the protocol

@@ -8,7 +8,7 @@
 import type { NodeId } from '@dsys/transport';
 import { checkQuorumSystem } from './quorum-checks.js';
 import { type Grid, hasQuorum, type Listed, membersOf, type QuorumSystem } from './quorums.js';
-import { partitionByWeight, isWeighed } from './weighted-intersection.js';
+import { isWeighed, partitionByWeight } from './weighted-intersection.js';
 
 /** A phase 1 quorum and a phase 2 quorum that share no member. */
 export interface DisjointQuorums {

@@ -1,5 +1,7 @@
 /**
- * Quorum sizes for Fast Paxos. In a fast round, votes can split between values, and a coordinator must determine from a classic quorum which value may have been chosen. This requires that any classic quorum and any *two* fast quorums share an acceptor (Lamport, *Fast Paxos*, 2006, §2.2):
+ * Quorum sizes for Fast Paxos. In a fast round, votes can split between values, and a coordinator must determine from a
+ * classic quorum which value may have been chosen. This requires that any classic quorum and any *two* fast quorums
+ * share an acceptor (Lamport, *Fast Paxos*, 2006, §2.2):
  *
  *     classic + 2 · fast > 2n
  *

@@ -137,7 +137,8 @@ function nodesOf(option: string, nodes: readonly NodeId[]): NodeId[] {
   if (nodes.length > MAX_NODES) throw outOfRange(option, `at most ${MAX_NODES} nodes`, nodes.length);
   for (const [i, id] of nodes.entries()) checkNodeId(`${option}[${i}]`, id);
   const each = new Set<NodeId>(nodes);
-  if (each.size < nodes.length) throw outOfRange(option, 'each node once', `${nodes.length - each.size} twice`);
+  if (each.size < nodes.length)
+    throw outOfRange(option, 'a list that has each node once', `${nodes.length - each.size} twice`);
   return sorted(each);
 }
 

@@ -1,7 +1,8 @@
 /**
  * Quorum systems as plain data: which sets of acceptors form a quorum.
  *
- * Paxos is safe if every phase 1 quorum intersects every phase 2 quorum. Quorums of the same phase may be disjoint (Howard, Malkhi and Spiegelman, *Flexible Paxos*, 2016, §4), so each phase can use a different system:
+ * Paxos is safe if every phase 1 quorum intersects every phase 2 quorum. Quorums of the same phase may be disjoint
+ * (Howard, Malkhi and Spiegelman, *Flexible Paxos*, 2016, §4), so each phase can use a different system:
  *
  *     majority   a b c d e               any 3 of 5
  *     counted    a b c d, needed 2       any 2 of 4: phase 1 then needs 3

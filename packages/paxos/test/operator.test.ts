@@ -13,7 +13,10 @@ afterEach(() => cluster.close());
 const log = async () => (await cluster.all()).leader();
 
 async function registers() {
-  for (const id of cluster.ids) cluster.nodes.set(id, (await CasRegister.bootstrap(cluster.parts(id))) as never);
+  for (const id of cluster.ids) {
+    const { stateMachine, electionTimeoutMs, heartbeatMs, keepBytes, ...options } = cluster.parts(id);
+    cluster.nodes.set(id, (await CasRegister.bootstrap(options)) as never);
+  }
   const node = cluster.nodes.get('n1') as unknown as CasRegister;
   await cluster.during(node.add('count', 1));
   return node;

@@ -7,7 +7,7 @@
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { MEMBERS_KEY } from './message.js';
-import { type CasState, type Cell, cellIn, mayVote, type Slot, type Turn, sendTo } from './state.js';
+import { type CasState, type Cell, cellIn, mayVote, type Slot, sendTo, type Turn } from './state.js';
 import { type CasVote, isNextBallot, nextBallot } from './vote.js';
 
 /** The durable cell of a key that has no records. */

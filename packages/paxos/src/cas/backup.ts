@@ -3,7 +3,7 @@
  * proposer would build on, so the backup includes every chosen value. The file uses the `creg` format from
  * `@dsys/core/snapshots`. Each node's part has its identity record followed by its vote records.
  */
-import { type PartsFormat, readParts, encodeBackupPart } from '@dsys/core/snapshots';
+import { encodeBackupPart, type PartsFormat, readParts } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { compareBallots } from '../ballot.js';
 import { decodeRecords, encodeRecords } from './codec/records.js';

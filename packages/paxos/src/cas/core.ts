@@ -22,7 +22,7 @@ import { maybeCompact } from './compaction.js';
 import { onForget } from './delete.js';
 import { onPersisted, onWriteRefused, persistChanges } from './durability.js';
 import { fingerprintState } from './fingerprint.js';
-import { migrateKeys, onCarried, broadcastAdopted } from './key-migration.js';
+import { broadcastAdopted, migrateKeys, onCarried } from './key-migration.js';
 import {
   adopt,
   changeMembers,
@@ -36,10 +36,10 @@ import { type CasMessage, type CasPart, MEMBERS_KEY } from './message.js';
 import { begin, onAccepted, onPromise, onRefused, onWorkDue } from './proposer.js';
 import { decodeRequest } from './request.js';
 import { enqueue } from './requests.js';
-import { type CasState, type Turn, sendTo, type Work } from './state.js';
+import { type CasState, sendTo, type Turn, type Work } from './state.js';
 import { sweep } from './tombstone-gc.js';
 import type { CasAnswer, CasTypes } from './types.js';
-import { recordPeerVersion, applyWriteVersion } from './versions.js';
+import { applyWriteVersion, recordPeerVersion } from './versions.js';
 
 /**
  * The deterministic state machine of a CASPaxos node. It does no I/O. Created by `recover` on the protocol that

@@ -15,7 +15,7 @@
 import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { isImpliedByVote } from './acceptor.js';
-import { type CasState, type Clearing, type Turn, broadcast } from './state.js';
+import { broadcast, type CasState, type Clearing, type Turn } from './state.js';
 
 /** Tracks a chosen tombstone until all acceptors have voted for it. */
 export function clear(s: CasState, t: Turn, key: string, clearing: Clearing): void {

@@ -11,7 +11,7 @@ import type { NodeId } from '@dsys/transport';
 import { type CasPart, MEMBERS_KEY } from './message.js';
 import { begin } from './proposer.js';
 import { dropOwn, enqueue } from './requests.js';
-import { type CasState, type Cell, type Turn, broadcast } from './state.js';
+import { broadcast, type CasState, type Cell, type Turn } from './state.js';
 
 /** Number of ballot timeouts after which other nodes take over unfinished work. */
 export const TAKEOVER_TIMEOUTS = 4;

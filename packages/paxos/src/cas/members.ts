@@ -83,7 +83,7 @@ export function checkVoters(voters: CasTarget['voters'], option: string, since: 
   });
   checked.sort((a, b) => (a.id < b.id ? -1 : 1));
   const twice = checked.find(({ id }, i) => checked[i - 1]?.id === id);
-  if (twice !== undefined) throw outOfRange(option, 'each node once', `${twice.id} twice`);
+  if (twice !== undefined) throw outOfRange(option, 'a list that has each node once', `${twice.id} twice`);
   return checked;
 }
 

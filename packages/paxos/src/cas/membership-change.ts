@@ -17,21 +17,21 @@ import { compareBallots } from '../ballot.js';
 import { messageOf } from './batch.js';
 import { decodeMembers, encodeMembers } from './codec/members.js';
 import { writeIdentity } from './durability.js';
-import { adoptedPart, keysToMigrate, isAvailable, TAKEOVER_TIMEOUTS } from './key-migration.js';
+import { adoptedPart, isAvailable, keysToMigrate, TAKEOVER_TIMEOUTS } from './key-migration.js';
 import {
   areSame,
   type CasMember,
   type CasMembers,
   checkVoters,
-  keepsState,
   isMajority,
+  keepsState,
   nodesOf,
   voterIn,
 } from './members.js';
 import { type CasPart, MEMBERS_KEY, membersBytes } from './message.js';
 import { begin } from './proposer.js';
 import { answerRequest, enqueue } from './requests.js';
-import { type CasState, hasChanged, type Turn, sendTo } from './state.js';
+import { type CasState, hasChanged, sendTo, type Turn } from './state.js';
 import type { CasChangeAnswer, CasInput } from './types.js';
 
 export function changeMembers(s: CasState, t: Turn, { ref, target }: CasInput): void {

@@ -18,12 +18,12 @@ import { hasQuorum } from './members.js';
 import { type CasPart, MEMBERS_KEY } from './message.js';
 import { answerRequest } from './requests.js';
 import {
+  broadcast,
   type CasAttempt,
   type CasState,
   cellOf,
   hasChanged,
   type Turn,
-  broadcast,
   type Work,
   withOne,
 } from './state.js';

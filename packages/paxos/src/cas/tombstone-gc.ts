@@ -4,7 +4,7 @@
  */
 import { begin } from './proposer.js';
 import { enqueue } from './requests.js';
-import { type CasState, cellOf, type Turn, broadcast } from './state.js';
+import { broadcast, type CasState, cellOf, type Turn } from './state.js';
 
 /** Per-sweep limits on this node's retried tombstones and on tombstones taken over from other proposers. */
 const SWEPT_KEYS = 1_000;

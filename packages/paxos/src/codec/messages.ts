@@ -11,7 +11,8 @@
  *     6 chosen     value
  *     7 learn
  *
- * The header has the full name, so a frame from another instance is always rejected and the error can name that instance.
+ * The header has the full name, so a frame from another instance is always rejected and the error can name that
+ * instance.
  */
 import {
   ByteReader,

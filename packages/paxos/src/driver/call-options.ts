@@ -1,6 +1,6 @@
 /** Name checks for the options of node methods. The driver validates the values. */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import { type CallOptions, CALL_OPTION_NAMES } from '@dsys/core/driver';
+import { CALL_OPTION_NAMES, type CallOptions } from '@dsys/core/driver';
 import type { CloseOptions } from '@dsys/wal';
 
 /** Warns about unknown options of a request, and returns the options. */

@@ -10,9 +10,8 @@ import {
 } from '@dsys/codec';
 import type { Applied, CoreOf, Protocol, Ref, Unknown } from '@dsys/core';
 import {
-  type CallOptions,
   type Busy,
-  startLogDriver,
+  type CallOptions,
   type Driver,
   type DriverEvents,
   type DriverStatus,
@@ -21,12 +20,13 @@ import {
   LogNode,
   type LogNodeOptions,
   NODE_OPTION_NAMES,
+  startLogDriver,
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';
 import { backUp } from '../cas/backup.js';
 import { pairOf } from '../cas/change.js';
-import { OVERHEAD_BYTES, MAX_KEY_BYTES } from '../cas/codec/limits.js';
+import { MAX_KEY_BYTES, OVERHEAD_BYTES } from '../cas/codec/limits.js';
 import type { CasPaxosCore } from '../cas/core.js';
 import { CAS_GROUP_NAMES, type CasGroup, checkGroup } from '../cas/group.js';
 import type { CasMembers, CasTarget } from '../cas/members.js';

@@ -1,9 +1,8 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { CoreOf, Ref } from '@dsys/core';
 import {
-  type CallOptions,
   backUpLog,
-  startLogDriver,
+  type CallOptions,
   type Driver,
   type DriverEvents,
   type DriverStatus,
@@ -15,6 +14,7 @@ import {
   type OpenResult,
   type ProposeResult,
   type ReadResult,
+  startLogDriver,
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
@@ -33,7 +33,7 @@ import { type LogState, mayLead } from '../multi/state.js';
 import type { LogRole, LogTarget, MultiPaxosAnswer, MultiPaxosEvent, MultiPaxosTypes } from '../multi/types.js';
 import { pickOptions } from '../option-checks.js';
 import { callOptions } from './call-options.js';
-import { withRecordLimit, clampSizes } from './size-limits.js';
+import { clampSizes, withRecordLimit } from './size-limits.js';
 import { copyTarget } from './targets.js';
 
 /**

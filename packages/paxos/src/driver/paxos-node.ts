@@ -1,9 +1,8 @@
 import { ByteReader, type OptionNames, outOfRange, resolveOptions, unreachable } from '@dsys/codec';
 import type { Answer, CoreOf, Protocol } from '@dsys/core';
 import {
-  type CallOptions,
   type Busy,
-  startLogDriver,
+  type CallOptions,
   type Driver,
   type DriverEvents,
   type DriverStatus,
@@ -11,6 +10,7 @@ import {
   LogNode,
   type LogNodeOptions,
   NODE_OPTION_NAMES,
+  startLogDriver,
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';

@@ -9,7 +9,7 @@ import { type Ballot, compareBallots } from '../ballot.js';
 import { MAX_SLOTS } from './codec/limits.js';
 import { advanceStored } from './durability.js';
 import { type SlotEntry, sizeOf } from './entry.js';
-import { hasLeader, onLeaderContact, joinBallot, resetElectionTimer } from './follower.js';
+import { hasLeader, joinBallot, onLeaderContact, resetElectionTimer } from './follower.js';
 import { erasAfter, isVoterIn } from './members.js';
 import { learnInitialMembers, newestEra } from './membership.js';
 import type { Accept, LeadersMessage, LogMessage } from './message.js';

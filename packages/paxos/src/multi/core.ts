@@ -31,7 +31,7 @@ import { learnEras, updateTransportPeers } from './membership.js';
 import { cancelChange, changeMembers, settleMembers } from './membership-change.js';
 import type { LogMessage } from './message.js';
 import { ask, maybeLead, onBehind, onElectionTimeout, onPromise, onRefused } from './phase1.js';
-import { onReadIndex, onRead, onReadable, onReadTimeout, readDeadline, serveReads } from './reads.js';
+import { onRead, onReadable, onReadIndex, onReadTimeout, readDeadline, serveReads } from './reads.js';
 import { choose, onAccepted, onSnapshotRead } from './replication.js';
 import {
   maybeInstall,

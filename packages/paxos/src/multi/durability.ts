@@ -1,6 +1,7 @@
 /**
  * Persists promises, votes and snapshot metadata. There is no write queue: at the end of each step, `persistChanges`
- * writes the difference between memory and the issued writes. Once a write is durable, `sendDurable` derives the responses
+ * writes the difference between memory and the issued writes. Once a write is durable, `sendDurable` derives the
+ * responses
  * from the state.
  */
 import type { Position } from '@dsys/wal';

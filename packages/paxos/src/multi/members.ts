@@ -114,7 +114,7 @@ function listed(option: string, members: readonly GivenMember[]): LogMember[] {
   });
   checked.sort((a, b) => (a.id < b.id ? -1 : 1));
   const twice = checked.find(({ id }, i) => checked[i - 1]?.id === id);
-  if (twice !== undefined) throw outOfRange(option, 'each node once', `${twice.id} twice`);
+  if (twice !== undefined) throw outOfRange(option, 'a list that has each node once', `${twice.id} twice`);
   return checked;
 }
 

@@ -4,7 +4,8 @@
  *     candidate ── prepare ──► acceptors ── promise, promise … ──► candidate        once for each leader
  *     leader    ── accept {entries} ──► acceptors ── accepted {index} ──► leader    for as long as it leads
  *
- * One `accept` carries many slots, and `accepted` acknowledges all slots up to its index. An `accept` without entries is a heartbeat.
+ * One `accept` carries many slots, and `accepted` acknowledges all slots up to its index. An `accept` without entries
+ * is a heartbeat.
  */
 import type { NodeId } from '@dsys/transport';
 import type { Ballot } from '../ballot.js';

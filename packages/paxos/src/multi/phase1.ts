@@ -15,7 +15,7 @@ import type { NodeId } from '@dsys/transport';
 import { type Ballot, compareBallots } from '../ballot.js';
 import { isDiskHung } from './durability.js';
 import type { SlotEntry } from './entry.js';
-import { becomeFollower, raisePromise, emitRole, resetElectionTimer } from './follower.js';
+import { becomeFollower, emitRole, raisePromise, resetElectionTimer } from './follower.js';
 import { startLeading } from './leader.js';
 import { diskOf, erasAfter, type LogMember, memberIn, votersHave } from './members.js';
 import { newestEra } from './membership.js';

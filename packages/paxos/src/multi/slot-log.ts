@@ -4,7 +4,8 @@
  *     slot     7      8  9  10  11
  *            base     v  –  v   v        lastIndex 11
  *
- * Each vote is tagged with the ID of the write that persists it. Durability is tracked per slot, because the durable votes need not form a prefix.
+ * Each vote is tagged with the ID of the write that persists it. Durability is tracked per slot, because the durable
+ * votes need not form a prefix.
  */
 import { assert } from '@dsys/codec';
 import { type SlotEntry, sizeOf } from './entry.js';

@@ -5,11 +5,11 @@
 import {
   chunkWritten,
   compactLog,
+  receiveChunk,
   removeOutdated as removeUnused,
   snapshotName,
   snapshotTaken,
   takeSnapshot as take,
-  receiveChunk,
 } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { SnapshotInfo } from '@dsys/wal';

@@ -1,5 +1,5 @@
 import type { Identity, Output, Random, Ref } from '@dsys/core';
-import type { PeerProgress, SnapshotState, Receiver, Sender } from '@dsys/core/snapshots';
+import type { PeerProgress, Receiver, Sender, SnapshotState } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
 import { type Ballot, compareBallots } from '../ballot.js';

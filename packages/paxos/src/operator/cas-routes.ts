@@ -1,10 +1,10 @@
 import {
+  type AdminRequest,
   backupReply,
   jsonOf,
   jsonReply,
   outcomeReply,
   probes,
-  type AdminRequest,
   type Reply,
   type Routes,
 } from '@dsys/core/operator';

@@ -1,11 +1,11 @@
 import {
+  type AdminRequest,
   BadRequest,
   backupReply,
   jsonOf,
   jsonReply,
   outcomeReply,
   probes,
-  type AdminRequest,
   type Reply,
   type Routes,
 } from '@dsys/core/operator';

@@ -109,7 +109,7 @@ test('a restore rejects the old cluster name and non-empty storage', async () =>
   const backup = await openRegisterBackup(inChunks(await backupOf(await threeNodes()), 100));
   const founder = { cluster: 'new', member: { id: 'n1' } };
   await expect(restoreRegisters(openMemory(), { ...founder, cluster: 'old' }, backup)).rejects.toThrow(
-    /another than "old"/,
+    /different from "old"/,
   );
   await expect(restoreRegisters(openMemory(), founder, { registers: [] })).rejects.toThrow(TypeError);
   const used = openMemory();

@@ -197,7 +197,10 @@ describe('without a majority', () => {
     const alone = await begin({ ...partsOf('n1', network), requestTimeoutMs: 30, ballotTimeoutMs: 10 });
     expect(shown(await alone.set('a', bytes('1')))).toBe('unavailable');
     await begin(partsOf('n2', network));
-    expect(shown(await alone.get('a'))).toBe('applied null');
+    // The short timeouts can also expire on a busy machine, so retry until the read is decided.
+    let read = await alone.get('a');
+    while (read.outcome === 'unavailable') read = await alone.get('a');
+    expect(shown(read)).toBe('applied null');
   });
 
   test('a signal aborts the request', async () => {

@@ -115,7 +115,7 @@ test('a restore rejects an invalid backup, the old cluster name and non-empty st
     await expect(found(bytes)).rejects.toMatchObject({ code: 'paxos-wrong-backup' });
   await expect(found(file, { ...founder, cluster: 'words' })).rejects.toMatchObject({
     code: 'bad-option',
-    message: expect.stringContaining('cluster must be another than "words"'),
+    message: expect.stringContaining('cluster must be different from "words"'),
   });
   const used = openMemory();
   await used.append([bytesOf('a record')]);

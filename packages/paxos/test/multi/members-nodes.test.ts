@@ -91,7 +91,11 @@ test('invalid members are rejected with a reason', async () => {
   const refusals: [target: unknown, reason: string, text: RegExp][] = [
     [null, 'bad-member', /voters must be an array/],
     [{ voters: [], learners: [] }, 'bad-member', /voters must be at least one node/],
-    [{ voters: [member('n1'), member('n1')], learners: [] }, 'bad-member', /voters must be each node once/],
+    [
+      { voters: [member('n1'), member('n1')], learners: [] },
+      'bad-member',
+      /voters must be a list that has each node once/,
+    ],
     [{ voters: [member('n1')], learners: [member('n1')] }, 'bad-member', /learners must be disjoint from voters/],
     [{ voters: [{ id: 'n1', incarnation: 0, address: '' }], learners: [] }, 'bad-member', /incarnation must be/],
     [{ voters: [member('n1', 'x'.repeat(1_000))], learners: [] }, 'bad-member', /address must be/],

@@ -1,5 +1,6 @@
 /**
- * Storage format of CASPaxos. The records of one write are stored as a single log record, because the cost of a disk write barely depends on its size. A write is therefore atomic. The layout is `version 1 │ kind`, then
+ * Storage format of CASPaxos. The records of one write are stored as a single log record, because the cost of a disk
+ * write barely depends on its size. A write is therefore atomic. The layout is `version 1 │ kind`, then
  *
  *     1 identity   identity (`writeIdentity` from core) │ configuration hash, 4 bytes │ members
  *     2 promise    key │ ballot

@@ -7,7 +7,8 @@
  *     4 snapshot   name │ index │ timeMs │ bytes │ checksum │ eras
  *     5 chosen     index
  *
- * The votes of one write are split into records of at most 256 KiB, because the log's default record limit is 4 MiB and compaction frees only complete records.
+ * The votes of one write are split into records of at most 256 KiB, because the log's default record limit is 4 MiB and
+ * compaction frees only complete records.
  */
 import {
   assert,
