@@ -1,7 +1,6 @@
 /**
- * What an import may cost a browser: bundled by esbuild with everything that it needs, minified, gzip. The headline
- * import of each package has a row; `npm run check -- sizes` measures them, and asks for a row where one is missing.
- * A budget grows with its reason in the commit, or not at all.
+ * Size budgets for each package's main imports: bundled by esbuild with their dependencies, minified and gzipped. `npm
+ * run check -- sizes` measures them. When you raise a budget, give the reason in the commit.
  */
 import { readFileSync } from 'node:fs';
 
@@ -27,8 +26,7 @@ export default [
   row('{ memoryNetwork }', '@dsys/transport', '4.1 kB'),
   row('{ openMessagePorts }', '@dsys/transport/message-port', '9.2 kB'),
   row('{ Executor }', '@dsys/core', '4.2 kB'),
-  // With the executor: what a service runs a protocol with.
-  // A fair inbox and what recovering has to say are 0.2 kB of it, a start in pieces another 0.2.
+  // Includes the executor.
   row('{ Driver }', '@dsys/core/driver', '17 kB'),
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
   row('{ BloomFilter }', '@dsys/bloom/lean', '6.5 kB'),
@@ -43,8 +41,7 @@ export default [
   row('{ HyperLogLog }', '@dsys/hll', '13.8 kB'),
   // A search remembers where it has been by 128 bits a place; texts took eight times the memory. 0.6 kB sort unique writes.
   row('{ linearizable }', '@dsys/check', '6.5 kB'),
-  // With the executor, the disk's twin and monitors: what a demo in a page needs. Spoiled bytes and lies are 1.5 kB of it,
-  // and sparing monitors what they don't want is 0.1 kB: a sixth of the time of a long run.
+  // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.
   row('{ World }', '@dsys/sim', '19.7 kB'),
   // With the random schedule and the guard, and without the executor.
   row('{ simulateService }', '@dsys/sim', '24.3 kB'),
@@ -66,7 +63,7 @@ export default [
   row('{ valency }', '@dsys/theorems', '5.7 kB'),
   row('{ pbft }', '@dsys/pbft', '22.3 kB'),
   row('{ PbftNode }', '@dsys/pbft/driver', '65.5 kB'),
-  // A page needs Ed25519 of its own: half of this.
+  // Half of this is Ed25519, which a browser bundle must include.
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
   row('{ quorum }', '@dsys/quorum', '31.7 kB'),

@@ -14,7 +14,7 @@ import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config
  * DSYS_PART chooses some of the long ones, and `npm run test:long` sets it by its flags:
  *
  *     more         *.more.long.ts       seconds each: what `npm test` has no time for, and CI runs
- *     mutants      museum*.long.ts      faults put back one by one
+ *     mutants      mutants*.long.ts     mutation tests
  *     others       neither of them
  */
 export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
@@ -24,8 +24,8 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
   const part = long ? process.env['DSYS_PART'] : undefined;
   const parts = { mutants: 'test/mutants*.long.ts', more: 'test/**/*.more.long.ts' };
   return defineConfig({
-    // One root for all, since it is part of the name under which a compiled module is kept: see `fsModuleCache`. A watcher
-    // would look at all that is below it.
+    // All workspaces share one root, because it is part of the `fsModuleCache` key. Watch mode uses the workspace
+    // instead, to watch fewer files.
     root: process.argv.includes('run') ? import.meta.dirname : process.cwd(),
     resolve: { conditions: ['@dsys/source'] },
     ssr: { resolve: { conditions: ['@dsys/source'] } },
@@ -36,7 +36,7 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
       passWithNoTests: long,
       reporters: ['default', 'json'],
       outputFile: { json: join(process.cwd(), `.results/${results}.json`) },
-      // These end what hangs. No test waits so long by itself, however busy the machine is.
+      // These limits only stop hung tests. No test comes near them, even on a busy machine.
       testTimeout: 600_000,
       hookTimeout: 600_000,
       // Files share a worker's modules: to load and compile them for each file took a third of the time.
@@ -49,8 +49,8 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
 }
 
 /**
- * A folder for each state of what modules are compiled with. In one folder for all, vitest would remove everything when the lockfile
- * has changed, also under the hands of a run that is under way.
+ * Returns a cache folder per compiler configuration. With a shared folder, vitest would clear it on a lockfile change,
+ * even during another run.
  */
 function keptModules(): string {
   const hash = createHash('sha1');

@@ -1,10 +1,10 @@
 /**
- * What every runtime that we support has (browsers, workers, Node, Deno, Bun) and ECMAScript's own library does
- * not name. Library sources compile against ES2023 and this file alone, so that a Node or DOM global in a core is
- * a compile error. A test holds these declarations against Node's types and the DOM's.
+ * Globals that all supported runtimes (browsers, workers, Node.js, Deno, Bun) provide and ECMAScript does not define.
+ * Library sources compile against only ES2023 and this file, so using a Node.js or DOM global in a core is a compile
+ * error. A test compares these declarations with the Node.js and DOM types.
  *
- * A name that only one of them has as a type (`TextEncoder` is a value to Node's, and no type) is declared as a value
- * of an unnamed type here: write `InstanceType<typeof TextEncoder>` where one is needed.
+ * A name that is not a type in every runtime, such as `TextEncoder`, is declared only as a value. Write
+ * `InstanceType<typeof TextEncoder>` for its type.
  */
 
 declare var TextEncoder: {

@@ -4,7 +4,7 @@
  *
  *     npm run bench                            all
  *     npm run bench -- hashring                one
- *     npm run bench -- hashring --quick        what stands after the name goes to the benchmark itself
+ *     npm run bench -- hashring --quick        arguments after the name go to the benchmark
  *
  * Exit code 1 when a benchmark failed, 2 on misuse.
  */
@@ -56,7 +56,7 @@ function benchmarksOf(member: Member): Benchmark[] {
   return scripts.map((script) => ({ name: script.replace('bench', folder).replace(':', '-'), member, script }));
 }
 
-/** With the terminal handed through: benchmarks show their progress. PATH is the one that `run.mjs` set up. */
+/** Inherits the terminal, so that benchmarks can show progress. `run.mjs` has set up PATH. */
 function run(command: string, args: readonly string[], cwd: string): number {
   return spawnSync(command, args, { cwd, stdio: 'inherit' }).status ?? 1;
 }

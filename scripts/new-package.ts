@@ -1,7 +1,7 @@
 /**
- * `npm run new -- NAME`: the dull steps of a new package.
+ * `npm run new -- NAME`: creates a package.
  *
- *     npm run new -- bloom --description "Bloom filters that are fast and say how wrong they are."
+ *     npm run new -- bloom --description "Bloom filters with exact error bounds."
  *
  * Writes packages/NAME, complete enough to build, type-check, test and pass `npm run check`, and enters it wherever
  * packages are listed. Exit code 2 on misuse; nothing is written then.
@@ -30,13 +30,13 @@ function main(): number {
   const written = newPackage(ROOT, name, description);
   for (const file of written) console.log(`• ${file}`);
   console.log(`
-What is left to you:
-  1. packages/${name}/src: write it, one file an idea; index.ts stays the welcome page
-  2. packages/${name}/test: names are sentences
+Next steps:
+  1. packages/${name}/src: write the code; index.ts has only the module comment and exports
+  2. packages/${name}/test: each title names a condition and the expected result
   3. packages/${name}/README.md: fill in each heading or remove it; its programs are compiled and run
-  4. scripts/check/dependencies.ts: what it may import; its package.json: what it does
-  5. .size-limit.js: its headline import, and what that may cost
-  6. README.md, ARCHITECTURE.md, docs/glossary.md, apps/docs: its row, its place, its words, its guide
+  4. scripts/check/dependencies.ts: list the allowed imports, and add the actual ones to package.json
+  5. .size-limit.js: set the budget of the main import
+  6. README.md, ARCHITECTURE.md, docs/glossary.md, apps/docs: add the package, its terms and a guide
   7. npm test -- ${name} && npm run fix && npm run check
 `);
   return 0;

@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { program } from './check/program.js';
 import type { Member } from './check/workspace.js';
 
-/** Packs a built package into a folder of its own below `folder`; the path of the tarball. Throws what pnpm says when it fails. */
+/**
+ * Packs a built package into a new folder below `folder`, and returns the tarball's path. Throws with pnpm's output on
+ * failure.
+ */
 export async function pack(member: Member, folder: string): Promise<string> {
   const destination = join(folder, member.folder.replace('/', '-'));
   mkdirSync(destination, { recursive: true });

@@ -52,8 +52,8 @@ function entriesOf({ folder, manifest: { name, exports } }) {
 }
 
 /**
- * Every source says the types of its exports, so the compiler need neither check nor resolve anything: 4 s of work where
- * the packages' own builds take minutes.
+ * All exports have explicit types, so the compiler can skip checking and module resolution. This takes 4 s instead of
+ * minutes.
  */
 function compile(ts, libraries) {
   const modules = new Map(libraries.flatMap(entriesOf));

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Every command of this repository, from a machine that has only Node and npm. It installs the pinned pnpm into
- * `.tools/`, installs the workspace, and hands over to turbo and the scripts beside this file.
+ * Runs every command of this repository on a machine that has only Node.js and npm. It installs the pinned pnpm into
+ * `.tools/`, installs the workspace, and then runs turbo or a script in this folder.
  *
  *     npm start | npm test | npm run check | …        `npm run help` lists them
  *
@@ -22,18 +22,18 @@ const COMMANDS = {
   start: ['serve the docs site with its demos and the API reference', () => script('start.ts')],
   test: ['install, build, type-check, test; ends with the totals (-- NAME … for some packages)', test],
   check: [
-    'everything static: style, arrows, types, packages, sizes, docs (-- NAME … for some)',
+    'run the static checks: style, conventions, API, packages, sizes, docs (-- NAME … for some)',
     () => script('check/main.ts'),
   ],
-  fix: ['what `check` can mend by itself: format, lint, API reports', () => script('check/fix.ts')],
-  bench: ['benchmarks beside the peers (-- NAME for one package)', () => script('bench.ts')],
+  fix: ['format, apply safe lint fixes and regenerate the API reports', () => script('check/fix.ts')],
+  bench: ['run benchmarks against comparable libraries (-- NAME for one package)', () => script('bench.ts')],
   sim: [
-    'a protocol in a simulated world, seed by seed (-- NAME; -- --list, -- --help)',
+    'run seeded simulations of a protocol (-- NAME; -- --list, -- --help)',
     // From sources, so that nothing need be built.
     () => run('tsx', ['--conditions=@dsys/source', join(root, 'scripts', 'sim.ts'), 'sim', ...rest]),
   ],
   mutants: [
-    'faults put back into a protocol, and how long seeds take to find each (-- NAME; -- --help)',
+    'measure how long simulation takes to detect each mutant (-- NAME; -- --help)',
     () => run('tsx', ['--conditions=@dsys/source', join(root, 'scripts', 'sim.ts'), 'mutants', ...rest]),
   ],
   'test:long': [
@@ -46,7 +46,7 @@ const COMMANDS = {
   help: ['this list', help],
 };
 
-/** Commands whose own script answers `--help`; for the others the line above is all there is to say. */
+/** Commands whose script handles `--help` itself. The others print their line from `COMMANDS`. */
 const EXPLAIN_THEMSELVES = new Set(['check', 'bench', 'sim', 'mutants', 'new']);
 
 /** Flags of `test:long` and the part that each selects. */
@@ -87,7 +87,7 @@ async function test() {
 
 async function long(scale) {
   env.DSYS_SCALE = scale;
-  // `vitest.base.ts` says which files are which.
+  // `vitest.base.ts` maps each part to its files.
   const part = rest.map((flag) => LONG_PARTS.get(flag)).find(Boolean);
   if (part) env.DSYS_PART = part;
   const began = Date.now();
@@ -112,7 +112,7 @@ function filters() {
     .map((name) => `--filter=${name.startsWith('@') ? name : `@dsys/${name}`}`);
 }
 
-/** What an earlier run left behind must not be counted; turbo brings back what it replays from its cache. */
+/** Deletes the results of earlier runs. Turbo restores the results of cached tasks. */
 function clearResults(prefix) {
   for (const folder of workspaces()) {
     for (const file of resultsIn(folder, prefix)) rmSync(file, { force: true });
@@ -265,7 +265,8 @@ function install() {
     say(`Installing pnpm ${pin()} into .tools …`);
     mkdirSync(home, { recursive: true });
     const status = run('npm', ['install', '--silent', '--no-save', '--prefix', home, `pnpm@${pin()}`]);
-    if (status !== 0) stop('npm could not install pnpm', 'Is the npm registry in reach? `npm ping` tells.', status);
+    if (status !== 0)
+      stop('npm could not install pnpm', 'Check that the npm registry is reachable with `npm ping`.', status);
   }
   // A second `npm run new` finds manifests that the lockfile does not know yet; it needs no more than what is there.
   if (command === 'new' && existsSync(join(root, 'node_modules', '.bin', 'tsx'))) return;
@@ -274,7 +275,7 @@ function install() {
 
 function installWorkspace(byLockfile) {
   say(byLockfile ? 'Installing the workspace …' : 'Updating pnpm-lock.yaml and the workspace …');
-  // The first time takes half a minute and more: pnpm then says how far it is, unless the output is for a program.
+  // The first install takes over half a minute, so show pnpm's progress unless the output is JSON.
   const isFirst = !existsSync(join(root, 'node_modules')) && !rest.includes('--json');
   const frozen = byLockfile ? '--frozen-lockfile' : '--no-frozen-lockfile';
   const status = run('pnpm', [
@@ -329,7 +330,7 @@ function refuseOldNode() {
   process.exit(1);
 }
 
-/** Progress; beside the output where that is for a program. */
+/** Prints progress, to stderr if stdout is JSON. */
 function say(line) {
   console[rest.includes('--json') ? 'error' : 'log'](`• ${line}`);
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run sim`: a protocol in a simulated world, seed by seed; `npm run mutants`: the same with faults put into the protocol.
- * What they do is in `tests/sim-kit`.
+ * `npm run sim`: seeded simulations of a protocol. `npm run mutants`: the same with injected bugs.
+ * Both are implemented in `tests/sim-kit`.
  *
  *     npm run sim -- --list
  *     npm run sim -- ping-counter --seeds 100
@@ -12,7 +12,7 @@ import { ROOT } from './check/program.js';
 
 const interrupted = new AbortController();
 process.once('SIGINT', () => interrupted.abort()); // A second one ends the process as usual.
-// Who reads no further has enough.
+// A closed pipe is not an error.
 process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => process.exit(code === 'EPIPE' ? 0 : 1));
 
 const [command, ...argv] = process.argv.slice(2);

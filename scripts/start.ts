@@ -47,7 +47,7 @@ async function main(args: string[]): Promise<number> {
     ? run('turbo', [...WHOLE, '--output-logs=errors-only'])
     : run('pnpm', ['--silent', '--filter=@dsys/docs', 'site', '--first']);
   if (status !== 0) {
-    process.stderr.write('✗ The site was not built: see above. Once that is mended, run `npm start` again.\n');
+    process.stderr.write('✗ The site was not built: fix the errors above, then run `npm start` again.\n');
     return status;
   }
   const reference = { progress: 'beginning', hasFailed: false };
@@ -62,9 +62,7 @@ async function main(args: string[]): Promise<number> {
       : await serveNear({ ...site, port: DEFAULT_PORT });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
-    process.stderr.write(
-      `✗ Port ${options.port} is taken. Choose another, or leave out --port and one that is free is found.\n`,
-    );
+    process.stderr.write(`✗ Port ${options.port} is taken. Choose another, or leave out --port to pick a free one.\n`);
     return 1;
   }
   process.stdout.write(
@@ -87,9 +85,9 @@ function isCached(): boolean {
   return tasks.some(({ taskId, cache }) => taskId === '@dsys/docs#site' && cache.status === 'HIT');
 }
 
-/** Makes the whole site beside the first pages, tells how far it is, and has it served once it is there. */
+/** Builds the full site in the background, reports progress, and serves it when it is ready. */
 function makeReference(served: Served, reference: { progress: string; hasFailed: boolean }): ChildProcess {
-  process.stdout.write('• The API reference is being made meanwhile: a minute or two …\n');
+  process.stdout.write('• The API reference is being generated, which takes a minute or two …\n');
   const work = spawn('turbo', [...WHOLE, '--output-logs=new-only', '--log-order=stream', '--log-prefix=none'], {
     cwd: root,
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -1,6 +1,5 @@
 /**
- * Runs turbo, and says twice a minute what it is doing. Turbo prints the output of a task when the task has ended, so that
- * outputs don't mix: in between it would say nothing.
+ * Runs turbo and lists the running tasks every 30 seconds, because turbo prints a task's output only when the task ends.
  *
  *     • 90 s: packages/raft test, apps/docs site (31 done)
  */

@@ -1,11 +1,11 @@
-/** `dist` of every package, fresh: what the checks that follow read. Comes by itself before them. */
+/** Builds every package. It runs automatically before any check that reads `dist`. */
 import type { Check } from './check.js';
 import { program } from './program.js';
 import { type Member, readMembers, runtimeDependencies } from './workspace.js';
 
 export const build: Check = {
   name: 'build',
-  holds: 'Every package builds; the checks that read what was built say more once it does.',
+  holds: 'Every package builds.',
   needsBuild: false,
   async run(root) {
     const { failed, output } = await buildPackages(root);
@@ -19,8 +19,8 @@ export const build: Check = {
 };
 
 /**
- * Builds what can be built. `failed` has the names of the packages that do not, and of those that need them, whose
- * `dist` may be stale; or `packages` when nothing could be tried.
+ * Builds as many packages as possible. `failed` lists the packages that failed and their dependents, whose `dist` may
+ * be stale. It contains `packages` if the build could not start.
  */
 export async function buildPackages(root: string): Promise<{ failed: string[]; output: string }> {
   const args = ['run', 'build', '--continue=dependencies-successful', '--output-logs=errors-only', '--ui=stream'];

@@ -1,16 +1,16 @@
 /**
- * What a check is. Each lives in a file of its own, reads the tree below `root` and changes nothing there; what it
- * finds says where, what, and what to do. `main.ts` runs them, `fix.ts` mends what can be mended.
+ * The interface of a check. A check reads the tree below `root` without changing it, and returns findings with a
+ * location, a problem and a remedy. `main.ts` runs the checks, and `fix.ts` applies automatic fixes.
  */
 
 /** One thing that must hold in this repository. */
 export interface Check {
   readonly name: string;
-  /** What is true when it passes, as one sentence. */
+  /** One sentence that states the condition being checked. */
   readonly holds: string;
-  /** It reads `dist` of the packages, so `main.ts` builds them first. What does not build is said there. */
+  /** Whether the check reads `dist`. If so, `main.ts` builds the packages first. */
   readonly needsBuild: boolean;
-  /** Empty when all is well. `note` tells the person who waits what is going on. */
+  /** Returns the findings, if any. `note` reports progress. */
   run(root: string, note: (line: string) => void): Promise<readonly Finding[]>;
 }
 
@@ -18,8 +18,8 @@ export interface Check {
 export interface Finding {
   /** `path:line`, a path, or a package; always relative to the root. */
   readonly at: string;
-  /** What is wrong there. */
+  /** The problem. */
   readonly what: string;
-  /** What to do about it. */
+  /** The remedy. */
   readonly todo: string;
 }

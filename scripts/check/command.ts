@@ -61,7 +61,7 @@ export async function check(argv: readonly string[], io: CheckIo): Promise<numbe
   const say = (line: string): void => io[values.json ? 'error' : 'log'](`• ${line}`);
 
   const began = performance.now();
-  // Where a package does not build, the others can still be checked; what is said of that one then is only an echo.
+  // If a package fails to build, the others are still checked. Its own findings would only repeat the build failure.
   const first = wanted.some((check) => check.needsBuild) ? [await judge(build, io.root, say)] : [];
   const verdicts = [...first, ...(await inParallel(WIDTH, wanted, (check) => judge(check, io.root, say)))];
   const seconds = (performance.now() - began) / 1000;
@@ -76,7 +76,7 @@ async function judge(check: Check, root: string, say: (line: string) => void): P
   const done = (findings: readonly Finding[]): Verdict => {
     const seconds = (performance.now() - began) / 1000;
     say(
-      `${check.name.padEnd(9)} ${findings.length === 0 ? 'ok' : `${findings.length} to mend`}, ${seconds.toFixed(1)} s`,
+      `${check.name.padEnd(9)} ${findings.length === 0 ? 'ok' : `${findings.length} to fix`}, ${seconds.toFixed(1)} s`,
     );
     return { check, findings, seconds };
   };
@@ -85,7 +85,9 @@ async function judge(check: Check, root: string, say: (line: string) => void): P
     return done(await check.run(root, (line) => say(`${check.name.padEnd(9)} ${line}`)));
   } catch (error) {
     const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    return done([{ at: `scripts/check (${check.name})`, what, todo: 'the check itself broke: mend it there' }]);
+    return done([
+      { at: `scripts/check (${check.name})`, what, todo: 'the check itself failed; fix it in scripts/check' },
+    ]);
   }
 }
 
@@ -103,11 +105,11 @@ function report(verdicts: readonly Verdict[], seconds: number, { log }: CheckIo)
   const failed =
     red.length === 0 ? '' : ` (${red.map((verdict) => `${verdict.check.name} ${verdict.findings.length}`).join(', ')})`;
   log(
-    `\n${verdicts.length - red.length} of ${verdicts.length} checks hold, ${count} to mend${failed}, ${seconds.toFixed(1)} s`,
+    `\n${verdicts.length - red.length} of ${verdicts.length} checks passed, ${count} to fix${failed}, ${seconds.toFixed(1)} s`,
   );
 }
 
-/** Places with the same remedy stand together, and the remedy is said once. */
+/** Groups findings by remedy, so that each remedy is printed once. */
 function byTodo(findings: readonly Finding[]): Map<string, Finding[]> {
   const groups = new Map<string, Finding[]>();
   for (const finding of findings) {

@@ -1,7 +1,6 @@
 /**
- * Who may import whom at run time: the arrows of the house, and the only place where they are written down for
- * machines. `npm run check -- conventions` holds manifests and imports against this table, file by file. A new arrow is a
- * decision: add it here together with a record in `docs/decisions/`.
+ * The allowed runtime dependencies between packages. `npm run check -- conventions` checks manifests and imports
+ * against this table. A new dependency needs a record in `docs/decisions/`.
  */
 
 /** Library → the other libraries that its `src` may import. */
@@ -45,14 +44,14 @@ export const IO_ENTRIES: readonly string[] = [
 /** Entry points that need Node by their nature. Every other one runs in a browser, which `tests/packed` tries. */
 export const NODE_ENTRIES: readonly string[] = ['tcp', 'nats', 'file'];
 
-/** Whether this file of a library's `src` (path below `src/`) may touch the world. */
+/** Whether a file, given by its path below a library's `src/`, may do I/O. */
 export function mayDoIo(fileInSrc: string): boolean {
   const parts = fileInSrc.split('/');
   const first = parts[0]!.replace(/\.[cm]?ts$/, '');
   return IO_ENTRIES.includes(first) || first === 'driver' || parts.slice(0, -1).some((p) => IO_FOLDERS.includes(p));
 }
 
-/** Whether importing this specifier of another library (`@dsys/core/driver`) brings in the world. */
+/** Whether an import of another library, such as `@dsys/core/driver`, includes code that does I/O. */
 export function isIoSpecifier(specifier: string): boolean {
   const subpath = specifier.split('/').slice(2);
   return subpath.length > 0 && mayDoIo(subpath.join('/'));

@@ -24,8 +24,7 @@ export const docs: Check = {
     const ended = await program('turbo', args, { cwd: root });
     if (ended.status === 0) return [];
     const what = ended.output.trim().split('\n').slice(-40).join('\n      ');
-    const todo =
-      'document each export where it is declared (`/** … */` with what the type cannot tell), mend links, then `npm run check -- docs`';
+    const todo = 'document each export where it is declared, fix broken links, then run `npm run check -- docs`';
     return [{ at: 'apps/docs', what: `the build failed:\n      ${what}`, todo }];
   },
 };

@@ -1,6 +1,6 @@
 /**
- * `npm run fix`: mends what can be mended without a thought: format and safe lint fixes, order of manifests, API
- * reports. What it writes is yours to read before you commit it.
+ * `npm run fix`: formats, applies safe lint fixes, sorts manifests and regenerates the API reports. Review its changes
+ * before you commit them.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ async function main(): Promise<void> {
   for (const [folder, report] of apiReports(libraries)) writeFileSync(join(ROOT, folder, 'api.md'), report);
 
   for (const name of failed) console.log(`${name} does not build, so its API report stays as it is.`);
-  console.log('Done. `git diff` shows what changed; `npm run check` says what is left.');
+  console.log('Done. `git diff` shows the changes, and `npm run check` lists the remaining problems.');
 }
 
 main().catch((error: unknown) => {

@@ -1,4 +1,4 @@
-/** The tarballs that npm would get: what is in them, and whether every resolver finds code and types. */
+/** Checks the contents of the tarballs, and that every module resolver finds their code and types. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,7 +50,7 @@ async function inspect(member: Member, folder: string): Promise<Finding[]> {
   ];
 }
 
-/** Source beside code, so that maps lead somewhere; no tests, benches, caches or settings. */
+/** Sources are included for the source maps. Tests, benchmarks, caches and settings are not. */
 export function contents(at: string, files: readonly string[]): Finding[] {
   const findings: Finding[] = [];
   for (const needed of ['package.json', 'README.md', 'LICENSE']) {

@@ -1,4 +1,4 @@
-/** Other programs: run to the end, output kept, so that a check can say what it means. */
+/** Runs a program to completion and captures its output. */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -59,7 +59,7 @@ export function program(command: string, args: readonly string[], options: Progr
   });
 }
 
-/** Without colours, which some programs send whatever they are told. */
+/** Strips colour codes, which some programs emit even when they are disabled. */
 function plain(text: string): string {
   return text.replace(/\x1b\[[0-9;]*m/g, '');
 }

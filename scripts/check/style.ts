@@ -28,7 +28,9 @@ async function biome(root: string): Promise<Finding[]> {
     findings.push({
       at: `${relative(root, file!)}:${number}`,
       what: isLint ? `${message} (${rule!.slice(5)})` : rule === 'format' ? 'is not formatted' : message!,
-      todo: isLint ? `mend it; \`npx biome explain ${rule!.split('/').at(-1)}\` says why` : '`npm run fix` does it',
+      todo: isLint
+        ? `fix it; \`npx biome explain ${rule!.split('/').at(-1)}\` explains the rule`
+        : '`npm run fix` does it',
     });
   }
   if (ended.status !== 0 && !/^::(?:error|warning)/m.test(ended.stdout)) {
@@ -43,7 +45,7 @@ export const SHERIF: readonly string[] = ['--ignore-rule', 'root-package-depende
 async function sherif(root: string): Promise<Finding[]> {
   const ended = await program('sherif', ['--fail-on-warnings', ...SHERIF], { cwd: root });
   if (ended.status === 0) return [];
-  const todo = '`npm run fix` mends most of it; then `npm run lock`';
+  const todo = 'run `npm run fix`, then `npm run lock`';
   const findings: Finding[] = [];
   // A heading `N issues found in ./packages/x/package.json:`, then a line `⨯ error …` for each.
   let at = 'package.json';

@@ -1,4 +1,4 @@
-/** What is in the repository: its workspaces with their manifests, its files, its sources as syntax trees. */
+/** Reads the repository's workspaces, manifests, files and syntax trees. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -86,12 +86,12 @@ export function readMembers(root: string): Member[] {
   return members;
 }
 
-/** What npm would get: libraries and apps that are not private. */
+/** Returns the libraries and apps that are not private. */
 export function published(members: readonly Member[]): Member[] {
   return members.filter((m) => m.kind !== 'private' && m.manifest.private !== true);
 }
 
-/** What a consumer of the package has to have: the names of every kind of runtime dependency, with their ranges. */
+/** Returns all kinds of runtime dependencies with their ranges. */
 export function runtimeDependencies(manifest: Manifest): Record<string, string> {
   return { ...manifest.peerDependencies, ...manifest.optionalDependencies, ...manifest.dependencies };
 }

@@ -42,7 +42,7 @@ function manifest(name: string, description: string): string {
   const main = './dist/index.js';
   return json({
     name: `@dsys/${name}`,
-    // The changeset written beside it makes this 0.1.0 when it is released.
+    // The generated changeset makes this 0.1.0 at release.
     version: '0.0.0',
     description,
     license: 'MIT',

@@ -3,7 +3,9 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from
 import { dirname, join } from 'node:path';
 import { packageFiles } from './template.js';
 
-/** What was written or changed, relative to `root`. Throws a `RangeError` before anything is written when the name is no good. */
+/**
+ * Returns the changed paths, relative to `root`. Throws `RangeError` before writing anything if the name is invalid.
+ */
 export function newPackage(root: string, name: string, description: string): string[] {
   const here = `packages/${name}`;
   if (!/^[a-z][a-z0-9-]{1,30}$/.test(name)) {
@@ -32,7 +34,7 @@ export function newPackage(root: string, name: string, description: string): str
   return written;
 }
 
-/** A row in the table of arrows, unless it is there: the packages to come are. */
+/** Adds a row to the dependency table, unless it already has one. */
 function withArrow(text: string, name: string): string {
   const key = /^[a-z]\w*$/.test(name) ? name : `'${name}'`;
   if (new RegExp(`^  '?${name}'?: \\[`, 'm').test(text)) return text;
@@ -57,7 +59,7 @@ function insertBefore(text: string, mark: RegExp, line: string, file: string): s
   const match = mark.exec(text);
   if (match === null)
     throw new Error(
-      `${file} no longer ends its table with a closing bracket alone on a line: mend scripts/new-package`,
+      `${file} no longer ends its table with a closing bracket alone on a line: update scripts/new-package`,
     );
   return text.slice(0, match.index) + line + text.slice(match.index);
 }

@@ -1,4 +1,4 @@
-/** The committed `api.md` of each library says what its built declarations say. */
+/** Checks that each library's committed `api.md` matches its built declarations. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Check, Finding } from '../check.js';
@@ -29,7 +29,8 @@ export const api: Check = {
       }
       const difference = differences(readFileSync(file, 'utf8'), report);
       if (difference === '') continue;
-      const todo = 'if users should get this change: `npm run fix`, commit api.md, and tell them with `npx changeset`';
+      const todo =
+        'if the change is intended, run `npm run fix`, commit api.md, and add a changeset with `npx changeset`';
       findings.push({ at, what: `is not what the package exports:\n${difference}`, todo });
     }
     return findings;

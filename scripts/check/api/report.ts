@@ -1,16 +1,14 @@
 /**
- * The API of a package on one page: every export of every entry point with its full signature and without comments,
- * read from the built declarations. It is committed as `api.md`, so that a review sees what changes for users.
- *
- * What a signature mentions and no entry point exports is listed too: changing it changes the API all the same.
+ * Generates `api.md`: the signature of every export of every entry point, read from the built declarations. The file is
+ * committed, so that reviews show API changes. It also lists types that signatures mention but no entry point exports.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import ts from 'typescript';
 import type { Member } from '../workspace.js';
 
-const HEADER = `Written by \`npm run fix\` from the built declarations and held by \`npm run check -- api\`.
-What changes here changes for users: it wants a changeset.`;
+const HEADER = `Written by \`npm run fix\` from the built declarations and verified by \`npm run check -- api\`.
+A change to this file affects users and needs a changeset.`;
 
 /** Folder of the package → its report. One program for all of them, so that the standard library is read once. */
 export function apiReports(members: readonly Member[]): Map<string, string> {
@@ -33,7 +31,7 @@ interface EntryPoint {
   readonly file: string;
 }
 
-/** The entry points whose declarations exist; `missingDeclarations` tells of the others. */
+/** Returns the entry points whose declarations exist. `missingDeclarations` reports the others. */
 function entryPoints(member: Member): EntryPoint[] {
   return declaredEntryPoints(member).filter(({ file }) => existsSync(file));
 }
@@ -80,7 +78,7 @@ function fence(lines: readonly string[]): string {
   return lines.length === 0 ? 'Nothing.' : `\`\`\`ts\n${lines.join('\n\n')}\n\`\`\``;
 }
 
-/** One export: what it declares, or where it comes from when another package declares it. */
+/** Prints an export's declaration, or its origin if another package declares it. */
 function print(
   symbol: ts.Symbol,
   member: Member,
@@ -140,7 +138,7 @@ function isPublic(member: ts.ClassElement): boolean {
   return !(ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private);
 }
 
-/** Everything at the top level of this package's modules that the shown declarations lead to and nobody exports. */
+/** Returns this package's unexported top-level symbols that the shown declarations refer to. */
 function reached(
   shown: readonly ts.Declaration[],
   exported: ReadonlySet<ts.Symbol>,

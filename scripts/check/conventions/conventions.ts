@@ -1,4 +1,4 @@
-/** The rules of the house that no off-the-shelf tool knows. Each is a function in a file beside this one. */
+/** Project conventions that no standard tool checks. Each rule is a function in this folder. */
 import type { Check, Finding } from '../check.js';
 import { type Repository, readRepository } from '../workspace.js';
 import { noClockTimerOrRandom } from './determinism.js';
@@ -35,7 +35,7 @@ const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]
 export const conventions: Check = {
   name: 'conventions',
   holds:
-    'Packages import only whom they may, cores touch no world, every test runs, every planted fault finds its place, manifests are complete.',
+    'Imports follow the dependency table, cores do no I/O, every test runs, every mutant applies, manifests are complete, and text uses standard terms.',
   needsBuild: false,
   async run(root, note) {
     const repository = readRepository(root);

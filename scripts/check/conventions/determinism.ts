@@ -1,7 +1,6 @@
 /**
- * Determinism: a library's code reads no clock, sets no timer and draws no random number, except in the places that
- * `arrows.ts` names. Names are looked up in the syntax tree: a property `clock.setTimeout`, a type `Date` or a
- * parameter called `performance` is fine; the global is not.
+ * Checks that library code uses no clock, timer or randomness outside the places listed in `dependencies.ts`. It works
+ * on the syntax tree, so a property `clock.setTimeout`, the type `Date` or a parameter named `performance` is allowed.
  */
 import ts from 'typescript';
 import type { Finding } from '../check.js';

@@ -1,4 +1,4 @@
-/** What each file imports, read from its syntax tree, against the arrows, the manifest and the places of the world. */
+/** Checks each file's imports against the dependency table, its manifest, and the list of files that may do I/O. */
 import { builtinModules } from 'node:module';
 import { posix } from 'node:path';
 import ts from 'typescript';
@@ -11,7 +11,7 @@ export interface Import {
   readonly position: number;
 }
 
-/** Static, re-exporting, dynamic and type-only imports, `require` and `import('…')` types alike. */
+/** Covers static, dynamic and type-only imports, re-exports, `require` and `import('…')` types. */
 export function importsOf(source: ts.SourceFile): Import[] {
   const found: Import[] = [];
   const add = (node: ts.Node): void => {
@@ -78,7 +78,8 @@ function* staysInside(specifier: string, file: string, member: Member): Generato
   const target = posix.join(posix.dirname(file), specifier);
   if (target.startsWith(`${member.folder}/`)) return;
   if (/^[^/]+\.base\.js$/.test(target)) return;
-  // What people copy may be what a package is tested on. By name it would be a cycle: examples depend on the packages.
+  // Tests may import an example by path. Importing it by name would create a cycle, because examples depend on the
+  // packages.
   if (file.startsWith(`${member.folder}/test/`) && target.startsWith('examples/')) return;
   // Theorems are tried on the systems that other packages are simulated with, as they are. A manifest names those packages.
   if (file.startsWith(`${member.folder}/test/`) && /^packages\/[^/]+\/(?:sim|test\/systems)\//.test(target)) return;
@@ -100,8 +101,8 @@ function* allowedInSource(specifier: string, fileInSrc: string, member: Member):
       yield [`imports '${specifier}' from outside src`, 'move it into src: only src and dist are published'];
     else if (!worldly && mayDoIo(target) && posix.basename(fileInSrc) !== 'index.ts') {
       yield [
-        `is pure, and imports '${specifier}', which touches the world`,
-        'turn the arrow round: let the driver import this file and hand the effect in',
+        `is pure, and imports '${specifier}', which does I/O`,
+        'invert the dependency: let the driver import this file and pass in the effect',
       ];
     }
     return;
@@ -127,7 +128,7 @@ function* allowedInSource(specifier: string, fileInSrc: string, member: Member):
     const allowed = ALLOWED_DEPENDENCIES[self.slice(SCOPE.length)] ?? [];
     if (!allowed.includes(name.slice(SCOPE.length))) {
       const todo = `use only ${allowed.join(', ') || 'no other package'}; or change scripts/check/dependencies.ts with a decision record`;
-      yield [`imports '${specifier}', which the arrows do not allow`, todo];
+      yield [`imports '${specifier}', which the dependency table does not allow`, todo];
       return;
     }
     if (/\/testing(\/|$)/.test(specifier) && !fileInSrc.startsWith('testing')) {

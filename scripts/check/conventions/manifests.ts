@@ -1,4 +1,4 @@
-/** What the `package.json` of whatever is published says: arrows, versions, exports, the files a package is judged by. */
+/** Checks the `package.json` of each published package: dependencies, versions, exports and required files. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Finding } from '../check.js';
@@ -10,7 +10,7 @@ function libraryOf(specifier: string): string {
   return specifier.slice(SCOPE.length).split('/')[0]!;
 }
 
-/** Dependencies between our own packages point where the table says. */
+/** Checks dependencies between our packages against the dependency table. */
 export function dependenciesInManifests(repository: Repository): Finding[] {
   const findings: Finding[] = [];
   for (const { folder, kind, manifest } of repository.members) {
@@ -27,13 +27,13 @@ export function dependenciesInManifests(repository: Repository): Finding[] {
       const allowed = ALLOWED_DEPENDENCIES[name];
       if (allowed === undefined) {
         const todo = `add a row "${name}" to scripts/check/dependencies.ts, with what it may import`;
-        findings.push({ at, what: `${manifest.name} is not in the table of arrows`, todo });
+        findings.push({ at, what: `${manifest.name} is not in the dependency table`, todo });
         continue;
       }
       for (const other of Object.keys(runtimeDependencies(manifest))) {
         if (!other.startsWith(SCOPE) || allowed.includes(libraryOf(other))) continue;
         const todo = `drop the dependency, move what both need to a package that ${name} may import (${allowed.join(', ') || 'none'}), or change scripts/check/dependencies.ts with a decision record`;
-        findings.push({ at, what: `depends on ${other}, which the arrows do not allow`, todo });
+        findings.push({ at, what: `depends on ${other}, which the dependency table does not allow`, todo });
       }
     }
     for (const [other, range] of Object.entries({ ...runtimeDependencies(manifest), ...manifest.devDependencies })) {
@@ -69,7 +69,7 @@ function cycles(members: readonly Member[]): Finding[] {
   return findings;
 }
 
-/** Every third-party dependency of a published package has its line of reason, and a range that lets fixes in. */
+/** Checks that each third-party dependency has a recorded reason and a range that allows fixes. */
 export function dependenciesHaveReasons(repository: Repository): Finding[] {
   const decisions = repository.files
     .filter((file) => /^docs\/decisions\/.*\.md$/.test(file))
@@ -111,7 +111,7 @@ function readCatalog(root: string): Map<string, string> {
   return catalog;
 }
 
-/** What npm shows and what consumers resolve. */
+/** Checks the metadata that npm displays and the exports that consumers resolve. */
 export function manifestsAreComplete(repository: Repository): Finding[] {
   const findings: Finding[] = [];
   for (const member of repository.members) {
@@ -125,7 +125,7 @@ export function manifestsAreComplete(repository: Repository): Finding[] {
       const todo = file === 'LICENSE' ? 'copy it from the root' : 'write it; `npm run new` shows the skeleton';
       want(existsSync(join(path, file)), `${folder} has no ${file}`, todo);
     }
-    want((manifest.description ?? '').length > 20, 'has no description', 'say in one sentence what the package is for');
+    want((manifest.description ?? '').length > 20, 'has no description', 'describe the package in one sentence');
     want(manifest.license === 'MIT', 'does not say MIT', 'add "license": "MIT"');
     want(manifest.type === 'module', 'is not ESM', 'add "type": "module"');
     want(
@@ -146,7 +146,7 @@ export function manifestsAreComplete(repository: Repository): Finding[] {
     want(
       /^0\.\d+\.\d+$/.test(manifest.version ?? ''),
       `has version ${manifest.version}`,
-      'stay at 0.x until the bytes and the API are promised for good',
+      'stay at 0.x until the formats and the API are declared stable',
     );
     if (manifest.private === true) continue;
     const publish = manifest.publishConfig;
@@ -220,7 +220,7 @@ export function onlookersSeeAll(repository: Repository): Finding[] {
   return findings;
 }
 
-/** A changeset names packages that exist and tells users something. */
+/** Checks that each changeset names existing packages and has a description. */
 export function changesetsMakeSense(repository: Repository): Finding[] {
   const names = new Set(published(repository.members).map((m) => m.manifest.name));
   const folder = join(repository.root, '.changeset');
@@ -240,7 +240,7 @@ export function changesetsMakeSense(repository: Repository): Finding[] {
       findings.push({ at, what: `names ${name}, which is not published from here`, todo: 'correct the name' });
     }
     if (match[2]!.trim().length < 10) {
-      findings.push({ at, what: 'says nothing', todo: 'tell the user in a sentence what changes for them' });
+      findings.push({ at, what: 'says nothing', todo: 'describe the effect on users in one sentence' });
     }
   }
   return findings;

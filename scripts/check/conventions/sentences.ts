@@ -24,7 +24,7 @@ export function sentencesWithoutSubject({ files, text, source }: Repository): { 
   return found;
 }
 
-/** The comments round the nodes of a file. Lines that follow each other are one comment. */
+/** Returns a file's comments. Consecutive line comments count as one. */
 function commentsIn(parsed: ts.SourceFile): Iterable<{ readonly pos: number; readonly end: number }> {
   const code = parsed.text;
   const found = new Map<number, ts.CommentRange>();

@@ -34,7 +34,7 @@ export function sourcesHaveShape(repository: Repository): Finding[] {
           findings.push({
             at,
             what: 'an index.ts holds code',
-            todo: 'move it to a file of its own; index.ts is the welcome comment and the exports',
+            todo: 'move it to a separate file; index.ts contains only the module comment and exports',
           });
         }
       }

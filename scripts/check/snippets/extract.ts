@@ -1,13 +1,12 @@
 /**
- * The programs in a Markdown page. A fence in TypeScript or JavaScript is one program unless its info string says
- * otherwise:
+ * The programs in a Markdown page. A fence in TypeScript or JavaScript is one program unless its info string has a marker:
  *
  *     ```ts                              compiled and run
- *     ```ts continued                    goes on where the snippet before it ended
- *     ```ts compiled: needs a server     compiled; the reason says why it is not run
- *     ```ts fragment: two lines of many  neither; the reason says why
+ *     ```ts continued                    appended to the previous snippet
+ *     ```ts compiled: needs a server     compiled but not run, for the given reason
+ *     ```ts fragment: two lines of many  neither, for the given reason
  *
- * `js` and `mjs` are run as ES modules, `cjs` as CommonJS. A line `console.log(…); // → 42` promises what it prints.
+ * `js` and `mjs` are run as ES modules, `cjs` as CommonJS. A line `console.log(…); // → 42` states the expected output.
  */
 import type { Finding } from '../check.js';
 
@@ -17,7 +16,7 @@ export interface Snippet {
   readonly line: number;
   readonly language: 'ts' | 'mjs' | 'cjs';
   readonly run: boolean;
-  /** One entry a line of the program: its text and where it stands in the page. */
+  /** The program's lines, each with its line number in the page. */
   readonly lines: readonly { readonly text: string; readonly line: number }[];
 }
 
@@ -52,7 +51,7 @@ export function extract(file: string, page: string): { snippets: Snippet[]; misu
     if (kind !== undefined && reason!.length < 8) {
       misuse(`is marked "${kind}" and gives no reason`);
     } else if (kind === 'fragment') {
-      // Shown, not checked: the reason stands in the page's source.
+      // Fragments are not checked.
     } else if (/^continued\b/.test(marker)) {
       const before = snippets.pop();
       if (before === undefined || before.language !== language)
@@ -105,7 +104,7 @@ function* fences(page: string): Generator<Fence> {
   }
 }
 
-/** What the program promises to print: the texts after `// →` on lines that print, in order. */
+/** Returns the expected output: the text after `// →` on each line that prints, in order. */
 export function promises(snippet: Snippet): { text: string; line: number }[] {
   return snippet.lines.flatMap(({ text, line }) => {
     const match = /console\.log\(.*\/\/\s*(?:→|->|=>)\s*(.+?)\s*$/.exec(text);

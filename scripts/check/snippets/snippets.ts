@@ -1,6 +1,6 @@
 /**
- * Every program in a README or a guide compiles under strict settings and runs against the built packages. They are
- * written below `.snippets/` in the root, one file a program, beside links to every package.
+ * Compiles every program in a README, guide or TSDoc example in strict mode, and runs those from READMEs and guides
+ * against the built packages. Each program is written to a file below `.snippets/`, with links to all packages.
  */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -32,7 +32,7 @@ export const snippets: Check = {
 
 const KEPT_MS = 10 * 60_000;
 
-/** A folder for this run alone. What earlier runs kept, for someone to look at why they failed, is gone after a while. */
+/** Creates a folder for this run, and deletes old folders that failed runs kept for debugging. */
 function ownFolder(parent: string): string {
   mkdirSync(parent, { recursive: true });
   for (const name of readdirSync(parent)) {
@@ -95,7 +95,7 @@ function prepare(root: string, folder: string, all: readonly Snippet[]): void {
   }
   for (const snippet of all) {
     const text = `${snippet.lines.map((line) => line.text).join('\n')}\n`;
-    // `export {}` makes a module of a program without imports, so that each has names of its own.
+    // `export {}` makes each program a module with a separate scope.
     if (snippet.language === 'ts') writeFileSync(join(folder, nameOf(snippet)), `${text}export {};\n`);
     else writeFileSync(join(folder, 'out', nameOf(snippet)), text);
   }
@@ -103,7 +103,7 @@ function prepare(root: string, folder: string, all: readonly Snippet[]): void {
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions: SETTINGS, include: ['*.ts'] }));
 }
 
-/** What a careful consumer has, unused names apart: a snippet may show what it does not use. */
+/** Strict consumer settings, except that snippets may have unused names. */
 const SETTINGS = {
   target: 'es2022',
   lib: ['es2023', 'dom', 'dom.iterable'],

@@ -6,20 +6,20 @@ import { shareOf } from './share.js';
 
 /** A fault, and who notices it. */
 export interface Mutant {
-  /** The museum's number, such as `R20`, or one of the package's own. */
+  /** An ID that is unique within the package, such as `R20`. */
   readonly id: string;
-  /** What the fault is, as a sentence. */
+  /** One sentence that describes the bug. */
   readonly sentence: string;
   /** The source that it is in, from the package's folder. */
   readonly file: string;
-  /** Text that is in that file exactly once, and what stands there in the mutant. */
+  /** Text that occurs exactly once in the file, and its replacement. */
   readonly find: string;
   readonly replace: string;
   /** Test files of the package, at least one test of which must fail: `test/scenarios.test.ts`. */
   readonly killedBy: readonly string[];
-  /** Part of the name of the test that was written for the fault, and must be among those that fail. */
+  /** Part of the title of the regression test, which must be among the failing tests. */
   readonly regression?: string;
-  /** With the fault a test waits for what never comes, on a real socket or disk say: running out of time is how it fails. */
+  /** Whether a timeout counts as detection, because the mutant makes a test wait forever, such as on a socket. */
   readonly neverComes?: true;
 }
 
@@ -27,11 +27,11 @@ export interface Mutant {
 export function mutationTests(testUrl: string, all: readonly Mutant[]): void {
   const mutants = shareOf(all);
   const folder = dirname(dirname(fileURLToPath(testUrl)));
-  describe('the bug museum', () => {
+  describe('mutation tests', () => {
     let verdicts: ReadonlyMap<string, Verdict> = new Map();
     beforeAll(async () => {
       verdicts = await visit(folder, mutants);
-    }, 0); // `visit` has a limit of its own.
+    }, 0); // `visit` enforces the time limit.
 
     test.each(mutants.map(({ id, sentence, regression = '' }) => [id, sentence, regression]))(
       '%s: %s',

@@ -4,7 +4,7 @@ import type { Mutant } from './mutation-tests.js';
 
 /** A mutant, and the regression test that must fail with it, among others or alone. */
 export interface Row extends Mutant {
-  /** In one of the files of `killedBy`; its name has the museum's number in it. */
+  /** The title of a test in one of the `killedBy` files. It contains the mutant's ID. */
   readonly regression: string;
   /** Why no schedule can show it, where that is so. */
   readonly unshowable?: string;
@@ -13,8 +13,8 @@ export interface Row extends Mutant {
 }
 
 /**
- * Each fault has a number of its own, and its regression test in the quick suite. Call it in `test/mutation-tests.test.ts` of the
- * package, with that file's `import.meta.url`.
+ * Checks that each mutant has a unique ID and a regression test in the short suite. Call it in the package's
+ * `test/mutants.test.ts` with that file's `import.meta.url`.
  */
 export function checkRows(testUrl: string, rows: readonly Row[]): void {
   const read = (file: string): string => readFileSync(new URL(`../${file}`, testUrl), 'utf8');
@@ -24,7 +24,7 @@ export function checkRows(testUrl: string, rows: readonly Row[]): void {
     expect(killedBy.map(read).join('\n')).toContain(regression);
   });
 
-  test('each fault has a number of its own', () => {
+  test('each mutant has a unique ID', () => {
     const ids = rows.map(({ id }) => id);
     expect(ids.filter((id, i) => ids.indexOf(id) !== i)).toEqual([]);
   });

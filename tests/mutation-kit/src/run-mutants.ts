@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Mutant } from './mutation-tests.js';
 
-/** What became of one mutant. */
+/** The result for one mutant. */
 export interface Verdict {
   /** Names of the tests that failed with it. */
   readonly killedBy: readonly string[];
-  /** Why nothing can be said: its text is gone from the source, or the tests never loaded that file. */
+  /** The reason why the result is invalid, such as missing source text or a file that the tests never loaded. */
   readonly fault: string | null;
 }
 
-/** What the runner reports. */
+/** The runner's report for one mutant. */
 export interface Exhibited {
   readonly id: string;
   readonly isLoaded: boolean;
@@ -69,11 +69,11 @@ async function exhibit(folder: string, mutants: readonly Mutant[]): Promise<Exhi
   for (const name of Object.keys(env)) if (/^(?:VITEST|TEST$)/.test(name)) delete env[name];
   const child = spawn(process.execPath, ['--import', tsx, runner, folder], {
     env,
-    detached: true, // A group of its own, so that what hangs can be ended with all its workers.
+    detached: true, // A separate process group lets us kill a hung runner with all its workers.
     stdio: ['pipe', 'pipe', 'inherit', 'pipe'],
   });
   child.stdin!.end(JSON.stringify(mutants));
-  // Its own channel: whatever the tests print is in nobody's way.
+  // The report uses a separate descriptor, so test output cannot corrupt it.
   let report = '';
   let noise = '';
   child.stdout!.on('data', (data: Buffer) => (noise = (noise + data.toString()).slice(-4000)));
@@ -88,7 +88,10 @@ async function exhibit(folder: string, mutants: readonly Mutant[]): Promise<Exhi
   await new Promise((resolve) => child.on('close', resolve));
   process.off('exit', end);
   clearTimeout(limit);
-  if (isEndless) throw new Error(`after ${atMostMs / 1000} s the museum had not ended: one of its mutants never does`);
-  if (report === '') throw new Error(`the museum's runner ended without a word: ${noise}`);
+  if (isEndless)
+    throw new Error(
+      `the mutation tests did not finish within ${atMostMs / 1000} s; a mutant may cause an infinite loop`,
+    );
+  if (report === '') throw new Error(`the mutation test runner exited without a report: ${noise}`);
   return JSON.parse(report) as Exhibited[];
 }

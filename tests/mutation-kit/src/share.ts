@@ -1,6 +1,6 @@
 /**
- * The part of a museum that is visited in this run: all of it, or with `DSYS_SHARE=3/8` the third, the eleventh and so on, and
- * one at least. So each run of CI can afford some, and over the commits all have their turn.
+ * Selects the mutants for this run, at least one. By default, these are all mutants. `DSYS_SHARE=3/8` selects the
+ * third, the eleventh and so on, so that successive CI runs cover all of them.
  */
 export function shareOf<T>(mutants: readonly T[], share: string = process.env['DSYS_SHARE'] ?? '1/1'): readonly T[] {
   const [part, parts] = share.split('/').map(Number) as [number, number];

@@ -5,7 +5,7 @@ import { type Mutant, visit } from '../src/index.js';
 const folder = fileURLToPath(new URL('fixture', import.meta.url));
 const base = { sentence: '', file: 'src/add.ts', killedBy: ['test/add.case.ts'] };
 
-test('a mutant is killed, survives, or has lost its text, and each is told from the others', async () => {
+test('killed, surviving and inapplicable mutants are distinguished', async () => {
   const mutants: Mutant[] = [
     { ...base, id: 'killed', find: 'a + b', replace: 'a - b' },
     { ...base, id: 'survives', find: 'a + b', replace: 'a * b' },

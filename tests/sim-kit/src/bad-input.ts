@@ -1,4 +1,4 @@
-/** What the caller has to mend: a name, an option, a file. */
+/** An invalid name, option or file from the caller. */
 export class BadInput extends Error {
   override readonly name: string = 'BadInput';
   readonly code = 'bad-input';

@@ -26,7 +26,7 @@ export interface Failure {
   readonly test: string | null;
 }
 
-/** What a batch came to. */
+/** The result of a batch. */
 export interface BatchResult extends Totals {
   readonly tookMs: number;
   readonly interrupted: boolean;
@@ -93,7 +93,10 @@ const asked = ({ variant, profile, from }: Options) => ({ variant, profile, from
 /** Longer ones are only in the file. */
 const READABLE_ACTIONS = 60;
 
-/** How a failure can be seen again; its run is saved. Says at once what broke: shrinking may take minutes. */
+/**
+ * Saves a failing run and returns how to reproduce it. The violation is printed first, because shrinking may take
+ * minutes.
+ */
 export async function describe(
   io: Io,
   place: Place,

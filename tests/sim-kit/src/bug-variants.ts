@@ -1,6 +1,6 @@
 /**
- * Which faults of the world find which planted mistake, in how many seeds: by the profile that seeds draw, and with one
- * kind of fault alone. A row of zeros says that a mistake is not found; a column of zeros, that a mix is not worth drawing.
+ * Counts the seeds in which each buggy variant is detected, per fault profile and per single fault kind. The counts
+ * show which bugs go undetected and which fault mixes are ineffective.
  */
 import { faultKinds } from '@dsys/sim';
 import type { Bundle } from './bundle.js';
@@ -18,7 +18,7 @@ export interface PlantedFault {
   readonly found: Readonly<Record<string, number | null>>;
 }
 
-/** Faults end after so many times the protocol's own magnitude. */
+/** Fault injection ends after this many multiples of the protocol's time scale. */
 const SCALES = 150;
 
 /** So that a mistake that nothing finds takes a bounded time. */
@@ -43,7 +43,7 @@ export function columns(): { readonly name: string; readonly profile: Job['profi
   ];
 }
 
-/** Tries all variants of one system. What was not run when the signal fires counts as not found. */
+/** Runs all variants of one system. Seeds that were aborted count as not detected. */
 export async function tryVariants(
   io: Io,
   place: Place,
@@ -112,14 +112,14 @@ export function page(
   const table = columns().map(({ name }) =>
     line([name, ...rows.map(({ found }) => (found[name] === null ? '–' : String(found[name])))]),
   );
-  return `# Planted faults
+  return `# Injected bugs
 
-This page shows how often random simulation finds a mistake. Each column is an example program with one mistake in it, and each
-number says in how many of ${seeds} simulated runs (seeds) the mistake showed.
+This page shows how often randomized simulation detects a bug. Each column is an example program with one injected bug. Each
+number shows in how many of ${seeds} simulated runs (seeds) the bug was detected.
 
-Each row is what went wrong in the simulated world: *harsh* and *mild* draw all kinds of faults, *none* has slow messages only, and every
-other row adds one kind of fault to those. A dash: the protocol does not promise to survive that kind. Faults end after
-${operations.toLocaleString('en')} operations, or ${SCALES} times what the protocol waits for an answer, and a run after ${EVENTS.toLocaleString('en')} events.
+Each row is a fault configuration. *harsh* and *mild* mix all fault kinds, *none* has only message delays, and every
+other row adds one fault kind to those delays. A dash means that the protocol does not claim to tolerate that kind. Faults end after
+${operations.toLocaleString('en')} operations, or ${SCALES} times the protocol's timeout, and a run ends after ${EVENTS.toLocaleString('en')} events.
 
 Written by \`npm run sim -- ${[...new Set(rows.map(({ system }) => system))].join(' ')} --table --out docs/injected-bugs.md\`; the long
 tests compare it with what they find.

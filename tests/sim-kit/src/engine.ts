@@ -1,6 +1,6 @@
 /**
- * What is bundled with a system: runs its seeds, shrinks and replays its runs, tells its traces. One in the main thread,
- * one in each worker.
+ * Runs, shrinks, replays and traces a system's simulations. It is bundled with the system, and each thread has one
+ * instance.
  */
 import {
   type CaughtSeed,
@@ -42,17 +42,17 @@ export interface Job {
   /** Of this name; with one kind of fault alone, or none (null); null: the seed's own. */
   readonly profile: 'harsh' | 'mild' | { readonly alone: string | null } | null;
   readonly operations: number | null;
-  /** Faults end after so many times the protocol's own magnitude; null: as the system says. */
+  /** The duration of fault injection, in multiples of the protocol's time scale. Null uses the system's setting. */
   readonly scales: number | null;
-  /** Most events; null: as the system says. */
+  /** The maximum number of events. Null uses the system's setting. */
   readonly maxEvents: number | null;
   /** Run it again and compare. */
   readonly twice: boolean;
 }
 
-/** What became of it. */
+/** The result of a job. */
 export interface Ran {
-  /** Null when the profile that was asked for can't be: the protocol does not promise to survive it. */
+  /** Null if the protocol does not tolerate the requested profile. */
   readonly report: SeedReport | null;
 }
 
@@ -82,7 +82,7 @@ export class Engine {
     return Object.keys(this.module.variants ?? {});
   }
 
-  /** Runs a seed, and reports. What the system throws is a violation too. */
+  /** Runs a seed and returns its report. An exception from the system counts as a violation. */
   async run(job: Job): Promise<Ran> {
     const options = this.optionsOf(job);
     if (options === null) return { report: null };
@@ -94,7 +94,7 @@ export class Engine {
     return { report: { ...report, violation: { invariant: TWICE, detail } } };
   }
 
-  /** A seed that breaks something, as a short run. Stops shrinking when `signal` says so. */
+  /** Shrinks a failing seed's run until it is minimal or `signal` aborts. */
   async catch(job: Job, signal: AbortSignal, onProgress: ShrinkProgress): Promise<CaughtSeed | null> {
     const options = this.optionsOf(job);
     if (options === null) return null;
@@ -110,7 +110,7 @@ export class Engine {
     return await this.transcript(job.variant, await this.simulate(job, { ...options, record: true }), clocks);
   }
 
-  /** A saved run again: what it breaks, what of it could not happen, and its trace if wanted. */
+  /** Replays a saved run. Returns its violation, the actions that were not possible and, if requested, its trace. */
   async replay(run: Run, wantsTrace: boolean, clocks: boolean): Promise<Replay> {
     const variant = variantOfRun(this.module, run.system);
     if (variant === undefined) {
@@ -128,7 +128,7 @@ export class Engine {
     return { variant, violation: broken, happened: happened.length, skipped, text };
   }
 
-  /** What happens in a run of one of its systems, event by event. */
+  /** Returns the trace of a run. */
   async events(run: Run): Promise<readonly TraceEvent[]> {
     const system = systemNamed(this.module, variantOfRun(this.module, run.system) ?? null);
     const { show } = this.module;
@@ -169,7 +169,7 @@ export class Engine {
   }
 }
 
-/** What a replay comes to. */
+/** The result of a replay. */
 export interface Replay {
   readonly variant: string | null;
   readonly violation: Run['violation'];
@@ -178,5 +178,5 @@ export interface Replay {
   readonly text: string | null;
 }
 
-/** The invariant that is broken by a seed that does not run alike twice. */
+/** The invariant that a nondeterministic seed violates. */
 export const TWICE = 'a seed runs alike twice';

@@ -1,6 +1,6 @@
 /**
- * The command `npm run sim`. `systems.ts` finds what there is to run, `bundle.ts` makes it loadable, `engine.ts` runs it in
- * workers (`pool.ts`), `batch.ts` and `one-run.ts` say what came of it. The command `npm run mutants` is in `mutants-command.ts`.
+ * The command `npm run sim`. `systems.ts` finds the scenarios, `bundle.ts` makes it loadable, `engine.ts` runs it in
+ * workers (`pool.ts`), `batch.ts` and `one-run.ts` report the results. The command `npm run mutants` is in `mutants-command.ts`.
  */
 export type { Io } from './io.js';
 export { main } from './main.js';

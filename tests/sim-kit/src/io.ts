@@ -1,4 +1,4 @@
-/** What the command sees of the process, so that tests can give it another. */
+/** The command's I/O, which tests replace. */
 export interface Io {
   readonly stdout: { write(text: string): unknown };
   readonly stderr: NodeJS.WritableStream & { readonly isTTY?: boolean };

@@ -1,4 +1,4 @@
-/** `npm run sim`, as a function of its world. */
+/** `npm run sim`, with its I/O as an argument. */
 import { Command, CommanderError } from 'commander';
 import { BadInput, EXIT } from './bad-input.js';
 import { runBatch } from './batch.js';
@@ -30,7 +30,7 @@ export async function main(argv: readonly string[], io: Io): Promise<number> {
   }
 }
 
-/** Also one that comes from a bundle, which has a class of its own. */
+/** Also recognizes errors from a bundle, which has a separate copy of the class. */
 const isBadInput = (error: unknown): error is BadInput =>
   error instanceof BadInput || ['bad-input', 'bad-option'].includes((error as { code?: string } | null)?.code ?? '');
 
@@ -63,22 +63,22 @@ async function perform(io: Io, names: readonly string[], given: Given): Promise<
 
 function programFor({ stdout, stderr }: Io): Command {
   return new Command('npm run sim --')
-    .description('Runs a protocol in a simulated world, seed by seed, and shows what breaks it.')
+    .description('Runs seeded simulations of a protocol and reports violations.')
     .argument('[names...]', 'the system: a package with sim/system.ts, or an example (--list); several with --table')
-    .option('--seeds <n>', 'so many seeds (default 20)')
-    .option('--for <time>', 'seeds for so long: 90s, 10m, 2h')
+    .option('--seeds <n>', 'number of seeds (default 20)')
+    .option('--for <time>', 'run for this duration: 90s, 10m, 2h')
     .option('--from <n>', 'the first seed (default 1)')
     .option('--seed <n>', 'this seed alone')
     .option('--trace', 'with --seed or --replay: every event, a line each')
     .option('--clocks', 'with --trace: vector clocks too')
     .option('--replay <file>', 'a run that was saved')
-    .option('--variant <name>', 'a version with a planted fault')
+    .option('--variant <name>', 'a variant with an injected bug')
     .option('--profile <name>', 'harsh or mild (default: each seed draws)')
     .option('--operations <n>', 'operations that are acknowledged before faults end')
-    .option('--twice', 'each seed twice, which must run alike')
+    .option('--twice', 'run each seed twice to check determinism')
     .option('--keep-going', 'do not stop at the first seed that breaks something')
     .option('--workers <n>', 'threads (default: one a core)')
-    .option('--table', 'in how many seeds each planted fault is found, by profile and by kind of fault')
+    .option('--table', 'count the seeds that detect each injected bug, by profile and fault kind')
     .option('--out <file>', 'with --table: write it there')
     .option('--list', 'the systems that there are')
     .option('--json', 'one object on stdout, for programs')

@@ -1,4 +1,4 @@
-/** `npm run mutants`, as a function of its world. */
+/** `npm run mutants`, with its I/O as an argument. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
@@ -20,7 +20,7 @@ interface Given {
   readonly json?: boolean;
 }
 
-/** Of the faults that a schedule can show, so many must fall to blind seeds. */
+/** The share of detectable mutants that simulation must detect. */
 const WANTED = 0.95;
 
 /** Runs it with these arguments. The exit code; never throws for what the caller did wrong. */
@@ -44,7 +44,7 @@ async function perform(io: Io, name: string, given: Given): Promise<number> {
   const out = given.out === undefined ? null : resolve(io.cwd, given.out);
   const before = out === null || !existsSync(out) ? NOTHING : readPage(readFileSync(out, 'utf8'));
   if (given.survivors === true && before === NOTHING)
-    throw new BadInput('--survivors goes on from a page: name it with --out');
+    throw new BadInput('--survivors needs an earlier report; name it with --out');
   const named = given.only === undefined ? all : given.only.split(',').map((id) => rowOf(all, id));
   const rows = given.survivors === true ? named.filter((row) => !isFallen(before.get(row.id))) : named;
   checkPlaces(io.root, name, rows);
@@ -95,13 +95,13 @@ function rowOf(rows: readonly Row[], id: string): Row {
 
 function programFor({ stdout, stderr }: Io): Command {
   return new Command('npm run mutants --')
-    .description('Puts each fault of a package’s museum back, and sees how long blind seeds take to find it.')
+    .description('Injects each of a package’s mutants and measures how long randomized simulation takes to detect it.')
     .argument('<name>', 'the package: one with test/mutants.ts and systems in sim/')
     .option('--only <ids>', 'these faults alone: R2,R17a')
-    .option('--survivors', 'only those that the page given by --out does not have as fallen')
+    .option('--survivors', 'only mutants that the report in --out does not list as detected')
     .option('--seconds <n>', 'of work, a thread, for each fault, all systems together (default 60)')
     .option('--workers <n>', 'threads (default: one a core)')
-    .option('--out <file>', 'write the page there; what it says of faults that are not tried stays')
+    .option('--out <file>', 'write the report to this file, keeping the rows of mutants that were not run')
     .option('--json', 'one object, for programs')
     .helpOption('-h, --help', 'this text')
     .exitOverride()
@@ -109,11 +109,11 @@ function programFor({ stdout, stderr }: Io): Command {
     .addHelpText(
       'after',
       `
-Exit codes: 0 nothing breaks without a fault and at least 95 % of those that a schedule can show fell, 1 not so, 3 bad input,
-130 interrupted: what was done by then is written.
+Exit codes: 0 no violation without a mutant and at least 95 % of detectable mutants detected, 1 otherwise, 3 invalid input,
+130 interrupted (partial results are written).
 
   npm run mutants -- raft --only R3,R17 --seconds 20
   npm run mutants -- raft --out docs/raft-mutation-report.md
-  npm run mutants -- raft --out docs/raft-mutation-report.md --survivors      goes on from there`,
+  npm run mutants -- raft --out docs/raft-mutation-report.md --survivors      resumes from that report`,
     );
 }

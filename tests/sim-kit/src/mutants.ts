@@ -1,6 +1,6 @@
 /**
- * Faults that a package's museum puts back (`test/mutants.ts`), and what blind seeds make of them: each system runs with the
- * fault bundled into it, seed after seed, until one breaks something or the time is over.
+ * Simulates a package's mutants (`test/mutants.ts`). Each system is bundled with the mutant and runs until a seed finds
+ * a violation or the time is up.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -30,7 +30,7 @@ export interface Row {
   readonly systems?: readonly string[];
 }
 
-/** What blind seeds made of it. */
+/** The simulation result for one mutant. */
 export interface Kill {
   readonly id: string;
   /** Null: no seed broke anything in time. */
@@ -41,7 +41,7 @@ export interface Kill {
   readonly events: number;
 }
 
-/** Throws `BadInput` for a package that has no museum. */
+/** Throws `BadInput` if the package has no mutant list. */
 export async function readRows(root: string, name: string): Promise<readonly Row[]> {
   const file = join(root, 'packages', name, 'test', 'mutants-command.ts');
   if (!existsSync(file)) throw new BadInput(`packages/${name} has no test/mutants.ts`);
@@ -79,18 +79,21 @@ function faulty(path: string, { id, find, replace }: Row): Plugin {
   };
 }
 
-/** When a seed has kept the processors busy for so long it will not end: that is a fault of its own. */
+/** A seed that uses this much processor time is considered hung, which counts as detection. */
 const HANGS_AFTER_MS = 30_000;
-/** What as many seeds had without the fault, and not one of them has with it, does not happen any more. */
+/** A coverage assertion that holds in this many seeds without the mutant, and in none with it, counts as detection. */
 export const SURELY = 15;
 
 /** How such a find begins. */
 export const NEVER = 'never once is it so that';
 
-/** Runs are short, so that there are many: faults end after so many operations, or after so many times the protocol's own magnitude. */
+/**
+ * Runs are kept short, so that many seeds fit. Fault injection ends after this many operations or multiples of the time
+ * scale.
+ */
 const OPERATIONS = 1_000;
 const SCALES = 60;
-/** So that one that is under way when its time is over ends soon, on a busy machine too. */
+/** Limits how far a run can exceed the time budget, even on a busy machine. */
 const MAX_EVENTS = 200_000;
 
 /** How seeds are run. */
@@ -103,7 +106,7 @@ export interface KillOptions {
   readonly workers: number;
 }
 
-/** Seeds without any fault: what they broke, and what happened in them. */
+/** The control run without a mutant: its violations and coverage. */
 export interface Control extends Kill {
   /** By system and what should happen sometimes: the seeds in which it did. */
   readonly sights: ReadonlyMap<string, ReadonlyMap<string, ReadonlySet<number>>>;
@@ -125,8 +128,8 @@ export async function control(io: Io, options: KillOptions): Promise<Control> {
 }
 
 /**
- * Runs seeds with the fault until one breaks something; or until what happens in many of the same seeds without it has not
- * happened in any: then a batch proves nothing, and says so (`npm run sim` ends with 2).
+ * Runs seeds with the mutant until one finds a violation, or until a coverage assertion that is common in the control
+ * run has never held. In the latter case, `npm run sim` would exit with 2.
  */
 export function killBySeeds(io: Io, row: Row, { sights }: Control, options: KillOptions): Promise<Kill> {
   const met = new Set<string>();
@@ -144,7 +147,10 @@ export function killBySeeds(io: Io, row: Row, { sights }: Control, options: Kill
   });
 }
 
-/** Seeds of each system, from 1 on, so that all have as many events. `look` sees what held, and says what is wrong all the same. */
+/**
+ * Runs seeds from 1 upward, giving each system the same number of events. `look` inspects passing runs and can report a
+ * failure.
+ */
 async function runSeeds(
   io: Io,
   row: Row | null,
@@ -159,7 +165,7 @@ async function runSeeds(
   const began = io.worked();
   const spent = () => (io.worked() - began) / workers;
   const turns = new Map(places.map(({ name: system }) => [system, { system, given: 0, ran: 0, events: 0 }]));
-  // Seeds under way are taken for as long as those before.
+  // Running seeds are assumed to be as long as earlier ones.
   const share = ({ given, ran, events }: { given: number; ran: number; events: number }) =>
     ran === 0 ? given : (events * given) / ran;
   const underWay = new Map<string, Job>();

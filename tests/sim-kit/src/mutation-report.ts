@@ -1,10 +1,10 @@
 /**
- * The page of a museum: a line for each fault. A run of some faults leaves the lines of the others as they are, so that a
- * page can be made in parts; for that it is read back.
+ * Writes and parses the mutation report, which has one row per mutant. A partial run keeps the other rows, so the
+ * report can be built in several runs.
  */
 import { type Control, type Kill, NEVER, type Row, SURELY } from './mutants.js';
 
-/** What blind seeds made of a fault, as the page has it. */
+/** The simulation result for one mutant, as table cells. */
 interface Cells {
   /** In which it fell, or that it did not. */
   readonly seconds: string;
@@ -16,7 +16,7 @@ export interface Line extends Cells {
   readonly row: Row;
 }
 
-/** By id, what a page says. */
+/** A report's results by mutant ID. */
 export type Page = ReadonlyMap<string, Cells>;
 
 /** There is no page yet. */
@@ -38,7 +38,7 @@ export function readPage(text: string): Page {
   );
 }
 
-/** What is known of each now: of this run, or of a page from before. */
+/** Combines this run's results with an earlier report's. */
 export const linesOf = (rows: readonly Row[], before: Page, kills: readonly Kill[]): Line[] =>
   rows.map((row) => {
     const kill = kills.find(({ id }) => id === row.id);
@@ -57,10 +57,10 @@ function cellsOf(kill: Kill): Cells {
   return { seconds, what: `${what} (${system}, seed ${seed}; ${ranOf(kill)})` };
 }
 
-/** What a machine is worth is in the seconds, what a fault is worth in these. */
+/** Unlike seconds, these counts do not depend on the machine. */
 const ranOf = ({ seeds, events }: Kill): string => `${seeds} seeds, ${events.toLocaleString('en')} events`;
 
-/** How many fell, and how many did not, of those that were tried; and of how many no schedule can show a thing. */
+/** Counts the detected, surviving and undetectable mutants. */
 export function sharesOf(lines: readonly Line[]): {
   fell: number;
   survived: number;
@@ -84,26 +84,24 @@ export function page(name: string, lines: readonly Line[], { seeds, events, foun
   const table = lines.map(({ row, seconds, what }) => cells([row.id, row.sentence, voicesOf(row), seconds, what]));
   return `# Mutation report for ${name}
 
-This page shows how well the tests of ${name} notice mistakes. Each line of the table is one mistake that was put into the source on
-purpose, the kind of test that is written against it, and how long random simulation ran until something broke.
+Each row is a mutant: a bug that was deliberately injected into the source. It gives the kind of regression test that detects the
+mutant, and how long randomized simulation took to detect it. Times are processor time on one thread. The scenarios know nothing about
+the mutant, and each runs one seed in turn. Violations are quoted as the simulator prints them.
 
-\`npm test\` checks that each mistake still has its test, and the long run that this test fails. The simulated clusters know nothing of
-the mistake. Each mistake runs on the clusters of its family, one seed of each in turn. Seconds are processor time of one thread.
-
-**${fell} of ${fell + survived}** that a schedule can show, and that were tried, fell to blind seeds (${share} %); ${missed} of them by what happens in ${SURELY} such
-seeds without the fault, and with it in none. Of ${unshowable} more no schedule can show anything: why is in their lines. Without any fault
-${seeds} seeds, ${events.toLocaleString('en')} events, broke ${found === null ? 'nothing' : 'something'}.
+Simulation detected **${fell} of ${fell + survived}** mutants that were tried and that it can expose (${share} %). ${missed} of them were detected by a coverage
+assertion that held in ${SURELY} seeds without the mutant and in none with it. Another ${unshowable} cannot be exposed by any schedule, for the reason in their row.
+Without a mutant, ${seeds} seeds with ${events.toLocaleString('en')} events found ${found === null ? 'no violation' : 'a violation'}.
 
 Written by \`npm run mutants -- ${name} --out docs/${name}-mutation-report.md\`.
 
-${cells(['fault', 'is', 'test', 'seeds', 'what they broke'])}${cells(['---', '---', '---', '--:', '---'])}${table.join('')}`;
+${cells(['ID', 'Mutant', 'Test', 'Simulation', 'Violation or reason'])}${cells(['---', '---', '---', '--:', '---'])}${table.join('')}`;
 }
 
 /** Which of the voices has its named test. */
 function voicesOf({ killedBy }: Row): string {
   const voices = killedBy.map((file) => {
     if (file.startsWith('test/paper/')) return 'paper';
-    const [, voice = 'test'] = /^test\/(?:.*-)?(scenarios|laws|seeds|explore)\b/.exec(file) ?? [];
+    const [, voice = 'test'] = /^test\/(?:.*-)?(scenarios|properties|seeds|explore)\b/.exec(file) ?? [];
     return voice;
   });
   return [...new Set(voices)].join(', ');

@@ -1,4 +1,4 @@
-/** One run: a seed from its first event to its last, or one that was saved. */
+/** Runs a single seed or replays a saved run. */
 import { Summary, summaryLines } from '@dsys/sim';
 import { BadInput, EXIT } from './bad-input.js';
 import { describe, failureLines, jobOf } from './batch.js';

@@ -1,4 +1,4 @@
-/** What the command line says, checked. */
+/** Validates the command-line options. */
 import { availableParallelism } from 'node:os';
 import { BadInput } from './bad-input.js';
 
@@ -23,12 +23,12 @@ export interface Given {
   readonly json?: boolean;
 }
 
-/** What to do. */
+/** The validated options. */
 export interface Options {
   /** One seed; null for a batch. */
   readonly seed: number | null;
   readonly from: number;
-  /** So many seeds, or null: as many as there is time for. */
+  /** The number of seeds, or null to run until the time is up. */
   readonly seeds: number | null;
   readonly forMs: number | null;
   readonly variant: string | null;
@@ -79,7 +79,7 @@ export function optionsFrom(given: Given): Options {
   };
 }
 
-/** A whole number; null where nothing is said. Throws `BadInput`. */
+/** Parses an integer, or returns null if the option is absent. Throws `BadInput`. */
 export function count(option: string, text: string | undefined, min: number): number | null {
   if (text === undefined) return null;
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;

@@ -4,7 +4,7 @@ import type { CaughtSeed } from '@dsys/sim';
 import type { Job, Ran, ShrinkProgress } from './engine.js';
 import type { Order, Reply, WorkerStart } from './worker.js';
 
-/** What to run, and who hears of it. */
+/** The source of jobs and the receiver of their results. */
 export interface PoolOptions {
   readonly url: URL;
   readonly workers: number;
@@ -26,7 +26,7 @@ export class JobError extends Error {
   }
 }
 
-/** Runs jobs until there are none, or the signal fires: then those under way are given up. Rejects with a `JobError`. */
+/** Runs jobs until none are left or the signal aborts, which cancels running jobs. Rejects with a `JobError`. */
 export async function runJobs({ url, workers, next, onRan, signal }: PoolOptions): Promise<void> {
   const all: Worker[] = [];
   const end = () => Promise.all(all.map((worker) => worker.terminate()));

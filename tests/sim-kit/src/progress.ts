@@ -4,7 +4,7 @@ import type { Io } from './io.js';
 
 /** See the top of `progress.ts`. */
 export interface Progress {
-  /** So much of the whole is done; `note` says what is known. */
+  /** Reports the amount of work done, with a status note. */
   update(done: number, note: string): void;
   /** Takes the bar away. Safe to call twice. */
   stop(): void;

@@ -12,7 +12,7 @@ export interface Place {
   readonly isInTable?: true;
 }
 
-/** All that there are, by name. Throws `BadInput` when two have one name. */
+/** Returns all scenarios, sorted by name. Throws `BadInput` if a name is used twice. */
 export function findSystems(root: string): Place[] {
   const places: Place[] = [];
   for (const folder of foldersIn(root, 'packages')) {

@@ -10,7 +10,10 @@ import type { Place } from './systems.js';
 /** Operations after which faults end: most runs are over before by time. */
 export const TABLE_OPERATIONS = 300;
 
-/** Tries all planted faults of these systems, and prints or writes the table. 1 when one of them was not found at all. */
+/**
+ * Runs all buggy variants of these systems, and prints or writes the table. Returns 1 if any variant was never
+ * detected.
+ */
 export async function writeTable(io: Io, places: readonly Place[], options: Options): Promise<number> {
   const tried = { seeds: options.seeds!, from: options.from, workers: options.workers };
   const operations = options.operations ?? TABLE_OPERATIONS;

@@ -1,4 +1,4 @@
-/** What a bundle begins with. In a worker it takes jobs, one at a time, until it is told to stop. */
+/** The entry point of a bundle. In a worker, it runs jobs one at a time until it is stopped. */
 import { isMainThread, parentPort, workerData } from 'node:worker_threads';
 import type { CaughtSeed } from '@dsys/sim';
 import { Engine, type Job, type Ran } from './engine.js';
@@ -14,7 +14,7 @@ export type Reply =
   /** The system threw where nothing may. */
   | { readonly type: 'threw'; readonly job: Job; readonly stack: string };
 
-/** What a worker is started with. */
+/** A worker's startup data. */
 export interface WorkerStart {
   /** One 32-bit word: not 0 when it should stop shrinking. A worker at work takes no messages. */
   readonly stop: SharedArrayBuffer;

@@ -23,7 +23,7 @@ const rows = page
   );
 const [head = [], , ...body] = rows;
 
-/** What the page says of one mistake, by kind of fault. */
+/** Returns the documented counts for one bug, by fault kind. */
 function columnOf(name: string): Record<string, string> {
   const at = head.indexOf(name);
   expect(at, `${name} is not in docs/injected-bugs.md: the page says how it is written`).not.toBe(-1);
@@ -36,7 +36,7 @@ test('the page has a row for every kind of fault', () => {
 
 const shown = [...new Set(head.slice(1).map((name) => name.split(':')[0]!))];
 
-test.each(shown)('what finds the mistakes of %s is what the page says', async (name) => {
+test.each(shown)('the detection counts for %s match docs/injected-bugs.md', async (name) => {
   const out: string[] = [];
   const code = await main([name, '--table', '--json'], {
     stdout: { write: (text) => out.push(text) },

@@ -6,7 +6,7 @@ import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { type Io, main, mutantsCommand } from '../src/index.js';
 
-/** What a call of the command came to. */
+/** The result of one command. */
 export interface Called {
   readonly code: number;
   readonly stdout: string;

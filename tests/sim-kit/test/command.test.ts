@@ -4,7 +4,7 @@ import { more, test } from '@dsys/machine-kit';
 import { afterAll, describe, expect } from 'vitest';
 import { Checkout } from './checkout.js';
 
-/** Short runs: what is tested is the command. */
+/** Runs are short, because only the command is under test. */
 const BRIEF = `import { OPTIONS } from 'SIM/test/systems/all.js';\n`;
 const LOCK = `import { lock, lockByClock } from 'SIM/test/systems/lock.js';\n`;
 
@@ -49,7 +49,7 @@ afterAll(() => checkout.remove());
 const json = (text: string) => JSON.parse(text) as Record<string, never>;
 
 describe('systems', () => {
-  test('are files by name: a package’s, others beside it, and examples’', async () => {
+  test('are found by file name in packages and examples', async () => {
     const { code, stdout } = await checkout.sim('--list', '--json');
     const names = (JSON.parse(stdout) as { name: string; file: string }[]).map(({ name, file }) => `${name} ${file}`);
     expect(code).toBe(0);
@@ -93,20 +93,20 @@ test.each([
   [['lock', '--replay', 'none.json'], /none.json can't be read/],
   [['typo'], /examples\/typo\/system.ts: system must be a System, with name, nodes and protocol, or/],
   [['syntax'], /examples\/syntax\/system.ts: .*Expected identifier/s],
-])('%j is bad input, and says what to mend', async (argv, message) => {
+])('%j is rejected with a remedy', async (argv, message) => {
   const { code, stdout, stderr } = await checkout.sim(...argv);
   expect(stderr).toMatch(message);
   expect({ code, stdout }).toEqual({ code: 3, stdout: '' });
 });
 
-test('--help tells of options and exit codes', async () => {
+test('--help lists the options and exit codes', async () => {
   const { code, stdout } = await checkout.sim('--help');
   expect(code).toBe(0);
   for (const word of ['--seeds', '--replay', '--twice', 'Exit codes: 0 it held, 1']) expect(stdout).toContain(word);
 });
 
 describe('a batch', () => {
-  more('adds up alike with one worker and with two, and proves nothing when no seed counts', async () => {
+  more('gives the same totals with one and two workers, and is inconclusive if no seed counts', async () => {
     const [one, two] = [1, 2].map((workers) =>
       checkout.sim('lock', '--seeds', '4', '--json', '--workers', `${workers}`),
     );
@@ -144,13 +144,13 @@ describe('a batch', () => {
     expect(code).toBe(2);
   });
 
-  test('runs for as long as it is told to', async () => {
+  test('runs for the requested duration', async () => {
     const { stdout } = await checkout.sim('lock', '--for', '300ms', '--json');
     expect(json(stdout)['seeds']).toBeGreaterThan(0);
     expect(json(stdout)['tookMs']).toBeGreaterThanOrEqual(300);
   });
 
-  test('that is interrupted says what was done by then', async () => {
+  test('reports partial results when interrupted', async () => {
     const control = new AbortController();
     const called = checkout.simUntil(control.signal, 'lock', '--seeds', '100000');
     setTimeout(() => control.abort(), 700);
@@ -200,7 +200,7 @@ describe('a seed that breaks something', async () => {
     return run;
   };
 
-  test('is told with its seed, the command, and the shrunk run as a test; and saved', () => {
+  test('is saved and reported with its seed, a replay command and the shrunk run as a test', () => {
     expect(code).toBe(1);
     expect(stderr).toContain(`Seed ${seed} breaks something; shrinking it`);
     expect(stdout).toContain(`Again:   npm run sim -- lock --variant by-clock --seed ${seed} --trace\n`);
@@ -251,7 +251,7 @@ describe('a seed that breaks something', async () => {
   });
 });
 
-more('services written with promises are run, caught, shrunk, traced and replayed alike', async () => {
+more('promise-based services can be run, shrunk, traced and replayed', async () => {
   const { code, stdout } = await checkout.sim('promises', '--variant', 'hasty', '--seeds', '20', '--twice');
   expect(code).toBe(1);
   expect(stdout).toContain("import { replayService } from '@dsys/sim';");

@@ -4,7 +4,7 @@ import { more, test } from '@dsys/machine-kit';
 import { afterAll, describe, expect } from 'vitest';
 import { Checkout } from './checkout.js';
 
-/** A lock that fences, and a museum in which it does not, or never ends, or is as it was. */
+/** A lock with fencing, and mutants that break it, hang it or change nothing. */
 const checkout = new Checkout({
   'packages/lock/src/how.ts':
     'export const isFenced = true;\nexport const isAsked = true;\nexport const name = () => "lock";\n',
@@ -34,8 +34,8 @@ interface Kill {
   readonly found: { readonly seed: number; readonly what: string } | null;
 }
 
-describe('the museum', () => {
-  more('says in which seed a fault falls, and which survives; too few that fall is a failure', async () => {
+describe('npm run mutants', () => {
+  more('reports the detecting seed or survival, and fails if too few mutants are detected', async () => {
     const { code, stdout } = await checkout.mutants('lock', '--only', 'L1,L2,L3', '--seconds', '4', '--json');
     const { control, kills } = JSON.parse(stdout) as { control: Kill; kills: Kill[] };
     expect(kills.map(({ id, found }) => [id, found === null])).toEqual([
@@ -51,7 +51,7 @@ describe('the museum', () => {
     const { code } = await checkout.mutants('lock', '--only', 'L1,L3', '--seconds', '4', '--out', 'page.md');
     expect(code).toBe(0);
     const text = readFileSync(join(checkout.root, 'page.md'), 'utf8');
-    expect(text).toMatch(/\*\*1 of 1\*\* that a schedule can show, and that were tried, fell to blind seeds \(100 %\)/);
+    expect(text).toMatch(/detected \*\*1 of 1\*\* mutants that were tried and that it can expose \(100 %\)/);
     expect(text).toMatch(
       /\| L1 \| Nobody looks at the token\. \| paper, test \| [\d.]+ s \| no older holder .*\(lock, seed \d+; \d+ seeds, [\d,]+ events\) \|/,
     );
@@ -64,7 +64,7 @@ describe('the museum', () => {
     expect(kills[0]!.found!.what).toBe('never once is it so that somebody writes');
   });
 
-  test('goes on from a page: the lines of what fell stay, and survivors have another chance', async () => {
+  test('--survivors keeps the detected rows and retries the others', async () => {
     const line = '| L1 | Nobody looks at the token. | paper, test | 0.7 s | found before |';
     checkout.write('known.md', `${line}\n| L2 | It has another name. | paper, test | survived | 9 s |\n`);
     const argv = ['lock', '--only', 'L1,L2', '--seconds', '1', '--out', 'known.md', '--survivors'];
@@ -82,9 +82,9 @@ describe('the museum', () => {
     [['bare'], /packages\/bare has no test\/mutants\.ts/],
     [['lock', '--only', 'L9'], /no fault is called L9; there are L1 L2 L3 L5 L4/],
     [['lock', '--only', 'L4'], /L4: its text must be once in .*how\.ts/],
-    [['lock', '--survivors'], /--survivors goes on from a page: name it with --out/],
+    [['lock', '--survivors'], /--survivors needs an earlier report; name it with --out/],
     [['lock', '--seconds', '0'], /--seconds must be a whole number from 1, got "0"/],
-  ])('%j is bad input, and says what to mend', async (argv, message) => {
+  ])('%j is rejected with a remedy', async (argv, message) => {
     const { code, stdout, stderr } = await checkout.mutants(...argv);
     expect(stderr).toMatch(message);
     expect({ code, stdout }).toEqual({ code: 3, stdout: '' });

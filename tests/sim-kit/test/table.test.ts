@@ -16,7 +16,7 @@ const checkout = new Checkout({
 });
 afterAll(() => checkout.remove());
 
-test('the table says in how many seeds each planted fault is found, and is a page', async () => {
+test('the table is a Markdown page with the number of seeds that detect each injected bug', async () => {
   const { code } = await checkout.sim('lock', '--table', '--seeds', '2', '--out', 'table.md');
   const text = readFileSync(join(checkout.root, 'table.md'), 'utf8');
   const rows = [...text.matchAll(/^\| (\w+) \| ([\d–]+) \|$/gm)].map(([, name, count]) => [name, count]);
@@ -24,14 +24,14 @@ test('the table says in how many seeds each planted fault is found, and is a pag
   expect(code).toBe(0);
   expect(rows).toEqual(columns().map(({ name }) => [name, untolerated.includes(name) ? '–' : '2']));
   expect(text).toMatch(
-    /^# Planted faults\n[^|]*in how many of 2 simulated runs[^|]*\| faults \| lock: doomed \|\n\| --- \| --: \|\n/,
+    /^# Injected bugs\n[^|]*in how many of 2 simulated runs[^|]*\| faults \| lock: doomed \|\n\| --- \| --: \|\n/,
   );
 });
 
 test('a mistake that no seed finds is named', async () => {
   const found = await checkout.sim('lock', '--table', '--seeds', '1', '--operations', '1', '--json');
   expect(found.code).toBe(0);
-  // A busy machine is told in between how far it is.
+  // On a busy machine, progress lines may also appear.
   expect(found.stderr).not.toContain('No seed');
   checkout.write(
     'examples/right/system.ts',

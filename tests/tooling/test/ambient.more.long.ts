@@ -1,6 +1,6 @@
 /**
- * `ambient/universal.d.ts` says less than Node and browsers have, and nothing else than they have: whatever compiles
- * against it compiles against theirs. Each declaration is put beside theirs in a program that TypeScript checks.
+ * Checks that `ambient/universal.d.ts` is a subset of the Node.js and DOM types, so that code that compiles against it
+ * also compiles against them.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ function inNamespace(source: string): { code: string; values: string[]; types: s
   return { code: `declare namespace Ours {\n${lines.join('\n')}\n}`, values, types };
 }
 
-/** What TypeScript says when each value of theirs is used where ours is asked for. */
+/** Returns the errors from assigning each runtime's values to our declarations. */
 function complaints(source: string, surroundings: { lib: string[]; types: string[] }): string[] {
   const { code, values, types } = inNamespace(source);
   const uses = values.map((name) => `export const value_${name}: typeof Ours.${name} = globalThis.${name};`);

@@ -4,7 +4,7 @@ import { apiReports } from '../../../scripts/check/api/report.js';
 import { readMembers } from '../../../scripts/check/workspace.js';
 import { type Files, folder, library, said } from './fixture.js';
 
-/** The report of a package with this `dist/index.d.ts`, without what stands above the first signature. */
+/** Returns the report for a package with this `dist/index.d.ts`, without its header. */
 function reported(declarations: string, more: Files = {}): string {
   const root = folder(library('hash', { 'dist/index.d.ts': declarations, ...more }));
   const report = apiReports(readMembers(root)).get('packages/hash')!;
@@ -90,7 +90,7 @@ export {};
 describe('the check', () => {
   const declarations = { 'dist/index.d.ts': 'export declare const one: 1;\n' };
 
-  test('passes when api.md says what is exported', async () => {
+  test('passes when api.md matches the exports', async () => {
     const report = apiReports(readMembers(folder(library('hash', declarations)))).get('packages/hash')!;
     expect(await api.run(folder(library('hash', { ...declarations, 'api.md': report })), () => {})).toEqual([]);
   });
@@ -111,7 +111,7 @@ describe('the check', () => {
     expect(findings).toContain('packages/hash/package.json: @dsys/hash has no declarations in dist');
   });
 
-  test('says so when only the order differs', () => {
+  test('reports when only the order differs', () => {
     expect(differences('a\nb\n', 'b\na\n')).toBe('      the same lines in another order');
     expect(differences('a\n', 'a\n')).toBe('');
   });

@@ -17,7 +17,7 @@ function importing(name: string, file: string, line: string): string[] {
   return said(dependenciesInImports(repository(library(name, { [file]: `${line}\n` }, { dependencies }))));
 }
 
-describe('the table of arrows', () => {
+describe('the dependency table', () => {
   test('has no cycle and names nothing that it does not define', () => {
     const done = new Set<string>();
     const visit = (name: string, path: readonly string[]): void => {
@@ -42,22 +42,22 @@ describe('the table of arrows', () => {
 });
 
 describe('manifests', () => {
-  test('an arrow of the table passes', () => {
+  test('an allowed dependency passes', () => {
     const files = { ...codec, ...library('hashring', {}, { dependencies: { '@dsys/codec': 'workspace:^' } }) };
     expect(dependenciesInManifests(repository(files))).toEqual([]);
   });
 
-  test('an arrow against the table is found', () => {
+  test('a forbidden dependency is reported', () => {
     const files = { ...library('hash', {}, { dependencies: { '@dsys/codec': 'workspace:^' } }), ...codec };
     const [finding] = dependenciesInManifests(repository(files));
     expect(finding).toMatchObject({
       at: 'packages/hash/package.json',
-      what: 'depends on @dsys/codec, which the arrows do not allow',
+      what: 'depends on @dsys/codec, which the dependency table does not allow',
     });
     expect(finding!.todo).toContain('scripts/check/dependencies.ts');
   });
 
-  test('an arrow by way of peerDependencies is found too', () => {
+  test('a forbidden peer dependency is reported', () => {
     const files = { ...library('hash', {}, { peerDependencies: { '@dsys/codec': 'workspace:^' } }), ...codec };
     expect(said(dependenciesInManifests(repository(files)))[0]).toContain('depends on @dsys/codec');
   });
@@ -127,13 +127,13 @@ describe('imports', () => {
     expect(importing('transport', 'src/tcp/socket.ts', line)).toEqual([]);
   });
 
-  test("a bare 'fs' is asked to be 'node:fs'", () => {
+  test("a bare 'fs' import is rejected in favour of 'node:fs'", () => {
     expect(importing('wal', 'src/file.ts', "import { open } from 'fs';")).toEqual([
       "packages/wal/src/file.ts:1: imports 'fs'",
     ]);
   });
 
-  test('a pure file does not reach the world through a neighbour', () => {
+  test('a pure file cannot import a file that does I/O', () => {
     expect(importing('raft', 'src/log.ts', "import { clock } from './driver/clock.js';")[0]).toContain(
       'is pure, and imports',
     );

@@ -7,7 +7,7 @@ function names(code: string): string[] {
   return worldlyNames(ts.createSourceFile('a.ts', code, ts.ScriptTarget.Latest, true)).map((use) => use.name);
 }
 
-describe('what touches the world', () => {
+describe('nondeterministic globals', () => {
   test.each([
     ['const t = Date.now();', 'Date'],
     ['const t = new Date();', 'Date'],

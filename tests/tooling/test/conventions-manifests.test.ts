@@ -45,7 +45,7 @@ describe('exports', () => {
   const types = './dist/index.d.ts';
   const main = './dist/index.js';
 
-  test('whose conditions stand in another order are found, since the first match wins', () => {
+  test('with misordered conditions are reported, because the first match wins', () => {
     const exports = { '.': { types, '@dsys/source': './src/index.ts', default: main } };
     expect(complaints(library('hash', {}, { exports }))).toContain(
       'packages/hash/package.json: exports["."] has the conditions types, @dsys/source, default',
@@ -132,7 +132,7 @@ describe('the workspace that tries every tarball', () => {
 describe('changesets', () => {
   const changeset = (text: string): Files => ({ ...library('hash'), '.changeset/brave-cats.md': text });
 
-  test('that name a package and tell its users something pass', () => {
+  test('with a valid package and a description pass', () => {
     const text = '---\n"@dsys/hash": minor\n---\n\n`xxh32` takes a seed.\n';
     expect(changesetsMakeSense(repository(changeset(text)))).toEqual([]);
   });

@@ -40,7 +40,7 @@ describe('sources', () => {
     ]);
   });
 
-  test('a name that says nothing is found', () => {
+  test('a vague file name is reported', () => {
     expect(shape('src/utils.ts', 'export const one: number = 1;\n')).toEqual([
       'packages/hash/src/utils.ts: is called utils',
     ]);
@@ -72,7 +72,7 @@ describe('sources', () => {
   });
 });
 
-test('a planted fault that has lost its place, or is none, is found', async () => {
+test('a mutant whose text is missing or that changes nothing is reported', async () => {
   const faults = [
     { id: 'here', find: 'one: number = 1', replace: 'one: number = 2' },
     { id: 'moved', find: 'two', replace: 'three' },

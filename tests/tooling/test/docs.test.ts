@@ -18,7 +18,7 @@ describe('docs', () => {
     expect(await docs.run(folder(site({ site: 'node -e 0' })), () => {})).toEqual([]);
   });
 
-  test('says what the build said when it does not', async () => {
+  test('includes the build output when the build fails', async () => {
     const script = `node -e "console.log('Ring.owner does not have any documentation'); process.exit(1)"`;
     const [finding] = await docs.run(folder(site({ site: script })), () => {});
     expect(finding!.what).toContain('Ring.owner does not have any documentation');

@@ -10,7 +10,7 @@ import { type Repository, readRepository } from '../../../scripts/check/workspac
 /** Path → content; an object is written as JSON. */
 export type Files = Readonly<Record<string, string | object>>;
 
-/** A folder with the real `node_modules` and nothing else; who makes it discards it. */
+/** Creates a folder that contains only the real `node_modules`. The caller must delete it. */
 export function emptyFolder(): { root: string; discard: () => void } {
   const root = mkdtempSync(join(tmpdir(), 'dsys-tooling-'));
   symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'), 'dir');

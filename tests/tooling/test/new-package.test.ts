@@ -9,7 +9,7 @@ import { emptyFolder, said } from './fixture.js';
 
 const DESCRIPTION = 'Counts what nobody else counts, one byte at a time.';
 
-/** What a new package leans on, copied to a repository of its own. */
+/** Copies the files that a new package depends on to a temporary repository. */
 const SHARED = [
   '.gitignore',
   'LICENSE',
@@ -80,8 +80,8 @@ describe('a generated package', () => {
 
   test('is conventions, and waited for by the workspace that tries every tarball', async () => {
     const findings = said(await conventions.run(root, () => {}));
-    // The check that runs here has our own table of arrows; the copy that has the new row is only a file to it.
-    const ours = ['packages/novel/package.json: @dsys/novel is not in the table of arrows'];
+    // The check uses the real dependency table, not the copy that has the new row.
+    const ours = ['packages/novel/package.json: @dsys/novel is not in the dependency table'];
     expect(findings.filter((finding) => finding.includes('novel'))).toEqual(ours);
   });
 

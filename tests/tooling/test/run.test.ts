@@ -14,8 +14,7 @@ function results(root: string, file: string, ...statuses: string[]): string {
 }
 
 /**
- * `run.mjs` in a repository whose pnpm does nothing and whose turbo is a few lines of shell: what it is asked goes to
- * `asked`, and it leaves results behind as the real one does.
+ * Runs `run.mjs` with a no-op pnpm and a fake turbo, which records its arguments in `asked` and writes result files.
  */
 function checkout(
   turbo: (root: string) => string,
@@ -63,7 +62,7 @@ describe('npm test', () => {
     expect(ended.status).toBe(0);
   });
 
-  test('fails when a test failed, and names it, whatever turbo says', async () => {
+  test("fails and names the failed test, regardless of turbo's exit code", async () => {
     const ended = await checkout(leaving('test.json', 'passed', 'failed')).run('test');
     expect(last(ended)).toBe('1 passed, 1 failed, 0 skipped');
     expect(ended.stdout).toContain('• failed: packages/a/test/x.test.ts: failed 2');
@@ -108,7 +107,7 @@ describe('npm test', () => {
 });
 
 describe('while turbo runs', () => {
-  test('says which tasks have begun and not ended', async () => {
+  test('lists the running tasks', async () => {
     const { root } = checkout(
       () => `mkdir -p packages/a/.turbo
 echo begun > packages/a/.turbo/turbo-build.log
@@ -146,7 +145,7 @@ describe('every command', () => {
     expect(asked.find((line) => line.includes('--no-frozen-lockfile'))).toBeDefined();
   });
 
-  test('tells turbo the runtime and the programs that are there, so that its cache keeps them apart', async () => {
+  test('passes the runtime and installed programs to turbo as cache keys', async () => {
     const versions = folder({ '16/bin/server': '' });
     const lines = ['# comment', 'shell sh', 'nonsense no-such-program-here'];
     lines.push(`server ${versions}/*/bin/server`, `other ${versions}/*/bin/other`, '');
@@ -165,7 +164,7 @@ describe('every command', () => {
     expect((await program('cat', ['environment'], { cwd: root })).stdout.trim()).toMatch(/\|20$/);
   });
 
-  test('explains itself, and one that is not there is misuse', async () => {
+  test('prints help, and rejects an unknown command', async () => {
     const { run } = checkout(() => '');
     const help = await run('help');
     expect(help.status).toBe(0);
@@ -182,7 +181,7 @@ describe('every command', () => {
     expect(ended.stderr).toContain('• Installing the workspace …');
   });
 
-  test('says what to do when the installation fails', async () => {
+  test('gives a remedy when the installation fails', async () => {
     const { root, run } = checkout(() => '');
     writeFileSync(join(root, '.tools/pnpm-1.2.3/node_modules/.bin/pnpm'), '#!/bin/sh\nexit 3\n');
     const ended = await run('test');

@@ -42,7 +42,7 @@ describe('programs in a page', () => {
     ]);
   });
 
-  test('go on in a continued fence', () => {
+  test('extend across a continued fence', () => {
     const text = page(`${fence}ts`, 'const a = 1;', fence, 'and then', `${fence}ts continued`, 'a;', fence);
     const { snippets: found } = extract('README.md', text);
     expect(found).toHaveLength(1);
@@ -93,7 +93,7 @@ describe('programs in a page', () => {
     expect(texts).toEqual([['a;', '  b;'], [`// ${fence}`], [fence]]);
   });
 
-  test('promise what they print after an arrow', () => {
+  test('state their expected output after an arrow', () => {
     const { snippets: found } = extract(
       'README.md',
       page(`${fence}ts`, 'console.log(1 + 1); // → 2', 'x; // → no', 'console.log(f("a")); // -> b', fence),
@@ -134,7 +134,7 @@ describe('the check', () => {
 
   const head = [`${fence}ts`, "import { double } from '@dsys/hash';"];
 
-  test('passes programs that compile, run and print what they say, each with names of its own', async () => {
+  test('passes programs that compile, run and print the expected output, each in a separate scope', async () => {
     const first = [...head, 'const a = await Promise.resolve(double(2));', 'console.log(a); // → 4', fence];
     const second = [`${fence}ts`, 'const a = 1;', 'console.log(a); // → 1', fence];
     const cjs = [`${fence}cjs`, "const { double } = require('@dsys/hash');", 'console.log(double(4)); // → 8', fence];

@@ -1,4 +1,4 @@
-/** What turbo takes into its cache keys, read from its own dry runs on a copy of the settings and two packages. */
+/** Checks turbo's cache keys through dry runs on a copy of the settings with two packages. */
 import { appendFileSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -69,7 +69,7 @@ const ALL = ['lower', 'upper'].flatMap((name) =>
 );
 
 describe('a change', () => {
-  test("of a package's source runs its own tasks again, and those of whoever imports it", async () => {
+  test("of a package's source reruns its tasks and its dependents' tasks", async () => {
     expect(await rerunAfter(`${LOWER}/src/index.ts`)).toEqual(ALL);
     expect(await rerunAfter(`${UPPER}/src/index.ts`)).toEqual(ALL.filter((task) => task.startsWith('upper')));
   });
