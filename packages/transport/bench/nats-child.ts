@@ -1,4 +1,4 @@
-/** The other process of the benchmark: answers every frame with the same bytes, over the transport and over the bare client. */
+/** The benchmark's echo process. It echoes every frame, over the transport and over the bare NATS client. */
 import { openNats } from '@dsys/transport/nats';
 import { connect } from '@nats-io/transport-node';
 

@@ -1,6 +1,6 @@
 /**
- * Round trips of 256-byte frames between two processes through a broker of the same machine, beside the broker's own client
- * with a message a frame. Each way is two hops. Without a `nats-server` there is nothing to measure, which is said.
+ * Round trips of 256-byte frames between two processes through a local broker, compared with the NATS client sending
+ * one message per frame. Each direction is two hops. Skipped if `nats-server` is not installed.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** Keeps `window` frames under way until `total` have come back. */
+/** Keeps `window` frames in flight until `total` have returned. */
 export function roundTrips(
   window: number,
   total: number,

@@ -1,7 +1,4 @@
-/**
- * The other process of the benchmark: answers every frame with the same bytes. Its first argument says over what, and
- * it tells its parent where it listens.
- */
+/** The benchmark's echo process. It echoes every frame, and sends its listen addresses to its parent. */
 import { createServer, type Socket } from 'node:net';
 import { openTcp } from '@dsys/transport/tcp';
 
@@ -17,11 +14,11 @@ async function main(): Promise<void> {
     boot: 1,
     protocol: { min: 1, max: 1 },
   });
-  // A snapshot is swallowed: only small frames are answered.
+  // Discard snapshot chunks; echo only small frames.
   transport.receive((from, frame) => {
     if (frame.length <= FRAME_BYTES) transport.send(from, frame);
   });
-  // The raw contenders: bytes as they come, and one write a frame.
+  // The raw-socket baselines: echo whole chunks, or one write per frame.
   const whole = createServer({ noDelay: true }, (socket) => socket.on('data', (chunk) => socket.write(chunk)));
   const framed = createServer({ noDelay: true }, echoFrames);
   await new Promise<void>((resolve) => whole.listen(0, '127.0.0.1', resolve));
@@ -34,7 +31,7 @@ async function main(): Promise<void> {
   process.send!({ transport: transport.address, whole: portOf(whole), framed: portOf(framed) });
 }
 
-/** What a program writes that has messages and no transport: finds each message, answers each with a write of its own. */
+/** Hand-written framing without a transport: parses each message and echoes it with a separate write. */
 function echoFrames(socket: Socket): void {
   let rest = Buffer.alloc(0);
   socket.on('error', () => socket.destroy());

@@ -1,9 +1,9 @@
 /**
- * Round trips of 256-byte frames between two processes, with so many under way at a time (the window), beside sockets
- * without a transport round them:
+ * Round trips of 256-byte frames between two processes, with a fixed number in flight (the window), compared with raw
+ * sockets:
  *
- *     raw, whole chunks     what comes is written back as it came: no messages, no queue, no bound, nothing kept apart
- *     raw, a write a frame  messages are found in the bytes, and each is answered by a write of its own
+ *     raw, whole chunks     echoes each chunk as received: no framing, queues or limits
+ *     raw, a write a frame  parses the frames and echoes each with a separate write
  */
 import { fork } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
@@ -106,7 +106,7 @@ for (const [window, operations] of [
     baseline: 'raw, whole chunks',
   });
 
-/** Milliseconds of control round trips, one after the other, while `busy` is so. */
+/** Measures sequential control round trips in milliseconds while `busy` returns true. */
 async function controlTrips(busy: () => boolean): Promise<number[]> {
   const trips: number[] = [];
   while (busy()) {

@@ -1,4 +1,4 @@
-/** All benchmarks of the carriers, one after the other. */
+/** Runs all transport benchmarks in sequence. */
 await import('./tcp.js');
 await import('./websocket.js');
 await import('./nats.js');

@@ -1,4 +1,4 @@
-/** The other process of the benchmark: answers every frame with the same bytes, over the transport and over bare `ws`. */
+/** The benchmark's echo process. It echoes every frame, over the transport and over bare `ws`. */
 import { once } from 'node:events';
 import { openWebSocket } from '@dsys/transport/websocket';
 import { WebSocketServer } from 'ws';

@@ -1,6 +1,6 @@
 /**
- * Round trips of 256-byte frames between two processes over WebSockets, with so many under way at a time (the window),
- * beside `ws` with a message a frame, which is how it is used.
+ * Round trips of 256-byte frames between two processes over WebSockets, with a fixed number in flight (the window),
+ * compared with `ws` sending one message per frame.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,22 +1,23 @@
 /**
- * Two processes may say that they are the same node: a virtual machine was copied with its disk, a service was started
- * twice, a page is open in two tabs. If the newest hello always won, the processes would disconnect each other dozens
- * of times a second, while every node saw its peer as up. So the order in which the processes were first heard decides:
+ * Detects and resolves duplicate node IDs. Two processes can have the same ID if a virtual machine was cloned, a
+ * service was started twice, or a page is open in two tabs. If the latest handshake always won, they would disconnect
+ * each other dozens of times per second while every node reported its peer as up. Instead, the process that was first
+ * seen later wins:
  *
- *     first process    hello ── up ──┐ put out    hello ── refused    hello ── refused    …
+ *     first process    hello ── up ──┐ evicted    hello ── rejected   hello ── rejected   …
  *     second process        hello ───┴─ up ────────────────────────────────────────────── …
  *
- * The earlier process gets in again once no connection of the later one stands.
+ * The older process is admitted again once the newer one has no connection.
  */
 
 import type { Machine } from './piped/machine.js';
 import type { TransportStats } from './stats.js';
 import type { NodeId } from './transport.js';
 
-/** More processes than this under one id are not told apart. */
+/** Maximum number of sessions remembered per node ID. */
 const MAX_SESSIONS = 16;
 
-/** The sessions of one peer, in the order in which they were first let in. A session is a transport that was opened. */
+/** The sessions of one peer, in order of first admission. A session identifies one opened transport. */
 export class Sessions {
   private readonly order: number[] = [];
 
@@ -26,25 +27,25 @@ export class Sessions {
     if (this.order.length > MAX_SESSIONS) this.order.shift();
   }
 
-  /** Whether `session` was let in before `other` was. A session that was never let in is the newest. */
+  /** Whether `session` was admitted before `other`. An unknown session counts as the newest. */
   isBefore(session: number, other: number): boolean {
     const place = this.order.indexOf(session);
     return place >= 0 && place < this.order.indexOf(other);
   }
 
-  /** Forgets all sessions, since the peer has started again. */
+  /** Clears all sessions. Called when the peer has restarted. */
   clear(): void {
     this.order.length = 0;
   }
 }
 
-/** A process that was killed may leave a hello for each lane on the way. A third refusal shows that the process lives. */
+/** A killed process can leave one hello per lane in flight. A third rejection proves that the process is alive. */
 const CERTAIN_REFUSALS = 3;
-/** A refused process tries again within a second. After this long a silence it is gone. */
+/** A rejected process retries within a second, so after this much silence it has stopped. */
 const QUIET_MS = 30_000;
 
-/** Tells which ids are claimed twice, from the refusals of the earlier process. */
-export class Claimants {
+/** Raises the duplicate-ID warning when an older process is rejected repeatedly. */
+export class DuplicateIdDetector {
   private readonly machine: Machine;
   private readonly stats: TransportStats;
   private readonly refusals = new Map<NodeId, { count: number; cancel: () => void }>();
@@ -54,7 +55,7 @@ export class Claimants {
     this.stats = stats;
   }
 
-  /** A process that says it is `peer` was refused at the second address, since the one at the first stays. */
+  /** Records a rejection. `addresses` are those of the connected process and the rejected one, in that order. */
   refused(peer: NodeId, addresses: readonly [string, string], detail: string): void {
     const before = this.refusals.get(peer);
     before?.cancel();

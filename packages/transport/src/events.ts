@@ -1,49 +1,49 @@
 import type { Lane, NodeId, Transport } from './transport.js';
 import type { TransportWarning } from './warning.js';
 
-/** Why frames were dropped. New reasons may join; none changes its meaning. */
+/** Reason for dropping frames. Later releases may add reasons, but existing ones keep their meaning. */
 export type DropReason =
-  /** The queue for this peer and lane had no room: `send` said `full`. */
+  /** The queue for this peer and lane was full, and `send` returned `full`. */
   | 'full'
-  /** The peer had no connection, or the connection broke while the frames waited. */
+  /** The peer was not connected, or the connection closed while the frames were queued. */
   | 'down'
-  /** `setPeers` left the peer out while the frames waited. */
+  /** `setPeers` removed the peer while the frames were queued. */
   | 'removed'
-  /** The transport was closed while the frames waited. */
+  /** The transport was closed while the frames were queued. */
   | 'closed'
-  /** The frames came while the transport had no receiver. */
+  /** The frames arrived while no receiver was registered. */
   | 'no-receiver'
-  /** The frames came for a channel that is not open here, or named no channel. */
+  /** The frames arrived for a channel that is not open, or had no channel name. */
   | 'unknown-channel'
-  /** A test or a demo lost the frames on purpose. */
+  /** The frames were dropped by fault injection. */
   | 'lost';
 
-/** The events that a carrier tells its listeners. Reasons are stable strings that each carrier lists. */
+/** Events emitted by a {@link WatchedTransport}. Each transport documents its reasons, which are stable strings. */
 export interface TransportEvents {
-  /** Frames can go to this peer, and come from it. */
+  /** The peer is connected in both directions. */
   readonly up: { readonly peer: NodeId };
-  /** The connection to this peer has ended. Frames that waited are not sent later. */
+  /** The connection to the peer has closed. Queued frames are dropped. */
   readonly down: { readonly peer: NodeId; readonly reason: string };
-  /** Frames to this peer, or from it, were dropped here. */
+  /** This node dropped frames to or from the peer. */
   readonly dropped: {
     readonly peer: NodeId;
     readonly lane: Lane;
     readonly frames: number;
     readonly reason: DropReason;
   };
-  /** A node was not let in, or was disconnected because it broke the protocol. */
+  /** A node failed the handshake, or was disconnected for a protocol violation. */
   readonly rejected: {
-    /** The id that the node claimed; `null` when it ended before that. */
+    /** The ID that the node presented, or `null` if the connection closed before that. */
     readonly peer: NodeId | null;
-    /** The node's address; empty when the carrier doesn't know it. */
+    /** The node's address, or an empty string if it is unknown. */
     readonly address: string;
     readonly reason: string;
-    /** An explanation for people: the value that was found, and the one that was expected. */
+    /** Human-readable explanation with the actual and the expected value. */
     readonly detail: string;
   };
   /**
-   * A warning that an operator should know of has begun, or has a new reason or address. The transport's `warnings`
-   * lists those that last.
+   * A problem that needs an operator has started, or its reason or address has changed. `warnings()` lists the active
+   * problems.
    */
   readonly warning: TransportWarning;
   /** @deprecated Use `warning`. */
@@ -52,28 +52,31 @@ export interface TransportEvents {
 
 /** Totals since a transport was opened, both lanes together. */
 export interface TransportCounters {
-  /** Frames that `send` took. */
+  /** Number of frames that `send` queued. */
   readonly framesSent: number;
-  /** Bytes of those frames, without the carrier's own headers. */
+  /** Payload bytes of the queued frames, excluding transport headers. */
   readonly bytesSent: number;
-  /** Frames that the receiver was given. */
+  /** Number of frames delivered to the receiver. */
   readonly framesReceived: number;
+  /** Payload bytes of the delivered frames. */
   readonly bytesReceived: number;
-  /** Frames that were dropped here, whatever the reason. */
+  /** Number of frames that this node dropped, for any reason. */
   readonly framesDropped: number;
-  /** How many `rejected` events there were. */
+  /** Number of `rejected` events. */
   readonly rejections: number;
 }
 
-/** A transport with events and counters. All carriers of this package have them; protocols need only a `Transport`. */
+/**
+ * A {@link Transport} with events and counters. All built-in transports implement it; protocols need only `Transport`.
+ */
 export interface WatchedTransport extends Transport {
   /**
-   * Calls `listener` at each event of this name, and returns the way to stop. If a listener throws, the other listeners
-   * are still called, and the error is thrown again in a microtask.
+   * Subscribes to an event, and returns a function that unsubscribes. If a listener throws, the other listeners are
+   * still called, and the error is rethrown in a microtask.
    */
   on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void;
-  /** The totals as of now. */
+  /** Returns a snapshot of the counters. */
   counters(): TransportCounters;
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }

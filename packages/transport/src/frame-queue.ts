@@ -1,15 +1,25 @@
 import type { Limits } from './limits.js';
 
-/** The array is cut once it has this many taken frames at its front. */
+/** The array is compacted once this many frames have been removed from its front. */
 const TAKEN_TO_CUT = 1024;
 
 /**
- * The frames that wait for one peer on one lane, bounded in bytes and in count. A frame counts until the carrier has
- * settled it, not only until the carrier took it: otherwise a peer that stops reading would fill the socket's own queue
- * without a bound.
+ * Send queue for one peer and lane, bounded in bytes and in frames. A frame counts toward the limits until it is
+ * settled, not just until it is dequeued. Otherwise a peer that stops reading would make the socket's buffer grow
+ * without bound.
  *
  *     push ──► waiting ──take──► in flight ──settle──► gone
  *              └──────── counted ────────┘
+ *
+ * @example
+ * ```ts
+ * import { FrameQueue } from '@dsys/transport';
+ *
+ * const queue = new FrameQueue({ maxQueueBytes: 1024, maxQueueFrames: 16 });
+ * queue.push(new Uint8Array(100));
+ * const frame = queue.take()!;
+ * queue.settle(1, frame.length); // Call this when the socket has written the frame.
+ * ```
  */
 export class FrameQueue {
   private readonly maxBytes: number;
@@ -20,8 +30,8 @@ export class FrameQueue {
   private countedBytes = 0;
   private countedFrames = 0;
   /**
-   * The largest frame that found no room since the queue was last writable. `writable` waits until it would fit;
-   * otherwise its sender would try again for ever.
+   * Size of the largest frame rejected since the queue was last writable. `writable` waits until it fits, because its
+   * sender would otherwise retry in a busy loop.
    */
   private refusedBytes = 0;
   private waiters: (() => void)[] = [];
@@ -31,17 +41,17 @@ export class FrameQueue {
     this.maxFrames = maxQueueFrames;
   }
 
-  /** Frames that wait. */
+  /** Number of queued frames, excluding those in flight. */
   get waiting(): number {
     return this.frames.length - this.next;
   }
 
-  /** Bytes of all frames that wait or are in flight. */
+  /** Total size of the queued and in-flight frames. */
   get bytes(): number {
     return this.countedBytes;
   }
 
-  /** Adds a frame. False when it has no room, and then it is not kept. */
+  /** Appends a frame. Returns `false`, without keeping the frame, if the queue is full. */
   push(frame: Uint8Array): boolean {
     const isTaken = this.maybePush(frame);
     if (!isTaken) this.refusedBytes = Math.max(this.refusedBytes, Math.min(frame.length, this.maxBytes));
@@ -62,7 +72,7 @@ export class FrameQueue {
     return this.frames[this.next];
   }
 
-  /** Returns the next frame, which is in flight from now on. */
+  /** Dequeues the next frame, which then counts as in flight. */
   take(): Uint8Array | undefined {
     const frame = this.frames[this.next];
     if (frame === undefined) return undefined;
@@ -77,19 +87,19 @@ export class FrameQueue {
     return frame;
   }
 
-  /** The frames that wait, first to last. */
+  /** Returns the queued frames, oldest first. */
   list(): readonly Uint8Array[] {
     return this.frames.slice(this.next) as Uint8Array[];
   }
 
-  /** The carrier is done with this many frames, which had this many bytes in all. */
+  /** Releases the capacity of `frames` in-flight frames with a total size of `bytes`. */
   settle(frames: number, bytes: number): void {
     this.countedFrames -= frames;
     this.countedBytes -= bytes;
     if (this.waiters.length > 0) this.wake();
   }
 
-  /** Forgets all frames, waiting or in flight, and returns how many there were. */
+  /** Discards all queued and in-flight frames, and returns their number. */
   clear(): number {
     const count = this.countedFrames;
     this.frames = [];
@@ -100,7 +110,7 @@ export class FrameQueue {
     return count;
   }
 
-  /** Resolves when the queue is at most half full, by bytes and by count, and the largest refused frame has room. */
+  /** Resolves when the queue is at most half full, in bytes and in frames, and the largest rejected frame would fit. */
   writable(): Promise<void> {
     return new Promise((resolve) => {
       this.waiters.push(resolve);

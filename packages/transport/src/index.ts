@@ -1,12 +1,7 @@
 /**
- * Moves frames of bytes between nodes that know each other by id: the `Transport` that protocols are written against, a
- * network in memory, and channels over one transport. Each carrier has an entry of its own. `@dsys/transport/testing`
- * has the contract as a test suite, also for your own carriers.
- *
- *     const network = memoryNetwork();
- *     const [n1, n2] = [network.join('n1'), network.join('n2')];
- *     n2.receive((from, frame) => console.log(from, frame));
- *     n1.send('n2', Uint8Array.of(1, 2, 3));
+ * At-most-once messaging between nodes. This entry point has the {@link Transport} interface, an in-memory network,
+ * channel multiplexing, RPC and streams. The TCP, WebSocket, MessagePort and NATS transports have separate entry
+ * points, and `@dsys/transport/testing` has the conformance suite.
  *
  * @module
  */

@@ -2,21 +2,37 @@ import { outOfRange, requireOptions } from '@dsys/codec';
 
 /** Limits on the memory of a transport. */
 export interface TransportLimits {
-  /** Largest frame, in bytes, 1 to 1 GiB. Default 8 MiB. */
+  /**
+   * Maximum frame size in bytes, from 1 byte to 1 GiB.
+   *
+   * @defaultValue 8 MiB
+   */
   readonly maxFrameBytes?: number;
-  /** Most bytes that wait for one peer on one lane; at least `maxFrameBytes`. Default 32 MiB. */
+  /**
+   * Maximum queued bytes per peer and lane. Must be at least `maxFrameBytes`.
+   *
+   * @defaultValue 32 MiB, or `maxFrameBytes` if that is larger
+   */
   readonly maxQueueBytes?: number;
-  /** Most frames that wait for one peer on one lane. Default 65,536. */
+  /**
+   * Maximum number of queued frames per peer and lane.
+   *
+   * @defaultValue 65,536
+   */
   readonly maxQueueFrames?: number;
 }
 
-/** The limits, checked and complete. */
+/** Validated limits with all defaults applied. */
 export type Limits = Required<TransportLimits>;
 
-/** Largest `maxFrameBytes`: a length fits 31 bits. */
+/** Upper bound of `maxFrameBytes`, chosen so that a length fits in 31 bits. */
 export const LARGEST_FRAME_BYTES: number = 2 ** 30;
 
-/** Fills in the defaults. Throws `RangeError` naming the option. */
+/**
+ * Validates the limits and applies defaults.
+ *
+ * @throws RangeError if a limit is out of range.
+ */
 export function checkedLimits(options: TransportLimits, defaults?: Limits): Limits {
   const wanted = options.maxFrameBytes ?? defaults?.maxFrameBytes ?? 8 << 20;
   const maxFrameBytes = integerWithin('maxFrameBytes', wanted, 1, LARGEST_FRAME_BYTES);
@@ -30,14 +46,14 @@ export function checkedLimits(options: TransportLimits, defaults?: Limits): Limi
 }
 
 /**
- * The options that follow an item, checked. An index in their place counts as no options, since
- * `ids.map(network.join, network)` hands each index on.
+ * Validates an options argument. A number counts as no options, because `ids.map(network.join, network)` passes the
+ * array index in that position.
  */
 export function optionsOrIndex<T extends object>(options: T): T {
   return typeof options === 'number' ? ({} as T) : requireOptions(options);
 }
 
-/** Gives the value back when it is an integer within `min..max`. */
+/** Returns `value` if it is an integer in `min..max`, and throws otherwise. */
 export function integerWithin(option: string, value: number, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
   throw outOfRange(option, `an integer ${min}..${max}`, value);

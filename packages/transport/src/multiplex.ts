@@ -13,45 +13,56 @@ import { checkTransport, type OnFrame, Receiver } from './receiver.js';
 import type { Lane, NodeId, SendResult, Transport } from './transport.js';
 import type { TransportWarning } from './warning.js';
 
-/** Longest name of a channel, in bytes of UTF-8. */
+/** Maximum length of a channel name, in UTF-8 bytes. */
 export const MAX_CHANNEL_NAME_BYTES = 64;
 
-/** Bounds of a multiplexer. */
+/** Options of {@link multiplex}. */
 export interface MultiplexOptions {
-  /** Most channels that are open at a time, 1 to 65,536. Default 64. */
+  /**
+   * Maximum number of open channels, from 1 to 65,536.
+   *
+   * @defaultValue 64
+   */
   readonly maxChannels?: number;
 }
 
-/** Frames that came and were not delivered, by reason. */
+/** Counts of received frames that were not delivered, by reason. */
 export interface MultiplexCounters {
   /** Frames for a channel that is not open here. */
   readonly unknownChannel: number;
-  /** Frames that don't begin with the name of a channel. */
+  /** Frames that do not start with a valid channel name. */
   readonly malformed: number;
   /** Frames for a channel without a receiver, or from a node that is not among the channel's peers. */
   readonly unwanted: number;
 }
 
 /**
- * Opens named channels over one transport. Each channel is a `Transport`, so that several consensus groups and a
- * service can share a node's sockets. It takes the transport's receiver. Multiplex both sides of a transport, or
- * neither.
+ * Multiplexes named channels over one transport. Each channel is a {@link Transport}, so several consensus groups and
+ * services can share a node's connections. The multiplexer registers itself as the transport's receiver. Every frame is
+ * prefixed with its channel's name, so all peers must multiplex too.
  *
- *     frame on the wire   │ length of the name │ name │ frame of the channel │
+ * Channels share the transport's queues. A channel that fills a lane therefore blocks that lane for the others.
  *
- * All channels share the transport's queues and their limits, so a channel that floods a lane fills it for the others
- * too.
+ * @example
+ * ```ts
+ * import { memoryNetwork, multiplex } from '@dsys/transport';
+ *
+ * const channels = multiplex(memoryNetwork().join('n1'));
+ * const raft = channels.channel('raft');
+ * const admin = channels.channel('admin');
+ * console.log(raft.self, admin.self);
+ * ```
  */
 export function multiplex(transport: Transport, options: MultiplexOptions = {}): Multiplexer {
   return new Multiplexer(transport, options);
 }
 
-/** The channels of one transport. `multiplex` makes it. */
+/** The channels of one transport, created by {@link multiplex}. */
 export class Multiplexer {
   private readonly transport: Transport;
   private readonly maxChannels: number;
   private readonly channels = new Map<string, Channel>();
-  /** The peers that the transport was opened with. The first channel that names its peers replaces them. */
+  /** The transport's initial peers. The first `setPeers` call on any channel replaces them. */
   private readonly addresses: ReadonlyMap<NodeId, string>;
   private readonly totals = { unknownChannel: 0, malformed: 0, unwanted: 0 };
   private readonly stopReceiving: () => void;
@@ -67,16 +78,18 @@ export class Multiplexer {
   }
 
   /**
-   * Opens a channel; the name is 1 to 64 bytes of UTF-8, the same on all nodes. The channel's `close` leaves the
-   * transport open. Frames that came for the channel before it was opened are lost. Throws when a channel of that name
-   * is open, when there are too many, or when the multiplexer is closed.
+   * Opens a channel. Frames that arrived for it earlier were dropped. Closing the channel leaves the transport open.
+   *
+   * @param name - 1 to 64 bytes of UTF-8. Use the same name on all nodes.
+   * @throws RangeError if the channel is already open or `maxChannels` is reached.
+   * @throws TypeError if the multiplexer is closed.
    */
   channel(name: string): Transport {
     if (typeof name !== 'string') throw wrongType('name', 'a string', name);
     if (this.isClosed) throw new TypeError('the multiplexer is closed');
-    if (this.channels.has(name)) throw outOfRange('name', 'that of a channel which is not open', name);
+    if (this.channels.has(name)) throw outOfRange('name', 'the name of a channel that is not already open', name);
     if (this.channels.size >= this.maxChannels)
-      throw new RangeError(`at most ${this.maxChannels} channels are open at a time: raise maxChannels`);
+      throw new RangeError(`cannot open more than ${this.maxChannels} channels; close one or raise maxChannels`);
     const channel = new Channel(this.transport, headOf(name), {
       left: () => {
         this.channels.delete(name);
@@ -92,7 +105,7 @@ export class Multiplexer {
     return channel;
   }
 
-  /** Frames that came and were not delivered. */
+  /** Returns the counts of received frames that were not delivered. */
   counters(): MultiplexCounters {
     return { ...this.totals };
   }
@@ -107,7 +120,7 @@ export class Multiplexer {
     await this.transport.close();
   }
 
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -132,8 +145,8 @@ export class Multiplexer {
   }
 
   /**
-   * Gives the transport the peers of all channels that named theirs. Where two channels have another address for a
-   * peer, the later channel's counts.
+   * Sets the transport's peers to the union of all channels' peers. If addresses conflict, the channel that was opened
+   * last wins.
    */
   private updatePeers(): void {
     const union = new Map<NodeId, string>();
@@ -147,7 +160,7 @@ export class Multiplexer {
   }
 }
 
-/** The bytes that go before each frame of a channel. */
+/** Encodes the prefix of a channel's frames. */
 function headOf(name: string): Uint8Array {
   if (name === '') throw outOfRange('name', `1 to ${MAX_CHANNEL_NAME_BYTES} bytes of UTF-8`, name);
   const writer = new ByteWriter();
@@ -155,7 +168,7 @@ function headOf(name: string): Uint8Array {
   return writer.view().slice();
 }
 
-/** The calls that a channel makes to its multiplexer. */
+/** Callbacks from a channel to its multiplexer. */
 interface Host {
   left(): void;
   peersChanged(): void;
@@ -166,19 +179,19 @@ interface Host {
 class Channel implements Transport {
   readonly self: NodeId;
   readonly maxFrameBytes: number;
-  /** Absent where the transport has none. The transport's peers are those of all channels together. */
+  /** Defined only if the transport has `setPeers`. The transport receives the union of all channels' peers. */
   readonly setPeers?: (peers: ReadonlyMap<NodeId, string>) => void;
-  /** Absent where the transport has none. Lists the warnings of this node and of the channel's peers. */
+  /** Defined only if the transport reports warnings. Returns the warnings about this node and the channel's peers. */
   readonly warnings?: () => readonly TransportWarning[];
   /** @deprecated Use `warnings`. */
   readonly troubles?: () => readonly TransportWarning[];
-  /** The peers that `setPeers` named; `null` until it is called. */
+  /** The peers passed to `setPeers`, or `null` before the first call. */
   peers: ReadonlyMap<NodeId, string> | null = null;
   private readonly transport: Transport;
   private readonly head: Uint8Array;
   private readonly host: Host;
   private readonly receiver = new Receiver();
-  /** Resolve the promises of `writable` that are pending; `close` calls them all. */
+  /** Resolvers of pending `writable` calls. `close` calls them all. */
   private readonly waiters = new Set<() => void>();
   private isClosed = false;
 
@@ -204,7 +217,7 @@ class Channel implements Transport {
         try {
           this.host.peersChanged();
         } catch (error) {
-          this.peers = before; // else the refused peers would fail each later `setPeers` of any channel
+          this.peers = before; // Otherwise the invalid peers would fail every later `setPeers`.
           throw error;
         }
       };

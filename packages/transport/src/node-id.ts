@@ -1,18 +1,22 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import type { NodeId } from './transport.js';
 
-/** Longest id, in bytes of UTF-8. */
+/** Maximum length of a node ID, in UTF-8 bytes. */
 export const MAX_ID_BYTES = 255;
 
-/** Refuses an invalid id: an empty one, one of more than 255 bytes, or half a surrogate pair. */
+/**
+ * Validates a node ID. `option` is the name used in the error message.
+ *
+ * @throws RangeError if the ID is empty, longer than 255 bytes, or contains a lone surrogate.
+ */
 export function checkNodeId(option: string, id: NodeId): void {
   if (typeof id !== 'string') throw wrongType(option, 'a string', id);
   if (!isNodeId(id)) throw outOfRange(option, `1 to ${MAX_ID_BYTES} bytes of UTF-8`, id);
 }
 
-/** Refuses peers that are not a Map, since a plain object is an easy mistake. */
+/** Throws unless `peers` is a Map. Passing a plain object is a common mistake. */
 export function checkPeers(peers: ReadonlyMap<NodeId, string>): void {
-  if (typeof peers?.keys !== 'function') throw wrongType('peers', 'a Map of ids and addresses', peers);
+  if (typeof peers?.keys !== 'function') throw wrongType('peers', 'a Map from node IDs to addresses', peers);
 }
 
 function isNodeId(id: string): boolean {
@@ -20,7 +24,7 @@ function isNodeId(id: string): boolean {
   let bytes = 0;
   for (const character of id) {
     const point = character.codePointAt(0)!;
-    if (point >= 0xd800 && point <= 0xdfff) return false; // half a pair: a whole one is above 0xffff
+    if (point >= 0xd800 && point <= 0xdfff) return false; // A lone surrogate: a pair would be above 0xffff.
     bytes += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x1_0000 ? 3 : 4;
   }
   return bytes <= MAX_ID_BYTES;

@@ -4,7 +4,7 @@ import type { NodeId } from './transport.js';
 
 /** Why an attempt to reach a peer failed. */
 export interface Failure {
-  /** The address that was dialled; empty where the carrier has none. */
+  /** The dialed address, or an empty string if the transport has no addresses. */
   readonly address: string;
   readonly reason: string;
   readonly detail: string;
@@ -14,11 +14,11 @@ export interface ReachParts {
   readonly machine: Machine;
   readonly stats: TransportStats;
   readonly peer: NodeId;
-  /** A peer that is back within this time is not reported, since nodes restart. */
+  /** Grace period. A peer that reconnects within it, for example after a restart, is not reported. */
   readonly graceMs: number;
 }
 
-/** Reports that a peer can't be reached, and why, once this has lasted for `graceMs`. */
+/** Raises the `unreachable` warning when a peer has been disconnected for `graceMs`. */
 export class Reach {
   private readonly parts: ReachParts;
   private state: 'found' | 'grace' | 'due' = 'found';
@@ -29,7 +29,7 @@ export class Reach {
     this.parts = parts;
   }
 
-  /** The node has no connection to the peer, and looks for one. */
+  /** Starts the grace period, unless it has already started. */
   seek(): void {
     if (this.state !== 'found') return;
     this.state = 'grace';
@@ -41,13 +41,13 @@ export class Reach {
     });
   }
 
-  /** An attempt failed. */
+  /** Records a failed connection attempt. */
   failed(failure: Failure): void {
     this.latest = failure;
     if (this.state === 'due') this.tell(failure);
   }
 
-  /** The peer is up, or the node no longer looks for it. */
+  /** Clears the warning. Called when the peer is connected or removed. */
   rest(): void {
     this.cancel();
     this.state = 'found';
@@ -62,7 +62,7 @@ export class Reach {
       peer,
       address,
       reason,
-      detail: `${peer} can't be reached${where}: ${detail}`,
+      detail: `${peer} is unreachable${where}: ${detail}`,
     });
   }
 }

@@ -4,33 +4,34 @@ import type { NodeId, Transport } from './transport.js';
 /** The callback of `receive`. */
 export type OnFrame = (from: NodeId, frame: Uint8Array) => void;
 
-/** Refuses a value without `receive`. Its other methods are not checked here. */
+/** Throws if the value has no `receive` method. Other methods are not checked. */
 export function checkTransport(transport: Transport): void {
   if (typeof transport?.receive !== 'function') throw wrongType('transport', 'a transport', transport);
 }
 
-/** Refuses a callback that is not a function. `null` counts as absent. */
+/** Throws unless the callback is a function, `null` or `undefined`. */
 export function checkCallback(option: string, callback: unknown): void {
   if ((callback ?? null) !== null && typeof callback !== 'function') throw wrongType(option, 'a function', callback);
 }
 
-/** Refuses a transport that can't tell when a peer is down. */
+/** Throws if `watch` is set but has no `on` method. */
 export function checkWatch(watch: object | undefined): void {
   if (watch !== undefined && typeof (watch as { on?: unknown } | null)?.on !== 'function')
-    throw wrongType('watch', 'a transport with on', watch);
+    throw wrongType('watch', 'a transport with an on() method', watch);
 }
 
-/** The one receiver of a transport, or none. */
+/** Holds a transport's single receiver. */
 export class Receiver {
-  /** Read it anew for each frame, since the receiver may be taken away while frames are handed out. */
+  /** Read this for each frame, because the receiver can be removed during delivery. */
   current: OnFrame | null = null;
   private isClosed = false;
 
-  /** As `Transport.receive`. On a closed transport it has no effect. */
+  /** Implements `Transport.receive`. Has no effect after `close`. */
   set(onFrame: OnFrame): () => void {
     if (typeof onFrame !== 'function') throw wrongType('onFrame', 'a function', onFrame);
     if (this.isClosed) return () => undefined;
-    if (this.current !== null) throw new TypeError('there is a receiver already: take it away first');
+    if (this.current !== null)
+      throw new TypeError('a receiver is already registered; remove it first, or share the transport with multiplex()');
     this.current = onFrame;
     let isIn = true;
     return () => {
@@ -39,7 +40,7 @@ export class Receiver {
     };
   }
 
-  /** Takes the receiver away for good. */
+  /** Removes the receiver permanently. */
   close(): void {
     this.isClosed = true;
     this.current = null;

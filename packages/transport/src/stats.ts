@@ -5,7 +5,21 @@ import { ActiveWarnings, type TransportWarning } from './warning.js';
 
 type Listeners = { [K in keyof TransportEvents]: Set<{ readonly call: (event: TransportEvents[K]) => void }> };
 
-/** Counts a carrier's frames and calls its listeners: `on` and `counters` of a `WatchedTransport` lead here. */
+/**
+ * Counters, events and active warnings of a transport. A custom {@link WatchedTransport} can delegate `on`, `counters`
+ * and `warnings` to it.
+ *
+ * @example
+ * ```ts
+ * import { TransportStats } from '@dsys/transport';
+ *
+ * const stats = new TransportStats();
+ * stats.on('up', ({ peer }) => console.log(peer));
+ * stats.up('n2');
+ * stats.sent(100);
+ * console.log(stats.counters().bytesSent);
+ * ```
+ */
 export class TransportStats {
   private readonly totals = {
     framesSent: 0,
@@ -25,7 +39,7 @@ export class TransportStats {
   };
   private readonly lasting = new ActiveWarnings();
 
-  /** As `WatchedTransport.on`. */
+  /** Subscribes to an event, and returns a function that unsubscribes. */
   on<K extends keyof TransportEvents>(name: K, listener: (event: TransportEvents[K]) => void): () => void {
     const those = this.listeners[name];
     if (those === undefined) throw wrongType('name', `one of ${Object.keys(this.listeners).join(', ')}`, name);
@@ -36,59 +50,59 @@ export class TransportStats {
     };
   }
 
-  /** A copy of the totals. */
+  /** Returns a snapshot of the counters. */
   counters(): TransportCounters {
     return { ...this.totals };
   }
 
-  /** `send` took a frame. */
+  /** Counts a frame that `send` has queued. */
   sent(bytes: number): void {
     this.totals.framesSent++;
     this.totals.bytesSent += bytes;
   }
 
-  /** The receiver is given a frame. */
+  /** Counts a frame delivered to the receiver. */
   received(bytes: number): void {
     this.totals.framesReceived++;
     this.totals.bytesReceived += bytes;
   }
 
-  /** This many frames were dropped. Zero frames make no event. */
+  /** Counts dropped frames and emits `dropped`. Does nothing if `frames` is 0. */
   dropped(peer: NodeId, lane: Lane, frames: number, reason: DropReason): void {
     if (frames === 0) return;
     this.totals.framesDropped += frames;
     this.tell('dropped', { peer, lane, frames, reason });
   }
 
-  /** A peer can be reached. */
+  /** Emits `up`. */
   up(peer: NodeId): void {
     this.tell('up', { peer });
   }
 
-  /** A peer can't be reached any more. */
+  /** Emits `down`. */
   down(peer: NodeId, reason: string): void {
     this.tell('down', { peer, reason });
   }
 
-  /** A node was not let in. */
+  /** Counts a rejection and emits `rejected`. */
   rejected(event: TransportEvents['rejected']): void {
     this.totals.rejections++;
     this.tell('rejected', event);
   }
 
-  /** Tells of a warning when it begins, and when it has a new reason. */
+  /** Records a warning. Emits `warning` if it is new or has a new reason or address. */
   warning(warning: TransportWarning): void {
     if (!this.lasting.begin(warning)) return;
     this.tell('warning', warning);
     this.tell('trouble', warning);
   }
 
-  /** The warning is over. */
+  /** Clears an active warning. */
   clearWarning(kind: TransportWarning['kind'], peer: NodeId): void {
     this.lasting.end(kind, peer);
   }
 
-  /** The warnings that last. */
+  /** Returns the active warnings, oldest first. */
   warnings(): readonly TransportWarning[] {
     return this.lasting.list();
   }
@@ -115,7 +129,7 @@ export class TransportStats {
       try {
         call(event);
       } catch (error) {
-        // `send` never throws, and a listener may be called from it.
+        // Rethrown later, because listeners can be called from `send`, which must not throw.
         queueMicrotask(() => {
           throw error;
         });

@@ -1,80 +1,78 @@
 import type { TransportWarning } from './warning.js';
 
-/** Names a node. Any text of 1 to 255 bytes in UTF-8. */
+/** A node's ID: any string of 1 to 255 bytes in UTF-8. */
 export type NodeId = string;
 
 /**
- * Two ways to a peer that don't wait for each other: `control` for urgent frames (votes, heartbeats, appends), `bulk`
- * for large ones that may take their time (snapshots). In a carrier without lanes both are the same.
+ * Priority class of a frame: `control` for urgent messages (votes, heartbeats, log entries), and `bulk` for large
+ * transfers (snapshots). On a transport without independent lanes, both share one connection.
  */
 export type Lane = 'control' | 'bulk';
 
 /**
- * The sender's answer to `send`. It doesn't say whether the frame arrived: without a connection, a `queued` frame is
- * dropped and counted.
+ * Result of `send`. It does not confirm delivery: if there is no connection, a `queued` frame is dropped and counted.
  */
 export type SendResult = 'queued' | 'full' | 'unknown-peer' | 'too-large' | 'closed';
 
 /**
- * Moves frames of bytes between nodes that know each other by id. A protocol may rely on these promises, and on no
- * more:
+ * Sends frames (byte arrays) between nodes that address each other by ID. A protocol may rely only on these guarantees:
  *
- * - at most once: a frame arrives whole and unaltered, or not at all;
- * - in order per peer, lane and connection; nothing is promised between lanes or across a reconnect, and nothing is
- *   kept over one;
- * - a frame may be dropped; `full` is a drop that is counted; queues are bounded in bytes and in frames;
- * - control never waits behind bulk, where the carrier declares lanes.
+ * - At-most-once delivery: a frame arrives intact or not at all.
+ * - FIFO order per peer, lane and connection. There is no order between lanes or across reconnects, and queued frames
+ *   are dropped on a disconnect.
+ * - Queues are bounded in bytes and in frames. If `send` returns `full`, the frame was dropped and counted.
+ * - If the transport has independent lanes, `bulk` never blocks `control`.
  *
- * A node's peers are those that it was given addresses of, or those that it let in. Implementations can be tested with
- * `@dsys/transport/testing`.
+ * A node's peers are the nodes whose addresses it was given, or the nodes that it has admitted. Test an implementation
+ * with `@dsys/transport/testing`.
  */
 export interface Transport {
-  /** This node's id. */
+  /** This node's ID. */
   readonly self: NodeId;
-  /** Largest frame, in bytes. A larger one is `too-large`. */
+  /** Maximum frame size in bytes. `send` returns `too-large` for a larger frame. */
   readonly maxFrameBytes: number;
 
   /**
-   * Sends a frame. Returns at once and never throws. Neither the caller nor the transport may change the bytes
-   * afterwards. The same frame may go to several peers, and the transport never detaches it. A node can't send to
-   * itself: the result is `unknown-peer`. The lane is `control` by default.
+   * Queues a frame. Returns immediately and never throws. Neither the caller nor the transport may modify the bytes
+   * afterwards. The transport never detaches the buffer, so one frame can be sent to several peers. Sending to `self`
+   * returns `unknown-peer`. `lane` defaults to `control`.
    */
   send(to: NodeId, frame: Uint8Array, lane?: Lane): SendResult;
 
   /**
-   * Sets the one receiver. Frames that arrive while there is none are dropped. The receiver is never called from inside
-   * `send`. It may keep a frame, but not change it. The returned function takes the receiver away. Throws when there is
-   * a receiver already.
+   * Registers the receiver, and returns a function that removes it. Frames that arrive without a receiver are dropped.
+   * The receiver is never called from inside `send`. It may keep a frame, but must not modify it. Throws if a receiver
+   * is already registered.
    */
   receive(onFrame: (from: NodeId, frame: Uint8Array) => void): () => void;
 
   /**
-   * Resolves when the queue of this peer and lane is at most half full, and has room for the frame that was last
-   * `full`. Resolves at once for an unknown peer, and on close.
+   * Waits for backpressure to clear. Resolves when the queue for this peer and lane is at most half full and the last
+   * frame rejected as `full` would fit. Also resolves on close, and immediately for an unknown peer.
    */
   writable(to: NodeId, lane?: Lane): Promise<void>;
 
   /**
-   * Replaces the peers and their addresses. A peer that is left out is forgotten, and so are the frames that waited for
-   * it. May throw for an address that it can't use, and then changes nothing.
+   * Replaces the peers and their addresses. Frames queued for a removed peer are dropped. If an address is invalid, it
+   * may throw, and then changes nothing.
    */
   setPeers?(peers: ReadonlyMap<NodeId, string>): void;
 
   /**
-   * The current peers and addresses, from the latest `setPeers` or from the options. Carriers without addresses leave
-   * this method out.
+   * Returns the current peers and addresses, from the latest `setPeers` call or the options. Transports without
+   * addresses omit this method.
    */
   peerAddresses?(): ReadonlyMap<NodeId, string>;
 
   /**
-   * The faults that an operator should know of now: peers that can't be reached, ids that are claimed twice,
-   * certificates that run out. Carriers that can't tell leave this method out.
+   * Returns the active problems that need an operator: unreachable peers, duplicate node IDs and expiring certificates.
+   * Transports that cannot detect them omit this method.
    */
   warnings?(): readonly TransportWarning[];
 
   /** @deprecated Use `warnings`. */
   troubles?(): readonly TransportWarning[];
 
-  /** Closes the transport. Frames that still wait may be lost. May be called again. */
+  /** Closes the transport. Queued frames may be lost. Idempotent. */
   close(): Promise<void>;
 }

@@ -1,59 +1,65 @@
 import type { NodeId } from './transport.js';
 
 /**
- * A fault that an operator should know of, since the transport can't repair it. `peer` is the node concerned: a peer,
- * or this node itself. `detail` is a sentence for people. New kinds may join, and no kind changes its meaning.
+ * A persistent problem that the transport cannot fix and that needs an operator. Later releases may add kinds, but
+ * existing ones keep their meaning.
  */
 export type TransportWarning = UnreachablePeer | DuplicateNodeId | ExpiringCertificate;
 
-/** This node has tried to reach the peer for the length of a connect time-out, and still does. It ends when the peer is up. */
+/** A peer has been unreachable for at least the connect timeout. The warning clears when the peer connects. */
 export interface UnreachablePeer {
   readonly kind: 'unreachable';
+  /** The unreachable peer. */
   readonly peer: NodeId;
-  /** The address that this node dials; empty where the carrier has none. */
+  /** The dialed address, or an empty string if the transport has no addresses. */
   readonly address: string;
-  /** Why the latest attempt failed: one of the carrier's reasons. */
+  /** Reason for the latest failed attempt, from the transport's list of reasons. */
   readonly reason: string;
+  /** Human-readable description. */
   readonly detail: string;
 }
 
 /**
- * Two processes say that they are `peer`: a machine was cloned, or a node was started twice. The process that came later
- * stays connected, and the earlier one is refused while it does. It ends half a minute after the last refusal.
+ * Two processes use the same node ID, for example because a machine was cloned or a node was started twice. The newer
+ * process stays connected, and the older one is rejected while that lasts. The warning clears 30 seconds after the last
+ * rejection.
  */
 export interface DuplicateNodeId {
   readonly kind: 'claimed-twice';
+  /** The duplicated ID, which may be this node's. */
   readonly peer: NodeId;
   /**
-   * The addresses of the connected process and of the refused one, in this order. An address is empty when this node
-   * doesn't know it.
+   * Addresses of the connected process and the rejected process, in that order. An unknown address is an empty string.
    */
   readonly addresses: readonly [string, string];
-  readonly detail: string;
-}
-
-/** The certificate that `peer` shows runs out soon, or has run out. It ends when the node shows a newer one. */
-export interface ExpiringCertificate {
-  readonly kind: 'certificate';
-  readonly peer: NodeId;
-  /** The end of its validity, in milliseconds since 1970. */
-  readonly expiresAt: number;
+  /** Human-readable description. */
   readonly detail: string;
 }
 
 /**
- * After this many reasons, known ones are reported again. It bounds the memory for a peer whose address changes all the
- * time.
+ * A node's TLS certificate expires soon or has expired. The warning clears when the node presents a renewed
+ * certificate.
  */
+export interface ExpiringCertificate {
+  readonly kind: 'certificate';
+  /** The certificate's node, which may be this node. */
+  readonly peer: NodeId;
+  /** Expiry time in milliseconds since the Unix epoch. */
+  readonly expiresAt: number;
+  /** Human-readable description. */
+  readonly detail: string;
+}
+
+/** Maximum number of reported reasons remembered per warning. It bounds memory if a peer's address keeps changing. */
 const MAX_REASONS = 64;
 
-/** The warnings that last: at most one of each kind for each node. */
+/** The active warnings: at most one per kind and node. */
 export class ActiveWarnings {
   private readonly lasting = new Map<string, { latest: TransportWarning; readonly told: Set<string> }>();
 
   /**
-   * Records a warning. Returns whether it is news: the warning is new, or has a reason or address that it has not had
-   * since it began.
+   * Records a warning. Returns whether to emit it: it is new, or has a reason or address that has not been reported
+   * yet.
    */
   begin(warning: TransportWarning): boolean {
     const key = keyOf(warning.kind, warning.peer);
@@ -74,13 +80,13 @@ export class ActiveWarnings {
     this.lasting.delete(keyOf(kind, peer));
   }
 
-  /** The warnings in the order in which they began. */
+  /** Returns the active warnings, oldest first. */
   list(): TransportWarning[] {
     return [...this.lasting.values()].map(({ latest }) => latest);
   }
 }
 
-/** A lasting warning is reported again when this text changes. */
+/** Returns the deduplication key. An active warning is emitted again for each new key. */
 function reasonOf(warning: TransportWarning): string {
   switch (warning.kind) {
     case 'unreachable':

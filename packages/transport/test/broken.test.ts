@@ -1,4 +1,6 @@
-/** The suite can fail: transports that each break one promise, as published ones did, and the case that notices. */
+/**
+ * Tests the conformance suite with transports that each violate one guarantee, and names the test that must detect it.
+ */
 import { expect, test } from 'vitest';
 import { type Lane, memoryNetwork, type NodeId, type SendResult, type Transport } from '../src/index.js';
 import { type TransportHarness, transportCases } from '../src/testing/index.js';
@@ -6,7 +8,7 @@ import { MEMORY, memoryHarness } from './memory-harness.js';
 
 type OnFrame = (from: NodeId, frame: Uint8Array) => void;
 
-/** The parts of a transport that are other than they should be; the rest is that of memory. */
+/** Overrides the faulty methods. The others come from the in-memory transport. */
 type Break = (sound: Transport, harness: TransportHarness) => Partial<Transport>;
 
 interface Broken {
@@ -24,12 +26,12 @@ const FRAMES = 'what waits is bounded in frames too, however small they are';
 const RECONNECT = 'a broken connection comes back, and nothing that waited is kept over it';
 const CLOSED = 'after close nothing is sent or received, and close may be called again';
 
-/** Passes each frame through before the receiver has it. */
+/** Intercepts each frame before the receiver gets it. */
 const receiving = (sound: Transport, through: (onFrame: OnFrame) => OnFrame): Partial<Transport> => ({
   receive: (onFrame) => sound.receive(through(onFrame)),
 });
 
-/** Keeps what the sound one would not take, and tries again: a queue without a bound. */
+/** Buffers and retries the frames that the correct transport rejects, which makes the queue unbounded. */
 function hoard(sound: Transport, isHoarded: (result: SendResult) => boolean): Partial<Transport> {
   const kept: [NodeId, Uint8Array, Lane | undefined][] = [];
   const flush = (): void => {
@@ -92,7 +94,7 @@ const BROKEN: readonly Broken[] = [
     },
   },
   {
-    fault: 'loses a frame in the middle without saying so',
+    fault: 'silently loses a frame in the middle',
     noticedBy: ORDER,
     breakIt(sound) {
       let count = 0;
@@ -150,7 +152,7 @@ const BROKEN: readonly Broken[] = [
     },
   },
   {
-    fault: 'takes the sender’s buffer away, as a transfer to a worker does',
+    fault: 'detaches the sender’s buffer, as a transfer to a worker does',
     noticedBy: SENDERS,
     breakIt: (sound) => ({
       send(to, frame, lane) {
@@ -184,7 +186,7 @@ const BROKEN: readonly Broken[] = [
     }),
   },
   {
-    fault: 'throws where it should say unknown-peer',
+    fault: 'throws instead of returning unknown-peer',
     noticedBy: 'a peer that nobody knows is unknown-peer, and so is the node itself; writable does not wait for them',
     breakIt: (sound) => ({
       send(to, frame, lane) {
@@ -206,7 +208,7 @@ const BROKEN: readonly Broken[] = [
     }),
   },
   {
-    fault: 'answers with a promise',
+    fault: 'returns a promise from send',
     noticedBy: 'send never throws, whatever state it meets',
     breakIt: (sound) => ({
       send: (to, frame, lane) => Promise.resolve(sound.send(to, frame, lane)) as unknown as SendResult,
@@ -231,7 +233,7 @@ const BROKEN: readonly Broken[] = [
     },
   },
   {
-    fault: 'goes on calling a receiver that was taken away',
+    fault: 'keeps calling a removed receiver',
     noticedBy: 'a receiver that was taken away gets nothing more; what comes while there is none is dropped',
     breakIt(sound) {
       let current: OnFrame | null = null;
@@ -345,7 +347,7 @@ const BROKEN: readonly Broken[] = [
     },
   },
   {
-    fault: 'takes frames above its maximum',
+    fault: 'accepts oversized frames',
     noticedBy: 'the largest frame passes; of one byte more, which is too-large, nothing arrives',
     breakIt: (sound) => ({
       send(to, frame, lane) {
@@ -356,7 +358,7 @@ const BROKEN: readonly Broken[] = [
     }),
   },
   {
-    fault: 'forgets a peer and goes on hearing it',
+    fault: 'keeps delivering frames from a removed peer',
     noticedBy: 'whom setPeers leaves out is forgotten, with what waited for it, and comes back when it is named again',
     breakIt(sound) {
       let named: ReadonlyMap<NodeId, string> | null = null;
@@ -379,7 +381,7 @@ function receiversOf(harness: TransportHarness): Map<NodeId, OnFrame> {
 }
 
 test.each(BROKEN.map((one) => [one.fault, one] as const))(
-  'the suite notices a transport that %s',
+  'the suite detects a transport that %s',
   async (_fault, { noticedBy, breakIt }) => {
     function makeHarness(): TransportHarness {
       const harness: TransportHarness = memoryHarness((sound) => {
@@ -407,7 +409,7 @@ test.each(BROKEN.map((one) => [one.fault, one] as const))(
   },
 );
 
-/** Memory that knows no credentials and no lives: whoever comes last under an id has it. */
+/** An in-memory network without authentication or fencing: the last node to open an ID owns it. */
 function credulous(): TransportHarness {
   const network = memoryNetwork({ delivery: 'manual' });
   const open = new Map<NodeId, Transport>();
@@ -430,13 +432,13 @@ function credulous(): TransportHarness {
 }
 
 test.each([
-  ['lets in whoever claims an id', 'authenticatedSender', 'nobody is let in under an id that it can’t prove'],
+  ['admits any node that presents an ID', 'authenticatedSender', 'nobody is let in under an id that it can’t prove'],
   [
-    'lets an earlier life put out a later one',
+    'lets an older process evict a newer one',
     'incarnations',
     'of two that claim one id, the later life is heard, and the earlier one never again',
   ],
-] as const)('the suite notices a transport that %s', async (_fault, capability, noticedBy) => {
+] as const)('the suite detects a transport that %s', async (_fault, capability, noticedBy) => {
   const capabilities = { ...MEMORY, lanes: false, backPressure: false, peers: false, reconnects: false };
   const underTest = {
     capabilities: { ...capabilities, [capability]: true },

@@ -1,4 +1,4 @@
-/** What is built, in Debian's Chromium: a page, its worker, and a server of Node, bundled without a polyfill. */
+/** Runs the built package in Chromium, bundled without polyfills: a page, its worker and a Node.js server. */
 import { once } from 'node:events';
 import { type Browser, bundleForBrowser, CHROMIUM, describeWith, openBrowser } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -18,13 +18,13 @@ describeWith([CHROMIUM], 'in a browser', () => {
   });
   afterAll(() => browser?.close());
 
-  test('a page and its worker are nodes over the worker’s port', async () => {
+  test('a page and its worker communicate over the worker’s port', async () => {
     const tab = await browser!.newPage();
     await tab.addScriptTag({ content: page });
     expect(await tab.evaluate(`withWorker(${JSON.stringify(worker)})`)).toBe(1000);
   });
 
-  test('a page reaches a server over a WebSocket, with its token, and is told when it closes', async () => {
+  test('a page authenticates to a WebSocket server, and emits down when the server closes', async () => {
     const hub = openWebSocket({ self: 'server', authorize: ({ id, token }) => token === `secret of ${id}` });
     const server = new WebSocketServer({ port: 0, host: '127.0.0.1', maxPayload: hub.maxMessageBytes });
     server.on('connection', (socket) => hub.accept(socket));

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { type TransportUnderTest, transportCases } from '../src/testing/index.js';
 import { channelHarness, MEMORY, memoryHarness, microtaskHarness } from './memory-harness.js';
 
-const CARRIERS: Record<string, TransportUnderTest> = {
+const TRANSPORTS: Record<string, TransportUnderTest> = {
   'memory, by hand': { capabilities: MEMORY, makeHarness: memoryHarness, able: memoryHarness() },
-  // Nothing can be made to wait there: what arrives does so before anybody looks.
+  // Microtask delivery cannot be stalled.
   'memory, in microtasks': {
     capabilities: { ...MEMORY, lanes: false, backPressure: false },
     makeHarness: microtaskHarness,
@@ -13,20 +13,20 @@ const CARRIERS: Record<string, TransportUnderTest> = {
   'a channel of a multiplexer': { capabilities: MEMORY, makeHarness: channelHarness, able: channelHarness() },
 };
 
-for (const [carrier, underTest] of Object.entries(CARRIERS))
+for (const [carrier, underTest] of Object.entries(TRANSPORTS))
   describe(carrier, () => {
     for (const { name, skipped, run } of transportCases(underTest)) if (skipped === null) test(name, run);
   });
 
-test('a capability that the harness cannot test may not be declared', () => {
+test('declaring a capability that the harness cannot test throws', () => {
   const able = microtaskHarness();
   expect(() => transportCases({ capabilities: MEMORY, makeHarness: microtaskHarness, able })).toThrow(
-    'lanes is declared, but the harness lacks stall to test it',
+    'lanes is declared, but testing it requires these harness methods: stall',
   );
 });
 
-test('what is not declared is left out by name', () => {
-  const skipped = transportCases(CARRIERS['memory, by hand']!).filter((one) => one.skipped !== null);
+test('tests of undeclared capabilities are skipped with a reason', () => {
+  const skipped = transportCases(TRANSPORTS['memory, by hand']!).filter((one) => one.skipped !== null);
   expect(skipped.map((one) => one.skipped)).toEqual([
     'authenticatedSender is not declared',
     'incarnations is not declared',

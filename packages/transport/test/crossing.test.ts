@@ -1,20 +1,20 @@
-/** What meets on its way: dials from both sides, ports from both sides, a removal while a connection is replaced. */
+/** Races: simultaneous dials, ports from both sides, and a removal while a connection is being replaced. */
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
 import { openMessagePorts, type PortLike } from '../src/message-port/index.js';
 import { encodeGreeting } from '../src/tcp/hello.js';
 import { openTcp } from '../src/tcp/index.js';
-import { HandMachine, HandPipe, handHub } from './manual-harness.js';
-import { HandClock, Network, until } from './tcp-network.js';
+import { ManualMachine, ManualPipe, manualHub } from './manual-harness.js';
+import { ManualClock, Network, until } from './tcp-network.js';
 import { reasonTold, said } from './tcp-unauthenticated.js';
 
 const network = new Network();
 afterEach(() => network.dispose());
 
-test('a peer that dials us gets in, though our own dial hangs at its old address', async () => {
-  const old = await network.listening(); // accepts, and says nothing: a proxy, a frozen machine
-  const clock = new HandClock();
+test('an incoming connection is accepted while our own dial hangs at the peer’s old address', async () => {
+  const old = await network.listening(); // Accepts but never responds, like a proxy or a frozen machine.
+  const clock = new ManualClock();
   const n1 = await network.open('n1', { peers: new Map([['n2', old.address]]) }, clock);
   let greeted = 0;
   await until(() => {
@@ -28,7 +28,7 @@ test('a peer that dials us gets in, though our own dial hangs at its old address
   expect(reasonTold(n2)).toBe('welcome');
 });
 
-/** A channel between two threads: what one side says reaches the other a moment later, and waits until it is started. */
+/** A channel between two threads. Messages arrive after a delay, and are buffered until the port is started. */
 function channel(ms: number): [PortLike, PortLike] {
   const sides = [0, 1].map(() => ({
     on: new Map<string, (event: unknown) => void>(),
@@ -50,7 +50,7 @@ function channel(ms: number): [PortLike, PortLike] {
   return [port(sides[0]!, sides[1]!), port(sides[1]!, sides[0]!)];
 }
 
-test('two nodes that each hand the other a port at the same time end up connected', async () => {
+test('two nodes that connect ports to each other simultaneously end up connected', async () => {
   const [a, b] = [openMessagePorts({ self: 'a' }), openMessagePorts({ self: 'b' })];
   const log: string[] = [];
   for (const t of [a, b]) {
@@ -72,12 +72,12 @@ test('two nodes that each hand the other a port at the same time end up connecte
   expect({ result, got, log }).toMatchObject({ result: 'queued', got: [7] });
 });
 
-test('a peer that is left out when its old connection goes down is not let in by the new one', async () => {
-  const machine = new HandMachine();
-  const [a, b] = [handHub('a', machine), handHub('b', machine)];
+test('a peer removed during its old connection’s down event is not admitted on the new connection', async () => {
+  const machine = new ManualMachine();
+  const [a, b] = [manualHub('a', machine), manualHub('b', machine)];
   a.setNamed(['b']);
   const connect = async () => {
-    const pipe = new HandPipe();
+    const pipe = new ManualPipe();
     pipe.connect(0, a);
     pipe.connect(1, b);
     await pipe.deliver();
@@ -90,7 +90,7 @@ test('a peer that is left out when its old connection goes down is not let in by
   expect(a.send('b', Uint8Array.of(1))).toBe('unknown-peer');
 });
 
-test('a peer that says it is patient for ever is not sent beats without end', async () => {
+test('a peer with a huge idle timeout is not flooded with heartbeats', async () => {
   const n1 = await openTcp({
     self: 'n1',
     clusterId: 'c',

@@ -4,12 +4,12 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import type { TransportWarning } from '../src/index.js';
 import { openWebSocket } from '../src/websocket/index.js';
-import { HandClock, isUp, Network, until } from './tcp-network.js';
+import { ManualClock, isUp, Network, until } from './tcp-network.js';
 
 const network = new Network();
 afterEach(() => network.dispose());
 
-describe('two processes that say they are n3', () => {
+describe('two processes with the ID n3', () => {
   /** The second begins when the first is up; n1 counts how often n3 comes up. */
   async function clones(boots: readonly [number, number]) {
     const n1 = await network.open('n1');
@@ -30,7 +30,7 @@ describe('two processes that say they are n3', () => {
   test.each<[string, [number, number]]>([
     ['copies of one disk', [5, 5]],
     ['a copy that started once more', [5, 6]],
-  ])('are told apart, and n3 stays the later one: %s', async (_, boots) => {
+  ])('are detected, and the newer one stays connected: %s', async (_, boots) => {
     const { n1, first, second, told, ups } = await clones(boots);
     await until(() => told.length > 0, 'the warning');
     const [warning] = told;
@@ -39,7 +39,7 @@ describe('two processes that say they are n3', () => {
       peer: 'n3',
       addresses: [expect.stringMatching(/^127\.0\.0\.1:\d+$/), expect.stringMatching(/^127\.0\.0\.1:\d+$/)],
     });
-    expect(warning!.detail).toContain('Two processes say that they are n3: one at 127.0.0.1:');
+    expect(warning!.detail).toContain('Two processes use the node ID n3: a newer one at 127.0.0.1:');
     expect(n1.warnings!()).toHaveLength(1);
     await until(() => second.peers()[0]!.isUp && !first.peers()[0]!.isUp, 'the later one');
     expect(ups()).toBeLessThanOrEqual(2);
@@ -48,7 +48,7 @@ describe('two processes that say they are n3', () => {
     expect(second.warnings!()).toEqual([]);
   });
 
-  test('the earlier one is let in again when the later one has gone', async () => {
+  test('the older one is admitted again after the newer one stops', async () => {
     const { n1, first, second, told } = await clones([5, 5]);
     await until(() => told.length > 0, 'the warning');
     await second.close();
@@ -56,7 +56,7 @@ describe('two processes that say they are n3', () => {
   });
 });
 
-test('two tabs with one id are told apart at the server, and each other’s', async () => {
+test('a WebSocket server detects two tabs with the same ID', async () => {
   const hub = openWebSocket({ self: 'hub', authorize: () => true });
   const server = new WebSocketServer({ port: 0, host: '127.0.0.1', maxPayload: hub.maxMessageBytes });
   server.on('connection', (socket, { socket: { remoteAddress = '' } }) =>
@@ -81,8 +81,8 @@ test('two tabs with one id are told apart at the server, and each other’s', as
   server.close();
 });
 
-test('a warning with an id ends when nobody was refused for half a minute', async () => {
-  const clock = new HandClock();
+test('the duplicate-ID warning clears 30 seconds after the last rejection', async () => {
+  const clock = new ManualClock();
   const n1 = await network.open('n1', { idleTimeoutMs: 1e9, heartbeatMs: 1e8 }, clock);
   n1.setPeers(new Map([['n3', '127.0.0.1:1']]));
   const peers = new Map([['n1', n1.address!]]);

@@ -8,7 +8,7 @@ const frame = (number: number, size: number): Uint8Array => {
   return bytes;
 };
 
-test('it does what an array with two counters does', () => {
+test('behaves like a model of an array with two counters', () => {
   const operation = fc.oneof(
     { weight: 5, arbitrary: fc.record({ type: fc.constant('push' as const), size: fc.nat(40) }) },
     { weight: 4, arbitrary: fc.record({ type: fc.constant('take' as const) }) },
@@ -49,7 +49,7 @@ test('it does what an array with two counters does', () => {
   );
 });
 
-test('thousands that come and go keep their order, though the array is cut on the way', () => {
+test('keeps FIFO order when the array is compacted', () => {
   const queue = new FrameQueue({ maxQueueBytes: 1e6, maxQueueFrames: 10_000 });
   let pushed = 0;
   let taken = 0;
@@ -72,7 +72,7 @@ test('thousands that come and go keep their order, though the array is cut on th
   expect([taken, queue.take(), queue.bytes]).toEqual([pushed, undefined, 0]);
 });
 
-test('a frame that was taken is kept no longer', () => {
+test('releases its reference to a dequeued frame', () => {
   const queue = new FrameQueue({ maxQueueBytes: 1e6, maxQueueFrames: 10 });
   for (let i = 0; i < 3; i++) queue.push(frame(i, 10));
   queue.take();
@@ -80,7 +80,7 @@ test('a frame that was taken is kept no longer', () => {
   expect(frames.filter((one) => one !== undefined)).toHaveLength(2);
 });
 
-test('whoever waits is let go at half of both bounds, and not before', async () => {
+test('writable resolves at half of both limits, and not before', async () => {
   const queue = new FrameQueue({ maxQueueBytes: 100, maxQueueFrames: 4 });
   await queue.writable();
   for (let i = 0; i < 4; i++) queue.push(frame(i, 25));
@@ -97,7 +97,7 @@ test('whoever waits is let go at half of both bounds, and not before', async () 
   expect(settled).toEqual([false, true, true, true]);
 });
 
-test('writable waits until there is room for what had none, though less than half is taken', async () => {
+test('writable waits until the rejected frame fits, even below the low-water mark', async () => {
   const queue = new FrameQueue({ maxQueueBytes: 100, maxQueueFrames: 10 });
   queue.push(frame(1, 20));
   queue.push(frame(2, 20));
@@ -110,7 +110,7 @@ test('writable waits until there is room for what had none, though less than hal
   queue.settle(1, 20);
   await writable;
   expect(queue.push(frame(3, 80))).toBe(true);
-  expect(queue.push(frame(4, 1000))).toBe(false); // what can never fit is not waited for
+  expect(queue.push(frame(4, 1000))).toBe(false); // A frame that can never fit does not block writable.
   queue.take();
   queue.take();
   queue.settle(2, 100);

@@ -1,2 +1,2 @@
-/** What `npm test` has no time for. */
+/** Runs the cases that are too slow for `npm test`. */
 import './fuzz.test.js';

@@ -1,4 +1,4 @@
-/** What comes from outside, attacked: by the laws of codecs, and through the parts that act on it. */
+/** Fuzzes incoming data, both with codec property tests and through the components that process it. */
 import { type ByteReader, DecodeError } from '@dsys/codec';
 import { type CheckOptions, type CodecUnderTest, checkCodec, Random, type Tally } from '@dsys/codec/testing';
 import { memoryNetwork, multiplex, requestReply, streams } from '../src/index.js';
@@ -106,12 +106,12 @@ const streamMessages: CodecUnderTest<StreamMessage> = {
   openEnded: true,
 };
 
-/** The laws of each codec. */
+/** Runs the property tests of each codec. */
 export function attackCodecs(options: CheckOptions): Tally[] {
   return [checkCodec(pipes, options), checkCodec(calls, options), checkCodec(streamMessages, options)];
 }
 
-/** Good messages, each with some bytes changed, cut off, put in or repeated. */
+/** Returns a valid message with some bytes changed, removed, inserted or repeated. */
 function spoiled(random: Random, good: readonly Uint8Array[]): Uint8Array {
   const bytes = [...good[random.below(good.length)]!];
   for (let edits = random.below(4); edits > 0; edits--) {
@@ -125,7 +125,7 @@ function spoiled(random: Random, good: readonly Uint8Array[]): Uint8Array {
   return Uint8Array.from(bytes.slice(0, 1000));
 }
 
-/** Spoiled messages through links; gives back how many frames came through, and how many links ended. */
+/** Feeds corrupted messages to links. Returns the number of delivered frames and closed links. */
 export async function attackLinks(seed: number, runs: number): Promise<{ frames: number; ended: number }> {
   const random = new Random(seed);
   const machine = { now: () => 0, after: () => () => undefined, random: () => 0.5 };
@@ -171,7 +171,7 @@ export async function attackLinks(seed: number, runs: number): Promise<{ frames:
   return { frames, ended };
 }
 
-/** Spoiled messages to a multiplexer, to requests and to streams, from a peer that is otherwise well. */
+/** Sends corrupted messages from a connected peer to a multiplexer, an RPC endpoint and a stream endpoint. */
 export async function attackHelpers(seed: number, runs: number): Promise<{ dropped: number; handled: number }> {
   const random = new Random(seed);
   const network = memoryNetwork({ delivery: 'manual', maxFrameBytes: 2000 });
@@ -196,7 +196,7 @@ export async function attackHelpers(seed: number, runs: number): Promise<{ dropp
       try {
         for await (const _ of chunks);
       } catch {
-        // what is spoiled ends
+        // A corrupted stream fails.
       }
     },
   });

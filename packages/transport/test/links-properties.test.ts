@@ -1,8 +1,10 @@
-/** Two hubs over pipes that break at any moment, with any bounds: what the contract says holds of what arrives. */
+/**
+ * Property test: two hubs with random limits and pipes that break at random times must satisfy the delivery contract.
+ */
 import { Random } from '@dsys/codec/testing';
 import { expect, test } from 'vitest';
 import type { Hub } from '../src/piped/hub.js';
-import { HandMachine, HandPipe, handHub } from './manual-harness.js';
+import { ManualMachine, ManualPipe, manualHub } from './manual-harness.js';
 
 const LANES = ['control', 'bulk'] as const;
 
@@ -23,14 +25,14 @@ class Inbox {
 
 async function run(seed: number): Promise<{ arrived: number; lost: number; full: number }> {
   const random = new Random(seed);
-  const machine = new HandMachine();
+  const machine = new ManualMachine();
   const limits = {
     maxFrameBytes: 300,
     maxQueueBytes: 300 + random.below(3000),
     maxQueueFrames: 1 + random.below(30),
     windowBytes: 1 + random.below(2000),
   };
-  const hubs = [handHub('a', machine, limits), handHub('b', machine, limits)] as const;
+  const hubs = [manualHub('a', machine, limits), manualHub('b', machine, limits)] as const;
   const inboxes = hubs.map((hub) => new Inbox(hub));
   const numbers = [
     [0, 0],
@@ -38,7 +40,7 @@ async function run(seed: number): Promise<{ arrived: number; lost: number; full:
   ];
   /** Of each number that was sent: in which connection. */
   const sentIn = new Map<string, number>();
-  let pipe: HandPipe | null = null;
+  let pipe: ManualPipe | null = null;
   let connection = 0;
   let full = 0;
   let queued = 0;
@@ -50,7 +52,7 @@ async function run(seed: number): Promise<{ arrived: number; lost: number; full:
         pipe.lose();
         for (const link of pipe.links) link.onEnd('broken');
       }
-      pipe = new HandPipe();
+      pipe = new ManualPipe();
       pipe.connect(0, hubs[0]);
       pipe.connect(1, hubs[1]);
       connection++;
@@ -99,7 +101,7 @@ async function run(seed: number): Promise<{ arrived: number; lost: number; full:
   return { arrived, lost: queued - arrived, full };
 }
 
-test('at most once, in order, nothing over a reconnect, all in the end; and each of it happened', async () => {
+test('delivery is at-most-once, ordered, reset by reconnects and eventually complete, and all cases are covered', async () => {
   const total = { arrived: 0, lost: 0, full: 0 };
   for (let seed = 1; seed <= 60; seed++) {
     try {

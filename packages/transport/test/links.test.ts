@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { HubOptions } from '../src/piped/hub.js';
 import type { Machine } from '../src/piped/machine.js';
-import { HandMachine, HandPipe, handHub } from './manual-harness.js';
+import { ManualMachine, ManualPipe, manualHub } from './manual-harness.js';
 
 async function connected(options: Partial<HubOptions> = {}) {
-  const machine = new HandMachine();
-  const [a, b] = [handHub('a', machine, options), handHub('b', machine, options)];
-  const pipe = new HandPipe();
+  const machine = new ManualMachine();
+  const [a, b] = [manualHub('a', machine, options), manualHub('b', machine, options)];
+  const pipe = new ManualPipe();
   pipe.connect(0, a);
   pipe.connect(1, b);
   await pipe.deliver();
@@ -21,8 +21,8 @@ async function connected(options: Partial<HubOptions> = {}) {
   return { machine, a, b, pipe, told };
 }
 
-describe('under way to a peer', () => {
-  test('there is no more than its window, and the rest waits in queues that are bounded', async () => {
+describe('flow control', () => {
+  test('at most one window is in flight, and the rest waits in bounded queues', async () => {
     const { a, b, pipe } = await connected({
       maxFrameBytes: 1000,
       windowBytes: 5000,
@@ -60,7 +60,7 @@ describe('under way to a peer', () => {
     expect(pipe.waiting.map(({ message }) => message!.length)).toEqual([70_005, 4, 70_005]);
   });
 
-  test('frames of one tick are one message, and an acknowledgement goes with what is answered', async () => {
+  test('frames of one tick share a message, and acknowledgements are piggybacked on replies', async () => {
     const { a, b, pipe } = await connected();
     b.receiver.set((from, frame) => b.send(from, frame));
     let back = 0;
@@ -72,7 +72,7 @@ describe('under way to a peer', () => {
     expect([pipe.counts[0] - before[0]!, pipe.counts[1] - before[1]!]).toEqual([1, 2]); // and one that acknowledges
   });
 
-  test('frames of no bytes don’t make the message of a large one larger', async () => {
+  test('empty frames do not inflate the message of a large frame', async () => {
     const { a, b, pipe } = await connected({ maxFrameBytes: 100_000 });
     const got: number[] = [];
     b.receiver.set((_from, frame) => got.push(frame.length));
@@ -84,10 +84,10 @@ describe('under way to a peer', () => {
     expect([got.length, got.at(-1)]).toEqual([2001, 100_000]);
   });
 
-  test('what is larger than the peer takes is too-large', async () => {
-    const machine = new HandMachine();
-    const [a, b] = [handHub('a', machine), handHub('b', machine, { maxFrameBytes: 10 })];
-    const pipe = new HandPipe();
+  test('a frame above the peer’s limit is too-large', async () => {
+    const machine = new ManualMachine();
+    const [a, b] = [manualHub('a', machine), manualHub('b', machine, { maxFrameBytes: 10 })];
+    const pipe = new ManualPipe();
     pipe.connect(0, a);
     pipe.connect(1, b);
     await pipe.deliver();
@@ -95,8 +95,8 @@ describe('under way to a peer', () => {
   });
 });
 
-describe('silence', () => {
-  test('a link on which nothing comes ends after idleTimeoutMs, and what waits is dropped', async () => {
+describe('heartbeats and idle timeout', () => {
+  test('an idle link closes after idleTimeoutMs, and queued frames are dropped', async () => {
     const { machine, a, pipe, told } = await connected({ idleTimeoutMs: 900 });
     a.send('b', new Uint8Array(1));
     a.send('b', new Uint8Array(1), 'bulk');
@@ -114,7 +114,7 @@ describe('silence', () => {
     ]);
   });
 
-  test('each side says a word in time, however little it has to say', async () => {
+  test('heartbeats keep an idle link open', async () => {
     const { machine, pipe, told } = await connected({ idleTimeoutMs: 900 });
     for (let i = 0; i < 100; i++) {
       machine.pass(100);
@@ -124,7 +124,7 @@ describe('silence', () => {
     expect(pipe.counts[0]).toBeLessThan(50);
   });
 
-  test('a program that stood still looks at what came before it says that nothing did', async () => {
+  test('after a process pause, buffered messages are read before the timeout is checked', async () => {
     const { machine, pipe, told } = await connected({ idleTimeoutMs: 900 });
     machine.stall(5000);
     machine.pass(0);
@@ -137,7 +137,7 @@ describe('silence', () => {
     expect(told).toEqual([]);
   });
 
-  test('a hidden tab, whose timers run once a minute and are all late, notices that nothing comes', async () => {
+  test('a hidden tab with throttled timers still detects a dead peer', async () => {
     const { machine, pipe, told } = await connected({ idleTimeoutMs: 180_000 });
     const after = machine.after.bind(machine);
     machine.after = (ms, callback) => {
@@ -149,7 +149,7 @@ describe('silence', () => {
   });
 
   test('a hidden tab keeps its connection to a server that waits for ten seconds', async () => {
-    const machine = new HandMachine();
+    const machine = new ManualMachine();
     // Chrome runs the timers of a page that is hidden for five minutes once a minute.
     const ofTab: Machine = {
       now: () => machine.now(),
@@ -158,10 +158,10 @@ describe('silence', () => {
         machine.after(Math.ceil((machine.now() + ms) / 60_000) * 60_000 - machine.now(), callback),
     };
     const [server, tab] = [
-      handHub('server', machine, { idleTimeoutMs: 10_000 }),
-      handHub('tab', ofTab, { idleTimeoutMs: 10_000 }),
+      manualHub('server', machine, { idleTimeoutMs: 10_000 }),
+      manualHub('tab', ofTab, { idleTimeoutMs: 10_000 }),
     ];
-    const pipe = new HandPipe();
+    const pipe = new ManualPipe();
     pipe.connect(0, server, { isDialled: false });
     pipe.connect(1, tab);
     await pipe.deliver();
@@ -176,12 +176,12 @@ describe('silence', () => {
     expect(pipe.counts[0] - before).toBeLessThan(200);
   });
 
-  test('a peer that wants to hear something every millisecond gets it every ten', async () => {
-    const machine = new HandMachine();
-    const hub = handHub('a', machine);
-    const pipe = new HandPipe();
+  test('the heartbeat interval is at least 10 ms, whatever the peer requests', async () => {
+    const machine = new ManualMachine();
+    const hub = manualHub('a', machine);
+    const pipe = new ManualPipe();
     pipe.connect(0, hub);
-    pipe.connect(1, handHub('b', machine, { idleTimeoutMs: 1 }));
+    pipe.connect(1, manualHub('b', machine, { idleTimeoutMs: 1 }));
     await pipe.deliver();
     const before = pipe.counts[1];
     for (let i = 0; i < 100; i++) machine.pass(1);
@@ -194,14 +194,14 @@ describe('silence', () => {
   });
 });
 
-describe('hellos', () => {
-  test('of simultaneous dials both sides keep the one of the lower id', async () => {
-    const machine = new HandMachine();
-    const [a, b] = [handHub('a', machine), handHub('b', machine)];
+describe('handshake', () => {
+  test('on a simultaneous open, both sides keep the connection dialed by the lower ID', async () => {
+    const machine = new ManualMachine();
+    const [a, b] = [manualHub('a', machine), manualHub('b', machine)];
     machine.randomness = 0.25;
     const downs: string[] = [];
     for (const hub of [a, b]) hub.stats.on('down', ({ reason }) => downs.push(`${hub.self} ${reason}`));
-    const [byA, byB] = [new HandPipe(), new HandPipe()];
+    const [byA, byB] = [new ManualPipe(), new ManualPipe()];
     byA.connect(0, a, { expected: 'b' });
     byB.connect(1, b, { expected: 'a' });
     byA.connect(1, b, { isDialled: false });
@@ -220,12 +220,15 @@ describe('hellos', () => {
     expect(got).toEqual(['a']);
   });
 
-  test('a node that noticed a break is let in at once, though the other side has not', async () => {
-    const machine = new HandMachine();
-    const [a, b] = [handHub('a', machine, { idleTimeoutMs: 10_000 }), handHub('b', machine, { idleTimeoutMs: 10_000 })];
+  test('a node that detected a disconnect is readmitted immediately, even if the peer has not detected it', async () => {
+    const machine = new ManualMachine();
+    const [a, b] = [
+      manualHub('a', machine, { idleTimeoutMs: 10_000 }),
+      manualHub('b', machine, { idleTimeoutMs: 10_000 }),
+    ];
     b.setNamed(['a']);
     machine.randomness = 0.25;
-    const [first, second] = [new HandPipe(), new HandPipe()];
+    const [first, second] = [new ManualPipe(), new ManualPipe()];
     first.connect(0, a, { expected: 'b' });
     first.connect(1, b, { isDialled: false });
     await first.deliver();
@@ -239,14 +242,14 @@ describe('hellos', () => {
     expect(second.links.map((link) => link.isUp)).toEqual([true, true]);
   });
 
-  test('of two lives at two ports the later port’s stays, though the earlier one says its hello last', async () => {
-    const machine = new HandMachine();
-    const page = handHub('page', machine);
+  test('of two processes on two ports, the later port wins even if the earlier hello arrives last', async () => {
+    const machine = new ManualMachine();
+    const page = manualHub('page', machine);
     machine.randomness = 0.1;
-    const before = handHub('worker', machine);
+    const before = manualHub('worker', machine);
     machine.randomness = 0.2;
-    const after = handHub('worker', machine);
-    const [first, second] = [new HandPipe(), new HandPipe()];
+    const after = manualHub('worker', machine);
+    const [first, second] = [new ManualPipe(), new ManualPipe()];
     first.connect(0, page, { serial: 1, token: '1' });
     second.connect(0, page, { serial: 2, token: '2' });
     second.connect(1, after, { serial: 1, token: '1' });
@@ -256,12 +259,12 @@ describe('hellos', () => {
     expect([second.links[0]!.isUp, first.links[0]!.isUp]).toEqual([true, false]);
   });
 
-  test('one that is checked while its connection ends is let in nowhere', async () => {
-    const machine = new HandMachine();
+  test('a connection that closes during authorization is not admitted', async () => {
+    const machine = new ManualMachine();
     let answer: (isWelcome: boolean) => void = () => undefined;
-    const a = handHub('a', machine, { authorize: () => new Promise((resolve) => (answer = resolve)) });
-    const b = handHub('b', machine);
-    const pipe = new HandPipe();
+    const a = manualHub('a', machine, { authorize: () => new Promise((resolve) => (answer = resolve)) });
+    const b = manualHub('b', machine);
+    const pipe = new ManualPipe();
     pipe.connect(0, a, { isDialled: false });
     pipe.connect(1, b);
     await pipe.deliver();
@@ -271,15 +274,15 @@ describe('hellos', () => {
     expect([a.isUp('b'), b.isUp('a')]).toEqual([false, false]);
   });
 
-  test('one whose peer is left out while it is checked is refused', async () => {
-    const machine = new HandMachine();
+  test('a peer that is removed during authorization is rejected', async () => {
+    const machine = new ManualMachine();
     let answer: (isWelcome: boolean) => void = () => undefined;
-    const a = handHub('a', machine, { authorize: () => new Promise((resolve) => (answer = resolve)) });
-    const pipe = new HandPipe();
+    const a = manualHub('a', machine, { authorize: () => new Promise((resolve) => (answer = resolve)) });
+    const pipe = new ManualPipe();
     pipe.connect(0, a, { isDialled: false });
     const reasons: string[] = [];
     a.stats.on('rejected', ({ reason }) => reasons.push(reason));
-    pipe.connect(1, handHub('b', machine));
+    pipe.connect(1, manualHub('b', machine));
     await pipe.deliver();
     a.setNamed(['c']);
     answer(true);

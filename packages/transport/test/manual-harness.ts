@@ -1,9 +1,9 @@
-/** A machine whose time passes by hand, and pipes between two hubs whose messages are delivered by hand. */
+/** A fake clock, and pipes between two hubs with manual delivery. */
 import { Hub, type HubOptions } from '../src/piped/hub.js';
 import type { Link, LinkOptions, Pipe } from '../src/piped/link.js';
 import type { Machine } from '../src/piped/machine.js';
 
-export class HandMachine implements Machine {
+export class ManualMachine implements Machine {
   randomness = 0.5;
   private time = 0;
   private readonly timers = new Set<{ readonly at: number; readonly callback: () => void }>();
@@ -41,14 +41,14 @@ export class HandMachine implements Machine {
     this.time = end;
   }
 
-  /** The program stands still: timers are due, and run late. */
+  /** Simulates a process pause: timers become due and run late. */
   stall(ms: number): void {
     this.time += ms;
   }
 }
 
 /** A pipe with two ends, whose messages wait until `deliver`. */
-export class HandPipe {
+export class ManualPipe {
   readonly waiting: { readonly to: 0 | 1; readonly message: Uint8Array | null }[] = [];
   readonly links: Link[] = [];
   /** Messages that went each way, to end 0 and to end 1. */
@@ -71,7 +71,7 @@ export class HandPipe {
     return link;
   }
 
-  /** Everything that waits, and what is sent because of it, a tick at a time. */
+  /** Delivers all pending messages and their responses, one tick at a time. */
   async deliver(): Promise<void> {
     await null;
     while (this.waiting.length > 0) {
@@ -83,12 +83,12 @@ export class HandPipe {
     }
   }
 
-  /** Loses what waits, as a network that is down does. */
+  /** Drops the pending messages, as a network outage would. */
   lose(): void {
     this.waiting.length = 0;
   }
 }
 
-export function handHub(self: string, machine: Machine, options: Partial<HubOptions> = {}): Hub {
+export function manualHub(self: string, machine: Machine, options: Partial<HubOptions> = {}): Hub {
   return new Hub({ self, machine, idleTimeoutMs: 0, maxWaiting: 10, ...options });
 }

@@ -1,4 +1,4 @@
-/** Nodes in one process for the suite: by hand, so that a node can be made to read nothing, or in microtasks. */
+/** Conformance harnesses for the in-memory network: manual delivery, which can stall a node, and microtask delivery. */
 import { memoryNetwork, multiplex, type Transport, type TransportLimits } from '../src/index.js';
 import type { TransportCapabilities, TransportHarness } from '../src/testing/index.js';
 
@@ -41,7 +41,7 @@ export function memoryHarness(opened: Opened = (transport) => transport): Transp
   };
 }
 
-/** Channels of a multiplexer, beside another channel that is busy too. */
+/** Channels of a multiplexer that also carries another busy channel. */
 export function channelHarness(): TransportHarness {
   return memoryHarness((transport) => {
     const multiplexer = multiplex(transport);

@@ -6,14 +6,14 @@ const microtasks = async (): Promise<void> => {
   for (let i = 0; i < 10; i++) await null;
 };
 
-/** What a node is given, as `from:bytes`. */
+/** Collects a node's received frames as `from:bytes`. */
 function inbox(transport: WatchedTransport): string[] {
   const got: string[] = [];
   transport.receive((from, frame) => got.push(`${from}:${frame.join(' ')}`));
   return got;
 }
 
-/** Everything that a node is told, as text. */
+/** Collects a node's events as text. */
 function told(transport: WatchedTransport): string[] {
   const lines: string[] = [];
   transport.on('up', ({ peer }) => lines.push(`up ${peer}`));
@@ -36,7 +36,7 @@ describe('delivery', () => {
     expect(network.pending).toBe(0);
   });
 
-  test('by hand nothing arrives until it is told to', async () => {
+  test('in manual mode, nothing arrives until deliver is called', async () => {
     const network = memoryNetwork({ delivery: 'manual' });
     const [a, b] = [network.join('a'), network.join('b')];
     const got = inbox(b);
@@ -50,7 +50,7 @@ describe('delivery', () => {
     expect(network.deliver()).toBe(0);
   });
 
-  test('by hand, one call does not deliver the answers to what it delivers', () => {
+  test('in manual mode, deliver does not deliver the replies that it triggers', () => {
     const network = memoryNetwork({ delivery: 'manual' });
     const [a, b] = [network.join('a'), network.join('b')];
     a.receive((from, frame) => a.send(from, frame));
@@ -59,7 +59,7 @@ describe('delivery', () => {
     for (let turn = 0; turn < 5; turn++) expect(network.deliver()).toBe(1);
   });
 
-  test('a function of the user’s begins the turns', () => {
+  test('a custom scheduler triggers delivery', () => {
     const turns: (() => void)[] = [];
     const network = memoryNetwork({ delivery: (turn) => turns.push(turn) });
     const [a, b] = [network.join('a'), network.join('b')];
@@ -72,7 +72,7 @@ describe('delivery', () => {
     expect(turns).toEqual([]);
   });
 
-  test('links take turns, and the same calls give the same order', () => {
+  test('links are served round-robin in a deterministic order', () => {
     const run = (): string[] => {
       const network = memoryNetwork({ delivery: 'manual' });
       const nodes = ['a', 'b', 'c'].map((id) => network.join(id));
@@ -88,7 +88,7 @@ describe('delivery', () => {
     expect(run()).toEqual(run());
   });
 
-  test('control goes first, whatever waits on bulk; a lane can be chosen by hand', () => {
+  test('control has priority over bulk, and deliver can select a lane', () => {
     const network = memoryNetwork({ delivery: 'manual' });
     const [a, b] = [network.join('a'), network.join('b')];
     const got = inbox(b);
@@ -105,7 +105,7 @@ describe('delivery', () => {
     expect(got).toEqual(['a:3', 'a:1', 'a:4', 'a:2']);
   });
 
-  test('what a receiver throws takes only its own frame away', () => {
+  test('a receiver that throws loses only that frame', () => {
     const network = memoryNetwork({ delivery: 'manual' });
     const [a, b] = [network.join('a'), network.join('b')];
     const got: number[] = [];
@@ -127,7 +127,7 @@ describe('faults', () => {
     return { network, a: network.join('a'), b: network.join('b'), c: network.join('c') };
   }
 
-  test('a cut drops what waits and what is sent; nothing of it arrives after heal', async () => {
+  test('a partition drops queued and new frames, and heal does not restore them', async () => {
     const { network, a, b, c } = threeNodes();
     const got = inbox(b);
     const lines = told(a);
@@ -151,7 +151,7 @@ describe('faults', () => {
     ]);
   });
 
-  test('heal without arguments mends all', () => {
+  test('heal without arguments removes all partitions', () => {
     const { network, a, b, c } = threeNodes();
     const [gotB, gotC] = [inbox(b), inbox(c)];
     network.cut('a', 'b');
@@ -163,7 +163,7 @@ describe('faults', () => {
     expect([gotB, gotC]).toEqual([['a:1'], ['a:1']]);
   });
 
-  test('frames are lost on demand, waiting or as they are sent, and counted', () => {
+  test('drop and lose discard frames and count them', () => {
     const { network, a, b } = threeNodes();
     const got = inbox(b);
     for (const n of [1, 2, 3]) a.send('b', bytes(n));
@@ -216,18 +216,18 @@ describe('bounds', () => {
     ['maxQueueBytes', { maxFrameBytes: 100, maxQueueBytes: 99 }],
     ['maxQueueFrames', { maxQueueFrames: 1.5 }],
     ['delivery', { delivery: 'soon' as 'manual' }],
-  ])('a bad %s is refused by name: %j', (option, options) => {
+  ])('an invalid %s is rejected with its name: %j', (option, options) => {
     expect(() => memoryNetwork(options)).toThrow(expect.objectContaining({ code: 'bad-option', option }));
   });
 
-  test.each(['', 'x'.repeat(256), '\ud800', 'é'.repeat(128)])('%j is no id', (id) => {
+  test.each(['', 'x'.repeat(256), '\ud800', 'é'.repeat(128)])('%j is not a valid ID', (id) => {
     expect(() => memoryNetwork().join(id)).toThrow(expect.objectContaining({ code: 'bad-option' }));
   });
 
   test('an id is in use until its transport is closed', async () => {
     const network = memoryNetwork();
     const a = network.join('a');
-    expect(() => network.join('a')).toThrow(/id must be one that nobody in the network has/);
+    expect(() => network.join('a')).toThrow(/id must be an ID that is not already in use/);
     await a.close();
     network.join('a');
     expect(network.ids).toEqual(['a']);
@@ -235,7 +235,7 @@ describe('bounds', () => {
 });
 
 describe('peers', () => {
-  test('whom setPeers leaves out is forgotten on both sides, and may come back', async () => {
+  test('setPeers disconnects a removed peer on both sides, and the peer can be added again', async () => {
     const network = memoryNetwork({ delivery: 'manual' });
     const [a, b] = [network.join('a'), network.join('b')];
     const got = inbox(b);
@@ -253,7 +253,7 @@ describe('peers', () => {
     expect(lines).toEqual(['up a', 'down a: removed', 'up a']);
   });
 
-  test('a peer that is named before it joins is known and down', async () => {
+  test('a peer that is configured before it joins is known but down', async () => {
     const network = memoryNetwork({ delivery: 'manual' });
     const a = network.join('a');
     a.setPeers!(new Map([['b', 'somewhere']]));
@@ -267,7 +267,7 @@ describe('peers', () => {
     expect(lines).toEqual(['dropped 1 of b control: down', 'up b']);
   });
 
-  test('closing tells the others, drops what waits either way, and counts frames that nobody received', async () => {
+  test('close notifies peers, drops queued frames in both directions, and counts undelivered frames', async () => {
     const network = memoryNetwork({ delivery: 'manual' });
     const [a, b, c] = [network.join('a'), network.join('b'), network.join('c')];
     const lines = told(a);
@@ -282,7 +282,7 @@ describe('peers', () => {
   });
 });
 
-test('a listener that throws disturbs nobody, and its error is not swallowed', async () => {
+test('a listener that throws does not affect other listeners, and its error is rethrown', async () => {
   const network = memoryNetwork({ delivery: 'manual', maxQueueFrames: 1 });
   const a = network.join('a');
   network.join('b');
@@ -310,7 +310,7 @@ test('a listener that throws disturbs nobody, and its error is not swallowed', a
   expect(() => a.on('gone' as 'up', () => undefined)).toThrow(expect.objectContaining({ code: 'bad-option' }));
 });
 
-test('what begins a turn is called as a function: a browser’s own refuse to be called as methods', () => {
+test('the scheduler is called as a plain function, as browsers require', () => {
   const callers: unknown[] = [];
   const network = memoryNetwork({
     delivery(this: unknown) {

@@ -1,4 +1,7 @@
-/** Nodes with a message channel between each two; what a stalled node is sent waits in front of its ports. */
+/**
+ * Conformance harness with a message channel per pair of nodes. Messages to a stalled node are buffered before its
+ * ports.
+ */
 import { MessageChannel } from 'node:worker_threads';
 import { type MessagePortTransport, openMessagePorts, type PortLike } from '../src/message-port/index.js';
 import type { TransportCapabilities, TransportHarness } from '../src/testing/index.js';

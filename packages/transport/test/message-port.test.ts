@@ -30,7 +30,7 @@ const until = async (isSo: () => boolean): Promise<void> => {
   while (!isSo()) await moment();
 };
 
-/** Who is up, for one transport. */
+/** Tracks the connected peers of a transport. */
 function ups(transport: MessagePortTransport): Set<string> {
   const known = new Set<string>();
   transport.on('up', ({ peer }) => known.add(peer));
@@ -38,7 +38,7 @@ function ups(transport: MessagePortTransport): Set<string> {
   return known;
 }
 
-test('a peer is unknown until it has said hello, however late that is', async () => {
+test('a peer is unknown until its hello arrives, however late', async () => {
   const [port1, port2] = channel();
   const a = open('a');
   const known = ups(a);
@@ -50,7 +50,7 @@ test('a peer is unknown until it has said hello, however late that is', async ()
   expect(a.send('b', new Uint8Array(1))).toBe('queued');
 });
 
-test('another node than the one expected is refused, on both sides', async () => {
+test('an unexpected node is rejected on both sides', async () => {
   const [port1, port2] = channel();
   const [a, c] = [open('a'), open('c')];
   const reasons: string[] = [];
@@ -63,7 +63,7 @@ test('another node than the one expected is refused, on both sides', async () =>
   expect(a.send('c', new Uint8Array(1))).toBe('unknown-peer');
 });
 
-test('closing one side is known on the other at once, whether it was done by the transport or by the port', async () => {
+test('closing the transport or the port is detected immediately by the peer', async () => {
   for (const how of ['transport', 'port'] as const) {
     const [port1, port2] = channel();
     const [a, b] = [open('a'), open('b')];
@@ -77,7 +77,7 @@ test('closing one side is known on the other at once, whether it was done by the
   }
 });
 
-test('a second port to the same node takes the place of the first', async () => {
+test('a second port to the same node replaces the first', async () => {
   const [a, b] = [open('a'), open('b')];
   const got: number[] = [];
   b.receive((_from, frame) => got.push(frame[0]!));
@@ -92,7 +92,7 @@ test('a second port to the same node takes the place of the first', async () => 
   }
 });
 
-test('what is no message of ours on the port is left alone; half a message of ours ends it', async () => {
+test('foreign messages on the port are ignored, and a truncated message closes the link', async () => {
   const [port1, port2] = channel();
   const [a, b] = [open('a'), open('b')];
   const known = ups(a);
@@ -111,7 +111,7 @@ test('what is no message of ours on the port is left alone; half a message of ou
   expect(reasons).toEqual(['malformed-frame']);
 });
 
-test('bad options are refused by name', () => {
+test('invalid options are rejected with their name', () => {
   expect(() => openMessagePorts({ self: 'a', idleTimeoutMs: -1 })).toThrow(
     expect.objectContaining({ code: 'bad-option', option: 'idleTimeoutMs' }),
   );

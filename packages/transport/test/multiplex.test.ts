@@ -20,7 +20,7 @@ function pair(): {
   return { network, a: multiplex(a), b: multiplex(b), raw: a };
 }
 
-test('channels of one name hear each other, and no others', () => {
+test('frames are delivered only to the channel with the same name', () => {
   const { network, a, b } = pair();
   const [one, other] = [inbox(b.channel('one')), inbox(b.channel('other'))];
   a.channel('one').send('b', text.encode('1'));
@@ -29,7 +29,7 @@ test('channels of one name hear each other, and no others', () => {
   expect([one, other]).toEqual([['a:1'], ['a:2']]);
 });
 
-test('frames for channels that are not open, or that nobody receives from, are dropped and counted', () => {
+test('frames for closed channels or channels without a receiver are dropped and counted', () => {
   const { network, a, b } = pair();
   a.channel('one').send('b', text.encode('1'));
   a.channel('two').send('b', text.encode('2'));
@@ -54,7 +54,7 @@ test.each([
   expect(b.counters()).toEqual({ unknownChannel: 0, malformed: 1, unwanted: 0 });
 });
 
-test('a channel’s largest frame is the transport’s without the head', () => {
+test('a channel’s maxFrameBytes is the transport’s minus the prefix', () => {
   const { network, a, b } = pair();
   const channel = a.channel('one');
   const got = inbox(b.channel('one'));
@@ -65,14 +65,14 @@ test('a channel’s largest frame is the transport’s without the head', () => 
   expect(got).toHaveLength(1);
 });
 
-test('names are checked, open once at a time, and not too many', () => {
+test('channel names are validated, unique and limited in number', () => {
   const network = memoryNetwork({ maxFrameBytes: 10 });
   const multiplexer = multiplex(network.join('a'), { maxChannels: 2 });
   for (const name of ['', 'x'.repeat(65), '\ud800', 7 as unknown as string])
     expect(() => multiplexer.channel(name)).toThrow();
   expect(() => multiplexer.channel('123456789')).toThrow(/shorter than the transport's maxFrameBytes/);
   const one = multiplexer.channel('one');
-  expect(() => multiplexer.channel('one')).toThrow(/name must be that of a channel which is not open/);
+  expect(() => multiplexer.channel('one')).toThrow(/name must be the name of a channel that is not already open/);
   multiplexer.channel('two');
   expect(() => multiplexer.channel('three')).toThrow(/raise maxChannels/);
   void one.close();
@@ -82,7 +82,7 @@ test('names are checked, open once at a time, and not too many', () => {
   );
 });
 
-test('the transport’s peers are those of all channels together; each hears its own', () => {
+test('the transport gets the union of the channels’ peers, and each channel receives only from its peers', () => {
   const network = memoryNetwork({ delivery: 'manual' });
   const [a, b] = [multiplex(network.join('a')), multiplex(network.join('b'))];
   multiplex(network.join('c'));
@@ -102,7 +102,7 @@ test('the transport’s peers are those of all channels together; each hears its
   expect(network.waiting({ to: 'c' })).toEqual([]);
 });
 
-test('a transport without peers has channels without', () => {
+test('channels have no setPeers if the transport has none', () => {
   const bare: Transport = {
     self: 'a',
     maxFrameBytes: 100,
@@ -130,12 +130,12 @@ test('closing a channel leaves the others alone; closing the multiplexer closes 
   expect(network.ids).toEqual([]);
 });
 
-test('peers that the transport refuses are refused to their channel alone', async () => {
+test('invalid peers fail only the channel that set them', async () => {
   const { network, a } = pair();
   const [one, two] = [a.channel('one'), a.channel('two')];
   one.setPeers!(new Map([['b', '']]));
   expect(() => one.setPeers!(new Map([['', '']]))).toThrow(RangeError);
-  expect(one.send('b', text.encode('1'))).toBe('queued'); // what was named before still counts
+  expect(one.send('b', text.encode('1'))).toBe('queued'); // The previous peers remain in effect.
   two.setPeers!(new Map([['b', '']]));
   await a.close();
   expect(network.ids).toEqual(['b']);

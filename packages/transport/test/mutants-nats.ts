@@ -2,11 +2,11 @@ import type { Mutant } from '@dsys/mutation-kit';
 
 const NATS = ['test/nats.test.ts'];
 
-/** Faults that carriers over a broker have, put into ours. */
+/** Mutants that inject typical bugs of broker-based transports. */
 export const mutantsOfNats: readonly Mutant[] = [
   {
     id: 'NATS1',
-    sentence: 'A message that the broker dropped is not missed.',
+    sentence: 'A message dropped by the broker goes undetected.',
     file: 'src/nats/exchange.ts',
     find: 'if (missing > 0) return',
     replace: 'if (missing > 2 ** 40) return',
@@ -15,7 +15,7 @@ export const mutantsOfNats: readonly Mutant[] = [
   },
   {
     id: 'NATS3',
-    sentence: 'Whoever speaks on a line that is gone is left to find out by itself.',
+    sentence: 'A message on a closed line does not reset the sender’s end.',
     file: 'src/nats/exchange.ts',
     find: 'if (isGoodbye(message)) return;',
     replace: 'if (isGoodbye(message) || line >= 0) return;',
@@ -24,7 +24,7 @@ export const mutantsOfNats: readonly Mutant[] = [
   },
   {
     id: 'NATS4',
-    sentence: 'Ids go into subjects as they are: a dot makes two tokens, a star listens to everybody.',
+    sentence: 'IDs are not escaped in subjects, so a dot splits a token and a star is a wildcard.',
     file: 'src/nats/subject.ts',
     find: 'token += PLAIN.test(character) ? character',
     replace: 'token += character !== " " ? character',
@@ -32,7 +32,7 @@ export const mutantsOfNats: readonly Mutant[] = [
   },
   {
     id: 'NATS5',
-    sentence: 'What comes before anybody could listen for it is told to nobody.',
+    sentence: 'Messages are processed before the caller can add listeners, so events are lost.',
     file: 'src/nats/transport.ts',
     find: '  private early: { readonly subject: string; readonly data: Uint8Array }[] | null = [];',
     replace: '  private early: { readonly subject: string; readonly data: Uint8Array }[] | null = null;',
@@ -41,15 +41,15 @@ export const mutantsOfNats: readonly Mutant[] = [
   },
   {
     id: 'NATS6',
-    sentence: 'A line that nobody answers stays when the peer has come in by another one.',
+    sentence: 'An unanswered dial stays open after the peer has connected on another line.',
     file: 'src/nats/exchange.ts',
-    find: 'handshakeTimeoutMs: this.patienceMs.get(peer) ?? this.parts.handshakeTimeoutMs,',
+    find: 'handshakeTimeoutMs: this.dialTimeoutsMs.get(peer) ?? this.parts.handshakeTimeoutMs,',
     replace: 'handshakeTimeoutMs: 0,',
     killedBy: NATS,
   },
   {
     id: 'NATS7',
-    sentence: 'A frame may be larger than what the server takes.',
+    sentence: 'A frame may exceed the server’s max_payload.',
     file: 'src/nats/transport.ts',
     find: 'if (wanted !== undefined && wanted > most)',
     replace: 'if (wanted !== undefined && wanted > 2 ** 30)',
@@ -57,23 +57,23 @@ export const mutantsOfNats: readonly Mutant[] = [
   },
   {
     id: 'NATS9',
-    sentence: 'The bound of the first server is taken for that of all later ones.',
+    sentence: 'The first server’s max_payload is used for all later servers.',
     file: 'src/nats/transport.ts',
-    find: 'mostFrameBytes: () => this.roomOfServer(),',
+    find: 'mostFrameBytes: () => this.serverFrameLimit(),',
     replace: '',
     killedBy: ['test/nats-other-broker.test.ts'],
   },
   {
     id: 'NATS10',
-    sentence: 'A peer further away than the time for a hello is found and lost without end.',
+    sentence: 'A peer whose latency exceeds the handshake timeout reconnects endlessly.',
     file: 'src/nats/exchange.ts',
-    find: 'this.patienceMs.set(peer,',
+    find: 'this.dialTimeoutsMs.set(peer,',
     replace: 'void (peer,',
     killedBy: ['test/nats-distance.test.ts'],
   },
   {
     id: 'NATS8',
-    sentence: 'A connection that was handed in is closed with the transport.',
+    sentence: 'The transport closes a connection that the caller supplied.',
     file: 'src/nats/transport.ts',
     find: 'if (this.connect !== null) await connection.close()',
     replace: 'await connection.close()',

@@ -3,18 +3,18 @@ import type { Mutant } from '@dsys/mutation-kit';
 const FRAMES = ['test/tcp-frames.test.ts'];
 const HELLO = ['test/tcp-handshake.test.ts'];
 const CLAIM = ['test/tcp-tie-break.test.ts'];
-const DOOR = ['test/tcp-admission.test.ts'];
+const ADMISSION = ['test/tcp-admission.test.ts'];
 const HOSTILE = ['test/tcp-hostile.test.ts'];
 const BOUNDS = ['test/tcp-bounds.test.ts'];
 const DIALLING = ['test/tcp-dialling.test.ts'];
 const LANES = ['test/tcp-lanes.test.ts'];
 const CROSSING = ['test/crossing.test.ts'];
 
-/** Faults that carriers over TCP shipped, put back into ours. TCP numbers are this carrier's own. */
+/** Mutants that inject known bugs of TCP transports. The TCP numbers are specific to this transport. */
 export const mutantsOfTcp: readonly Mutant[] = [
   {
     id: 'TCP1',
-    sentence: 'Memory is given for a frame by the length that it announces.',
+    sentence: 'Memory is allocated according to a frame’s announced length.',
     file: 'src/tcp/frames.ts',
     find: 'this.missing = lengthAt(this.head, 0) - (rest - LENGTH_BYTES);',
     replace:
@@ -31,7 +31,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP3',
-    sentence: 'A small frame that is kept pins the whole chunk that it came with.',
+    sentence: 'A small frame retains its whole receive buffer.',
     file: 'src/tcp/frames.ts',
     find: 'if (pinned <= UNPINNED_BYTES || length * 4 >= pinned) return',
     replace: 'return',
@@ -39,7 +39,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP4',
-    sentence: 'Frames behind a goodbye are still handed out.',
+    sentence: 'Frames after a goodbye are still delivered.',
     file: 'src/tcp/frames.ts',
     find: '    this.stop();\n    if (this.fault === null)',
     replace: '    if (this.fault === null)',
@@ -47,7 +47,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP5',
-    sentence: 'A wildcard certificate is every node.',
+    sentence: 'A wildcard certificate matches every node.',
     file: 'src/tcp/validate-handshake.ts',
     find: '!names.includes(hello.from))',
     replace: "!names.includes(hello.from) && !names.includes('*'))",
@@ -55,7 +55,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP6',
-    sentence: 'The highest version of one side is spoken, whether the other knows it or not.',
+    sentence: 'One side’s highest protocol version is used even if the other does not support it.',
     file: 'src/tcp/validate-handshake.ts',
     find: 'Math.min(hello.protocol.max, protocol.max)',
     replace: 'Math.max(hello.protocol.max, protocol.max)',
@@ -71,7 +71,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP8',
-    sentence: 'An earlier life is let in again once the later one has gone.',
+    sentence: 'An older process is admitted again after the newer one has disconnected.',
     file: 'src/tcp/tie-break.ts',
     find: "if (latest !== null && compareLives(candidate.claim, latest) < 0) return 'stale';",
     replace: '',
@@ -79,7 +79,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP9',
-    sentence: 'Of simultaneous dials each side insists on its own.',
+    sentence: 'On a simultaneous open, each side keeps its own dial.',
     file: 'src/tcp/tie-break.ts',
     find: 'return isSimultaneous && self < peer ?',
     replace: 'return isSimultaneous ?',
@@ -87,7 +87,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP10',
-    sentence: 'A hello that the network held back takes over from a later one.',
+    sentence: 'A delayed hello replaces a newer connection.',
     file: 'src/tcp/tie-break.ts',
     find: 'candidate.claim.serial > current.claim.serial ?',
     replace: 'candidate.claim.serial > 0 ?',
@@ -95,31 +95,32 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP11',
-    sentence: 'When too many strangers wait, the one that has just come is turned away: silent ones keep a peer out.',
+    sentence:
+      'At the limit of pending handshakes, the newest connection is rejected, so idle connections lock out a peer.',
     file: 'src/tcp/admission.ts',
     find: 'const longest = this.longestOfMost();',
-    replace: 'const longest = [...this.waitingGuests].at(-1)!;',
-    killedBy: DOOR,
+    replace: 'const longest = [...this.pending].at(-1)!;',
+    killedBy: ADMISSION,
   },
   {
     id: 'TCP22',
-    sentence: 'One address that opens connections without end sends everybody else’s away.',
+    sentence: 'A connection flood from one address evicts the connections of other addresses.',
     file: 'src/tcp/admission.ts',
     find: 'counts.get(group) === most)',
     replace: 'most > 0 && group !== null)',
-    killedBy: DOOR,
+    killedBy: ADMISSION,
   },
   {
     id: 'TCP12',
-    sentence: 'An address mapped into IPv6 has a share of its own.',
+    sentence: 'An IPv4-mapped address has a separate connection limit.',
     file: 'src/tcp/address.ts',
     find: 'if (mapped !== null) return mapped[1]!;',
     replace: '',
-    killedBy: DOOR,
+    killedBy: ADMISSION,
   },
   {
     id: 'TCP13',
-    sentence: 'Nodes that lost a peer together come back to it together: no jitter.',
+    sentence: 'Backoff has no jitter, so nodes reconnect in lockstep.',
     file: 'src/tcp/dialler.ts',
     find: 'this.backoff.next(machine.now(), machine.random())',
     replace: 'this.backoff.next(machine.now(), 1)',
@@ -128,7 +129,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP14',
-    sentence: 'A connection alone, without a good hello, makes the waits short again.',
+    sentence: 'The backoff is reset by a connection that has not completed its handshake.',
     file: 'src/tcp/dialler.ts',
     find: '      cancel();\n      this.introduce(socket);',
     replace: '      cancel();\n      this.backoff.reset();\n      this.introduce(socket);',
@@ -136,7 +137,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP27',
-    sentence: 'The address of a name that has not answered yet is given up when the next one is tried.',
+    sentence: 'A pending connection attempt is abandoned when the next address is tried.',
     file: 'src/tcp/happy-eyeballs.ts',
     find: 'const socket = wires.connect({ host: address, port });',
     replace:
@@ -145,7 +146,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP28',
-    sentence: 'The newest hello always wins: two processes of one id put each other out for ever.',
+    sentence: 'The latest handshake always wins, so two processes with one ID evict each other forever.',
     file: 'src/tcp/peer.ts',
     find: "return ruling === 'take' && this.laterThan(candidate.claim) !== null ? 'claimed-twice' : ruling;",
     replace: 'return ruling;',
@@ -154,7 +155,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP15',
-    sentence: 'A stalled process takes all its peers for dead, since their beats are still unread.',
+    sentence: 'After a process pause, all peers are declared down before their heartbeats are read.',
     file: 'src/tcp/heartbeat.ts',
     find: 'if (now - before < 4 * everyMs + idleTimeoutMs / 4)',
     replace: '',
@@ -162,7 +163,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP16',
-    sentence: 'Beats come as often as their sender likes, whatever the other side’s patience.',
+    sentence: 'The heartbeat interval ignores the peer’s idle timeout.',
     file: 'src/tcp/handshake.ts',
     find: 'const heartbeatMs = Math.min(settings.heartbeatMs, hello.idleTimeoutMs >> 2);',
     replace: 'const { heartbeatMs } = settings;',
@@ -170,7 +171,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP17',
-    sentence: 'The limit of time is for each byte of a hello, not for all of it.',
+    sentence: 'The handshake timeout restarts with every byte.',
     file: 'src/tcp/socket.ts',
     find: "    if (step !== 'more') finish(step);",
     replace: "    if (step !== 'more') finish(step); else cancel();",
@@ -179,7 +180,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP18',
-    sentence: 'A frame may take for ever, a byte at a time.',
+    sentence: 'A frame that arrives one byte at a time never times out.',
     file: 'src/tcp/connection.ts',
     find: 'if (this.unfinishedSince !== null && now - this.unfinishedSince >= frameTimeoutMs)',
     replace: 'if (frameTimeoutMs < 0)',
@@ -188,7 +189,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP19',
-    sentence: 'What is in the hands of the socket is not counted: a peer that stops reading fills the memory.',
+    sentence: 'Bytes buffered in the socket are not counted, so a stalled peer exhausts memory.',
     file: 'src/tcp/connection.ts',
     find: '    this.inFlight += bytes;',
     replace: '    queue.settle(frames, bytes); frames = 0; bytes = 0;',
@@ -213,7 +214,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP23',
-    sentence: 'Whoever has said any hello waits no more: strangers that were refused and stay fill the door.',
+    sentence: 'Rejected connections stop counting as pending, so those that stay open exhaust the connection limit.',
     file: 'src/tcp/handshake.ts',
     find: "    if (this.isClosed) return refuse('closed'",
     replace: "    letIn();\n    if (this.isClosed) return refuse('closed'",
@@ -222,16 +223,16 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP24',
-    sentence: 'A link that its user ended in a listener comes up all the same.',
+    sentence: 'A link that a listener has closed still comes up.',
     file: 'src/tcp/link.ts',
-    find: "if (dialler === null) return connection.close('removed', 'the link has ended');",
+    find: "if (dialler === null) return connection.close('removed', 'the link was closed');",
     replace: 'if (dialler === null) { this.connection = connection; return; }',
     killedBy: HOSTILE,
     neverComes: true,
   },
   {
     id: 'TCP25',
-    sentence: 'A hello that went astray keeps out the peer that dials us.',
+    sentence: 'A lost hello blocks the peer’s incoming connection.',
     file: 'src/tcp/dialler.ts',
     find: ' && machine.now() - this.saidAt < handshakeTimeoutMs / 4',
     replace: ' && machine.now() >= 0 && handshakeTimeoutMs > 0',
@@ -239,7 +240,7 @@ export const mutantsOfTcp: readonly Mutant[] = [
   },
   {
     id: 'TCP26',
-    sentence: 'A peer that says it is patient for ever is sent beats without end.',
+    sentence: 'A peer with a huge idle timeout is flooded with heartbeats.',
     file: 'src/tcp/hello.ts',
     find: "readVarint(reader, 'idleTimeoutMs', 2 ** 31 - 1)",
     replace: "readVarint(reader, 'idleTimeoutMs')",

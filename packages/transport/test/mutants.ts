@@ -10,7 +10,7 @@ const STREAMS = ['test/streams.test.ts'];
 const DIALLER = ['test/websocket-dialler.test.ts'];
 const WEBSOCKET = ['test/websocket.test.ts'];
 
-/** Faults that transports shipped, put back into ours. T numbers are this package's own. */
+/** Mutants that inject known bugs of transports. The T numbers are specific to this package. */
 export const mutants: readonly Mutant[] = [
   {
     id: 'T1',
@@ -22,7 +22,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T2',
-    sentence: 'What waits is bounded in bytes alone: a million empty frames fill the memory.',
+    sentence: 'The queue is bounded only in bytes, so empty frames can exhaust memory.',
     file: 'src/frame-queue.ts',
     find: '|| this.countedFrames >= this.maxFrames) return false;',
     replace: ') return false;',
@@ -30,7 +30,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T4',
-    sentence: 'Whoever waits to write is not woken when the queue is emptied by a broken connection.',
+    sentence: 'writable does not resolve when a disconnect clears the queue.',
     file: 'src/frame-queue.ts',
     find: 'this.countedFrames = 0;\n    this.wake();',
     replace: 'this.countedFrames = 0;',
@@ -38,7 +38,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T7',
-    sentence: 'Bulk goes first when it was there first.',
+    sentence: 'Control frames have no priority over earlier bulk frames.',
     file: 'src/memory/transport.ts',
     find: "return this.control.waiting > 0 ? 'control' : this.bulk.waiting > 0 ? 'bulk' : null;",
     replace: "return this.bulk.waiting > 0 ? 'bulk' : this.control.waiting > 0 ? 'control' : null;",
@@ -46,7 +46,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T8',
-    sentence: 'What waited is kept over a reconnect.',
+    sentence: 'Queued frames survive a reconnect.',
     file: 'src/memory/network.ts',
     find: 'this.disconnect(link, reason);',
     replace: 'link.target = null;',
@@ -54,7 +54,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T10',
-    sentence: 'The function that takes a receiver away takes away its successor too.',
+    sentence: 'The function that removes a receiver also removes its successor.',
     file: 'src/receiver.ts',
     find: 'if (isIn) this.current = null;\n      isIn = false;',
     replace: 'this.current = null;',
@@ -62,7 +62,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T14',
-    sentence: 'A malformed head ends the node.',
+    sentence: 'A malformed channel prefix crashes the node.',
     file: 'src/multiplex.ts',
     find: 'if (!isDecodeError(error)) throw error;',
     replace: 'throw error;',
@@ -70,7 +70,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T16',
-    sentence: 'A reply to an earlier life of the requester answers its request of the same number.',
+    sentence: 'A reply to a previous process resolves a new request with the same number.',
     file: 'src/rpc/request-reply.ts',
     find: 'if (id.boot !== this.boot || !this.calls.settle(',
     replace: 'if (!this.calls.settle(',
@@ -78,7 +78,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T3',
-    sentence: 'What waits is not bounded in bytes.',
+    sentence: 'The queue is not bounded in bytes.',
     file: 'src/frame-queue.ts',
     find: 'bytes > this.maxBytes ||',
     replace: '',
@@ -86,7 +86,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T5',
-    sentence: 'Writable looks at bytes alone.',
+    sentence: 'writable ignores the frame limit.',
     file: 'src/frame-queue.ts',
     find: '&& this.countedFrames * 2 <= this.maxFrames',
     replace: '',
@@ -94,7 +94,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T6',
-    sentence: 'Taken frames stay in the array and are sent once more when it is cut.',
+    sentence: 'Dequeued frames stay in the array and are resent when it is compacted.',
     file: 'src/frame-queue.ts',
     find: 'this.frames = this.frames.slice(this.next);\n      this.next = 0;',
     replace: 'this.next = 0;',
@@ -102,7 +102,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T9',
-    sentence: 'A removed receiver goes on.',
+    sentence: 'A removed receiver is still called.',
     file: 'src/receiver.ts',
     find: 'if (isIn) this.current = null;',
     replace: '',
@@ -110,7 +110,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T11',
-    sentence: 'Peers that setPeers left out are still heard.',
+    sentence: 'Frames from peers that setPeers removed are still delivered.',
     file: 'src/memory/network.ts',
     find: '(other.peers?.has(node.self) ?? true) &&',
     replace: '',
@@ -134,7 +134,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T15',
-    sentence: 'A channel hears nodes that are peers of another channel only.',
+    sentence: 'A channel receives frames from the peers of other channels.',
     file: 'src/multiplex.ts',
     find: 'if (current === null || this.peers?.has(from) === false) this.host.unwanted();',
     replace: 'if (current === null) this.host.unwanted();',
@@ -142,7 +142,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T17',
-    sentence: 'Anybody may answer a request.',
+    sentence: 'A reply is accepted from any node.',
     file: 'src/rpc/open-calls.ts',
     find: 'if (call?.to !== from) return false;\n    call.settle(reply);',
     replace: 'if (call === undefined) return false;\n    call.settle(reply);',
@@ -150,7 +150,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T18',
-    sentence: 'A stream is read with a hole in it.',
+    sentence: 'A gap in a stream goes undetected.',
     file: 'src/streams/incoming.ts',
     find: 'if (offset !== this.received)',
     replace: 'if (offset < 0)',
@@ -158,7 +158,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T19',
-    sentence: 'Credit is given as chunks come, not as they are read: a slow reader fills the memory.',
+    sentence: 'Credit is granted on receipt instead of on reading, so a slow reader exhausts memory.',
     file: 'src/streams/incoming.ts',
     find: 'const limit = this.consumed + this.windowBytes;',
     replace: 'const limit = this.received + this.windowBytes;',
@@ -166,7 +166,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T20',
-    sentence: 'More is under way to a peer than its window.',
+    sentence: 'The bytes in flight exceed the peer’s window.',
     file: 'src/piped/link.ts',
     find: 'while (this.inFlight.length === 0 || this.inFlightBytes < window) {',
     replace: 'while (true) {',
@@ -174,7 +174,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T21',
-    sentence: 'A link that lost its peer is never found dead.',
+    sentence: 'A dead link is never detected.',
     file: 'src/piped/link.ts',
     find: 'now - this.lastHeard >= idleTimeoutMs && !isLate',
     replace: 'false',
@@ -182,7 +182,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T22',
-    sentence: 'A program that stood still takes its peers for dead.',
+    sentence: 'After a process pause, peers are declared down.',
     file: 'src/piped/link.ts',
     find: '>= idleTimeoutMs && !isLate',
     replace: '>= idleTimeoutMs',
@@ -198,7 +198,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T24',
-    sentence: 'The wait before a dial begins anew when a socket opens, though nobody is behind it.',
+    sentence: 'The backoff is reset when a socket opens, before the handshake.',
     file: 'src/websocket/dialler.ts',
     find: '        const options = {\n          isDialled: true,',
     replace: '        this.backoff.reset();\n        const options = {\n          isDialled: true,',
@@ -206,7 +206,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T25',
-    sentence: 'Of two ports that two nodes hand each other at once each side keeps the other one.',
+    sentence: 'When two nodes connect ports simultaneously, each side keeps a different port.',
     file: 'src/piped/tie-break.ts',
     find: 'if (serial !== undefined) {',
     replace: 'if (serial !== undefined && !isSame) {',
@@ -214,15 +214,15 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T26',
-    sentence: 'A peer that is left out while its connection is replaced is let in by the new one.',
+    sentence: 'A peer that is removed while its connection is being replaced is admitted on the new one.',
     file: 'src/piped/hub.ts',
-    find: "if (this.named?.has(from) === false) return link.end('removed', 'setPeers left the node out');",
+    find: "if (this.named?.has(from) === false) return link.end('removed', 'the node was removed by setPeers');",
     replace: '',
     killedBy: CROSSING,
   },
   {
     id: 'T27',
-    sentence: 'The word that a stream was given up overtakes its first frame: it stays open over there.',
+    sentence: 'A stream’s abort overtakes its first frame, so the stream stays open at the receiver.',
     file: 'src/streams/streams.ts',
     find: "while (isAnnounced && this.transport.send(to, frame, 'bulk') === 'full')",
     replace: "while (isAnnounced && this.transport.send(to, frame, 'control') === 'full')",
@@ -230,7 +230,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'T28',
-    sentence: 'Strangers that say nothing use up the places of those whom we dial.',
+    sentence: 'Idle incoming connections use up the slots of outgoing ones.',
     file: 'src/piped/hub.ts',
     find: 'if (!options.isDialled) this.admit(link);',
     replace: 'this.admit(link);',

@@ -1,9 +1,9 @@
-/** A broker in memory: as much of NATS as a carrier sees, and it can be told to lose messages, or to break with one client. */
+/** An in-memory NATS broker with the features that the transport uses. It can drop messages and disconnect clients. */
 import type { NatsConnectionLike, NatsSubscribeOptions } from '../src/nats/index.js';
 
 type Status = { readonly type: string; readonly error?: unknown };
 
-/** What a harness needs of a broker, this one or a real one. */
+/** The broker operations that a harness needs, for this fake or a real server. */
 export interface Broker {
   /** A client that connects again by itself, under the name of its node. */
   connect(name: string): Promise<NatsConnectionLike>;
@@ -17,12 +17,12 @@ export interface Broker {
 
 export class MemoryBroker implements Broker {
   readonly clients = new Map<string, MemoryClient>();
-  /** Whom it was told to lose messages of: as many of the next. */
+  /** Number of upcoming messages to drop, per client. */
   readonly lossesTo = new Map<string, number>();
   /** Subjects of all messages so far. */
   readonly subjects: string[] = [];
   maxPayload = 1 << 20;
-  /** How a message is on its way. */
+  /** Schedules the delivery of a message. */
   delay: (deliver: () => void) => void = queueMicrotask;
 
   async connect(name: string): Promise<MemoryClient> {
@@ -107,13 +107,13 @@ export class MemoryClient implements NatsConnectionLike {
     if (this.isFrozen) await new Promise(() => undefined);
   }
 
-  /** The broker says nothing to this client any more, and breaks nothing off. */
+  /** Stops responding to this client without closing the connection. */
   freeze(): void {
     this.isFrozen = true;
     this.stall(true);
   }
 
-  /** Another broker is there. */
+  /** Simulates a failover to another broker. */
   async reconnect(): Promise<void> {
     this.reconnects++;
     this.isFrozen = false;
@@ -122,7 +122,7 @@ export class MemoryClient implements NatsConnectionLike {
     this.mend();
   }
 
-  /** The broker is replaced by one with another bound. */
+  /** Replaces the broker with one that has a different `max_payload`. */
   replaceBroker({ maxPayload }: { readonly maxPayload: number }): void {
     this.cut();
     this.info = { max_payload: maxPayload };

@@ -1,24 +1,24 @@
 import { expect, test } from 'vitest';
 import type { NatsTransport } from '../src/nats/index.js';
 import { openNatsOn } from '../src/nats/transport.js';
-import { HandMachine } from './manual-harness.js';
+import { ManualMachine } from './manual-harness.js';
 import { MemoryBroker } from './nats-broker.js';
 import { turns } from './tcp-network.js';
 
-async function passes(machine: HandMachine, seconds: number): Promise<void> {
+async function passes(machine: ManualMachine, seconds: number): Promise<void> {
   for (let i = 0; i < seconds * 10; i++) {
     machine.pass(100);
     await turns(1);
   }
 }
 
-function distinct(machine: HandMachine): void {
+function distinct(machine: ManualMachine): void {
   let draws = 0;
   machine.random = () => (++draws * 0.618) % 1;
 }
 
-test('nodes whose broker is further away than handshakeTimeoutMs find each other, and stay together', async () => {
-  const machine = new HandMachine();
+test('nodes connect and stay connected when the broker latency exceeds handshakeTimeoutMs', async () => {
+  const machine = new ManualMachine();
   distinct(machine);
   const broker = new MemoryBroker();
   broker.delay = (deliver) => void machine.after(1500, deliver);
@@ -49,9 +49,9 @@ test('nodes whose broker is further away than handshakeTimeoutMs find each other
 });
 
 test.each([true, false])(
-  'two processes with one id are told, and don’t put each other out without end; they dial: %s',
+  'two processes with one ID are detected and do not evict each other forever; they dial: %s',
   async (dial) => {
-    const machine = new HandMachine();
+    const machine = new ManualMachine();
     distinct(machine);
     const broker = new MemoryBroker();
     broker.delay = (deliver) => void machine.after(1, deliver);

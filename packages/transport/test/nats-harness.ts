@@ -1,4 +1,4 @@
-/** Nodes on a broker, a client each. What a stalled node is sent waits in the broker. */
+/** Conformance harness with one broker client per node. Messages to a stalled node are buffered in the broker. */
 import { type NatsTransport, openNats } from '../src/nats/index.js';
 import type { TransportCapabilities, TransportHarness } from '../src/testing/index.js';
 import { LIMITS } from './memory-harness.js';
@@ -17,7 +17,7 @@ export const NATS: TransportCapabilities = {
 
 const WINDOW_BYTES = 256 * 1024;
 
-/** `impostor`: how somebody connects who has the permissions of another node. */
+/** `impostor` connects a client that has another node's permissions. */
 export function natsHarness(
   broker: () => Broker,
   { isGuarded = false }: { isGuarded?: boolean } = {},
@@ -52,7 +52,8 @@ export function natsHarness(
     pass: moment,
     mostWaiting: { bytes: LIMITS.maxQueueBytes, frames: LIMITS.maxQueueFrames },
     stall: (id, isStalled) => own.stall(id, isStalled),
-    // Both are cut off from the broker: else one of them would know by its silence alone, and a busy machine is silent too.
+    // Disconnect both from the broker. Otherwise one would rely on its idle timeout, which depends on the machine's
+    // speed.
     async cut(a, b) {
       own.cut(a);
       own.cut(b);

@@ -1,7 +1,4 @@
-/**
- * The same through a real broker: Debian's `nats-server`. Without the program this is skipped and says so, unless
- * `DSYS_DEMAND=1` demands it.
- */
+/** Runs against a real `nats-server`. Skipped if it is not installed, unless `DSYS_DEMAND=1` is set. */
 import { connect } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openNats } from '../src/nats/index.js';
@@ -38,31 +35,34 @@ describe.skipIf(NATS_SERVER === null)(suite, () => {
   for (const { name, skipped, run } of transportCases({ capabilities: NATS, makeHarness: openHarness, able }))
     if (skipped === null) test(name, run);
 
-  // What the permissions of a broker make true beyond that is tried with those permissions.
+  // Sender authentication is tested with broker permissions.
   const guardedNats = { ...NATS, authenticatedSender: true };
   const cases = transportCases({ capabilities: guardedNats, makeHarness: guardedHarness, able });
   const before = transportCases({ capabilities: NATS, makeHarness: guardedHarness, able });
   for (const [i, { name, skipped, run }] of cases.entries())
     if (skipped === null && before[i]!.skipped !== null) test(`with a user for each node: ${name}`, run);
 
-  test.each([false, true])('a server that freezes is left for another; servers are shuffled: %s', async (shuffles) => {
-    const [first, second] = [await NatsServer.start(NATS_SERVER!), await NatsServer.start(NATS_SERVER!)];
-    const servers = [first.address, second.address];
-    const connection = await connect({ servers, noRandomize: !shuffles, maxReconnectAttempts: -1 });
-    const node = await openNats({ self: 'a', connection, idleTimeoutMs: 100 });
-    try {
-      const before = connection.getServer();
-      (before === first.address ? first : second).freeze();
-      await until(() => connection.getServer() !== before && connection.info !== undefined, 'the other server');
-    } finally {
-      await node.close();
-      await connection.close();
-      await first.stop();
-      await second.stop();
-    }
-  });
+  test.each([false, true])(
+    'the transport fails over from a frozen server; servers are shuffled: %s',
+    async (shuffles) => {
+      const [first, second] = [await NatsServer.start(NATS_SERVER!), await NatsServer.start(NATS_SERVER!)];
+      const servers = [first.address, second.address];
+      const connection = await connect({ servers, noRandomize: !shuffles, maxReconnectAttempts: -1 });
+      const node = await openNats({ self: 'a', connection, idleTimeoutMs: 100 });
+      try {
+        const before = connection.getServer();
+        (before === first.address ? first : second).freeze();
+        await until(() => connection.getServer() !== before && connection.info !== undefined, 'the other server');
+      } finally {
+        await node.close();
+        await connection.close();
+        await first.stop();
+        await second.stop();
+      }
+    },
+  );
 
-  test('a server that is killed and comes back carries on, and nothing that was sent in between arrives', async () => {
+  test('nodes reconnect after a server restart, and frames sent in between are not delivered', async () => {
     const first = await NatsServer.start(NATS_SERVER!);
     const port = Number(first.address.split(':')[1]);
     const broker = new ServedBroker(first);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { BrokerWatch, leaveBroker } from '../src/nats/broker-watch.js';
 import type { NatsConnectionLike } from '../src/nats/index.js';
 import { openNats } from '../src/nats/index.js';
-import { HandMachine } from './manual-harness.js';
+import { ManualMachine } from './manual-harness.js';
 import { MemoryBroker } from './nats-broker.js';
 import { until } from './tcp-network.js';
 
@@ -32,8 +32,8 @@ async function pair(broker: MemoryBroker, idleTimeoutMs?: number) {
   return { a: nodes[0]!, b: nodes[1]!, bothUp, close: () => Promise.all(nodes.map((node) => node.close())) };
 }
 
-test('a broker that answers no more is left for another within idleTimeoutMs and a quarter', () => {
-  const machine = new HandMachine();
+test('the transport fails over from an unresponsive broker within 1.25 times idleTimeoutMs', () => {
+  const machine = new ManualMachine();
   const left: number[] = [];
   const watch = new BrokerWatch({ machine, idleTimeoutMs: 1000, onSilent: () => left.push(machine.now()) });
   watch.start({ flush: () => new Promise(() => undefined) } as unknown as NatsConnectionLike);
@@ -43,8 +43,8 @@ test('a broker that answers no more is left for another within idleTimeoutMs and
   expect(left).toEqual([1250]);
 });
 
-test('a broker is not left while it answers, nor after a stall of this process', async () => {
-  const machine = new HandMachine();
+test('there is no failover while the broker responds, or after a process pause', async () => {
+  const machine = new ManualMachine();
   const left: number[] = [];
   const watch = new BrokerWatch({ machine, idleTimeoutMs: 1000, onSilent: () => left.push(machine.now()) });
   watch.start({ flush: async () => undefined } as unknown as NatsConnectionLike);
@@ -57,7 +57,7 @@ test('a broker is not left while it answers, nor after a stall of this process',
   expect(left).toEqual([]);
 });
 
-test('nodes whose broker freezes find each other at the next one', async () => {
+test('nodes reconnect through the next broker when theirs freezes', async () => {
   const broker = new MemoryBroker();
   const { bothUp, close } = await pair(broker, 300);
   const client = broker.clients.get('a')!;
@@ -66,7 +66,7 @@ test('nodes whose broker freezes find each other at the next one', async () => {
   await close();
 });
 
-test('the broker that is left is dialled last, also where the client shuffles its servers', async () => {
+test('the failed broker is tried last, even if the client shuffles its servers', async () => {
   let servers = ['frozen:1', 'x:1', 'y:1'];
   let shuffles = 0;
   const isLeft = leaveBroker({
@@ -80,7 +80,7 @@ test('the broker that is left is dialled last, also where the client shuffles it
   expect(servers).toEqual(['x:1', 'y:1', 'frozen:1']);
 });
 
-test('after a change to a broker that takes less, larger frames are too-large, and no line breaks', async () => {
+test('after failover to a broker with a smaller max_payload, larger frames are too-large and no line closes', async () => {
   const broker = new MemoryBroker();
   const { a, b, bothUp, close } = await pair(broker);
   const downs: string[] = [];
@@ -100,7 +100,7 @@ test('after a change to a broker that takes less, larger frames are too-large, a
   await close();
 });
 
-test('a broker that takes too little for any line is reported, and its nodes come back with the next one', async () => {
+test('a broker with too small a max_payload is reported, and nodes reconnect through the next one', async () => {
   const broker = new MemoryBroker();
   const { a, bothUp, close } = await pair(broker);
   const details: string[] = [];

@@ -1,4 +1,4 @@
-/** Debian's `nats-server` on a free port, and clients of `@nats-io/transport-node`, each through a wire of its own. */
+/** Runs `nats-server` on a free port. Each client connects through a separate proxy. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,7 @@ export const NATS_SERVER: string | null =
     .map((folder) => join(folder, 'nats-server'))
     .find((path) => existsSync(path)) ?? null;
 
-/** Users who may be one node each, told by the names of the nodes. */
+/** Returns a server configuration with one user per node, restricted to that node's subjects. */
 export const guardedBy = (names: readonly string[]): string =>
   `authorization: { users: [ ${names
     .map((name) => {
@@ -53,7 +53,7 @@ export class NatsServer {
     return new NatsServer(child, folder, address);
   }
 
-  /** It answers nothing any more, and its sockets stay open: as after a power cut. */
+  /** Stops responding but keeps its sockets open, as after a power failure. */
   freeze(): void {
     this.child.kill('SIGSTOP');
   }
@@ -66,7 +66,7 @@ export class NatsServer {
   }
 }
 
-/** Clients of a server that go on when it, or their wire, comes back. */
+/** Clients of a real server, which reconnect when the server or their proxy returns. */
 export class ServedBroker implements Broker {
   private readonly server: NatsServer;
   private readonly isGuarded: boolean;

@@ -4,13 +4,13 @@ import { HEAD_BYTES, readHead, wrap } from '../src/nats/envelope.js';
 import { type NatsConnectionLike, type NatsOptions, type NatsTransport, openNats } from '../src/nats/index.js';
 import { idOf, tokenOf } from '../src/nats/subject.js';
 import { openNatsOn } from '../src/nats/transport.js';
-import { HandMachine } from './manual-harness.js';
+import { ManualMachine } from './manual-harness.js';
 import { MemoryBroker, type MemoryClient } from './nats-broker.js';
 import { until } from './tcp-network.js';
 
 const everybody = (...ids: string[]): Map<string, string> => new Map(ids.map((id) => [id, '']));
 
-/** A node of which is noted what it hears, and who comes and goes. */
+/** Opens a node and records its frames and events. */
 async function node(
   broker: MemoryBroker,
   self: string,
@@ -33,7 +33,7 @@ async function pair(broker: MemoryBroker, options: Partial<NatsOptions> = {}) {
   return { a, b, close };
 }
 
-test('an id is one token of a subject, and another id another one', () => {
+test('each ID maps to a distinct subject token', () => {
   expect(tokenOf('n-1_x')).toBe('n-1_x');
   expect(tokenOf('eu.n1 *>=é')).toBe('eu=2en1=20=2a=3e=3d=c3=a9');
   fc.assert(
@@ -44,11 +44,11 @@ test('an id is one token of a subject, and another id another one', () => {
   );
 });
 
-test('a token that `tokenOf` would not write is nobody’s', () => {
+test('a non-canonical token decodes to no ID', () => {
   for (const token of ['=41', '=4', '=', '=zz', '=C3=A9', '=ff', 'n1 ', '\u00e9']) expect(idOf(token)).toBeNull();
 });
 
-test('a head says what it was told, and any bytes are one or none', () => {
+test('headers round-trip, and arbitrary bytes never throw', () => {
   const numbers = fc.record({
     isByDialler: fc.boolean(),
     line: fc.nat({ max: 2 ** 48 - 1 }),
@@ -65,7 +65,7 @@ test('a head says what it was told, and any bytes are one or none', () => {
   expect(readHead(wrap({ isByDialler: true, line: 1, sequence: 0 }, new Uint8Array(0)))).toBeNull();
 });
 
-test('nodes whose ids hold dots and stars find each other, and nobody else hears them', async () => {
+test('nodes with dots and stars in their IDs connect, and no other node receives their frames', async () => {
   const broker = new MemoryBroker();
   const peers = everybody('eu.1', '*');
   const [a, b] = [await node(broker, 'eu.1', { peers }), await node(broker, '*', { peers })];
@@ -79,7 +79,7 @@ test('nodes whose ids hold dots and stars find each other, and nobody else hears
   for (const { transport } of [a, b, c]) await transport.close();
 });
 
-test('of two that name each other one line is made: each comes up once', async () => {
+test('two nodes that list each other create one line, and each emits up once', async () => {
   const { a, b, close } = await pair(new MemoryBroker());
   for (let n = 0; n < 20; n++) {
     a.transport.send('b', Uint8Array.of(n));
@@ -90,7 +90,7 @@ test('of two that name each other one line is made: each comes up once', async (
   await close();
 });
 
-test('who names nobody is reached by who names it', async () => {
+test('a node without configured peers accepts a node that dials it', async () => {
   const broker = new MemoryBroker();
   const [a, b] = [await node(broker, 'a'), await node(broker, 'b', { peers: everybody('a') })];
   await until(() => a.events.includes('up b') && b.events.includes('up a'));
@@ -102,7 +102,7 @@ test('who names nobody is reached by who names it', async () => {
   await a.transport.close();
 });
 
-test('a message that the broker loses ends the line on both sides, and what came after it is not delivered', async () => {
+test('a message lost by the broker closes the line on both sides, and later frames are not delivered', async () => {
   const broker = new MemoryBroker();
   const { a, b, close } = await pair(broker);
   a.transport.send('b', Uint8Array.of(1));
@@ -119,13 +119,13 @@ test('a message that the broker loses ends the line on both sides, and what came
   await close();
 });
 
-test('a peer that was killed and is back is noticed by its first word, long before the silence would tell', async () => {
+test('a restarted peer is detected on the first message, long before the idle timeout', async () => {
   const broker = new MemoryBroker();
   const { a, b, close } = await pair(broker, { idleTimeoutMs: 1_000_000 });
   const killed = broker.clients.get('b')!;
   killed.cut();
   broker.clients.delete('b');
-  // It names nobody: it is `a` that speaks first, on a line that this life of `b` never had.
+  // It has no peers, so `a` sends first, on a line that this process has never seen.
   const again = await node(broker, 'b');
   a.transport.send('b', Uint8Array.of(1));
   await until(() => a.events.includes('down b broken') && again.events.includes('up a'));
@@ -136,7 +136,7 @@ test('a peer that was killed and is back is noticed by its first word, long befo
   expect(b.got).toEqual([]);
 });
 
-test('what a stranger publishes is refused, counted, and disturbs nobody', async () => {
+test('foreign messages are rejected and counted without affecting peers', async () => {
   const broker = new MemoryBroker();
   const { a, b, close } = await pair(broker);
   const stranger = await broker.connect('stranger');
@@ -160,7 +160,7 @@ test('what a stranger publishes is refused, counted, and disturbs nobody', async
   await close();
 });
 
-test('of strangers that introduce themselves badly nothing is kept', async () => {
+test('invalid handshakes leave no state behind', async () => {
   const broker = new MemoryBroker();
   const { a, b, close } = await pair(broker);
   const stranger = await broker.connect('stranger');
@@ -173,7 +173,7 @@ test('of strangers that introduce themselves badly nothing is kept', async () =>
   await close();
 });
 
-test('hundreds of peers that are not there keep nobody from the one that is', async () => {
+test('hundreds of absent peers do not block a present one', async () => {
   const broker = new MemoryBroker();
   const absent = Array.from({ length: 500 }, (_, i) => `absent-${i}`);
   const b = await node(broker, 'b');
@@ -184,7 +184,7 @@ test('hundreds of peers that are not there keep nobody from the one that is', as
 });
 
 test.each(['a', 'b'])(
-  '%s was without the broker for a moment: it is back at once, though its peer noticed nothing',
+  '%s reconnects immediately after a brief broker outage that its peer did not detect',
   async (which) => {
     const broker = new MemoryBroker();
     const { a, b, close } = await pair(broker, { idleTimeoutMs: 1_000_000 });
@@ -200,9 +200,9 @@ test.each(['a', 'b'])(
   },
 );
 
-test('a dial that nobody answers ends, though its peer came in by its own or was left out meanwhile', async () => {
+test('an unanswered dial times out even if the peer has connected or been removed in the meantime', async () => {
   const broker = new MemoryBroker();
-  const machine = new HandMachine();
+  const machine = new ManualMachine();
   const connection = (): Promise<NatsConnectionLike> => broker.connect('a');
   const a = await openNatsOn(machine, { self: 'a', connection, peers: everybody('b', 'c') });
   const { lines } = (a as unknown as { exchange: { lines: Map<string, unknown> } }).exchange;
@@ -217,7 +217,7 @@ test('a dial that nobody answers ends, though its peer came in by its own or was
   expect(machine.next).toBeNull();
 });
 
-test('a transport that could not be opened listens to nothing, and connects no more', async () => {
+test('a transport that failed to open unsubscribes and does not reconnect', async () => {
   const broker = new MemoryBroker();
   let count = 0;
   const connection = async (): Promise<MemoryClient> => {
@@ -234,15 +234,15 @@ test('a transport that could not be opened listens to nothing, and connects no m
   expect(count).toBe(2);
 });
 
-test('a connection that is closed while a transport is opened on it is no connection', async () => {
+test('openNats rejects if the connection closes while it is opening', async () => {
   const client = await new MemoryBroker().connect('a');
-  client.flush = () => new Promise(() => undefined); // as the client of NATS does: it forgets who waits
+  client.flush = () => new Promise(() => undefined); // Like the NATS client, which drops pending flushes.
   const opened = openNats({ self: 'a', connection: client });
   await client.close();
   await expect(opened).rejects.toThrow('was closed');
 });
 
-test('a connection that is closed already when it comes is followed by another', async () => {
+test('a new connection that is already closed is replaced', async () => {
   const broker = new MemoryBroker();
   let count = 0;
   const connection = async (): Promise<MemoryClient> => {
@@ -258,7 +258,7 @@ test('a connection that is closed already when it comes is followed by another',
   await Promise.all([a.transport.close(), b.transport.close()]);
 });
 
-test('a transport that is closed without a broker listens no more when there is one, and waits for none', async () => {
+test('closing without a broker does not wait, and the transport does not resubscribe later', async () => {
   const broker = new MemoryBroker();
   const handedIn = await broker.connect('a');
   const a = await node(broker, 'a', { connection: handedIn });
@@ -267,7 +267,7 @@ test('a transport that is closed without a broker listens no more when there is 
   await a.transport.close();
   handedIn.mend();
   expect(handedIn.listensTo('dsys.default.a.b')).toBe(false);
-  const machine = new HandMachine();
+  const machine = new ManualMachine();
   const b = await openNatsOn(machine, { self: 'b', connection: () => broker.connect('b') });
   machine.pass(0);
   await broker.clients.get('b')!.close();
@@ -276,7 +276,7 @@ test('a transport that is closed without a broker listens no more when there is 
   expect(machine.next).toBeNull();
 });
 
-test('a frame is bounded by what the server takes', async () => {
+test('the frame size is limited by the server’s max_payload', async () => {
   const broker = new MemoryBroker();
   const a = await node(broker, 'a');
   expect(a.transport.maxFrameBytes).toBe((1 << 20) - 1024);
@@ -288,7 +288,7 @@ test('a frame is bounded by what the server takes', async () => {
   await expect(openNats({ self: 'a', connection: () => broker.connect('a') })).rejects.toThrow('max_payload');
 });
 
-test('a bad option is said before anything is connected', async () => {
+test('invalid options are rejected before connecting', async () => {
   const broker = new MemoryBroker();
   const connection = (): Promise<never> => Promise.reject(new Error('connected'));
   await expect(openNats({ self: '', connection })).rejects.toThrow('self must be');
@@ -300,7 +300,7 @@ test('a bad option is said before anything is connected', async () => {
   expect(broker.clients.size).toBe(0);
 });
 
-test('a connection that was handed in stays open; one that we made is closed, and made anew when it ends', async () => {
+test('a supplied connection stays open; a created one is closed, and is replaced when it closes', async () => {
   const broker = new MemoryBroker();
   const handedIn = await broker.connect('a');
   const a = await node(broker, 'a', { connection: handedIn, peers: everybody('b') });
@@ -315,7 +315,7 @@ test('a connection that was handed in stays open; one that we made is closed, an
   expect(broker.clients.get('b')!.isClosed).toBe(true);
 });
 
-test('without a broker nothing is handed to the client, which would keep it for later', async () => {
+test('nothing is published while disconnected, because the client would buffer it', async () => {
   const broker = new MemoryBroker();
   const { a, close } = await pair(broker);
   const client = broker.clients.get('a')!;
@@ -329,7 +329,7 @@ test('without a broker nothing is handed to the client, which would keep it for 
   await close();
 });
 
-test('what the broker forbids is told', async () => {
+test('a permission violation is reported', async () => {
   const broker = new MemoryBroker();
   const { a, close } = await pair(broker);
   broker.clients.get('a')!.tell({ type: 'error', error: new Error('permissions violation') });

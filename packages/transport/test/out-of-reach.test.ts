@@ -4,14 +4,14 @@ import type { TransportWarning } from '../src/index.js';
 import { openNats } from '../src/nats/index.js';
 import { openWebSocket } from '../src/websocket/index.js';
 import { MemoryBroker, type MemoryClient } from './nats-broker.js';
-import { HandClock, isUp, Network, until } from './tcp-network.js';
+import { ManualClock, isUp, Network, until } from './tcp-network.js';
 
 const network = new Network();
 afterEach(() => network.dispose());
 
-describe('a peer out of reach', () => {
-  test('is told with its address and the reason within the connect time-out, once', async () => {
-    const clock = new HandClock();
+describe('an unreachable peer', () => {
+  test('is reported once, with its address and the reason, within the connect timeout', async () => {
+    const clock = new ManualClock();
     const n1 = await network.open('n1', { listen: null, connectTimeoutMs: 700 }, clock);
     const told: TransportWarning[] = [];
     n1.on('warning', (warning) => told.push(warning));
@@ -27,7 +27,7 @@ describe('a peer out of reach', () => {
         peer: 'n2',
         address: '127.0.0.1:1',
         reason: 'broken',
-        detail: "n2 can't be reached at 127.0.0.1:1: connect ECONNREFUSED 127.0.0.1:1",
+        detail: 'n2 is unreachable at 127.0.0.1:1: connect ECONNREFUSED 127.0.0.1:1',
       },
     ]);
     expect(n1.warnings!()).toEqual(told);
@@ -37,8 +37,8 @@ describe('a peer out of reach', () => {
     expect(n1.warnings!()).toEqual([]);
   });
 
-  test('is told again when it is sought at another address', async () => {
-    const clock = new HandClock();
+  test('is reported again when its address changes', async () => {
+    const clock = new ManualClock();
     const n1 = await network.open('n1', { listen: null, connectTimeoutMs: 700 }, clock);
     const told: string[] = [];
     n1.on('warning', (warning) => told.push(warning.kind === 'unreachable' ? warning.address : warning.kind));
@@ -53,8 +53,8 @@ describe('a peer out of reach', () => {
     expect(told).toEqual(['127.0.0.1:1', '127.0.0.1:2']);
   });
 
-  test('that comes back is no warning any more; a new outage is told again', async () => {
-    const clock = new HandClock();
+  test('clears the warning when it reconnects, and a new outage is reported again', async () => {
+    const clock = new ManualClock();
     const n1 = await network.open(
       'n1',
       { listen: null, connectTimeoutMs: 700, idleTimeoutMs: 1e9, heartbeatMs: 1e8 },
@@ -79,7 +79,7 @@ describe('a peer out of reach', () => {
     expect(told).toEqual(['unreachable n2', 'up n2', 'unreachable n2']);
   });
 
-  test('over WebSockets is told with its URL', async () => {
+  test('is reported with its URL over WebSockets', async () => {
     const page = openWebSocket({
       self: 'page',
       WebSocket,
@@ -94,32 +94,32 @@ describe('a peer out of reach', () => {
         peer: 'hub',
         address: 'ws://127.0.0.1:1/',
         reason: 'broken',
-        detail: "hub can't be reached at ws://127.0.0.1:1/: connect ECONNREFUSED 127.0.0.1:1",
+        detail: 'hub is unreachable at ws://127.0.0.1:1/: connect ECONNREFUSED 127.0.0.1:1',
       },
     ]);
     await page.close();
     expect(page.warnings!()).toEqual([]);
   });
 
-  test('over NATS is one that does not answer, or that no broker leads to', async () => {
+  test('is reported over NATS if it does not respond or there is no broker', async () => {
     const broker = new MemoryBroker();
     const connection = (): Promise<MemoryClient> => broker.connect('a');
     const a = await openNats({ self: 'a', connection, handshakeTimeoutMs: 50, peers: new Map([['b', '']]) });
     const detail = (): string | undefined => a.warnings!()[0]?.detail;
-    await until(() => detail() === "b can't be reached: no hello within 50 ms");
+    await until(() => detail() === 'b is unreachable: the handshake timed out after 50 ms');
     const b = await openNats({ self: 'b', connection: () => broker.connect('b') });
     await until(() => a.warnings!().length === 0, 'b');
     broker.cut('a');
-    await until(() => detail() === "b can't be reached: there is no connection to the broker");
+    await until(() => detail() === 'b is unreachable: there is no connection to the broker');
     await Promise.all([a.close(), b.close()]);
   });
 
-  test('that refuses this node says why', async () => {
+  test('is reported with its reason if it rejects this node', async () => {
     const n1 = await network.open('n1', { listen: null, connectTimeoutMs: 50 });
     const n2 = await network.open('n2');
     n1.setPeers(new Map([['n2', n2.address!]]));
     const why = (): string | undefined => n1.warnings!()[0]?.detail;
-    const expected = `n2 can't be reached at ${n2.address}: n2 said: "n1" is not among the peers`;
+    const expected = `n2 is unreachable at ${n2.address}: n2 reported: "n1" is not a configured peer`;
     await until(() => why() === expected, `${expected}, but: ${why()}`);
   });
 });

@@ -34,7 +34,7 @@ function pair(onRequest?: RequestHandler, options: Partial<RequestReplyOptions> 
 const echo: RequestHandler = (body, { from }) => bytes(`${from} said ${text(body)}`);
 
 describe('a request', () => {
-  test('gets its reply, many at once each their own', async () => {
+  test('resolves to its own reply when many are in flight', async () => {
     const { a } = pair(echo);
     const replies = Array.from({ length: 200 }, (_, i) => outcome(a.request('b', bytes(`${i}`), { signal: never })));
     expect(await Promise.all(replies)).toEqual(Array.from({ length: 200 }, (_, i) => `a said ${i}`));
@@ -50,7 +50,7 @@ describe('a request', () => {
     expect(a.outstanding).toBe(0);
   });
 
-  test('that nobody answers, or whose handler throws, says so', async () => {
+  test('rejects if there is no handler or the handler throws', async () => {
     expect(await outcome(pair().a.request('b', bytes('x'), { signal: never }))).toBe('no-handler');
     const { a } = pair(() => {
       throw new Error(`no ${'é'.repeat(2000)}`);
@@ -63,7 +63,7 @@ describe('a request', () => {
     expect(await outcome(large.a.request('b', bytes('x'), { signal: never }))).toBe('failed');
   });
 
-  test('ends with its signal, and the handler is told', async () => {
+  test('is canceled by its signal, which also aborts the handler', async () => {
     let told: unknown;
     const { a } = pair(
       (_body, { signal }) =>
@@ -86,7 +86,7 @@ describe('a request', () => {
     await expect(a.request('b', bytes('x'), {} as never)).rejects.toThrow(/signal must be an AbortSignal/);
   });
 
-  test('is refused here above maxOutstanding, and over there above maxServing', async () => {
+  test('is rejected locally above maxOutstanding, and remotely above maxServing', async () => {
     const pending: (() => void)[] = [];
     const slow: RequestHandler = () => new Promise((resolve) => pending.push(() => resolve(bytes('done'))));
     const { a, b } = pair(slow, { maxOutstanding: 3, maxServing: 2 });
@@ -105,7 +105,7 @@ describe('a request', () => {
     expect(await ask()).toBe('closed');
   });
 
-  test('is lost when the connection goes away, where that is watched', async () => {
+  test('rejects with lost on a disconnect if watch is set', async () => {
     const { a, network } = pair(() => new Promise(() => undefined));
     const reply = outcome(a.request('b', bytes('x'), { signal: never }));
     await new Promise(setImmediate);
@@ -113,14 +113,14 @@ describe('a request', () => {
     expect(await reply).toBe('lost');
   });
 
-  test('waits for room when the queue is full', async () => {
+  test('waits for capacity when the queue is full', async () => {
     const { a } = pair(echo, { maxOutstanding: 500 });
     const replies = Array.from({ length: 300 }, () => outcome(a.request('b', new Uint8Array(900), { signal: never })));
     expect(new Set((await Promise.all(replies)).map((reply) => reply.slice(0, 6)))).toEqual(new Set(['a said']));
   });
 });
 
-test('a reply to an earlier life, from another node, or to nothing is ignored', async () => {
+test('a reply to a previous process, from the wrong node, or to no request is ignored', async () => {
   const network = memoryNetwork({ delivery: 'manual' });
   const [a, b, c] = [network.join('a'), network.join('b'), network.join('c')];
   const early = requestReply(a, { boot: 1 });
@@ -143,7 +143,7 @@ test('a reply to an earlier life, from another node, or to nothing is ignored', 
   expect(await reply).toBe('b');
 });
 
-test('a reply that the requester takes no frame for is a failure that it hears of', async () => {
+test('a reply above the caller’s frame limit is reported as a failure', async () => {
   const network = memoryNetwork();
   const [rawA, b] = [network.join('a'), network.join('b')];
   const send = b.send.bind(b);
@@ -153,7 +153,7 @@ test('a reply that the requester takes no frame for is a failure that it hears o
   expect(await outcome(a.request('b', bytes('x'), { signal: AbortSignal.timeout(1000) }))).toBe('failed');
 });
 
-test('it works over a channel beside others', async () => {
+test('RPC works over a multiplexed channel', async () => {
   const network = memoryNetwork();
   const [a, b] = [multiplex(network.join('a')), multiplex(network.join('b'))];
   const asking = requestReply(a.channel('kv'), { boot: 7 });
@@ -161,7 +161,7 @@ test('it works over a channel beside others', async () => {
   expect(await outcome(asking.request('b', bytes('hello'), { signal: never }))).toBe('a said hello');
 });
 
-test('bad options are refused by name', () => {
+test('invalid options are rejected with their name', () => {
   const network = memoryNetwork();
   const transport = network.join('a');
   for (const [option, options] of [
@@ -173,7 +173,7 @@ test('bad options are refused by name', () => {
   requestReply(transport, { boot: 0 });
 });
 
-describe('a request that has to wait for room', () => {
+describe('a request that waits for queue capacity', () => {
   const full = () => {
     const network = memoryNetwork({ delivery: 'manual', maxFrameBytes: 1000, maxQueueBytes: 1000 });
     const [a, b] = [network.join('a'), network.join('b')];
@@ -181,7 +181,7 @@ describe('a request that has to wait for room', () => {
     return { network, raw: a, a: requestReply(a, { boot: 1, watch: a }) };
   };
 
-  test('ends with its signal, and not when there is room at last', async () => {
+  test('is canceled by its signal without waiting for capacity', async () => {
     const { raw, a } = full();
     raw.send('b', new Uint8Array(900));
     const controller = new AbortController();
@@ -189,14 +189,14 @@ describe('a request that has to wait for room', () => {
     a.request('b', new Uint8Array(500), { signal: controller.signal }).catch((error: unknown) => (ended = error));
     await Promise.resolve();
     controller.abort(new Error('too long'));
-    await new Promise((resolve) => setImmediate(resolve)); // what nobody catches by now is an unhandled rejection
+    await new Promise((resolve) => setImmediate(resolve)); // An uncaught error would surface as an unhandled rejection by now.
     expect(String(ended)).toBe('Error: too long');
     expect(a.outstanding).toBe(0);
   });
 
-  test('of more than half a queue waits, and is not tried again and again', async () => {
+  test('does not retry in a busy loop if it is larger than half the queue', async () => {
     const { network, raw, a } = full();
-    raw.send('b', new Uint8Array(400)); // below the low-water mark, and yet no room
+    raw.send('b', new Uint8Array(400)); // Below the low-water mark, but the request still does not fit.
     let tries = 0;
     const { writable } = raw;
     raw.writable = (...given) => {

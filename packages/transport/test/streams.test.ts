@@ -53,7 +53,7 @@ describe('a stream', () => {
     [3000, 1],
     [100_000, 777],
     [1_000_000, 300_000],
-  ])('of %i bytes in pieces of %i comes whole', async (size, piece) => {
+  ])('of %i bytes in pieces of %i arrives intact', async (size, piece) => {
     const { handler, taken } = collecting();
     const { a, b } = pair(handler, { windowBytes: 10_000 });
     const progress: number[] = [];
@@ -70,7 +70,7 @@ describe('a stream', () => {
     expect([a.open, b.open]).toEqual([0, 0]);
   });
 
-  test('goes no faster than it is read: never more than the window waits', async () => {
+  test('applies backpressure: at most one window is buffered', async () => {
     let read = 0;
     let sent = 0;
     let most = 0;
@@ -95,7 +95,7 @@ describe('a stream', () => {
     expect(most).toBeGreaterThan(1000);
   });
 
-  test('leaves control its way, and several go at once', async () => {
+  test('does not block the control lane or other streams', async () => {
     const { handler, taken } = collecting();
     const { a } = pair(handler);
     const all = [1, 2, 3, 4].map((n) =>
@@ -110,7 +110,7 @@ describe('a stream', () => {
     ]);
   });
 
-  test('that nobody takes, that is one too many, or whose handler throws, says so', async () => {
+  test('rejects if there is no handler, the receiver is busy, or the handler throws', async () => {
     const open = (side: ReturnType<typeof pair>['a']): Promise<string> =>
       outcome(side.openStream('b', [pattern(5000)], { signal: never }));
     expect(await open(pair().a)).toBe('no-handler');
@@ -166,7 +166,7 @@ describe('a stream', () => {
     expect([a.open, b.open, isReturned]).toEqual([0, 0, false]); // a generator that hangs can't be made to return
   });
 
-  test('is lost with its connection, on both sides', async () => {
+  test('fails with lost on both sides after a disconnect', async () => {
     const errors: string[] = [];
     const { network, a } = pair(async (chunks) => {
       try {
@@ -205,8 +205,8 @@ describe('a stream', () => {
   });
 });
 
-describe('a stream that its opener gives up is open nowhere', () => {
-  /** Says that it goes on, and does not. */
+describe('an aborted stream is closed on both sides', () => {
+  /** A source that hangs without ending. */
   async function* hanging(): AsyncGenerator<Uint8Array> {
     yield pattern(3);
     await new Promise(() => undefined);
@@ -234,7 +234,7 @@ describe('a stream that its opener gives up is open nowhere', () => {
     return { rawA, a, b, codes, settle };
   }
 
-  test('though the word of it is on its way before the first frame has arrived', async () => {
+  test('even if it is aborted before the first frame arrives', async () => {
     const { a, b, codes, settle } = byHand();
     const controller = new AbortController();
     const stream = outcome(a.openStream('b', [pattern(3)], { signal: controller.signal }));
@@ -245,7 +245,7 @@ describe('a stream that its opener gives up is open nowhere', () => {
     expect([a.open, b.open, codes]).toEqual([0, 0, ['aborted']]);
   });
 
-  test('though there is no room for the word of it', async () => {
+  test('even if the queue is too full for the abort message', async () => {
     const { rawA, a, b, codes, settle } = byHand({ maxQueueFrames: 4 });
     const controller = new AbortController();
     const stream = outcome(a.openStream('b', hanging(), { signal: controller.signal }));
@@ -257,7 +257,7 @@ describe('a stream that its opener gives up is open nowhere', () => {
     expect([a.open, b.open, codes]).toEqual([0, 0, ['aborted']]);
   });
 
-  test('by being closed, while its transport goes on', async () => {
+  test('when its endpoint is closed and the transport stays open', async () => {
     const { a, b, codes, settle } = byHand();
     const stream = outcome(a.openStream('b', hanging(), { signal: never }));
     await settle();
@@ -267,7 +267,7 @@ describe('a stream that its opener gives up is open nowhere', () => {
     expect([a.open, b.open, codes]).toEqual([0, 0, ['aborted']]);
   });
 
-  test('though its source can’t even be closed', async () => {
+  test('even if closing its source throws', async () => {
     const { a, b, codes, settle } = byHand();
     const endless: Iterator<Uint8Array> = {
       next: () => ({ done: false, value: pattern(3) }),
@@ -285,7 +285,7 @@ describe('a stream that its opener gives up is open nowhere', () => {
   });
 });
 
-test('a source that can’t be read leaves nothing behind', async () => {
+test('an invalid source leaves no open stream', async () => {
   const { a } = pair();
   const locked = new ReadableStream<Uint8Array>();
   locked.getReader();
@@ -293,7 +293,7 @@ test('a source that can’t be read leaves nothing behind', async () => {
   expect(a.open).toBe(0);
 });
 
-test('small chunks that wait are put together: each alone would hold many times its bytes', async () => {
+test('small buffered chunks are coalesced to limit retained memory', async () => {
   const bytes = pattern(40_000);
   const stream = new Incoming(40_000, { grant: () => undefined });
   stream.begin();
@@ -303,7 +303,7 @@ test('small chunks that wait are put together: each alone would hold many times 
   push(0, 10_000);
   const chunks: Uint8Array[] = [];
   for await (const chunk of stream) {
-    // What was read already is the reader's: nothing is put behind it any more.
+    // A chunk that has been read is never extended.
     if (chunks.push(chunk) === 3) push(10_000, 40_000);
     if (chunks.length === 3) expect(stream.end(40_000)).toBeNull();
   }
@@ -311,7 +311,7 @@ test('small chunks that wait are put together: each alone would hold many times 
   expect(Buffer.compare(Buffer.concat(chunks), bytes)).toBe(0);
 });
 
-describe('what breaks the rules', () => {
+describe('protocol violations', () => {
   test.each(['altered', 'lost', 'repeated'])('a chunk that was %s ends the stream', async (fault) => {
     const read: Uint8Array[] = [];
     const handler: StreamHandler = async (chunks) => {
@@ -328,10 +328,10 @@ describe('what breaks the rules', () => {
     expect(await outcome(a.openStream('b', [pattern(9000)], { signal: never }))).toBe('malformed');
     const bytes = Buffer.concat(read);
     expect(bytes.length).toBeLessThan(9000);
-    expect(bytes.compare(pattern(bytes.length))).toBe(0); // what was read before is right: nothing behind the hole
+    expect(bytes.compare(pattern(bytes.length))).toBe(0); // The data before the gap is intact, and nothing after it is delivered.
   });
 
-  test('whoever sends more than it was allowed is refused', async () => {
+  test('a sender that exceeds its credit is rejected', async () => {
     let error: unknown;
     const { network } = pair(
       async (chunks) => {
@@ -352,10 +352,10 @@ describe('what breaks the rules', () => {
       return false;
     });
     expect(await outcome(greedy.openStream('b', [pattern(9000)], { signal: never }))).toBe('malformed');
-    expect(String(error)).toMatch(/where 2000 was allowed/);
+    expect(String(error)).toMatch(/beyond the granted 2000/);
   });
 
-  test('frames that belong to nothing are counted, and their sender is told', async () => {
+  test('frames for unknown streams are counted, and their sender is notified', async () => {
     const { rawA, rawB, a, b } = pair(collecting().handler);
     void a;
     for (const frame of [[], [7], [2, 1, 9, 5], [3, 1, 9, 5], [4, 1], [6, 1, 1, 200, 0], [0, 1, 1, ...Array(5000)]])
@@ -364,11 +364,11 @@ describe('what breaks the rules', () => {
     await ticks();
     expect(b.ignoredFrames).toBe(6);
     expect(b.open).toBe(1); // the last of them opens one
-    expect(a.ignoredFrames).toBe(3); // the credits for other lives, and the refusal of a stream that is none
+    expect(a.ignoredFrames).toBe(3); // Credits for other boots, and the rejection of an unknown stream.
   });
 });
 
-test('bad options are refused by name', () => {
+test('invalid options are rejected with their name', () => {
   const transport = memoryNetwork().join('a');
   for (const [option, options] of [
     ['boot', { boot: 0.5 }],
@@ -377,5 +377,7 @@ test('bad options are refused by name', () => {
     ['maxChunkBytes', { boot: 1, maxChunkBytes: 1e9 }],
   ] as const)
     expect(() => streams(transport, options)).toThrow(expect.objectContaining({ code: 'bad-option', option }));
-  expect(() => streams(memoryNetwork({ maxFrameBytes: 40 }).join('a'), { boot: 1 })).toThrow(/hold no chunk/);
+  expect(() => streams(memoryNetwork({ maxFrameBytes: 40 }).join('a'), { boot: 1 })).toThrow(
+    /too small to hold a chunk/,
+  );
 });

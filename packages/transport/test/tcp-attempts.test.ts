@@ -2,12 +2,12 @@ import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { alternating, connectToAny } from '../src/tcp/happy-eyeballs.js';
-import { HandMachine } from './manual-harness.js';
+import { ManualMachine } from './manual-harness.js';
 import { isUp, Network, until } from './tcp-network.js';
 
-/** A world in which each address answers, or refuses, after its time. */
+/** A fake network in which each address connects or fails after a given delay. */
 function dial(answers: Readonly<Record<string, { connectsIn?: number; failsIn?: number }>>) {
-  const machine = new HandMachine();
+  const machine = new ManualMachine();
   const destroyed: string[] = [];
   const dialled: string[] = [];
   const outcomes: string[] = [];
@@ -34,7 +34,7 @@ function dial(answers: Readonly<Record<string, { connectsIn?: number; failsIn?: 
 }
 
 describe('a peer whose name has several addresses', () => {
-  test('is reached at 300 ms of distance, though its other address is dead', () => {
+  test('is reached with 300 ms of latency even if its other address is dead', () => {
     for (const order of [
       { '2001:db8::1': {}, '192.0.2.1': { connectsIn: 300 } },
       { '192.0.2.1': { connectsIn: 300 }, '2001:db8::1': {} },
@@ -48,16 +48,16 @@ describe('a peer whose name has several addresses', () => {
     }
   });
 
-  test('is not reached where every address refuses, and each says why', () => {
+  test('fails with every address’s error if all refuse', () => {
     const { machine, outcomes } = dial({ '2001:db8::1': { failsIn: 5 }, '192.0.2.1': { failsIn: 400 } });
     machine.pass(2000);
     expect(outcomes).toEqual(['2001:db8::1 refuses; 192.0.2.1 refuses']);
   });
 
-  test('is not reached by a name that there is not', () => {
+  test('fails if the name does not resolve', () => {
     const failures: string[] = [];
     const parts = {
-      machine: new HandMachine(),
+      machine: new ManualMachine(),
       onConnected: () => undefined,
       onFailed: (detail: string) => failures.push(detail),
     };
@@ -70,7 +70,7 @@ describe('a peer whose name has several addresses', () => {
     expect(failures).toEqual(['getaddrinfo ENOTFOUND n3']);
   });
 
-  test('is let go of at every address when the dial is given up', () => {
+  test('has all attempts closed when the dial is canceled', () => {
     const { machine, outcomes, destroyed, giveUp } = dial({ '2001:db8::1': {}, '192.0.2.1': { connectsIn: 300 } });
     machine.pass(260);
     giveUp();
@@ -78,7 +78,7 @@ describe('a peer whose name has several addresses', () => {
     expect([outcomes, destroyed]).toEqual([[], ['2001:db8::1', '192.0.2.1']]);
   });
 
-  test('is tried at both families in turn, and at no more than eight addresses', () => {
+  test('is tried with alternating address families, at no more than eight addresses', () => {
     expect(alternating(['2::1', '2::2', '2::3', '1.0.0.1', '1.0.0.2'])).toEqual([
       '2::1',
       '1.0.0.1',

@@ -8,7 +8,7 @@ afterEach(() => network.dispose());
 const node = (options?: Parameters<typeof lonelyNode>[1]) => lonelyNode(network, options);
 
 describe('memory stays bounded', () => {
-  test('when a peer stops reading: the queue fills, send says full, and writable waits', async () => {
+  test('when a peer stops reading: the queue fills, send returns full, and writable waits', async () => {
     const { n1, events } = await node({ maxFrameBytes: 1 << 20, maxQueueBytes: 4 << 20 });
     const peer = await network.stranger(n1);
     peer.socket.write(said());
@@ -23,7 +23,7 @@ describe('memory stays bounded', () => {
       else taken++;
       await turns(1);
     }
-    // What the system took is its own: a few megabytes.
+    // The kernel buffers a few more megabytes.
     expect(taken).toBeLessThan(40);
     expect(n1.peers()[0]!.controlBytes).toBeLessThanOrEqual(4 << 20);
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(32 << 20);
@@ -35,18 +35,19 @@ describe('memory stays bounded', () => {
     expect(n1.send('n2', frame)).toBe('queued');
   });
 
-  test('when 2,000 strangers connect: few wait at a time, and a peer still gets in', async () => {
+  test('when 2,000 idle clients connect: few are pending at a time, and a peer is still admitted', async () => {
     const { n1, events } = await node({ maxWaiting: 20, maxConnections: 50, maxConnectionsPerAddress: 50 });
-    const { door } = (n1 as unknown as { listener: { door: { connections: number; waiting: number } } }).listener;
+    const { admission } = (n1 as unknown as { listener: { admission: { connections: number; waiting: number } } })
+      .listener;
     let most = 0;
     let met = 0;
     for (let batch = 0; batch < 20; batch++) {
       const strangers = await Promise.all(Array.from({ length: 100 }, () => network.stranger(n1)));
       met += strangers.length;
       await until(() => {
-        most = Math.max(most, door.connections);
-        expect(door.waiting).toBeLessThanOrEqual(20);
-        return n1.counters().rejections + door.connections >= met;
+        most = Math.max(most, admission.connections);
+        expect(admission.waiting).toBeLessThanOrEqual(20);
+        return n1.counters().rejections + admission.connections >= met;
       });
     }
     expect(most).toBeLessThanOrEqual(50);
@@ -58,15 +59,16 @@ describe('memory stays bounded', () => {
     expect(n1.counters().rejections).toBeGreaterThanOrEqual(1900);
   });
 
-  test('when strangers are refused and don’t go: they give way to those who come', async () => {
+  test('when rejected clients stay connected: new connections evict them', async () => {
     const { n1 } = await node({ maxWaiting: 20, maxConnections: 60, maxConnectionsPerAddress: 60 });
-    const { door } = (n1 as unknown as { listener: { door: { connections: number; waiting: number } } }).listener;
+    const { admission } = (n1 as unknown as { listener: { admission: { connections: number; waiting: number } } })
+      .listener;
     for (let i = 0; i < 200; i++) {
       const stranger = await network.stranger(n1);
       stranger.socket.pause();
       stranger.socket.write(said({ clusterId: 'others' }));
       await until(() => n1.counters().rejections > i);
-      expect(door.waiting).toBeLessThanOrEqual(20);
+      expect(admission.waiting).toBeLessThanOrEqual(20);
     }
     expect(n1.counters().rejections).toBe(200);
     const peer = await network.stranger(n1);
@@ -74,7 +76,7 @@ describe('memory stays bounded', () => {
     await until(() => reasonTold(peer) === 'welcome');
   });
 
-  test('one address takes no more than its share, and is told so', async () => {
+  test('when one address exceeds its limit: it is rejected with the reason', async () => {
     const { n1, events } = await node({ maxConnectionsPerAddress: 2 });
     const [first, second] = [await network.stranger(n1), await network.stranger(n1)];
     const third = await network.stranger(n1);
@@ -89,7 +91,7 @@ describe('memory stays bounded', () => {
     await until(() => reasonTold(fourth) === 'welcome');
   });
 
-  test('and a peer is sent no frame that it would not take', async () => {
+  test('and no frame above the peer’s limit is sent', async () => {
     const { n1 } = await node({ maxFrameBytes: 10_000 });
     const peer = await network.stranger(n1);
     peer.socket.write(said({ maxFrameBytes: 100 }));

@@ -10,8 +10,9 @@ const IDS = ['n1', 'n2', 'n3'];
 const LANES: readonly Lane[] = ['control', 'bulk'];
 
 /**
- * Wires are cut, held and swallow, nodes start again, while everybody sends to everybody. Whatever happens, of what one life
- * of a node sends on a lane each frame comes at most once and in order; and when the weather has passed all are up.
+ * Chaos test. Connections are cut, stalled and blackholed, and nodes restart, while all nodes send to each other. The
+ * frames that one process sends on a lane must arrive at most once and in order, and all nodes must reconnect when the
+ * faults stop.
  */
 async function storm(seed: number): Promise<{ received: number; dropped: number; ups: number }> {
   const random = new Random(seed);
@@ -113,7 +114,7 @@ async function storm(seed: number): Promise<{ received: number; dropped: number;
 }
 
 test.each(Array.from({ length: 5 * scale }, (_, i) => [i + 1]))(
-  'after any weather all are up, and nothing came twice or out of order: seed %i',
+  'after random faults, all nodes reconnect and no frame is duplicated or reordered: seed %i',
   async (seed) => {
     const { received, dropped, ups } = await storm(seed);
     expect(received).toBeGreaterThan(300);

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { encodeGreeting, GreetingReader, type Hello } from '../src/tcp/hello.js';
-import { eventsOf, HandClock, isUp, Network, turns, until } from './tcp-network.js';
+import { eventsOf, ManualClock, isUp, Network, turns, until } from './tcp-network.js';
 
 const network = new Network();
 afterEach(() => network.dispose());
@@ -28,9 +28,9 @@ function answering(
   };
 }
 
-describe('a dial that fails is tried again', () => {
-  test('after longer and longer waits, which only a connection that lasted makes short again', async () => {
-    const clock = new HandClock();
+describe('a failed dial is retried', () => {
+  test('with exponential backoff, which only a stable connection resets', async () => {
+    const clock = new ManualClock();
     clock.chance = 0.999_999;
     let dials = 0;
     let isGood = false;
@@ -78,7 +78,7 @@ describe('a dial that fails is tried again', () => {
     await until(() => dials === 1);
     await observe(7);
     expect(waits).toEqual([50, 100, 200, 400, 800, 1000, 1000]);
-    // A good hello, after which the connection ends at once, as when two processes put each other out.
+    // A successful handshake followed by an immediate disconnect, as when two processes evict each other.
     isGood = true;
     waits.length = 0;
     await observe(3);
@@ -94,16 +94,16 @@ describe('a dial that fails is tried again', () => {
     expect(waits).toEqual([50, 100, 200]);
   });
 
-  test('and waits are spread: any part of the ceiling', async () => {
-    const clock = new HandClock();
+  test('with full jitter', async () => {
+    const clock = new ManualClock();
     clock.chance = 0.25;
     const n1 = await network.open('n1', { listen: null }, clock);
     n1.setPeers(new Map([['n2', '127.0.0.1:1']]));
     await until(() => clock.due.filter((ms) => ms === 12.5).length === 2, 'both lanes wait');
   });
 
-  test('and until then a node that only dials keeps its process from ending', async () => {
-    const clock = new HandClock();
+  test('and the retry timer keeps a dial-only process alive', async () => {
+    const clock = new ManualClock();
     const n1 = await network.open('n1', { listen: null }, clock);
     n1.setPeers(new Map([['n2', '127.0.0.1:1']]));
     await until(() => clock.dueAlive.length === 2, 'both lanes wait');
@@ -111,8 +111,8 @@ describe('a dial that fails is tried again', () => {
     expect(clock.dueAlive).toEqual([]);
   });
 
-  test('when nothing is said over there, after handshakeTimeoutMs', async () => {
-    const clock = new HandClock();
+  test('after handshakeTimeoutMs if the peer does not respond', async () => {
+    const clock = new ManualClock();
     const { address, sockets } = await network.listening();
     const n1 = await network.open('n1', { listen: null, handshakeTimeoutMs: 700 }, clock);
     const events = eventsOf(n1);
@@ -130,14 +130,14 @@ describe('a dial that fails is tried again', () => {
     ['other-cluster', { clusterId: 'others' }],
     ['no-common-protocol', { protocol: { min: 8, max: 9 } }],
     ['malformed-hello', { lane: 'bulk' }],
-  ])('when who answers is not who was dialled: %s', async (reason, wrong) => {
+  ])('if the wrong node responds: %s', async (reason, wrong) => {
     const { address } = await network.listening(
       answering(
         (hello) => encodeGreeting({ kind: 'welcome', hello: { ...hello, from: 'n2', to: 'n1', ...wrong } }),
         () => undefined,
       ),
     );
-    const n1 = await network.open('n1', { listen: null }, new HandClock());
+    const n1 = await network.open('n1', { listen: null }, new ManualClock());
     const events = eventsOf(n1);
     n1.setPeers(new Map([['n2', address]]));
     await until(() => events.length > 0);
@@ -145,18 +145,20 @@ describe('a dial that fails is tried again', () => {
     expect(n1.peers()[0]!.isUp).toBe(false);
   });
 
-  test('a refusal is reported at the side that was refused, in the other’s words', async () => {
+  test('and the rejected side reports the peer’s explanation', async () => {
     const [n1, n2] = [await network.open('n1'), await network.open('n2', { clusterId: 'staging' })];
     const details: string[] = [];
     n2.on('rejected', ({ peer, reason, detail }) => details.push(`${peer} ${reason}: ${detail}`));
     n2.setPeers(new Map([['n1', n1.address!]]));
     await until(() => details.length > 0);
-    expect(details[0]).toBe('n1 other-cluster: n1 said: the other side is of cluster "staging", this node of "tests"');
+    expect(details[0]).toBe(
+      'n1 other-cluster: n1 reported: the remote node is in cluster "staging", but this node is in "tests"',
+    );
   });
 });
 
 describe('nodes that dial each other at once', () => {
-  test('end with one connection a lane, and lose nothing that was sent after up', async () => {
+  test('end with one connection per lane, and lose nothing that was sent after up', async () => {
     for (let round = 0; round < 10; round++) {
       const nodes = [await network.open('a'), await network.open('b'), await network.open('c')];
       const got = nodes.map(() => 0);
@@ -175,7 +177,7 @@ describe('nodes that dial each other at once', () => {
       expect(got).toEqual([4, 4, 4]);
       expect(downs).toEqual([]);
       for (const node of nodes) {
-        const { sockets } = (node as unknown as { introductions: { sockets: Set<Socket> } }).introductions;
+        const { sockets } = (node as unknown as { handshakes: { sockets: Set<Socket> } }).handshakes;
         expect(sockets.size).toBe(4);
       }
       await network.dispose();
@@ -183,16 +185,16 @@ describe('nodes that dial each other at once', () => {
   });
 });
 
-describe('a link that dies', () => {
-  test('without a reset is noticed within idleTimeoutMs and a quarter of heartbeatMs, on both sides, and comes back', async () => {
-    const clock = new HandClock();
+describe('failure detection', () => {
+  test('a blackholed link is detected on both sides within idleTimeoutMs plus a quarter of heartbeatMs, and reconnects', async () => {
+    const clock = new ManualClock();
     const [n1, n2] = [
       await network.open('n1', { idleTimeoutMs: 1000, heartbeatMs: 200 }, clock),
       await network.open('n2', { idleTimeoutMs: 1000, heartbeatMs: 200 }, clock),
     ];
     const wire = await network.wire(n2.address!);
     n1.setPeers(new Map([['n2', wire.address]]));
-    // n2 knows n1 and doesn't reach it: all goes over the wire.
+    // n2 cannot dial n1, so all traffic goes through the proxy.
     n2.setPeers(new Map([['n1', '127.0.0.1:1']]));
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
     const [at1, at2] = [eventsOf(n1), eventsOf(n2)];
@@ -221,8 +223,8 @@ describe('a link that dies', () => {
     expect(isUp(n1, 'n2') && isUp(n2, 'n1')).toBe(true);
   });
 
-  test('is not seen where there is none: an impatient peer hears from a patient one in time', async () => {
-    const clock = new HandClock();
+  test('a peer with a shorter idle timeout receives heartbeats in time', async () => {
+    const clock = new ManualClock();
     const [n1, n2] = [
       await network.open('n1', { idleTimeoutMs: 60_000, heartbeatMs: 20_000 }, clock),
       await network.open('n2', { idleTimeoutMs: 400 }, clock),
@@ -237,10 +239,10 @@ describe('a link that dies', () => {
     expect(events).toEqual([[], []]);
   });
 
-  test('a peer that wants frequent beats leaves no fast timer behind', async () => {
-    const clock = new HandClock();
+  test('the heartbeat timer slows down after a peer with a short timeout leaves', async () => {
+    const clock = new ManualClock();
     const n1 = await network.open('n1', { idleTimeoutMs: 60_000, heartbeatMs: 20_000 }, clock);
-    const n2 = await network.open('n2', { idleTimeoutMs: 20 }, new HandClock());
+    const n2 = await network.open('n2', { idleTimeoutMs: 20 }, new ManualClock());
     network.introduce(n1, n2);
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
     expect(clock.due[0]).toBe(1);
@@ -249,8 +251,8 @@ describe('a link that dies', () => {
     expect(clock.due.filter((ms) => ms < 200)).toEqual([]);
   });
 
-  test('is not seen in a stall of our own: what the peers said in it is read first', async () => {
-    const [slow, clock] = [new HandClock(), new HandClock()];
+  test('after a process pause, buffered heartbeats are read before peers are declared down', async () => {
+    const [slow, clock] = [new ManualClock(), new ManualClock()];
     const n1 = await network.open('n1', { idleTimeoutMs: 1000, heartbeatMs: 200 }, slow);
     const n2 = await network.open('n2', { idleTimeoutMs: 60_000, heartbeatMs: 200 }, clock);
     network.introduce(n1, n2);

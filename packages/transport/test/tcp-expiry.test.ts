@@ -1,8 +1,8 @@
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import type { TransportWarning } from '../src/index.js';
-import { chainOf, isRunningOut } from '../src/tcp/expiry.js';
-import { HandClock, isUp, Network, until } from './tcp-network.js';
+import { chainOf, expiresSoon } from '../src/tcp/expiry.js';
+import { ManualClock, isUp, Network, until } from './tcp-network.js';
 
 const network = new Network();
 const DAY = 86_400_000;
@@ -15,18 +15,18 @@ test.each([
   [1, 0.3, false],
   [1, 0.2, true],
   [1, -1, true],
-])('of %d days, with %d left, a certificate runs out soon: %s', (life, left, isSoon) => {
+])('a certificate valid for %d days with %d left expires soon: %s', (life, left, isSoon) => {
   const now = 1e12;
-  expect(isRunningOut({ from: now + (left - life) * DAY, to: now + left * DAY }, now)).toBe(isSoon);
+  expect(expiresSoon({ from: now + (left - life) * DAY, to: now + left * DAY }, now)).toBe(isSoon);
 });
 
-describeWith([OPENSSL], 'a certificate that runs out soon', () => {
+describeWith([OPENSSL], 'a certificate that expires soon', () => {
   let authority: Authority;
   beforeAll(() => {
     authority = new Authority();
   });
   afterAll(() => authority.dispose());
-  // The clock on the wall alone: `until` waits by it, and it goes on.
+  // Fake only the wall clock, and let it advance, because `until` uses it.
   const began = Date.now();
   let ahead = 0;
   beforeEach(() => {
@@ -38,8 +38,8 @@ describeWith([OPENSSL], 'a certificate that runs out soon', () => {
     await network.dispose();
   });
 
-  test('is told by its node, while it runs, and no more once it is replaced', async () => {
-    const clock = new HandClock();
+  test('is reported by its running node until it is replaced', async () => {
+    const clock = new ManualClock();
     const tls = authority.issue({ names: ['DNS:n1'], days: 1 });
     const n1 = await network.open('n1', { tls, idleTimeoutMs: 1e9, heartbeatMs: 1e8 }, clock);
     const told: TransportWarning[] = [];
@@ -49,7 +49,7 @@ describeWith([OPENSSL], 'a certificate that runs out soon', () => {
     ahead = 0.9 * DAY;
     await clock.advance(3_600_000);
     expect(told).toMatchObject([{ kind: 'certificate', peer: 'n1' }]);
-    expect(told[0]!.detail).toMatch(/^The certificate of n1 runs out on 20\d\d-.*Z\. Have it signed again$/);
+    expect(told[0]!.detail).toMatch(/^The certificate of n1 expires on 20\d\d-.*Z\. Renew it$/);
     await clock.advance(10 * 3_600_000);
     expect(told).toHaveLength(1);
     n1.setCredentials(authority.issue({ names: ['DNS:n1'], days: 90 }));
@@ -57,7 +57,7 @@ describeWith([OPENSSL], 'a certificate that runs out soon', () => {
     expect(n1.warnings!()).toEqual([]);
   });
 
-  test('is told by the peers that it is shown to', async () => {
+  test('is reported by the peers that receive it', async () => {
     const n1 = await network.open('n1', { tls: authority.issue({ names: ['DNS:n1'] }) });
     const n2 = await network.open('n2', { tls: authority.issue({ names: ['DNS:n2'], days: 1 }) });
     ahead = 0.9 * DAY;
@@ -66,7 +66,7 @@ describeWith([OPENSSL], 'a certificate that runs out soon', () => {
     expect(n1.warnings!()).toMatchObject([{ kind: 'certificate', peer: 'n2' }]);
   });
 
-  test('may be that of the authority', () => {
+  test('can be the CA’s certificate', () => {
     const { cert, ca } = authority.issue({ names: ['DNS:n1'], days: 90 });
     const other = new Authority();
     const [own, theirs] = chainOf(cert, [other.ca, `junk\n${ca}`]);

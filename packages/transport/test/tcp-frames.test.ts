@@ -5,7 +5,7 @@ import { fuzzFrames } from './tcp-fuzz.js';
 
 const MAX = 1000;
 
-/** A reader, and what it handed out. */
+/** Creates a reader and records its output. */
 function reading(maxFrameBytes = MAX): { reader: FrameReader; frames: Uint8Array[]; goodbyes: string[] } {
   const frames: Uint8Array[] = [];
   const goodbyes: string[] = [];
@@ -34,7 +34,7 @@ const announced = (length: number): Uint8Array => {
 };
 
 describe('frames on a stream', () => {
-  test('come out whole and in order, wherever the stream is cut', () => {
+  test('are decoded intact and in order, wherever the stream is split', () => {
     const body = fc.uint8Array({ maxLength: 60 });
     const piece = fc.oneof(body, fc.constant('beat' as const));
     fc.assert(
@@ -59,7 +59,7 @@ describe('frames on a stream', () => {
     );
   });
 
-  test('of the largest size pass, and one byte more is refused before anything is kept for it', () => {
+  test('of the maximum size are accepted, and a larger one is rejected before it is buffered', () => {
     const { reader, frames } = reading();
     reader.push(framed(new Uint8Array(MAX)));
     expect(frames).toHaveLength(1);
@@ -69,7 +69,7 @@ describe('frames on a stream', () => {
     expect(frames).toHaveLength(1);
   });
 
-  test('a length that comes in two parts is checked all the same', () => {
+  test('a length split across two chunks is still checked', () => {
     const { reader } = reading();
     reader.push(announced(MAX + 1).subarray(0, 3));
     expect(reader.fault).toBeNull();
@@ -85,7 +85,7 @@ describe('frames on a stream', () => {
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(1 << 20);
   });
 
-  test('a frame that trickles in holds on to about what came, not to a chunk for each byte', () => {
+  test('a frame that arrives byte by byte does not retain a chunk per byte', () => {
     const { reader, frames } = reading(1 << 20);
     reader.push(announced(20_000));
     const chunk = new Uint8Array(65_536);
@@ -108,7 +108,7 @@ describe('frames on a stream', () => {
     );
   });
 
-  test('a frame is not written again by those that come after it', () => {
+  test('a delivered frame is not overwritten by later frames', () => {
     const { reader, frames } = reading(30_000);
     for (let i = 0; i < 50; i++)
       reader.push(new Uint8Array(framed(...Array.from({ length: 100 }, () => new Uint8Array(300).fill(i)))));
@@ -122,14 +122,14 @@ describe('frames on a stream', () => {
     expect(goodbyes).toEqual(['superseded']);
   });
 
-  test('a signal that is not known is a fault, and nothing behind it is read', () => {
+  test('an unknown signal is an error, and stops the reader', () => {
     const { reader, frames } = reading();
     reader.push(Buffer.concat([announced(0xffff_fff1), framed(new Uint8Array(1))]));
     expect(reader.fault).toBe('malformed-frame');
     expect(frames).toEqual([]);
   });
 
-  test('20,000 fuzzed frames crash, hang and over-allocate nothing', () => {
+  test('20,000 fuzzed frames cause no crash, hang or excessive allocation', () => {
     expect(fuzzFrames({ frames: 20_000, seed: 20_261 }).handedOut).toBeGreaterThan(1000);
   });
 });

@@ -4,7 +4,7 @@ import { fuzzFrames } from './tcp-fuzz.js';
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 
 test.each(Array.from({ length: 10 * scale }, (_, i) => [i + 1]))(
-  '100,000 fuzzed frames crash, hang and over-allocate nothing, seed %i',
+  '100,000 fuzzed frames cause no crash, hang or excessive allocation, seed %i',
   (seed) => {
     const before = process.memoryUsage().arrayBuffers;
     const { handedOut, faults } = fuzzFrames({ frames: 100_000, seed });

@@ -4,8 +4,8 @@ import { FrameReader, writeLength } from '../src/tcp/frames.js';
 const MAX_FRAME_BYTES = 5000;
 
 /**
- * Streams of frames, of which some are damaged in their length, their end or their place, in chunks of any size. Throws when
- * a reader hands out what is too large, or goes on after a fault; gives back how much came out.
+ * Feeds the reader streams of frames, some of them corrupted, in chunks of random size. Throws if it delivers an
+ * oversized frame or continues after an error. Returns the number of delivered frames and errors.
  */
 export function fuzzFrames({ frames, seed }: { frames: number; seed: number }): { handedOut: number; faults: number } {
   const random = new Random(seed);

@@ -3,7 +3,7 @@ import { codecLaws } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
 import { encodeGreeting, type Greeting, GreetingReader, type Hello, readHello, writeHello } from '../src/tcp/hello.js';
 import { codeOf, REASONS, reasonOf } from '../src/tcp/reason.js';
-import { type Expectation, judgeHello } from '../src/tcp/validate-handshake.js';
+import { type Expectation, validateHello } from '../src/tcp/validate-handshake.js';
 
 const hello: Hello = {
   protocol: { min: 1, max: 3 },
@@ -37,7 +37,7 @@ const greetings: readonly Greeting[] = [
   { kind: 'refusal', reason: 'other-cluster', detail: 'cluster "a" met "b"' },
 ];
 
-describe('greetings', () => {
+describe('handshake messages', () => {
   // A reason of a later version reads as `broken`, so that an old node understands that it was refused.
   for (const law of codecLaws({
     encode(value: Hello) {
@@ -52,7 +52,7 @@ describe('greetings', () => {
     test(law.name, law.check);
 
   test.each([1, 2, 5, 11, 13, 1000])(
-    'are read from chunks of %i bytes, and what comes behind them is left over',
+    'are decoded from chunks of %i bytes, and trailing bytes are preserved',
     (chunkBytes) => {
       for (const greeting of greetings) {
         const bytes = encodeGreeting(greeting);
@@ -66,18 +66,18 @@ describe('greetings', () => {
   );
 
   test.each<[string, Uint8Array, string]>([
-    ['a request of HTTP', Buffer.from('G'), 'not-dsys'],
-    ['a client of TLS', Buffer.from([0x16]), 'not-dsys'],
-    ['a carrier of another version', Buffer.from('dsystcp\n\x02'), 'other-carrier-version'],
-    ['a kind that there is not', Buffer.from('dsystcp\n\x01\x09'), 'malformed-hello'],
+    ['an HTTP request', Buffer.from('G'), 'not-dsys'],
+    ['a TLS client hello', Buffer.from([0x16]), 'not-dsys'],
+    ['another format version', Buffer.from('dsystcp\n\x02'), 'other-carrier-version'],
+    ['an unknown kind', Buffer.from('dsystcp\n\x01\x09'), 'malformed-hello'],
     ['a body beyond the maximum', Buffer.from('dsystcp\n\x01\x01\x01\x08'), 'malformed-hello'],
-    ['a body that is no hello', Buffer.from('dsystcp\n\x01\x01\x02\x00\x07\x01'), 'malformed-hello'],
-  ])('%s is refused at the first byte that shows it', (_, bytes, fault) => {
+    ['a malformed body', Buffer.from('dsystcp\n\x01\x01\x02\x00\x07\x01'), 'malformed-hello'],
+  ])('%s is rejected at the first invalid byte', (_, bytes, fault) => {
     expect(read(bytes.subarray(0, -1))).toBe('more');
     expect(read(bytes)).toMatchObject({ fault });
   });
 
-  test('a refusal that quotes half a surrogate pair, or far too much, is still sent', () => {
+  test('a refusal with a lone surrogate or an oversized detail can still be encoded', () => {
     const detail = `\ud800${'x'.repeat(5000)}`;
     expect(read(encodeGreeting({ kind: 'refusal', reason: 'stale', detail }))).toMatchObject({
       greeting: { kind: 'refusal', reason: 'stale' },
@@ -99,7 +99,7 @@ describe('greetings', () => {
     expect(reasonOf(200)).toBe('broken');
   });
 
-  test('the bytes of version 1 are a promise', () => {
+  test('the version 1 encoding is stable', () => {
     expect(Buffer.from(encodeGreeting({ kind: 'hello', hello })).toString('hex')).toBe(
       '647379737463700a01012e00' +
         '0103' + // protocol
@@ -117,7 +117,7 @@ describe('greetings', () => {
   });
 });
 
-describe('a hello is judged', () => {
+describe('handshake validation', () => {
   const expected: Expectation = {
     self: 'n2',
     clusterId: 'tests',
@@ -127,9 +127,9 @@ describe('a hello is judged', () => {
     names: null,
   };
 
-  test('and taken with the highest version that both speak', () => {
-    expect(judgeHello(hello, expected)).toEqual({ protocol: 3 });
-    expect(judgeHello({ ...hello, protocol: { min: 5, max: 9 } }, expected)).toEqual({ protocol: 5 });
+  test('negotiates the highest common protocol version', () => {
+    expect(validateHello(hello, expected)).toEqual({ protocol: 3 });
+    expect(validateHello({ ...hello, protocol: { min: 5, max: 9 } }, expected)).toEqual({ protocol: 5 });
   });
 
   test.each<[string, Partial<Hello>, Partial<Expectation>]>([
@@ -144,15 +144,17 @@ describe('a hello is judged', () => {
     ['certificate-name', {}, { names: [] }],
     ['certificate-name', {}, { names: ['N1'] }],
     ['certificate-name', {}, { names: ['*'] }],
-  ])('and refused: %s (%j, %j)', (fault, said, wanted) => {
-    expect(judgeHello({ ...hello, ...said }, { ...expected, ...wanted })).toMatchObject({ fault });
+  ])('rejects with %s (%j, %j)', (fault, said, wanted) => {
+    expect(validateHello({ ...hello, ...said }, { ...expected, ...wanted })).toMatchObject({ fault });
   });
 
-  test('and what is wrong is said with both sides of it, cut short', () => {
-    const long = judgeHello({ ...hello, clusterId: 'x'.repeat(255) }, expected);
-    expect('detail' in long && long.detail.length).toBeLessThan(120);
-    expect(judgeHello({ ...hello, protocol: { min: 6, max: 7 } }, expected)).toMatchObject({
-      detail: 'the other side speaks versions 6..7, this node versions 2..5',
+  test('reports both the actual and the expected value, truncated', () => {
+    const long = validateHello({ ...hello, clusterId: 'x'.repeat(255) }, expected);
+    expect(long).toMatchObject({
+      detail: `the remote node is in cluster "${'x'.repeat(60)}", but this node is in "tests"`,
+    });
+    expect(validateHello({ ...hello, protocol: { min: 6, max: 7 } }, expected)).toMatchObject({
+      detail: 'the remote node supports versions 6..7, but this node supports versions 2..5',
     });
   });
 });

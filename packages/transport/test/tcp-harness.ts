@@ -1,4 +1,6 @@
-/** Nodes on TCP for the suite. Each dials each other through a wire of its own, which can be held or cut. */
+/**
+ * Conformance harness for TCP. Each node dials each other node through a separate proxy, which can be stalled or cut.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Transport } from '../src/index.js';
 import type { Credentials, TcpOptions, TcpTransport } from '../src/tcp/index.js';

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { goodbye } from '../src/tcp/frames.js';
 import { encodeGreeting } from '../src/tcp/hello.js';
 import type { TcpTransport } from '../src/tcp/index.js';
-import { type HandClock, isUp, Network, type Stranger, turns, until } from './tcp-network.js';
+import { type ManualClock, isUp, Network, type Stranger, turns, until } from './tcp-network.js';
 import { answer, framed, honest, lonelyNode, reasonTold, said } from './tcp-unauthenticated.js';
 
 const network = new Network();
@@ -10,17 +10,17 @@ afterEach(() => network.dispose());
 
 const node = (options?: Parameters<typeof lonelyNode>[1]) => lonelyNode(network, options);
 
-describe('who comes is refused, told why, and reported:', () => {
+describe('a connection is rejected with a reason and reported:', () => {
   test.each<[string, Uint8Array, string, string | null]>([
     ['another program', Buffer.from('GET / HTTP/1.1\r\nhost: n1\r\n\r\n'), 'not-dsys', null],
-    ['a carrier of another version', Buffer.from('dsystcp\n\x02\x01\x00\x00'), 'other-carrier-version', null],
-    ['a hello that makes no sense', Buffer.from('dsystcp\n\x01\x01\x03\x00\x01\x00\x00'), 'malformed-hello', null],
+    ['another format version', Buffer.from('dsystcp\n\x02\x01\x00\x00'), 'other-carrier-version', null],
+    ['a malformed hello', Buffer.from('dsystcp\n\x01\x01\x03\x00\x01\x00\x00'), 'malformed-hello', null],
     ['a welcome where a hello is due', encodeGreeting({ kind: 'welcome', hello: honest }), 'malformed-hello', null],
     ['a node of another cluster', said({ clusterId: 'production' }), 'other-cluster', 'n2'],
-    ['one that speaks no version of ours', said({ protocol: { min: 4, max: 9 } }), 'no-common-protocol', 'n2'],
-    ['one that looks for another node', said({ to: 'n3' }), 'wrong-node', 'n2'],
-    ['one that says that it is we', said({ from: 'n1' }), 'own-id', 'n1'],
-    ['one that is no peer', said({ from: 'n9' }), 'unknown-node', 'n9'],
+    ['no common protocol version', said({ protocol: { min: 4, max: 9 } }), 'no-common-protocol', 'n2'],
+    ['a node that expects another node', said({ to: 'n3' }), 'wrong-node', 'n2'],
+    ['a node with our own ID', said({ from: 'n1' }), 'own-id', 'n1'],
+    ['an unknown node', said({ from: 'n9' }), 'unknown-node', 'n9'],
   ])('%s', async (_, bytes, reason, peer) => {
     const { n1, events } = await node();
     const stranger = await network.stranger(n1);
@@ -31,7 +31,7 @@ describe('who comes is refused, told why, and reported:', () => {
     expect(n1.counters().rejections).toBe(1);
   });
 
-  test('an earlier boot and an earlier incarnation of a node that was met', async () => {
+  test('an older boot or incarnation of a known node', async () => {
     const { n1, events } = await node();
     const first = await network.stranger(n1);
     first.socket.write(said({ incarnation: 2, boot: 5 }));
@@ -45,7 +45,7 @@ describe('who comes is refused, told why, and reported:', () => {
       await until(() => stranger.isClosed, 'the refusal');
       expect(answer(stranger)).toMatchObject({
         reason: 'stale',
-        detail: `the other side has incarnation ${life.incarnation}, boot ${life.boot}, but incarnation 2, boot 5 was seen already`,
+        detail: `the remote node has incarnation ${life.incarnation}, boot ${life.boot}, but incarnation 2, boot 5 has already connected`,
       });
     }
     first.socket.destroy();
@@ -55,7 +55,7 @@ describe('who comes is refused, told why, and reported:', () => {
     expect(events.filter((event) => event === 'rejected n2 stale')).toHaveLength(3);
   });
 
-  test('a hello that never ends, and one that comes a byte a second', async () => {
+  test('an incomplete hello, and one that arrives at one byte per second', async () => {
     const { n1, events, clock } = await node({ handshakeTimeoutMs: 2000 });
     const [silent, trickling] = [await network.stranger(n1), await network.stranger(n1)];
     const bytes = said();
@@ -72,10 +72,10 @@ describe('who comes is refused, told why, and reported:', () => {
   });
 });
 
-describe('a peer that was let in is put out', () => {
+describe('an admitted peer is disconnected', () => {
   async function letIn(
     options: Parameters<typeof node>[0] = {},
-  ): Promise<{ peer: Stranger; events: string[]; clock: HandClock; n1: TcpTransport; frames: Uint8Array[] }> {
+  ): Promise<{ peer: Stranger; events: string[]; clock: ManualClock; n1: TcpTransport; frames: Uint8Array[] }> {
     const { n1, events, clock } = await node(options);
     const frames: Uint8Array[] = [];
     n1.receive((_, frame) => frames.push(frame));
@@ -100,14 +100,14 @@ describe('a peer that was let in is put out', () => {
     expect(frames).toHaveLength(1);
   });
 
-  test('for a signal that nobody knows', async () => {
+  test('for an unknown signal', async () => {
     const { peer, events } = await letIn();
     peer.socket.write(Buffer.from([0xff, 0xff, 0xff, 0xff]));
     await until(() => peer.isClosed);
     expect(events).toEqual(['up n2', 'rejected n2 malformed-frame', 'down n2 malformed-frame']);
   });
 
-  test('for a frame that comes a byte a second and has had its time', async () => {
+  test('for a frame that trickles in for longer than frameTimeoutMs', async () => {
     const { peer, events, clock, n1 } = await letIn({ frameTimeoutMs: 5000, idleTimeoutMs: 2000 });
     const bytes = framed(new Uint8Array(100));
     for (let second = 0; second < 6 && !events.includes('rejected n2 slow-frame'); second++) {
@@ -128,7 +128,7 @@ describe('a peer that was let in is put out', () => {
     expect(events).toEqual(['up n2', 'down n2 silent']);
   });
 
-  test('and its newer connection takes its place, of the same boot too', async () => {
+  test('when a newer connection replaces it, even with the same boot', async () => {
     const { peer, events, n1, frames } = await letIn();
     const newer = await network.stranger(n1);
     newer.socket.write(said({ serial: 3 }));
@@ -144,7 +144,7 @@ describe('a peer that was let in is put out', () => {
     expect(isUp(n1, 'n2')).toBe(true);
   });
 
-  test('and of a later life both lanes are new: nothing of the earlier one is heard on the other lane', async () => {
+  test('on both lanes when a newer process connects on one', async () => {
     const { n1, events } = await letIn();
     const later = await network.stranger(n1);
     later.socket.write(said({ boot: 2 }));
@@ -156,7 +156,7 @@ describe('a peer that was let in is put out', () => {
   test.each([
     ['close', (n1: TcpTransport) => void n1.close()],
     ['setPeers', (n1: TcpTransport) => n1.setPeers(new Map())],
-  ])('and whoever calls %s when told of it is obeyed, though a newer connection is coming up', async (_, act) => {
+  ])('and calling %s from the down listener takes effect, although a newer connection is coming up', async (_, act) => {
     for (const life of [{ serial: 3 }, { boot: 2 }]) {
       const { peer, n1, frames } = await letIn();
       n1.on('down', () => act(n1));

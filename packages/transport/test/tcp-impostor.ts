@@ -3,7 +3,7 @@ import type { SendResult, Transport } from '../src/index.js';
 import { encodeGreeting } from '../src/tcp/hello.js';
 import type { Credentials } from '../src/tcp/index.js';
 
-/** Says that it is one node and shows the certificate of another; what it sends it sends, whether it was let in or not. */
+/** Presents one node's ID with another node's certificate, and sends frames whether or not it was admitted. */
 export async function openImpostor({
   claimed,
   target,

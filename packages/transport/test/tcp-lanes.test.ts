@@ -6,7 +6,7 @@ const network = new Network();
 afterEach(() => network.dispose());
 
 describe('lanes', () => {
-  test('a control frame passes a snapshot of 64 MiB that is on its way', async () => {
+  test('a control frame overtakes an in-flight 64 MiB snapshot', async () => {
     const limits = { maxFrameBytes: 1 << 20, maxQueueBytes: 96 << 20 };
     const [n1, n2] = [await network.open('n1', limits), await network.open('n2', limits)];
     network.introduce(n1, n2);
@@ -24,12 +24,12 @@ describe('lanes', () => {
     await until(() => passed.length === 1);
     n1.send('n2', Uint8Array.of(1));
     await until(() => bulk === 64 << 20 && passed.length === 2);
-    // What the event loop hands over in one turn, and what the system had read, may come before it: not the snapshot.
+    // Only data that the kernel had already received may precede it, not the whole snapshot.
     expect(passed[0]).toBeLessThan(16 << 20);
     expect(passed[1]).toBeLessThan(32 << 20);
   });
 
-  test('what is sent in one turn of the event loop leaves in one write', async () => {
+  test('frames sent in one event-loop turn share one write', async () => {
     const [n1, n2] = [await network.open('n1'), await network.open('n2')];
     network.introduce(n1, n2);
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
@@ -53,7 +53,7 @@ describe('lanes', () => {
     expect(writes).toBe(1);
   });
 
-  test('a lane that breaks alone takes the peer down until it is back; the other lane goes on', async () => {
+  test('if one lane disconnects, the peer is down until it reconnects, and the other lane keeps working', async () => {
     const [n1, n2] = [await network.open('n1'), await network.open('n2')];
     network.introduce(n1, n2);
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
@@ -72,7 +72,7 @@ describe('lanes', () => {
     expect(events).toEqual(['down n2 broken', 'up n2']);
   });
 
-  test('what waits on a lane that breaks is counted, and nothing of it is sent later', async () => {
+  test('frames queued on a lane that disconnects are counted as dropped and never sent', async () => {
     const [n1, n2] = [await network.open('n1'), await network.open('n2')];
     const wire = await network.wire(n2.address!);
     n1.setPeers(new Map([['n2', wire.address]]));
@@ -83,7 +83,7 @@ describe('lanes', () => {
     n2.receive((_, frame) => got.push(frame[0]!));
     wire.hold('toDialled', true);
     for (let i = 0; i < 4; i++) n1.send('n2', new Uint8Array(7 << 20).fill(1), 'bulk');
-    // What the system takes on the way it takes soon: then nothing moves any more.
+    // Wait until the kernel buffers are full.
     const held = (): number => n1.peers()[0]!.bulkBytes;
     for (let before = -1; before !== held(); ) {
       before = held();

@@ -1,4 +1,4 @@
-/** What the tests of TCP have in common: a clock that is moved by hand, nodes, and a wire that can be cut or swallow. */
+/** Shared helpers of the TCP tests: a fake clock, nodes, and a proxy that can cut or blackhole connections. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setImmediate as turn } from 'node:timers/promises';
 import { thisMachine } from '../src/driver/this-machine.js';
@@ -7,7 +7,7 @@ import type { TcpOptions, TcpTransport } from '../src/tcp/index.js';
 import { openTcpOn } from '../src/tcp/open.js';
 
 /** Time stands still until a test moves it. */
-export class HandClock implements Machine {
+export class ManualClock implements Machine {
   time = 1000;
   /** What `random` gives. */
   chance = 0.5;
@@ -58,16 +58,16 @@ export class HandClock implements Machine {
   }
 }
 
-/** Lets the event loop go round so many times. */
+/** Waits for this many event-loop turns. */
 export async function turns(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await turn();
 }
 
-/** Waits until it is so, by turns of the event loop, and fails after very many. */
-export async function until(isSo: () => boolean, what = 'what was awaited'): Promise<void> {
+/** Polls once per event-loop turn until the condition holds, and fails after 20 seconds. */
+export async function until(isSo: () => boolean, what = 'the condition'): Promise<void> {
   const began = Date.now();
   while (!isSo()) {
-    if (Date.now() - began > 20_000) throw new Error(`${what} did not come about`);
+    if (Date.now() - began > 20_000) throw new Error(`timed out waiting for ${what}`);
     await turn();
   }
 }
@@ -76,7 +76,7 @@ export async function until(isSo: () => boolean, what = 'what was awaited'): Pro
 export class Network {
   private readonly closers: (() => Promise<void> | void)[] = [];
 
-  /** Opens a node that nobody knows yet. */
+  /** Opens a node that no peer knows yet. */
   async open(self: string, options: Partial<TcpOptions> = {}, machine: Machine = thisMachine): Promise<TcpTransport> {
     const transport = await openTcpOn(machine, {
       self,
@@ -104,7 +104,7 @@ export class Network {
     return wire;
   }
 
-  /** A server by hand, and the sockets that it was given. */
+  /** Starts a raw server and records its accepted sockets. */
   async listening(
     onSocket: (socket: Socket) => void = () => undefined,
   ): Promise<{ address: string; sockets: Socket[] }> {
@@ -135,7 +135,7 @@ export class Network {
   }
 }
 
-/** What happened at a node, as `up n2`, `rejected n2 stale`, `dropped n2 control 3 down`. */
+/** Collects a node's events as strings such as `up n2`, `rejected n2 stale` and `dropped n2 control 3 down`. */
 export function eventsOf(node: TcpTransport): string[] {
   const events: string[] = [];
   node.on('up', ({ peer }) => events.push(`up ${peer}`));
@@ -153,7 +153,7 @@ function split(address: string): { host: string; port: number } {
   return { host: address.slice(0, at), port: Number(address.slice(at + 1)) };
 }
 
-/** A connection by hand, which says what a test wants it to say. */
+/** A raw client connection that sends the bytes that the test chooses. */
 export class Stranger {
   readonly socket: Socket;
   readonly chunks: Buffer[] = [];
@@ -180,14 +180,14 @@ export class Stranger {
   }
 }
 
-/** Stands between a node and those who dial it: passes bytes on, holds them back, swallows them, or is cut. */
+/** A TCP proxy in front of a node. It can forward, stall, blackhole or cut connections. */
 export class Wire {
   private readonly to: string;
   private readonly server: Server;
   private readonly pairs = new Set<{ readonly near: Socket; readonly far: Socket }>();
   private isCut = false;
   private swallows = false;
-  /** Held back: what is on its way to the dialled node, or to the one that dialled. */
+  /** The stalled directions. */
   private held = { toDialled: false, toDialler: false };
   /** How many connections were made. */
   dials = 0;
@@ -205,7 +205,7 @@ export class Wire {
     return `127.0.0.1:${(this.server.address() as { port: number }).port}`;
   }
 
-  /** Breaks what stands, and lets nobody through until `mend`. */
+  /** Closes existing connections, and refuses new ones until `mend`. */
   cut(): void {
     this.isCut = true;
     for (const { near, far } of this.pairs) {
@@ -219,7 +219,7 @@ export class Wire {
     this.swallows = false;
   }
 
-  /** From now on all bytes disappear, and nobody is told; connections are still taken. */
+  /** Silently discards all bytes from now on. Connections are still accepted. */
   swallow(): void {
     this.swallows = true;
   }

@@ -1,4 +1,4 @@
-/** A node in a process of its own, for tests that stop or kill it. Its parent says whom to know. */
+/** A node in a separate process, for tests that suspend or kill it. Its parent configures its peers. */
 import { openTcp } from '../src/tcp/index.js';
 
 async function main(): Promise<void> {

@@ -1,13 +1,13 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { eventsOf, HandClock, isUp, Network, turns, until } from './tcp-network.js';
+import { eventsOf, ManualClock, isUp, Network, turns, until } from './tcp-network.js';
 
 const network = new Network();
 afterEach(() => network.dispose());
 
 describe('setPeers', () => {
-  test('goes to a new address while the old one is being dialled', async () => {
+  test('switches to a new address while the old one is being dialed', async () => {
     const { address } = await network.listening();
-    const [n1, n2] = [await network.open('n1', { listen: null }, new HandClock()), await network.open('n2')];
+    const [n1, n2] = [await network.open('n1', { listen: null }, new ManualClock()), await network.open('n2')];
     n2.setPeers(new Map([['n1', '127.0.0.1:1']]));
     n1.setPeers(new Map([['n2', address]]));
     await turns(20);
@@ -26,7 +26,7 @@ describe('setPeers', () => {
     expect(n1.peers()[0]!.address).toBe('127.0.0.1:1');
   });
 
-  test('throws for what is no peer, and changes nothing', async () => {
+  test('throws for an invalid peer, and changes nothing', async () => {
     const [n1, n2] = [await network.open('n1'), await network.open('n2')];
     network.introduce(n1, n2);
     await until(() => isUp(n1, 'n2'));
@@ -35,7 +35,7 @@ describe('setPeers', () => {
     expect(isUp(n1, 'n2')).toBe(true);
   });
 
-  test('tells a peer that was left out, which is then refused until it is named again', async () => {
+  test('notifies a removed peer, and rejects it until it is added again', async () => {
     const [n1, n2] = [await network.open('n1'), await network.open('n2')];
     network.introduce(n1, n2);
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
@@ -64,7 +64,7 @@ describe('opening', () => {
     ['maxWaiting', { maxWaiting: 0 }],
     ['peers', { peers: { n2: '127.0.0.1:1' } }],
     ['peers[n2]', { peers: new Map([['n2', '127.0.0.1']]) }],
-  ])('refuses a bad %s by its name', async (option, bad) => {
+  ])('rejects an invalid %s with its name', async (option, bad) => {
     await expect(network.open('n1', bad)).rejects.toMatchObject({ code: 'bad-option', option });
   });
 
@@ -72,11 +72,11 @@ describe('opening', () => {
     const n1 = await network.open('n1');
     await expect(network.open('n2', { listen: n1.address! })).rejects.toMatchObject({
       code: 'EADDRINUSE',
-      message: expect.stringContaining('is this node running already?'),
+      message: expect.stringContaining('check whether this node is already running'),
     });
   });
 
-  test('on a free port tells which, of IPv6 too; without listening there is none', async () => {
+  test('reports the chosen port, also for IPv6, and no address if it does not listen', async () => {
     expect((await network.open('n1')).address).toMatch(/^127\.0\.0\.1:[1-9]\d+$/);
     expect((await network.open('n2', { listen: '[::1]:0' })).address).toMatch(/^\[::1\]:[1-9]\d+$/);
     expect((await network.open('n3', { listen: null })).address).toBeNull();

@@ -22,7 +22,7 @@ async function parent(options: Parameters<Network['open']>[1]): Promise<TcpTrans
   return node;
 }
 
-test('a process that is stopped, and says nothing, is noticed within idleTimeoutMs and a quarter of heartbeatMs', async () => {
+test('a suspended process is detected within idleTimeoutMs plus a quarter of heartbeatMs', async () => {
   const idleTimeoutMs = 400;
   const node = await parent({ idleTimeoutMs, heartbeatMs: 100 });
   const events = eventsOf(node);
@@ -37,7 +37,7 @@ test('a process that is stopped, and says nothing, is noticed within idleTimeout
   await until(() => isUp(node, 'child'), 'it goes on');
 });
 
-test('a process that is killed is noticed at once', async () => {
+test('a killed process is detected immediately', async () => {
   const node = await parent({ idleTimeoutMs: 60_000 });
   const events = eventsOf(node);
   child!.kill('SIGKILL');

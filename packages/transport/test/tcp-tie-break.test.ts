@@ -14,28 +14,23 @@ describe('of two connections of one node', () => {
     ['a lower boot loses', claim({ boot: 5 }), claim({ boot: 4, serial: 9 }), 'stale'],
     ['a higher incarnation wins, whatever the boot', claim({ boot: 9 }), claim({ incarnation: 2 }), 'take'],
     ['a lower incarnation loses, whatever the boot', claim({ incarnation: 2 }), claim({ boot: 9 }), 'stale'],
-    ['of one boot opened twice the newer hello wins', claim({ serial: 9 }), claim({ session: 2 }), 'take'],
-    ['the one on which it spoke last wins', claim({ serial: 3 }), claim({ serial: 4 }), 'take'],
-    ['a hello that the network held back loses', claim({ serial: 4 }), claim({ serial: 3 }), 'duplicate'],
-    [
-      'it dialled after it had given up the one that we dialled',
-      claim({ serial: 3 }, 'n1'),
-      claim({ serial: 4 }),
-      'take',
-    ],
-    ['dialled at once, the lower id’s dial stays', claim({ serial: 3 }, 'n1'), claim({ serial: 2 }), 'duplicate'],
+    ['for the same boot opened twice, the newer hello wins', claim({ serial: 9 }), claim({ session: 2 }), 'take'],
+    ['the higher serial number wins', claim({ serial: 3 }), claim({ serial: 4 }), 'take'],
+    ['a delayed hello loses', claim({ serial: 4 }), claim({ serial: 3 }), 'duplicate'],
+    ['the peer’s dial wins if it had abandoned ours', claim({ serial: 3 }, 'n1'), claim({ serial: 4 }), 'take'],
+    ['on a simultaneous open, the lower ID’s dial wins', claim({ serial: 3 }, 'n1'), claim({ serial: 2 }), 'duplicate'],
   ])('%s', (_, current, candidate, ruling) => {
     const latest = { incarnation: 0, boot: 0 };
     expect(settleClaim({ ...dispute, latest, current, candidate })).toBe(ruling);
   });
 
-  test('an earlier life is refused although the later one has gone', () => {
+  test('an older process is rejected even after the newer one has disconnected', () => {
     const latest = { incarnation: 1, boot: 5 };
     expect(settleClaim({ ...dispute, latest, candidate: claim({ boot: 4 }) })).toBe('stale');
     expect(settleClaim({ ...dispute, latest, candidate: claim({ boot: 5 }) })).toBe('take');
   });
 
-  test('the lower id refuses a dial while its own hello is under way, the higher one takes it', () => {
+  test('while its own hello is pending, the lower ID rejects a dial and the higher ID accepts it', () => {
     const isIntroducing = true;
     expect(settleClaim({ ...dispute, isIntroducing, candidate: claim() })).toBe('duplicate');
     const higher = { ...dispute, self: 'n2', peer: 'n1', isIntroducing, candidate: claim({}, 'n1') };
@@ -108,7 +103,7 @@ describe('simultaneous dials', () => {
       });
   }
 
-  test('end on the connection that the lower id dialled, in whatever order things arrive', () => {
+  test('converge on the lower ID’s connection for every message order', () => {
     const side = (from: string): Side => ({
       serial: 1,
       introducing: true,

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import type { Credentials, TcpOptions, TcpTransport } from '../src/tcp/index.js';
 import { namesIn } from '../src/tcp/tls.js';
 import { openImpostor } from './tcp-impostor.js';
-import { eventsOf, HandClock, isUp, Network, type Stranger, turns, until } from './tcp-network.js';
+import { eventsOf, ManualClock, isUp, Network, type Stranger, turns, until } from './tcp-network.js';
 
 const network = new Network();
 afterEach(() => network.dispose());
@@ -74,7 +74,7 @@ describeWith([OPENSSL], 'TLS', () => {
     expect(got).toEqual(['n1 0', 'n1 1', 'n1 5000', 'n1 100000']);
   });
 
-  test('the common name will do where there is no subject alternative name, and only there', async () => {
+  test('the common name is used only if there is no subject alternative name', async () => {
     issued.set('cn-only', authority.issue({ commonName: 'cn-only' }));
     const [n1, other] = [await open('n1'), await open('cn-only')];
     network.introduce(n1, other);
@@ -83,19 +83,21 @@ describeWith([OPENSSL], 'TLS', () => {
     await expect(network.open('n1', { tls: misleading })).rejects.toMatchObject({ option: 'tls.cert' });
   });
 
-  test('a node whose own certificate names another, or has expired, is refused at the door, and so is a key that doesn’t fit', async () => {
+  test('openTcp rejects a certificate that names another node or has expired, and a mismatched key', async () => {
     const expired = authority.issue({ names: ['DNS:n1'], days: -1 });
     await expect(network.open('n1', { tls: expired })).rejects.toThrow(
-      /tls.cert must be .* \(have it signed again\), got "expired /,
+      /tls.cert must be .* \(renew it\), got "expired /,
     );
-    await expect(network.open('n1', { tls: of('n2') })).rejects.toThrow('tls.cert must be one that names n1, got "n2"');
+    await expect(network.open('n1', { tls: of('n2') })).rejects.toThrow(
+      'tls.cert must be a certificate that names n1, got "n2"',
+    );
     await expect(network.open('n1', { tls: { ...of('n1'), key: of('n2').key } })).rejects.toThrow(
       /key values mismatch/i,
     );
     await expect(network.open('n1', { tls: { ...of('n1'), cert: 'none' } })).rejects.toThrow();
   });
 
-  test('one that shows the certificate of n3 is not let in as n2, and is told so', async () => {
+  test('a client with the certificate of n3 is rejected as n2, with the reason', async () => {
     const n1 = await open('n1');
     const events = eventsOf(n1);
     n1.setPeers(new Map([['n2', '127.0.0.1:1']]));
@@ -108,7 +110,7 @@ describeWith([OPENSSL], 'TLS', () => {
     expect(details).toEqual(['the certificate names "n3", not "n2"']);
   });
 
-  test('n3 is not taken for n2 when it is found at the address of n2', async () => {
+  test('n3 is not accepted as n2 at the address of n2', async () => {
     const n1 = await open('n1');
     const n3 = await open('n3');
     const events = eventsOf(n1);
@@ -123,7 +125,7 @@ describeWith([OPENSSL], 'TLS', () => {
   test.each<[string, () => Credentials]>([
     ['of another authority', () => elsewhere.issue({ names: ['DNS:n2'] })],
     ['that has expired', () => authority.issue({ names: ['DNS:n2'], days: -1 })],
-  ])('a certificate %s is refused on both sides', async (_, issue) => {
+  ])('a certificate %s is rejected on both sides', async (_, issue) => {
     const n1 = await open('n1');
     const tls = { ...issue(), ca: authority.ca };
     const date = vi.spyOn(Date, 'now').mockReturnValue(0); // It may run out later than its node begins.
@@ -139,7 +141,7 @@ describeWith([OPENSSL], 'TLS', () => {
     expect(isUp(n1, 'n2') || isUp(n2, 'n1')).toBe(false);
   });
 
-  test('who shows no certificate is not let in', async () => {
+  test('a client without a certificate is rejected', async () => {
     const n1 = await open('n1');
     const events = eventsOf(n1);
     const socket = await handshake(n1, { ca: authority.ca });
@@ -148,7 +150,7 @@ describeWith([OPENSSL], 'TLS', () => {
     socket.destroy();
   });
 
-  test('who speaks plain TCP, or an older TLS, is not let in', async () => {
+  test('plain TCP and older TLS versions are rejected', async () => {
     const n1 = await open('n1');
     const events = eventsOf(n1);
     const stranger = await network.stranger(n1);
@@ -161,7 +163,7 @@ describeWith([OPENSSL], 'TLS', () => {
     socket.destroy();
   });
 
-  test('a handshake that never ends has the time of a hello', async () => {
+  test('a stalled TLS handshake times out after handshakeTimeoutMs', async () => {
     const n1 = await network.open('n1', { tls: of('n1'), handshakeTimeoutMs: 30 });
     const events = eventsOf(n1);
     const stranger = await network.stranger(n1);
@@ -169,17 +171,18 @@ describeWith([OPENSSL], 'TLS', () => {
     expect(events).toEqual(['rejected null hello-timeout']);
   });
 
-  test('strangers that begin no handshake, or fail in it, keep nobody out', async () => {
-    const clock = new HandClock();
+  test('clients that never start or that fail the TLS handshake do not lock out peers', async () => {
+    const clock = new ManualClock();
     const n1 = await network.open('n1', { tls: of('n1'), maxWaiting: 10, maxConnections: 30 }, clock);
-    const { door } = (n1 as unknown as { listener: { door: { connections: number; waiting: number } } }).listener;
+    const { admission } = (n1 as unknown as { listener: { admission: { connections: number; waiting: number } } })
+      .listener;
     const silent: Stranger[] = [];
     for (let i = 0; i < 100; i++) {
       const stranger = await network.stranger(n1);
       if (i % 3 === 0) stranger.socket.write('GET / HTTP/1.1\r\n\r\n');
       else silent.push(stranger);
       if (i % 10 === 9) await turns(10);
-      expect(door.waiting).toBeLessThanOrEqual(10);
+      expect(admission.waiting).toBeLessThanOrEqual(10);
     }
     await until(() => silent.filter(({ isClosed }) => isClosed).length >= silent.length - 10, 'most are sent away');
     const n2 = await open('n2');
@@ -187,11 +190,11 @@ describeWith([OPENSSL], 'TLS', () => {
     await until(() => isUp(n1, 'n2') && isUp(n2, 'n1'));
     await clock.advance(2000);
     await until(() => silent.every(({ isClosed }) => isClosed));
-    await until(() => door.waiting === 0);
+    await until(() => admission.waiting === 0);
   });
 
-  test('a dial whose handshake never ends has connectTimeoutMs, and is tried again', async () => {
-    const clock = new HandClock();
+  test('an outgoing TLS handshake times out after connectTimeoutMs, and is retried', async () => {
+    const clock = new ManualClock();
     const sockets: Socket[] = [];
     let closed = 0;
     const server = createServer((socket) => {
@@ -214,7 +217,7 @@ describeWith([OPENSSL], 'TLS', () => {
     server.close();
   });
 
-  test('one side with TLS and the other without find out', async () => {
+  test('both sides report it if only one uses TLS', async () => {
     const [n1, n2] = [await open('n1'), await network.open('n2')];
     const [at1, at2] = [eventsOf(n1), eventsOf(n2)];
     n1.setPeers(new Map([['n2', n2.address!]]));
@@ -224,7 +227,7 @@ describeWith([OPENSSL], 'TLS', () => {
     await until(() => at1.includes('rejected null not-dsys'));
   });
 
-  test('without mutual TLS whoever dials shows none, and who is dialled is still known', async () => {
+  test('without mutual TLS, the client needs no certificate and the server is still verified', async () => {
     const [n1, n2] = [
       await open('n1', { tls: { ...of('n1'), mutual: false } }),
       await open('n2', { tls: { ...of('n2'), mutual: false } }),
@@ -255,12 +258,12 @@ describeWith([OPENSSL], 'TLS', () => {
     second.destroy();
   });
 
-  test('credentials are replaced while connections stand, and only later ones show the new', async () => {
+  test('rotating credentials keeps existing connections and applies to new ones', async () => {
     const [n1, n2] = await pair();
     const [at1, at2] = [eventsOf(n1), eventsOf(n2)];
     let got = 0;
     n2.receive(() => got++);
-    // The cluster moves to another authority: first everybody trusts both, then everybody shows the new.
+    // Migrate to a new CA: first all nodes trust both, then all present new certificates.
     const both = `${authority.ca}${elsewhere.ca}`;
     n1.setCredentials({ ...of('n1'), ca: both });
     n2.setCredentials({ ...of('n2'), ca: both });
@@ -273,7 +276,7 @@ describeWith([OPENSSL], 'TLS', () => {
     expect(socket.getPeerX509Certificate()?.checkIssued).toBeDefined();
     expect(socket.authorized).toBe(true);
     socket.destroy();
-    // Who still shows the old certificate is let in as long as it is trusted …
+    // The old certificate is accepted while its CA is trusted …
     const n3 = await network.open('n3', { tls: { ...of('n3'), ca: both } });
     network.introduce(n1, n3);
     await until(() => isUp(n1, 'n3') && isUp(n3, 'n1'));
@@ -286,15 +289,15 @@ describeWith([OPENSSL], 'TLS', () => {
     await until(() => atLate.includes('rejected n1 certificate'));
   });
 
-  test('credentials that can’t be used change nothing', async () => {
+  test('invalid credentials change nothing', async () => {
     const [n1, n2] = await pair();
-    expect(() => n1.setCredentials(of('n2'))).toThrow('tls.cert must be one that names n1');
+    expect(() => n1.setCredentials(of('n2'))).toThrow('tls.cert must be a certificate that names n1');
     expect(() => n1.setCredentials({ ...of('n1'), key: of('n2').key })).toThrow();
     await n2.close();
     const again = await open('n2', { boot: 2 });
     network.introduce(n1, again);
     await until(() => isUp(n1, 'n2') && isUp(again, 'n1'));
     const plain = await network.open('n3');
-    expect(() => plain.setCredentials(of('n3'))).toThrow('the transport was opened without tls');
+    expect(() => plain.setCredentials(of('n3'))).toThrow('the transport was opened without the tls option');
   });
 });

@@ -10,7 +10,7 @@ afterEach(() => network.dispose());
 const hello: Hello = {
   protocol: { min: 1, max: 3 },
   clusterId: 'tests',
-  // Not a bit or two from n2: without TLS that would be n2.
+  // Differs from n2 by more than a few bits, because without TLS a corrupted ID could impersonate n2.
   from: 'stranger',
   to: 'n1',
   lane: 'control',
@@ -23,7 +23,7 @@ const hello: Hello = {
 };
 
 test.each(Array.from({ length: 4 * scale }, (_, i) => [i + 1]))(
-  '500 strangers with damaged hellos and frames disturb nobody: seed %i',
+  '500 clients with corrupted hellos and frames do not affect a peer: seed %i',
   async (seed) => {
     const random = new Random(seed);
     const [n1, n2] = [await network.open('n1', { maxFrameBytes: 2000 }), await network.open('n2')];

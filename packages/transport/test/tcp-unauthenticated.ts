@@ -1,10 +1,10 @@
-/** What is said to a node by hand, byte for byte. */
+/** Helpers for sending raw bytes to a node. */
 import { writeLength } from '../src/tcp/frames.js';
 import { encodeGreeting, type Greeting, GreetingReader, type Hello } from '../src/tcp/hello.js';
 import type { TcpTransport } from '../src/tcp/index.js';
-import { eventsOf, HandClock, type Network, type Stranger } from './tcp-network.js';
+import { eventsOf, ManualClock, type Network, type Stranger } from './tcp-network.js';
 
-/** What an honest n2 would say to n1. */
+/** A valid hello from n2 to n1. */
 export const honest: Hello = {
   protocol: { min: 1, max: 3 },
   clusterId: 'tests',
@@ -22,7 +22,7 @@ export const honest: Hello = {
 export const said = (hello: Partial<Hello> = {}): Uint8Array =>
   encodeGreeting({ kind: 'hello', hello: { ...honest, ...hello } });
 
-/** The first thing that the node answered. */
+/** Decodes the node's first response. */
 export function answer(stranger: Stranger): Greeting | null {
   const step = new GreetingReader().push(stranger.heard);
   return step !== 'more' && 'greeting' in step ? step.greeting : null;
@@ -39,12 +39,12 @@ export const framed = (body: Uint8Array): Buffer => {
   return Buffer.concat([head, body]);
 };
 
-/** A node that knows n2, which is nowhere: so all that happens is what strangers do. */
+/** Opens a node whose only peer, n2, is unreachable, so that all events come from the test's connections. */
 export async function lonelyNode(
   network: Network,
   options: Parameters<Network['open']>[1] = {},
-  clock = new HandClock(),
-): Promise<{ n1: TcpTransport; events: string[]; clock: HandClock }> {
+  clock = new ManualClock(),
+): Promise<{ n1: TcpTransport; events: string[]; clock: ManualClock }> {
   const n1 = await network.open('n1', { maxFrameBytes: 10_000, ...options }, clock);
   const events = eventsOf(n1);
   // Port 1 refuses; the clock stands still, so it is tried once.

@@ -11,14 +11,14 @@ const ECHO = `
   transport.connect(workerData.port, { expected: 'main' });
 `;
 
-test('a thread is a node like any other, and is known to be gone when it ends', async () => {
+test('a worker thread acts as a node, and is reported down when it exits', async () => {
   const { port1, port2 } = new MessageChannel();
   const built = new URL('../dist/message-port.js', import.meta.url).href;
   const source = ECHO.replace('@dsys/transport/message-port', built);
   const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(source)}`), {
     workerData: { port: port2 },
     transferList: [port2],
-    execArgv: [], // not those of the test: what is published is found as users find it
+    execArgv: [], // Omit the test's flags, so that the package resolves as it does for users.
   });
   const main = openMessagePorts({ self: 'main' });
   const up = new Promise<void>((resolve) => main.on('up', () => resolve()));

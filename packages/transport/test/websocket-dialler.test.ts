@@ -3,7 +3,7 @@ import { backoffMs } from '../src/backoff.js';
 import { encodeHello } from '../src/piped/wire.js';
 import type { WebSocketLike } from '../src/websocket/index.js';
 import { openWebSocketOn } from '../src/websocket/transport.js';
-import { HandMachine } from './manual-harness.js';
+import { ManualMachine } from './manual-harness.js';
 
 interface WebSocketEvent {
   readonly data?: unknown;
@@ -11,9 +11,9 @@ interface WebSocketEvent {
 
 type Name = 'open' | 'message' | 'error' | 'close';
 
-/** A socket that does what the test says. */
-class HandSocket implements WebSocketLike {
-  static latest: HandSocket;
+/** A fake socket controlled by the test. */
+class FakeSocket implements WebSocketLike {
+  static latest: FakeSocket;
   static count = 0;
   binaryType = '';
   readyState = 0;
@@ -27,8 +27,8 @@ class HandSocket implements WebSocketLike {
 
   constructor(url: string) {
     this.url = url;
-    HandSocket.latest = this;
-    HandSocket.count++;
+    FakeSocket.latest = this;
+    FakeSocket.count++;
   }
 
   send(): void {}
@@ -46,7 +46,7 @@ class HandSocket implements WebSocketLike {
     for (const listener of this.listeners[name]) listener(event);
   }
 
-  /** The server lets it in. */
+  /** Completes the handshake from the server's side. */
   welcome(): void {
     const hello = { clusterId: 'default', from: 'hub', to: 'leaf', session: 1 };
     const message = encodeHello({ ...hello, maxFrameBytes: 1e6, windowBytes: 1e6, idleTimeoutMs: 0, token: null });
@@ -55,11 +55,11 @@ class HandSocket implements WebSocketLike {
 }
 
 function dialling(token: () => string | Promise<string> = () => 't') {
-  const machine = new HandMachine();
-  HandSocket.count = 0;
+  const machine = new ManualMachine();
+  FakeSocket.count = 0;
   const node = openWebSocketOn(machine, {
     self: 'leaf',
-    WebSocket: HandSocket,
+    WebSocket: FakeSocket,
     peers: new Map([['hub', 'ws://hub']]),
     handshakeTimeoutMs: 1000,
     idleTimeoutMs: 60_000,
@@ -72,51 +72,51 @@ const ticks = async (): Promise<void> => {
   for (let i = 0; i < 5; i++) await null;
 };
 
-test('waits are a random part of 50, 100, 200 … 1000 ms', () => {
+test('the backoff is a random fraction of 50, 100, 200 … 1000 ms', () => {
   expect([0, 1, 2, 3, 4, 5, 50].map((failures) => backoffMs(failures, 1))).toEqual([
     50, 100, 200, 400, 800, 1000, 1000,
   ]);
   expect(backoffMs(3, 0.25)).toBe(100);
 });
 
-test('a socket that closes is dialled again, ever later; only a connection that lasted begins the waits anew', async () => {
+test('a closed socket is redialed with growing delays, which only a stable connection resets', async () => {
   const { machine } = dialling();
   await ticks();
   const waits: number[] = [];
   for (let i = 0; i < 4; i++) {
     // Opens, and is closed before any hello: a proxy whose server is gone does that.
-    HandSocket.latest.tell('open');
-    HandSocket.latest.tell('close');
+    FakeSocket.latest.tell('open');
+    FakeSocket.latest.tell('close');
     waits.push(machine.next!);
     machine.pass(machine.next!);
     await ticks();
   }
   expect(waits).toEqual([25, 50, 100, 200]);
-  expect(HandSocket.count).toBe(5);
-  HandSocket.latest.tell('open');
-  HandSocket.latest.welcome();
+  expect(FakeSocket.count).toBe(5);
+  FakeSocket.latest.tell('open');
+  FakeSocket.latest.welcome();
   machine.pass(1000);
-  HandSocket.latest.tell('close');
+  FakeSocket.latest.tell('close');
   expect(machine.next).toBe(25);
 });
 
-test('one that never opens is given up after handshakeTimeoutMs, and one that opens and says nothing too', async () => {
+test('a socket that never opens, or opens and stays silent, times out after handshakeTimeoutMs', async () => {
   const { machine } = dialling();
   await ticks();
   machine.pass(1000);
-  expect(HandSocket.latest.readyState).toBe(3);
+  expect(FakeSocket.latest.readyState).toBe(3);
   machine.pass(25);
   await ticks();
-  expect(HandSocket.count).toBe(2);
-  HandSocket.latest.tell('open');
+  expect(FakeSocket.count).toBe(2);
+  FakeSocket.latest.tell('open');
   machine.pass(1000);
-  expect(HandSocket.latest.readyState).toBe(3);
+  expect(FakeSocket.latest.readyState).toBe(3);
   machine.pass(50);
   await ticks();
-  expect(HandSocket.count).toBe(3);
+  expect(FakeSocket.count).toBe(3);
 });
 
-test('without a token, or with a URL that is none, it is told and tried again', async () => {
+test('a token error or an invalid URL is reported and retried', async () => {
   let isBroken = true;
   const { machine, node } = dialling(() => {
     if (isBroken) throw new Error('no token yet');
@@ -129,39 +129,39 @@ test('without a token, or with a URL that is none, it is told and tried again', 
   isBroken = false;
   machine.pass(25);
   await ticks();
-  expect(HandSocket.count).toBe(1);
+  expect(FakeSocket.count).toBe(1);
 });
 
-test('a token that never comes is asked for anew after handshakeTimeoutMs', async () => {
+test('a pending token is requested again after handshakeTimeoutMs', async () => {
   let asked = 0;
   const { machine } = dialling(() => (++asked === 1 ? new Promise(() => undefined) : 't'));
   await ticks();
   machine.pass(1000);
   machine.pass(25);
   await ticks();
-  expect([asked, HandSocket.count]).toEqual([2, 1]);
+  expect([asked, FakeSocket.count]).toEqual([2, 1]);
 });
 
-test('a dial that is under way ends with its transport', async () => {
+test('closing the transport cancels a pending dial', async () => {
   const { machine, node } = dialling();
   await ticks();
   await node.close();
-  expect([HandSocket.latest.readyState, machine.next]).toEqual([3, null]);
+  expect([FakeSocket.latest.readyState, machine.next]).toEqual([3, null]);
 });
 
-test('whom setPeers leaves out is dialled no more; a new URL counts from the next dial on', async () => {
+test('a removed peer is no longer dialed, and a new URL applies to the next dial', async () => {
   const { machine, node } = dialling();
   await ticks();
   node.setPeers(new Map([['hub', 'ws://elsewhere']]));
-  HandSocket.latest.tell('error');
+  FakeSocket.latest.tell('error');
   machine.pass(25);
   await ticks();
-  expect(HandSocket.latest.url).toBe('ws://elsewhere');
+  expect(FakeSocket.latest.url).toBe('ws://elsewhere');
   node.setPeers(new Map());
-  HandSocket.latest.tell('close');
+  FakeSocket.latest.tell('close');
   machine.pass(5000);
   await ticks();
-  expect(HandSocket.count).toBe(2);
+  expect(FakeSocket.count).toBe(2);
   await node.close();
   expect(machine.next).toBeNull();
 });

@@ -1,4 +1,4 @@
-/** `a` has the server, the others dial it. What a stalled node is sent waits in the sockets that feed it. */
+/** Conformance harness in which `a` is the server. Messages to a stalled node are buffered in its sockets. */
 import { WebSocket, WebSocketServer } from 'ws';
 import type { TransportCapabilities, TransportHarness } from '../src/testing/index.js';
 import { openWebSocket, type WebSocketTransport } from '../src/websocket/index.js';
@@ -118,7 +118,7 @@ export function websocketHarness(): TransportHarness {
         });
         nodes.get(HUB)!.on('up', () => resolve());
       });
-      // Its own token is good: for its own name.
+      // The token is valid, but for another ID.
       const impostor = openLeaf(claimed, 'token of mallory');
       await refused;
       return impostor;

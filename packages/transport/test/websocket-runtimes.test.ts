@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { decodeMessage, encodeHello } from '../src/piped/wire.js';
 import { openWebSocket, type WebSocketLike } from '../src/websocket/index.js';
 
-/** What a browser, Node, Deno and Bun have: `close` refuses codes that a script may not give, and nothing is terminated. */
+/**
+ * A standard WebSocket, as in browsers, Node.js, Deno and Bun: `close` rejects reserved codes, and there is no
+ * `terminate`.
+ */
 class StandardSocket extends EventTarget implements WebSocketLike {
   binaryType = 'blob';
   readyState = 1;
@@ -26,7 +29,7 @@ class StandardSocket extends EventTarget implements WebSocketLike {
   }
 }
 
-test('a closed transport turns a socket of any runtime away', async () => {
+test('a closed transport closes an accepted socket with a code that every runtime allows', async () => {
   const hub = openWebSocket({ self: 'hub', authorize: () => true });
   await hub.close();
   const socket = new StandardSocket();
@@ -37,7 +40,7 @@ test('a closed transport turns a socket of any runtime away', async () => {
 test.each([
   ['', 8 << 20],
   ['permessage-deflate', (4 << 20) - 64],
-])('the own client of Node says what it takes of a server that uses the extensions %j', async (extensions, most) => {
+])('Node’s built-in client advertises its frame limit for the extensions %j', async (extensions, most) => {
   let socket = new StandardSocket();
   const dialled = new Promise<void>((resolve) => {
     const page = openWebSocket({

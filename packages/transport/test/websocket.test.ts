@@ -39,7 +39,7 @@ function dial(url: string, options: Partial<WebSocketOptions> = {}): WebSocketTr
   return node;
 }
 
-/** A socket without a transport: for what no transport would say. */
+/** Opens a raw socket, for sending invalid messages. */
 async function stranger(url: string): Promise<WebSocket> {
   const socket = new WebSocket(url);
   socket.on('error', () => undefined);
@@ -67,8 +67,8 @@ const HELLO: PipeHello = {
   token: null,
 };
 
-describe('who is let in', () => {
-  test('is asked of authorize, with id, token and address; a token may be made at each dial', async () => {
+describe('authorization', () => {
+  test('authorize receives the ID, token and address, and a token function is called for each dial', async () => {
     const asked: unknown[] = [];
     const { hub, url } = await serve({
       async authorize(introduction) {
@@ -86,20 +86,20 @@ describe('who is let in', () => {
     ['whose token is refused', { authorize: () => false }, {}, 'token'],
     ['whose token can’t be checked', { authorize: () => Promise.reject(new Error('no database')) }, {}, 'token'],
     ['of another cluster', { clusterId: 'x' }, { clusterId: 'y' }, 'other-cluster'],
-    ['that says it is we', {}, { self: 'hub', peers: new Map([['hu', '']]) }, 'own-id'],
+    ['with the server’s ID', {}, { self: 'hub', peers: new Map([['hu', '']]) }, 'own-id'],
     ['that looks for another node', { self: 'other' }, {}, 'wrong-node'],
     ['that is not among the peers', { peers: new Map([['someone', '']]) }, {}, 'unknown-node'],
-  ])('a node %s is refused, and both sides are told why', async (_what, server, client, reason) => {
+  ])('a node %s is rejected, and both sides report why', async (_what, server, client, reason) => {
     const { url, rejections } = await serve(server);
     const own = reason === 'own-id';
     const node = dial(url, own ? { self: 'hub', peers: new Map([['x', url]]) } : client);
     const told = await next(node, 'rejected');
     expect(told.reason).toBe(own ? 'own-id' : reason);
     expect(rejections[0]).toMatchObject({ reason, address: 'here', peer: own ? 'hub' : 'leaf' });
-    expect(told.detail).toMatch(/^the other side said: /);
+    expect(told.detail).toMatch(/^the remote node reported: /);
   });
 
-  test('a newer connection of a node takes the place of the older', async () => {
+  test('a newer connection of a node replaces the older one', async () => {
     const { hub, url } = await serve();
     dial(url);
     await next(hub, 'up');
@@ -110,8 +110,8 @@ describe('who is let in', () => {
   });
 });
 
-describe('strangers', () => {
-  test('a hello that never comes is waited for only so long', async () => {
+describe('misbehaving clients', () => {
+  test('a client that sends no hello times out', async () => {
     const { url, rejections, hub } = await serve({ handshakeTimeoutMs: 50 });
     const socket = await stranger(url);
     await once(socket, 'close');
@@ -126,7 +126,7 @@ describe('strangers', () => {
     ['a batch', encodeBatch(0, []), 'malformed-hello'],
     ['a later version', encodeHello(HELLO).with(5, 9), 'other-carrier-version'],
     ['half a hello', encodeHello(HELLO).subarray(0, 20), 'malformed-hello'],
-  ])('whoever begins with %s is put out', async (_what, message, reason) => {
+  ])('a client that starts with %s is disconnected', async (_what, message, reason) => {
     const { url, rejections } = await serve();
     const socket = await stranger(url);
     socket.send(message);
@@ -139,7 +139,7 @@ describe('strangers', () => {
     ['half a frame', encodeBatch(0, [{ frame: new Uint8Array(9), lane: 'bulk' }]).subarray(0, 8), 'malformed-frame'],
     ['acknowledgements of nothing', encodeBatch(7, []), 'malformed-frame'],
     ['a second hello', encodeHello(HELLO), 'malformed-frame'],
-  ])('a node that sends %s is put out', async (_what, message, reason) => {
+  ])('a node that sends %s is disconnected', async (_what, message, reason) => {
     const { hub, url, rejections } = await serve();
     const socket = await stranger(url);
     socket.send(encodeHello(HELLO));
@@ -152,7 +152,7 @@ describe('strangers', () => {
     expect(got).toEqual([]);
   });
 
-  test('as many as may be wait; of one more the first has to go, and those that were let in don’t count', async () => {
+  test('above maxWaiting, the oldest pending socket is evicted, and admitted sockets do not count', async () => {
     const { hub, url, rejections } = await serve({ maxWaiting: 3 });
     dial(url);
     await next(hub, 'up');
@@ -164,7 +164,7 @@ describe('strangers', () => {
     expect(rejections.map((one) => one.reason)).toEqual(['too-many']);
   });
 
-  test('that say nothing keep out neither those who dial us nor those whom we dial', async () => {
+  test('idle clients block neither incoming nor outgoing connections', async () => {
     const { hub, url, rejections } = await serve({ maxWaiting: 3, WebSocket });
     const other = await serve({ self: 'other' });
     for (let i = 0; i < 3; i++) await stranger(url);
@@ -181,7 +181,7 @@ describe('strangers', () => {
 });
 
 describe('connections', () => {
-  test('come back by themselves when the server does', async () => {
+  test('are re-established when the server restarts', async () => {
     const first = await serve();
     const node = dial(first.url);
     await next(node, 'up');
@@ -210,7 +210,7 @@ describe('connections', () => {
   });
 });
 
-test('bad options are refused by name', () => {
+test('invalid options are rejected with their name', () => {
   for (const [option, options] of [
     ['self', { self: '' }],
     ['clusterId', { clusterId: '' }],

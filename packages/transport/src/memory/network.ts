@@ -4,52 +4,85 @@ import { checkedLimits, type Limits, optionsOrIndex, type TransportLimits } from
 import { checkNodeId } from '../node-id.js';
 import { LIMIT_NAMES, warnIfUnknown } from '../options.js';
 import type { Lane, NodeId } from '../transport.js';
-import { Row } from './queue.js';
+import { Fifo } from './queue.js';
 import { type Host, type Link, MemoryTransport } from './transport.js';
 
-/** The limits given here are the defaults of all nodes. */
+/** Options of {@link memoryNetwork}. The limits are the defaults for all nodes. */
 export interface MemoryNetworkOptions extends TransportLimits {
   /**
-   * When frames are delivered: in microtasks (the default), by hand with `deliver`, or in turns. For turns, give a
-   * function that is handed each turn and calls it later; a turn delivers the frames that waited when it began.
-   * Microtasks run before any timer, so two nodes that answer each other for ever let nothing else run. Give
-   * `setImmediate` where that can happen.
+   * When frames are delivered: in microtasks, only on calls to `deliver` (`'manual'`), or through a scheduler function.
+   * Each callback passed to the scheduler delivers as many frames as are queued when it starts.
+   *
+   * Microtasks run before timers, so two nodes that reply to each other endlessly starve the event loop. Pass
+   * `setImmediate` if that can happen.
+   *
+   * @defaultValue `'microtask'`
    */
   readonly delivery?: 'microtask' | 'manual' | ((turn: () => void) => void);
 }
 
 const OPTION_NAMES: OptionNames<MemoryNetworkOptions> = { ...LIMIT_NAMES, delivery: true };
 
-/** A frame that was sent and has not arrived. */
+/** A frame that has been sent but not yet delivered. */
 export interface WaitingFrame {
+  /** The sender. */
   readonly from: NodeId;
+  /** The recipient. */
   readonly to: NodeId;
+  /** The lane on which the frame was sent. */
   readonly lane: Lane;
+  /** The payload. */
   readonly frame: Uint8Array;
 }
 
-/** Selects waiting frames. A property that is left out matches any frame. */
+/** Filter for queued frames. An omitted property matches every frame. */
 export interface WhichFrames {
+  /** Selects frames from this node. */
   readonly from?: NodeId;
+  /** Selects frames to this node. */
   readonly to?: NodeId;
+  /** Selects frames on this lane. */
   readonly lane?: Lane;
-  /** Most frames to select. Default: as many as wait now, which leaves out the answers to them. */
+  /**
+   * Maximum number of frames to select.
+   *
+   * @defaultValue the number of frames queued at the time of the call
+   */
   readonly limit?: number;
 }
 
-/** Makes a network whose nodes live in one process: for tests, demos, and programs that need no other. */
+/**
+ * Creates an in-process network for tests, demos and single-process clusters.
+ *
+ * @example
+ * ```ts
+ * import { memoryNetwork } from '@dsys/transport';
+ *
+ * const network = memoryNetwork();
+ * const [n1, n2] = [network.join('n1'), network.join('n2')];
+ * n2.receive((from, frame) => console.log(from, frame));
+ * n1.send('n2', Uint8Array.of(1, 2, 3));
+ * ```
+ */
 export function memoryNetwork(options: MemoryNetworkOptions = {}): MemoryNetwork {
   return new MemoryNetwork(options);
 }
 
 /**
- * Nodes of one process that send each other frames. The order of arrivals follows from the calls alone, so a run can be
- * repeated.
+ * An in-process network with fault injection. Delivery order depends only on the sequence of calls, so runs are
+ * reproducible. Links are served round-robin, one frame at a time, with the control lane first. Frames are not copied.
  *
- *     send ──► queue of link and lane ──► the link's turn, control first ──► receiver
- *                   └── cut: dropped
+ * @example
+ * ```ts
+ * import { MemoryNetwork } from '@dsys/transport';
  *
- * Links take turns, a frame at a time. Frames are handed over, not copied.
+ * const network = new MemoryNetwork({ delivery: 'manual' });
+ * const n1 = network.join('n1');
+ * network.join('n2').receive((from) => console.log(from));
+ * n1.send('n2', Uint8Array.of(1));
+ * network.deliver();
+ * network.cut('n1', 'n2'); // Partitions the two nodes until heal() is called.
+ * ```
  */
 export class MemoryNetwork {
   private readonly limits: Limits;
@@ -62,8 +95,8 @@ export class MemoryNetwork {
   private readonly begin: ((turn: () => void) => void) | null;
   private readonly nodes = new Map<NodeId, MemoryTransport>();
   private readonly cuts = new Set<string>();
-  /** Links with waiting frames, in the order of their turns. Some may be empty by now. */
-  private readonly row = new Row<Link>();
+  /** Round-robin queue of links with pending frames. Some links may have been emptied since they were added. */
+  private readonly row = new Fifo<Link>();
   private waitingCount = 0;
   private isTurnDue = false;
   private isLost: ((frame: WaitingFrame) => boolean) | null = null;
@@ -76,23 +109,24 @@ export class MemoryNetwork {
     this.begin = delivery === 'microtask' ? queueMicrotask : delivery === 'manual' ? null : delivery;
   }
 
-  /** How many frames wait to be delivered. */
+  /** Number of undelivered frames. */
   get pending(): number {
     return this.waitingCount;
   }
 
-  /** The nodes that have joined and not closed, in the order in which they joined. */
+  /** IDs of the open nodes, in the order in which they joined. */
   get ids(): NodeId[] {
     return [...this.nodes.keys()];
   }
 
   /**
-   * Opens the transport of a node. Until the node calls `setPeers`, all nodes are its peers. Throws when the id is in
-   * use.
+   * Adds a node and returns its transport. All other nodes are its peers until it calls `setPeers`.
+   *
+   * @throws RangeError if the ID is invalid or already in use.
    */
   join(id: NodeId, limits: TransportLimits = {}): WatchedTransport {
     checkNodeId('id', id);
-    if (this.nodes.has(id)) throw outOfRange('id', 'one that nobody in the network has', id);
+    if (this.nodes.has(id)) throw outOfRange('id', 'an ID that is not already in use in this network', id);
     warnIfUnknown('MemoryNetwork.join', limits, LIMIT_NAMES);
     const node = new MemoryTransport(this.host, id, checkedLimits(optionsOrIndex(limits), this.limits));
     this.nodes.set(id, node);
@@ -101,7 +135,7 @@ export class MemoryNetwork {
     return node;
   }
 
-  /** The frames that wait, link by link in the order of their turns. */
+  /** Returns the undelivered frames, grouped by link in round-robin order. */
   waiting(which: Omit<WhichFrames, 'limit'> = {}): WaitingFrame[] {
     checkWhich(which);
     const found: WaitingFrame[] = [];
@@ -115,8 +149,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Delivers frames by hand and returns how many. If a receiver throws, `deliver` throws the same error: that frame is
-   * gone, and the others still wait.
+   * Delivers queued frames and returns their number. If a receiver throws, `deliver` rethrows the error. That frame is
+   * consumed, and the rest stay queued.
    */
   deliver(which: WhichFrames = {}): number {
     checkWhich(which);
@@ -126,7 +160,7 @@ export class MemoryNetwork {
     });
   }
 
-  /** Loses waiting frames, and returns how many. They are counted as `lost` at their sender. */
+  /** Drops queued frames and returns their number. The sender counts them with the reason `lost`. */
   drop(which: WhichFrames = {}): number {
     checkWhich(which);
     return this.forEach(which, (link, lane) => {
@@ -136,8 +170,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Loses each frame for which the function returns true, from now on and as it is sent: for example a share of all
-   * frames, one direction of a link, or one lane. `null` ends the loss.
+   * Injects message loss: from now on, a frame is dropped when it is sent if `isLost` returns `true`. Use it to lose a
+   * fraction of all frames, one direction of a link, or one lane. Pass `null` to stop.
    */
   lose(isLost: ((frame: WaitingFrame) => boolean) | null): void {
     if ((isLost ?? null) !== null && typeof isLost !== 'function')
@@ -146,8 +180,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Breaks the connection of two nodes. Waiting frames are dropped, and so are frames sent until `heal`. Both nodes get
-   * `down`.
+   * Partitions two nodes from each other until `heal` is called. Frames between them are dropped, including queued
+   * ones, and both nodes emit `down`.
    */
   cut(a: NodeId, b: NodeId): void {
     checkPair(a, b);
@@ -155,8 +189,9 @@ export class MemoryNetwork {
     this.refreshBoth(a, b);
   }
 
-  /** Connects two nodes again; without arguments, all. */
+  /** Removes all partitions. */
   heal(): void;
+  /** Removes the partition between two nodes. */
   heal(a: NodeId, b: NodeId): void;
   heal(a?: NodeId, b?: NodeId): void {
     if (a !== undefined && b !== undefined) {
@@ -175,8 +210,8 @@ export class MemoryNetwork {
 
   private sent(link: Link): void {
     this.waitingCount++;
-    if (!link.isInRow) this.row.push(link);
-    link.isInRow = true;
+    if (!link.isQueued) this.row.push(link);
+    link.isQueued = true;
     this.maybeBeginTurn();
   }
 
@@ -200,7 +235,7 @@ export class MemoryNetwork {
     if (other !== undefined) this.refresh(other, a, 'down');
   }
 
-  /** Connects or disconnects a node's link to another, as the nodes present, their peers and the cuts demand. */
+  /** Updates the link from `node` to `id` to match the current members, peer lists and partitions. */
   private refresh(node: MemoryTransport, id: NodeId, reason: DropReason): void {
     if (id === node.self) return;
     const other = this.nodes.get(id);
@@ -220,7 +255,7 @@ export class MemoryNetwork {
 
   private connect(link: Link, target: MemoryTransport): void {
     link.target = target;
-    // A node that has just joined can't have a listener yet.
+    // Deferred, because a node that has just joined has no listeners yet.
     queueMicrotask(() => {
       if (link.target !== target || link.isAnnounced) return;
       link.isAnnounced = true;
@@ -230,8 +265,8 @@ export class MemoryNetwork {
 
   private disconnect(link: Link, reason: DropReason): void {
     link.target = null;
-    if (link.isInRow) this.row.leave(this.row.indexOf(link));
-    link.isInRow = false;
+    if (link.isQueued) this.row.leave(this.row.indexOf(link));
+    link.isQueued = false;
     for (const lane of LANES) {
       const queue = link.queue(lane);
       this.waitingCount -= queue.waiting;
@@ -243,7 +278,7 @@ export class MemoryNetwork {
   }
 
   private maybeBeginTurn(): void {
-    const { begin } = this; // a browser's queueMicrotask refuses to be called as a method
+    const { begin } = this; // Browsers throw if queueMicrotask is called as a method.
     if (begin === null || this.isTurnDue || this.waitingCount === 0) return;
     this.isTurnDue = true;
     begin(() => {
@@ -257,7 +292,7 @@ export class MemoryNetwork {
     });
   }
 
-  /** Calls `use` for each waiting frame in the order of turns. Each call must take exactly one frame. */
+  /** Calls `use` for each matching frame in round-robin order. Each call must dequeue exactly one frame. */
   private forEach(which: WhichFrames, use: (link: Link, lane: Lane) => void): number {
     const limit = which.limit ?? this.waitingCount;
     let count = 0;
@@ -269,7 +304,7 @@ export class MemoryNetwork {
     return count;
   }
 
-  /** Finds the next link with a matching frame, and moves it to the end of the row. Empty links leave the row. */
+  /** Finds the next link with a matching frame and moves it to the back of the queue. Removes empty links. */
   private nextTurn(which: WhichFrames): { link: Link; lane: Lane } | null {
     for (let at = 0; at < this.row.length; at++) {
       const link = this.row.at(at);
@@ -280,7 +315,7 @@ export class MemoryNetwork {
         this.row.push(link);
         return { link, lane };
       }
-      link.isInRow = false;
+      link.isQueued = false;
       at--;
     }
     return null;
@@ -289,7 +324,7 @@ export class MemoryNetwork {
   private take(link: Link, lane: Lane): Uint8Array {
     const queue = link.queue(lane);
     const frame = queue.take();
-    assert(frame !== undefined, 'a lane whose turn it is has a frame');
+    assert(frame !== undefined, 'a scheduled lane has a frame');
     queue.settle(1, frame.length);
     this.waitingCount--;
     return frame;
@@ -307,7 +342,7 @@ function isMeant({ from, to }: Link, lane: Lane, which: WhichFrames): boolean {
 /** `frame` is allowed because a `WaitingFrame` is a valid filter. */
 const FILTER_NAMES = { from: true, to: true, lane: true, limit: true, frame: true } as const;
 
-/** Refuses a bare node id, which would otherwise select every frame. */
+/** Rejects a bare node ID, which would otherwise select every frame. */
 function checkWhich(which: WhichFrames): void {
   warnIfUnknown('MemoryNetwork', which, FILTER_NAMES);
   if (typeof which !== 'object' || which === null || Array.isArray(which))
@@ -315,6 +350,6 @@ function checkWhich(which: WhichFrames): void {
 }
 
 function checkPair(a: NodeId, b: NodeId): void {
-  if (typeof a !== 'string') throw wrongType('a', 'the id of a node', a);
-  if (typeof b !== 'string') throw wrongType('b', 'the id of a node', b);
+  if (typeof a !== 'string') throw wrongType('a', 'a node ID', a);
+  if (typeof b !== 'string') throw wrongType('b', 'a node ID', b);
 }

@@ -1,8 +1,8 @@
-/** The places at the front that are free are cut off once there are so many, and as many as are taken. */
+/** The array is compacted when it has this many free slots at the front, and at least as many free slots as items. */
 const FREE_TO_CUT = 1024;
 
-/** Whose turn comes when. The first leaves at the same cost however many wait behind it. */
-export class Row<T> {
+/** A FIFO queue. Removing the first item takes amortized constant time. */
+export class Fifo<T> {
   private places: (T | undefined)[] = [];
   private first = 0;
 
@@ -10,7 +10,7 @@ export class Row<T> {
     return this.places.length - this.first;
   }
 
-  /** The one that has `ahead` others in front of it. */
+  /** Returns the item at index `ahead`, counted from the front. */
   at(ahead: number): T {
     return this.places[this.first + ahead] as T;
   }

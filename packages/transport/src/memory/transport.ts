@@ -8,26 +8,26 @@ import { TransportStats } from '../stats.js';
 import type { Lane, NodeId, SendResult } from '../transport.js';
 import type { TransportWarning } from '../warning.js';
 
-/** The calls that a node makes to its network. */
+/** Callbacks from a node to its network. */
 export interface Host {
-  /** Whether to lose this frame on purpose. */
+  /** Whether fault injection drops this frame. */
   loses(link: Link, lane: Lane, frame: Uint8Array): boolean;
-  /** A frame went into a queue of this link. */
+  /** Called after a frame was queued on the link. */
   sent(link: Link): void;
   peersChanged(node: MemoryTransport): void;
   left(node: MemoryTransport): void;
 }
 
-/** One node's way to another: a queue for each lane, and the connection, if there is one. */
+/** One direction between two nodes: a queue per lane, and the connection state. */
 export class Link {
   readonly from: MemoryTransport;
   readonly to: NodeId;
-  /** The other side; `null` without a connection, and then both queues are empty. */
+  /** The remote node, or `null` if disconnected. Both queues are empty while disconnected. */
   target: MemoryTransport | null = null;
-  /** Whether `up` was told of this connection. */
+  /** Whether `up` has been emitted for this connection. */
   isAnnounced = false;
-  /** Whether the link is in the network's row of links with waiting frames. */
-  isInRow = false;
+  /** Whether the link is in the network's round-robin queue. */
+  isQueued = false;
   private readonly control: FrameQueue;
   private readonly bulk: FrameQueue;
 
@@ -42,20 +42,20 @@ export class Link {
     return lane === 'bulk' ? this.bulk : this.control;
   }
 
-  /** The lane to take the next frame from: control as long as it has any. */
+  /** Returns the lane to serve next. Control has priority. */
   nextLane(): Lane | null {
     return this.control.waiting > 0 ? 'control' : this.bulk.waiting > 0 ? 'bulk' : null;
   }
 }
 
-/** One node's end of a `MemoryNetwork`: `join` hands it out as a `WatchedTransport`. */
+/** A node's transport in a `MemoryNetwork`, as returned by `join`. */
 export class MemoryTransport implements WatchedTransport {
   readonly self: NodeId;
   readonly maxFrameBytes: number;
   readonly stats: TransportStats = new TransportStats();
   /** One link for each peer, connected or not. */
   readonly links: Map<NodeId, Link> = new Map();
-  /** The peers that `setPeers` named. `null` until it is called, which stands for all nodes. */
+  /** The peers passed to `setPeers`. Until the first call it is `null`, which means all nodes. */
   peers: ReadonlySet<NodeId> | null = null;
   private readonly host: Host;
   private readonly limits: Limits;
@@ -101,7 +101,7 @@ export class MemoryTransport implements WatchedTransport {
     await this.links.get(to)?.queue(lane).writable();
   }
 
-  /** Names the peers; their addresses are ignored. Until it is called, all nodes of the network are peers. */
+  /** Sets the peers. Addresses are ignored. Until the first call, all nodes of the network are peers. */
   setPeers(peers: ReadonlyMap<NodeId, string>): void {
     checkPeers(peers);
     for (const id of peers.keys()) checkNodeId('peers', id);
@@ -139,7 +139,7 @@ export class MemoryTransport implements WatchedTransport {
     return this.close();
   }
 
-  /** Returns the link to a peer, and makes it when it is missing. */
+  /** Returns the link to a peer, creating it if necessary. */
   link(to: NodeId): Link {
     let link = this.links.get(to);
     if (link === undefined) {
@@ -149,7 +149,7 @@ export class MemoryTransport implements WatchedTransport {
     return link;
   }
 
-  /** A frame from another node arrives here. */
+  /** Delivers a frame to this node's receiver. */
   arrive(from: NodeId, frame: Uint8Array, lane: Lane): void {
     assert(!this.isClosed, 'nothing arrives at a closed transport');
     const { current } = this.receiver;

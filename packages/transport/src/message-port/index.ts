@@ -1,11 +1,6 @@
 /**
- * Nodes in workers and tabs of one browser, or in threads of one process, that reach each other over message ports:
- * `openMessagePorts`, then `connect` a port for each peer.
- *
- *     const { port1, port2 } = new MessageChannel();
- *     worker.postMessage({ port: port2 }, [port2]);
- *     const transport = openMessagePorts({ self: 'page' });
- *     transport.connect(port1);
+ * Transport over message ports, for nodes in browser tabs, web workers or Node.js worker threads. Call
+ * {@link openMessagePorts}, then `connect` one port per peer.
  *
  * @module
  */

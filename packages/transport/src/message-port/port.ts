@@ -1,29 +1,29 @@
 import type { Link, Pipe } from '../piped/link.js';
 
 /**
- * One side of a message channel: a `MessagePort` of a browser, of Node's `worker_threads`, of Deno or Bun; a browser's
- * `Worker`; or, inside one, `self`.
+ * One end of a message channel: a `MessagePort` (browser, Node.js, Deno or Bun), a browser `Worker`, or `self` inside a
+ * worker.
  */
 export interface PortLike {
   /** Transfers bytes to the other side. */
   postMessage(message: unknown, transfer: ArrayBuffer[]): void;
   /**
-   * Listens for `message`, which has the bytes as `data`, and for `close` and `messageerror` where the runtime has
+   * Subscribes to `message`, whose `data` holds the bytes, and to `close` and `messageerror` if the runtime supports
    * them.
    */
-  // biome-ignore lint/suspicious/noExplicitAny: each runtime has a type of its own for events.
+  // biome-ignore lint/suspicious/noExplicitAny: event types differ between runtimes.
   addEventListener(type: 'message' | 'messageerror' | 'close', listener: (event: any) => void): void;
-  /** Undoes `addEventListener`. */
-  // biome-ignore lint/suspicious/noExplicitAny: each runtime has a type of its own for events.
+  /** Removes a listener. */
+  // biome-ignore lint/suspicious/noExplicitAny: event types differ between runtimes.
   removeEventListener(type: 'message' | 'messageerror' | 'close', listener: (event: any) => void): void;
-  /** Starts the port, which holds its messages back until then. */
+  /** Starts delivering messages. A port buffers them until then. */
   start?(): void;
-  /** Ends the channel for both sides. On `self` in a worker, it ends the worker. */
+  /** Closes the channel at both ends. On a worker's `self`, this terminates the worker. */
   close?(): void;
 }
 
 /**
- * Makes a pipe of a port. Its messages are `Uint8Array`s, transferred without a copy. Other messages on the port are
+ * Wraps a port as a pipe. Messages are `Uint8Array`s, transferred without copying. Other messages on the port are
  * ignored.
  */
 export function openPort(port: PortLike, link: () => Link): Pipe {
@@ -43,7 +43,7 @@ export function openPort(port: PortLike, link: () => Link): Pipe {
       try {
         port.postMessage(message, [message.buffer]);
       } catch {
-        // Some runtimes throw when the port is closed, others don't.
+        // Only some runtimes throw if the port is closed.
         queueMicrotask(onClose);
       }
     },

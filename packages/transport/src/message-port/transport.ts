@@ -9,12 +9,16 @@ import { OverHub } from '../piped/over-hub.js';
 import type { NodeId } from '../transport.js';
 import { openPort, type PortLike } from './port.js';
 
-/** Options of `openMessagePorts`. */
+/** Options of {@link openMessagePorts}. */
 export interface MessagePortOptions extends PipedOptions {
   /**
-   * A peer that was silent for this long counts as gone. Both sides send a sign of life every third of it. 0 never
-   * gives a peer up; other values are 30 or more. Default 180,000, since browsers run the timers of a hidden tab once a
-   * minute. A closed port is noticed at once where the runtime tells of it, or where the other side called `close`.
+   * Time in milliseconds without messages after which a peer is down. Heartbeats are sent at a third of this interval.
+   * Must be at least 30, or 0 to disable the timeout. The default is long because browsers run a hidden tab's timers
+   * only once a minute.
+   *
+   * A closed port is detected immediately if the runtime reports it or the peer called `close`.
+   *
+   * @defaultValue 180,000
    */
   readonly idleTimeoutMs?: number;
   /** @deprecated Use `idleTimeoutMs`. */
@@ -29,20 +33,33 @@ const OPTION_NAMES: OptionNames<MessagePortOptions> = {
 
 /** Options of `connect`. */
 export interface ConnectOptions {
-  /** The node that should be at the other end; any other is refused. Default: any node. */
+  /**
+   * ID of the node at the other end. Any other node is rejected.
+   *
+   * @defaultValue any node is accepted
+   */
   readonly expected?: NodeId;
 }
 
 /**
- * Makes a transport over message ports: `connect` a port for each peer. Peers don't prove their ids, since this program
- * itself handed out the ports.
+ * Creates a transport over message ports. Peers are not authenticated: whichever code holds a port is trusted.
+ *
+ * @example
+ * ```ts
+ * import { openMessagePorts, type PortLike } from '@dsys/transport/message-port';
+ *
+ * declare const port: PortLike; // One port of a MessageChannel. The worker has the other.
+ * const transport = openMessagePorts({ self: 'page' });
+ * transport.on('up', ({ peer }) => transport.send(peer, Uint8Array.of(1)));
+ * transport.connect(port, { expected: 'worker' });
+ * ```
  */
 export function openMessagePorts(options: MessagePortOptions): MessagePortTransport {
   return openMessagePortsOn(thisMachine, options);
 }
 
 /**
- * The same with another clock and other randomness, for tests.
+ * Like `openMessagePorts`, with an injected clock and randomness for tests.
  *
  * @internal
  */
@@ -54,12 +71,11 @@ export function openMessagePortsOn(machine: Machine, options: MessagePortOptions
   return new Ports(new Hub({ ...options, machine, idleTimeoutMs }));
 }
 
-/** A transport over message ports. `openMessagePorts` makes it. */
+/** A transport over message ports, created by {@link openMessagePorts}. */
 export interface MessagePortTransport extends WatchedTransport {
   /**
-   * Sends a hello on a port, which belongs to the transport from now on. The peer is up once its own hello has come,
-   * however late; `up` tells of it. A second port to the same node takes the place of the first. Closing the transport
-   * closes its ports.
+   * Takes ownership of a port and starts the handshake, which has no timeout. `up` is emitted when it completes. A
+   * second port to the same node replaces the first. Closing the transport closes its ports.
    */
   connect(port: PortLike, options?: ConnectOptions): void;
 }

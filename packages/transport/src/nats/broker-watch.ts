@@ -1,21 +1,21 @@
 /**
- * Notices a broker that no longer answers, because it is frozen or its cable was cut. Its socket then reports nothing.
- * A client notices by its pings, by default after three intervals of two minutes (`pingInterval` and `maxPingOut` of
- * `ConnectionOptions`, https://nats-io.github.io/nats.js/core/interfaces/ConnectionOptions.html). Nodes can't wait so
- * long, since another broker may be up.
+ * Detects an unresponsive broker. If the broker freezes or the network fails, the socket reports no error. The NATS
+ * client's pings detect this, but by default only after three intervals of two minutes (`pingInterval` and `maxPingOut`
+ * in https://nats-io.github.io/nats.js/core/interfaces/ConnectionOptions.html). That is too slow when another broker
+ * may be available.
  */
 import type { Machine } from '../piped/machine.js';
 import type { NatsConnectionLike } from './connection.js';
 
 /**
- * How often the watch looks within `idleTimeoutMs`. It counts looks and not milliseconds, so that after a stall of this
- * process the broker's answer is read first.
+ * Number of checks per `idleTimeoutMs`. Counting checks instead of elapsed time lets the broker's response be read
+ * first after a process pause.
  */
 const TURNS = 4;
 
 export interface BrokerWatchParts {
   readonly machine: Machine;
-  /** The node gives up a broker that was silent for this long. */
+  /** Time without messages after which the broker is considered down. */
   readonly idleTimeoutMs: number;
   onSilent(connection: NatsConnectionLike): void;
 }
@@ -30,7 +30,7 @@ export class BrokerWatch {
     this.parts = parts;
   }
 
-  /** A message came from the broker. */
+  /** Records a message from the broker. */
   heard(): void {
     this.silentTurns = 0;
   }
@@ -53,12 +53,12 @@ export class BrokerWatch {
 
   private look(connection: NatsConnectionLike): void {
     if (this.silentTurns++ >= TURNS) return this.parts.onSilent(connection);
-    // A broker that spoke since the last look need not be asked.
+    // No ping is needed if a message arrived since the last check.
     if (!this.isAsking && this.silentTurns > 1) this.ask(connection);
     this.wait(connection);
   }
 
-  /** A flush is a ping of the protocol: it resolves when the broker has answered. */
+  /** Pings the broker. In the NATS protocol, a flush is a ping and resolves on the pong. */
   private ask(connection: NatsConnectionLike): void {
     this.isAsking = true;
     connection.flush().then(
@@ -73,16 +73,13 @@ export class BrokerWatch {
   }
 }
 
-/**
- * The client may shuffle the list that it is given. The node sets the list at most this often until another broker
- * comes first.
- */
+/** The client may shuffle its server list. This limits the attempts to get a different broker to the front. */
 const MAX_SHUFFLES = 32;
 
 /**
- * Leaves the broker for another. The client dials its list from the front, and gives each entry 20 seconds: so the
- * broker that the node leaves goes to the end. (The list keeps the servers that the client learned from the cluster.)
- * False where the client can't be told to connect again.
+ * Fails over to another broker. The client tries its servers in order, for 20 seconds each, so the current broker moves
+ * to the end of the list. Servers that the client discovered from the cluster are kept. Returns `false` if the client
+ * has no `reconnect` method.
  */
 export function leaveBroker(connection: NatsConnectionLike): boolean {
   if (connection.reconnect === undefined) return false;

@@ -2,10 +2,7 @@ import { Backoff } from '../backoff.js';
 import type { Machine } from '../piped/machine.js';
 import type { Reach } from '../reach.js';
 
-/**
- * When two nodes meet, the lower id dials at once. The higher id waits this long, so that they make one line and not
- * two.
- */
+/** The node with the lower ID dials immediately. The other waits this long, to avoid a simultaneous open. */
 const HEAD_START_MS = 50;
 
 export interface CallerParts {
@@ -13,15 +10,14 @@ export interface CallerParts {
   readonly reach: Reach;
   /** Whether this node's id is above the peer's. */
   readonly isHigher: boolean;
-  /** Whether the node need not dial: it has a line to the peer already, or no broker. */
+  /** Whether dialing is pointless, because the peer is connected or there is no broker. */
   isIdle(): boolean;
-  /** Dials once. `onDown` is called when the peer doesn't answer. */
+  /** Dials once. `onDown` is called if the peer does not respond. */
   dial(): void;
 }
 
 /**
- * Dials one peer again and again until there is a line to it. A broker doesn't report that a peer is absent; the peer
- * just doesn't answer.
+ * Dials one peer repeatedly until it is connected. The broker does not report absent peers, so a dial fails by timeout.
  */
 export class Caller {
   private readonly parts: CallerParts;
@@ -32,14 +28,14 @@ export class Caller {
     this.parts = parts;
   }
 
-  /** Starts anew, without the waits of earlier failures. */
+  /** Starts dialing, and resets the backoff. */
   begin(): void {
     this.backoff.reset();
     if (this.parts.isHigher) this.wait(HEAD_START_MS);
     else this.dial();
   }
 
-  /** The line has ended, or a dial failed. */
+  /** Handles a disconnect or a failed dial. */
   onDown({ reason, detail }: { readonly reason: string; readonly detail: string }): void {
     const { machine, reach } = this.parts;
     reach.seek();
@@ -47,21 +43,21 @@ export class Caller {
     this.wait(this.backoff.next(machine.now(), machine.random()));
   }
 
-  /** The peer was let in. */
+  /** Handles a completed handshake. */
   onUp(): void {
     this.backoff.connected(this.parts.machine.now());
     this.stop();
     this.parts.reach.rest();
   }
 
-  /** The connection to the broker has ended. */
+  /** Handles the loss of the broker connection. */
   onBrokerLost(detail: string): void {
     this.stop();
     this.parts.reach.seek();
     this.parts.reach.failed({ address: '', reason: 'broken', detail });
   }
 
-  /** The node no longer looks for the peer. */
+  /** Stops dialing the peer. */
   end(): void {
     this.stop();
     this.parts.reach.rest();

@@ -1,25 +1,23 @@
 /**
- * The part of a connection to a broker that this carrier uses. A `NatsConnection` of `@nats-io/transport-node` has it.
+ * The subset of a NATS connection that the transport uses. `NatsConnection` from `@nats-io/transport-node` implements
+ * it.
  */
 export interface NatsConnectionLike {
   /** The latest INFO of the server. `max_payload` limits a message, and differs between servers. */
   readonly info?: { readonly max_payload: number };
-  /** The bytes are the connection's from then on. */
+  /** Publishes a message. The connection takes ownership of the payload. */
   publish(subject: string, payload: Uint8Array): void;
-  /** Listens from now on, also after each reconnect. */
+  /** Subscribes to a subject. The subscription survives reconnects. */
   subscribe(subject: string, options: NatsSubscribeOptions): NatsSubscriptionLike;
-  /** Tells of `disconnect`, of `reconnect`, and of an `error` when the server forbids something. */
+  /** Yields `disconnect`, `reconnect` and `error` events. Permission violations are reported as errors. */
   status(): AsyncIterable<{ readonly type: string; readonly error?: unknown }>;
   /** Resolves when the server has received everything that was published. */
   flush(): Promise<void>;
-  /** Resolves when the connection is closed for good. */
+  /** Resolves when the connection is permanently closed. */
   closed(): Promise<unknown>;
-  /** Closes the connection for good. */
+  /** Closes the connection permanently. */
   close(): Promise<void>;
-  /**
-   * Disconnects from the server, and connects again. Without this method, a silent connection that was handed in is
-   * left as it is.
-   */
+  /** Forces a reconnect. Without this method, the transport cannot fail over a connection that the caller supplied. */
   reconnect?(): Promise<void>;
   /** The current server as `host:port`, written as in `getServers`. */
   getServer?(): string;
@@ -29,17 +27,14 @@ export interface NatsConnectionLike {
   setServers?(servers: string[]): void;
 }
 
-/** A subscription. `subscribe` returns it. */
+/** A subscription, as returned by `subscribe`. */
 export interface NatsSubscriptionLike {
-  /** Stops listening. */
+  /** Cancels the subscription. */
   unsubscribe(): void;
 }
 
 /** Options of `subscribe`. */
 export interface NatsSubscribeOptions {
-  /**
-   * Called for each message. When the server forbids the subscription, it is called with an error, and the message is
-   * of no use.
-   */
+  /** Called for each message. If the server denies the subscription, `error` is set and `message` must be ignored. */
   callback(error: Error | null, message: { readonly subject: string; readonly data: Uint8Array }): void;
 }

@@ -1,10 +1,10 @@
 /**
- * The header of each message of a line, 12 bytes:
+ * The 12-byte header of each message on a line (a virtual connection through the broker):
  *
- *     version u8 │ 1 from the dialler, else 0 │ number of the line u48 │ number of the message u32
+ *     version u8 │ 1 from the dialer, else 0 │ line ID u48 │ sequence number u32
  *
- * A broker silently drops messages that it can't deliver. The numbers show the gap, and the line then ends: frames
- * behind a gap would break the promised order.
+ * A broker silently drops messages that it cannot deliver. The sequence numbers reveal the gap, and the line is then
+ * closed, because delivering later frames would violate the ordering guarantee.
  */
 
 /** Length of the header. */
@@ -12,13 +12,13 @@ export const HEAD_BYTES = 12;
 
 const VERSION = 1;
 
-/** Names one message of one line. */
+/** The decoded header. */
 export interface Head {
-  /** Whether the sender is the node that dialled. */
+  /** Whether the sender is the node that dialed. */
   readonly isByDialler: boolean;
-  /** A random number below 2^48. */
+  /** The line's ID: a random number below 2^48. */
   readonly line: number;
-  /** Counts the messages of each direction from 0, and starts again after 2^32 - 1. */
+  /** Sequence number per direction. It starts at 0 and wraps after 2^32 - 1. */
   readonly sequence: number;
 }
 
@@ -35,7 +35,7 @@ export function wrap({ isByDialler, line, sequence }: Head, message: Uint8Array)
   return bytes;
 }
 
-/** Returns `null` when the bytes don't begin with this header. The message follows it, and has at least one byte. */
+/** Decodes the header. Returns `null` if it is invalid or is not followed by at least one byte. */
 export function readHead(bytes: Uint8Array): Head | null {
   if (bytes.length <= HEAD_BYTES || bytes[0] !== VERSION || bytes[1]! > 1) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEAD_BYTES);

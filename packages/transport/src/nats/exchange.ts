@@ -1,9 +1,9 @@
 /**
- * Lines between nodes over one connection to a broker. A line keeps the promise of a pipe: messages arrive whole and in
- * order, or the line ends.
+ * Virtual connections, called lines, between nodes over one broker connection. A line is a `Pipe`: messages arrive
+ * intact and in order, or the line closes.
  *
- *     n1 ── dial: message 0 of a new line ──► n2         the dialler picks the line's number
- *     n1 ◄── message 0, 1, … ──────────────── n2         after a gap, or for an unknown line, both sides end it
+ *     n1 ── dial: message 0 of a new line ──► n2         the dialer chooses the line ID
+ *     n1 ◄── message 0, 1, … ──────────────── n2         a gap or an unknown line ID closes both ends
  */
 import type { Hub } from '../piped/hub.js';
 import type { Link, LinkOptions, Pipe } from '../piped/link.js';
@@ -31,25 +31,25 @@ export interface ExchangeParts {
   publish(subject: string, bytes: Uint8Array): void;
 }
 
-/** How many given-up dials are remembered. */
+/** Maximum number of abandoned dials to remember. */
 const MAX_GIVEN_UP = 256;
-const MOST_PATIENCE_MS = 60_000;
+const MAX_DIAL_TIMEOUT_MS = 60_000;
 
 export class Exchange {
   private readonly parts: ExchangeParts;
   private readonly lines = new Map<string, Line>();
-  /** Dials that ended without an answer, the latest last. */
+  /** Dials that were abandoned without a response, oldest first. */
   private readonly givenUp = new Set<string>();
-  /** Peers that have answered a dial which this process never made. */
+  /** Peers that have responded to a dial that this process never made. */
   private readonly strayAnswers = new Set<NodeId>();
-  /** How long a dial waits for its answer, for peers whose earlier answer came too late. */
-  private readonly patienceMs = new Map<NodeId, number>();
+  /** Increased handshake timeouts for peers whose earlier response arrived too late. */
+  private readonly dialTimeoutsMs = new Map<NodeId, number>();
 
   constructor(parts: ExchangeParts) {
     this.parts = parts;
   }
 
-  /** Says hello on a new line. The line ends after `handshakeTimeoutMs` if the peer doesn't answer. */
+  /** Opens a line and sends the hello. The line closes if the peer does not respond within the handshake timeout. */
   dial(peer: NodeId): Link {
     const number = Math.floor(this.parts.random() * 2 ** 48);
     return this.open(peer, number, {
@@ -57,12 +57,12 @@ export class Exchange {
       expected: peer,
       address: '',
       token: null,
-      handshakeTimeoutMs: this.patienceMs.get(peer) ?? this.parts.handshakeTimeoutMs,
+      handshakeTimeoutMs: this.dialTimeoutsMs.get(peer) ?? this.parts.handshakeTimeoutMs,
       isQuiet: true,
     });
   }
 
-  /** A message came. */
+  /** Handles a message from the broker. */
   onMessage(subject: string, bytes: Uint8Array): void {
     const { hub, subjects, handshakeTimeoutMs } = this.parts;
     const peer = subjects.sender(subject);
@@ -73,7 +73,7 @@ export class Exchange {
         peer,
         address: subject,
         reason: 'not-dsys',
-        detail: 'the message does not begin with the header of this carrier',
+        detail: 'the message does not start with the @dsys/transport header',
       });
     const message = bytes.subarray(HEAD_BYTES);
     let line = this.lines.get(keyOf(peer, head.line, !head.isByDialler));
@@ -90,14 +90,14 @@ export class Exchange {
       line = this.lines.get(keyOf(peer, head.line, false))!;
     }
     const missing = (head.sequence - line.heard) >>> 0;
-    // Two processes listen as this peer, and both have answered.
+    // Two processes subscribe as this peer, and both have responded.
     if (missing > 0 && head.sequence === 0 && line.isDialled) hub.claimedTwice(peer);
-    if (missing > 0) return line.link().end('broken', `message ${line.heard} was lost on the way`);
+    if (missing > 0) return line.link().end('broken', `message ${line.heard} was lost in transit`);
     line.heard = (line.heard + 1) >>> 0;
     line.link().onMessage(message);
   }
 
-  /** Ends all lines, since the connection to the broker has ended. */
+  /** Closes all lines. Called when the broker connection is lost. */
   endAll(detail: string): void {
     for (const line of [...this.lines.values()]) line.link().onEnd(detail);
   }
@@ -117,7 +117,7 @@ export class Exchange {
           try {
             this.parts.publish(subject, wrap(head, message));
           } catch (error) {
-            // The end waits for a microtask, since the link may not exist yet.
+            // Deferred, because the link may not exist yet.
             queueMicrotask(() => link().onEnd(String(error)));
           }
         },
@@ -136,9 +136,9 @@ export class Exchange {
   }
 
   /**
-   * Handles an answer on a line that is not open. If this process dialled that line, its answer took too long, so the
-   * next dial waits longer; otherwise each dial would be given up just before its answer. If it did not dial the line,
-   * another process with the same id did. A single such answer may also be meant for an earlier life of this node.
+   * Handles a handshake response on a line that is not open. If this process dialed the line, the response came too
+   * late, so the timeout is doubled; otherwise every dial would time out in the same way. If not, another process with
+   * the same ID dialed it. One such response is tolerated, because it may be meant for this node's previous process.
    */
   private onAnswer(peer: NodeId, line: number): void {
     if (!this.givenUp.delete(keyOf(peer, line, true))) {
@@ -146,17 +146,18 @@ export class Exchange {
       else if (this.strayAnswers.size < MAX_GIVEN_UP) this.strayAnswers.add(peer);
       return;
     }
-    const before = this.patienceMs.get(peer) ?? this.parts.handshakeTimeoutMs;
-    this.patienceMs.set(peer, Math.min(before * 2, Math.max(MOST_PATIENCE_MS, before)));
+    const before = this.dialTimeoutsMs.get(peer) ?? this.parts.handshakeTimeoutMs;
+    this.dialTimeoutsMs.set(peer, Math.min(before * 2, Math.max(MAX_DIAL_TIMEOUT_MS, before)));
   }
 
   /**
-   * Answers a message on a line that has ended here. The answer's number can't be the next one, so the other side ends
-   * the line too.
+   * Resets a line that is closed at this end. The reply has an out-of-order sequence number, so the peer closes the
+   * line too.
    */
   private disown(peer: NodeId, line: number, isByDialler: boolean, message: Uint8Array): void {
     if (isGoodbye(message)) return;
-    // The line may belong to another process with this id. If each process ended the other's lines, no line would last.
+    // The line may belong to another process with this ID. If each process reset the other's lines, none would stay
+    // open.
     if (this.parts.hub.isClaimedTwice) return;
     const goodbye = encodeGoodbye('broken', 'this line is not open here');
     try {
@@ -165,7 +166,7 @@ export class Exchange {
         wrap({ isByDialler: !isByDialler, line, sequence: 2 ** 32 - 1 }, goodbye),
       );
     } catch {
-      // The other side ends the line when it stays silent.
+      // The peer will close the line on its idle timeout.
     }
   }
 }

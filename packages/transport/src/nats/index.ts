@@ -1,8 +1,5 @@
 /**
- * Connects nodes through a NATS broker that you already run: `openNats` takes a connection of
- * `@nats-io/transport-node`.
- *
- *     const transport = await openNats({ self: 'n1', connection: () => connect({ servers: 'nats.example.org' }) });
+ * Transport over an existing NATS broker. {@link openNats} takes a connection from `@nats-io/transport-node`.
  *
  * @module
  */

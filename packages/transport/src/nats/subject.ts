@@ -1,11 +1,11 @@
 /**
  * Each pair of nodes has a subject for each direction, in which each id is one token:
  *
- *     dsys . default . n2 . n1        n1 to n2, of the cluster `default`
- *     dsys . default . n2 . *         n2 listens to this
+ *     dsys . default . n2 . n1        n1 to n2, in the cluster `default`
+ *     dsys . default . n2 . *         n2's subscription
  *
  * The sender is the last token, so that the broker's permissions can bind a user to a node. A user who may publish to
- * `dsys.default.*.n1` and subscribe to `dsys.default.n1.*`, and to nothing else, can be no other node than n1.
+ * `dsys.default.*.n1` and subscribe to `dsys.default.n1.*`, and to nothing else, can act only as n1.
  */
 import { outOfRange } from '@dsys/codec';
 import type { NodeId } from '../transport.js';
@@ -15,8 +15,8 @@ const PREFIX = /^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)*$/;
 const MAX_PREFIX_LENGTH = 255;
 
 /**
- * Writes an id as one token. Letters, digits, `-` and `_` stay as they are; each other byte of the UTF-8 becomes `=`
- * and two hexadecimal digits.
+ * Encodes an ID as a subject token. Letters, digits, `-` and `_` are kept; every other UTF-8 byte becomes `=` and two
+ * hexadecimal digits.
  */
 export function tokenOf(id: string): string {
   let token = '';
@@ -27,7 +27,7 @@ export function tokenOf(id: string): string {
   return token;
 }
 
-/** Reads the id from a token; `null` for a token that `tokenOf` never writes. */
+/** Decodes a subject token. Returns `null` if it is not the canonical encoding of an ID. */
 export function idOf(token: string): string | null {
   const bytes: number[] = [];
   for (let at = 0; at < token.length; at++) {
@@ -43,14 +43,14 @@ export function idOf(token: string): string | null {
 
 /** The subjects of one node. */
 export class Subjects {
-  /** The node listens to this subject. */
+  /** The subject to which this node subscribes. */
   readonly own: string;
   private readonly cluster: string;
   private readonly self: string;
 
   constructor({ prefix, clusterId, self }: { prefix: string; clusterId: string; self: NodeId }) {
     if (typeof prefix !== 'string' || prefix.length > MAX_PREFIX_LENGTH || !PREFIX.test(prefix))
-      throw outOfRange('prefix', 'tokens of letters, digits, - and _, with dots between them', prefix);
+      throw outOfRange('prefix', 'dot-separated tokens of letters, digits, - and _', prefix);
     this.cluster = `${prefix}.${tokenOf(clusterId)}`;
     this.self = tokenOf(self);
     this.own = `${this.cluster}.${this.self}.*`;

@@ -16,43 +16,55 @@ import type { NatsConnectionLike, NatsSubscriptionLike } from './connection.js';
 import { Exchange } from './exchange.js';
 import { Subjects } from './subject.js';
 
-/** A message is larger than its frame by at most this much. */
-const ROOM_BYTES = 1024;
-/** A batch has up to 64 KiB of frames, and their lengths. A server must accept that; by default it accepts 1 MiB. */
+/** Upper bound on the header bytes that a message adds to a frame. */
+const HEADER_ALLOWANCE_BYTES = 1024;
+/** Minimum `max_payload`. A batch holds up to 64 KiB of frames plus their lengths. The server's default is 1 MiB. */
 const LEAST_PAYLOAD_BYTES = 128 * 1024;
 const LARGEST_DEFAULT_FRAME_BYTES = 8 << 20;
-/** How long `close` waits until its goodbyes are sent. */
-const LAST_WORDS_MS = 500;
-/** Most messages that are kept until the program that opened the transport can have added its listeners. */
+/** Time that `close` waits for its goodbye messages to be flushed. */
+const GOODBYE_FLUSH_MS = 500;
+/** Maximum number of messages buffered until the caller of `openNats` has had a chance to add listeners. */
 const MAX_EARLY = 1024;
 
-/** Options of `openNats`. */
+/** Options of {@link openNats}. */
 export interface NatsOptions extends PipedOptions {
   /**
-   * A connection, or a function that makes one. A connection that you hand in stays yours to close. One that the
-   * function made is closed by the transport, and replaced when it is closed for good. Let the connection reconnect for
-   * ever: `maxReconnectAttempts: -1`.
+   * A NATS connection, or a function that creates one. If you pass a connection, you must close it. If you pass a
+   * function, the transport closes the connection, and calls the function again if the connection closes permanently.
+   * Configure unlimited reconnects with `maxReconnectAttempts: -1`.
    */
   readonly connection: NatsConnectionLike | (() => NatsConnectionLike | Promise<NatsConnectionLike>);
-  /** The first part of all subjects: `<prefix>.<cluster>.<to>.<from>`. Default `dsys`. */
+  /**
+   * Subject prefix. Subjects have the form `<prefix>.<cluster>.<to>.<from>`.
+   *
+   * @defaultValue `'dsys'`
+   */
   readonly prefix?: string;
   /**
-   * The peers, as for `setPeers`. Their addresses are ignored, since the broker finds a node by its id. Without this
-   * option the node dials no peer, and each node that dials it is a peer while it is connected.
+   * Initial peers, as for `setPeers`. Addresses are ignored, because the broker routes by node ID.
+   *
+   * @defaultValue none: the node does not dial, and accepts any node as a peer while it is connected
    */
   readonly peers?: ReadonlyMap<NodeId, string>;
   /**
-   * Largest frame, in bytes. Default: the server's `max_payload` less 1 KiB, but at most 8 MiB. A larger value than
-   * `max_payload` less 1 KiB is refused.
+   * Maximum frame size in bytes. Must not exceed the server's `max_payload` minus 1 KiB.
+   *
+   * @defaultValue `max_payload` minus 1 KiB, at most 8 MiB
    */
   readonly maxFrameBytes?: number;
-  /** How long a hello may take, in milliseconds, whichever side dialled. Default 2000. */
+  /**
+   * Timeout for the handshake in milliseconds, for incoming and outgoing connections.
+   *
+   * @defaultValue 2,000
+   */
   readonly handshakeTimeoutMs?: number;
   /** @deprecated Use `handshakeTimeoutMs`. */
   readonly helloMs?: number;
   /**
-   * A peer that was silent for this long counts as gone, in milliseconds. Both sides send a sign of life every third of
-   * it. Default 5000.
+   * Time in milliseconds without messages after which a peer or the broker is down. Heartbeats are sent at a third of
+   * this interval.
+   *
+   * @defaultValue 5,000
    */
   readonly idleTimeoutMs?: number;
   /** @deprecated Use `idleTimeoutMs`. */
@@ -72,24 +84,37 @@ const OPTION_NAMES: OptionNames<NatsOptions> = {
 
 const SUGGESTIONS = { id: 'self', nodeId: 'self', servers: 'connection', url: 'connection', subject: 'prefix' };
 
-/** A transport over a NATS broker. `openNats` makes it. */
+/** A transport over a NATS broker, created by {@link openNats}. */
 export interface NatsTransport extends WatchedTransport {
-  /** Dials these peers and forgets the others. Throws for an invalid id, and then changes nothing. */
+  /**
+   * Replaces the peers: dials the new ones and disconnects the removed ones. If an ID is invalid, it throws and changes
+   * nothing.
+   */
   setPeers(peers: ReadonlyMap<NodeId, string>): void;
-  /** Says goodbye to all peers. A connection that was handed in stays open. */
+  /** Disconnects from all peers gracefully. A connection that you supplied stays open. */
   close(): Promise<void>;
 }
 
 /**
- * Opens a transport over a broker, and resolves once the broker has the node's subscription. Rejects with the
- * connection's error when the broker can't be reached, and with a `RangeError` for options that don't fit the broker.
+ * Opens a transport over a NATS broker. Resolves when the broker has confirmed the node's subscription. Rejects with
+ * the connection's error if the broker is unreachable.
+ *
+ * @throws RangeError if an option is invalid or exceeds the broker's limits.
+ * @example
+ * ```ts
+ * import { type NatsConnectionLike, openNats } from '@dsys/transport/nats';
+ *
+ * declare const connection: NatsConnectionLike; // From connect() in @nats-io/transport-node.
+ * const transport = await openNats({ self: 'n1', connection, peers: new Map([['n2', '']]) });
+ * transport.on('up', ({ peer }) => transport.send(peer, Uint8Array.of(1)));
+ * ```
  */
 export function openNats(options: NatsOptions): Promise<NatsTransport> {
   return openNatsOn(thisMachine, options);
 }
 
 /**
- * The same with another clock and other randomness, for tests.
+ * Like `openNats`, with an injected clock and randomness for tests.
  *
  * @internal
  */
@@ -100,7 +125,7 @@ export async function openNatsOn(machine: Machine, options: NatsOptions): Promis
   checkNodeId('clusterId', clusterId);
   const subjects = new Subjects({ prefix, clusterId, self });
   const connection = typeof given === 'function' ? await given() : given;
-  if (typeof connection?.subscribe !== 'function') throw wrongType('connection', 'a connection to NATS', connection);
+  if (typeof connection?.subscribe !== 'function') throw wrongType('connection', 'a NATS connection', connection);
   let transport: Nats | null = null;
   try {
     const maxFrameBytes = fittingFrameBytes(connection, options.maxFrameBytes);
@@ -110,14 +135,14 @@ export async function openNatsOn(machine: Machine, options: NatsOptions): Promis
     machine.after(0, () => opened.begin(), true);
     return opened;
   } catch (error) {
-    // An open transport would go on listening, and make a new connection when this one ends.
+    // If left open, the transport would stay subscribed and reconnect when this connection closes.
     await transport?.close();
     if (typeof given === 'function') await connection.close();
     throw error;
   }
 }
 
-/** The largest message that the server accepts. Throws when that is too small for a batch. */
+/** Returns the server's maximum message size. Throws if it is too small for a batch. */
 function checkPayload({ info }: NatsConnectionLike): number {
   const payload = info?.max_payload ?? 1 << 20;
   if (payload >= LEAST_PAYLOAD_BYTES) return payload;
@@ -125,9 +150,13 @@ function checkPayload({ info }: NatsConnectionLike): number {
 }
 
 function fittingFrameBytes(connection: NatsConnectionLike, wanted?: number): number {
-  const most = checkPayload(connection) - ROOM_BYTES;
+  const most = checkPayload(connection) - HEADER_ALLOWANCE_BYTES;
   if (wanted !== undefined && wanted > most)
-    throw outOfRange('maxFrameBytes', `at most ${most}: max_payload of the server, less ${ROOM_BYTES}`, wanted);
+    throw outOfRange(
+      'maxFrameBytes',
+      `at most ${most} (the server's max_payload minus ${HEADER_ALLOWANCE_BYTES})`,
+      wanted,
+    );
   return wanted ?? Math.min(most, LARGEST_DEFAULT_FRAME_BYTES);
 }
 
@@ -141,15 +170,15 @@ class Nats extends OverHub implements NatsTransport {
   private readonly watchOfBroker: BrokerWatch;
   /** The largest frame that the latest server accepts. */
   private mostFrameBytes = Infinity;
-  /** Makes the next connection; `null` when the connection was handed in. */
+  /** Creates a new connection. `null` if the caller supplied the connection. */
   private readonly connect: (() => NatsConnectionLike | Promise<NatsConnectionLike>) | null;
   private connection: NatsConnectionLike | null = null;
   private subscription: NatsSubscriptionLike | null = null;
   private isConnected = false;
   private failures = 0;
-  /** Ends the wait for the next connection. */
+  /** Cancels the pending reconnect. */
   private cancelConnect: () => void = () => undefined;
-  /** Messages that came before `begin`; `null` from then on. */
+  /** Messages that arrived before `begin`. `null` afterwards. */
   private early: { readonly subject: string; readonly data: Uint8Array }[] | null = [];
 
   constructor(machine: Machine, options: NatsOptions, subjects: Subjects) {
@@ -169,7 +198,7 @@ class Nats extends OverHub implements NatsTransport {
       ...options,
       machine,
       idleTimeoutMs,
-      mostFrameBytes: () => this.roomOfServer(),
+      mostFrameBytes: () => this.serverFrameLimit(),
       onUp: (link) => this.callers.get(link.peer!.from)?.onUp(),
       onEnded: (link, end) => this.onEnded(link, end),
     });
@@ -179,18 +208,18 @@ class Nats extends OverHub implements NatsTransport {
       handshakeTimeoutMs: this.handshakeTimeoutMs,
       random: () => machine.random(),
       publish: (subject, bytes) => {
-        // Without a server, the client would keep the message and send it later, which is too late.
+        // While disconnected, the client would buffer the message and deliver it after the line has closed.
         if (this.isConnected) this.connection?.publish(subject, bytes);
       },
     });
     if (peers !== undefined) this.setPeers(peers);
   }
 
-  /** Listens on a connection, and dials. Resolves when the server has the subscription. */
+  /** Subscribes on a connection and dials the peers. Resolves when the server has confirmed the subscription. */
   async attach(connection: NatsConnectionLike): Promise<void> {
     this.connection = connection;
     this.isConnected = true;
-    // The watch begins before anything that may throw, so that the end of the connection is always noticed.
+    // Start watching before anything can throw, so that a closed connection is always detected.
     void this.watch(connection);
     this.subscription = connection.subscribe(this.subjects.own, {
       callback: (error, message) => {
@@ -201,7 +230,7 @@ class Nats extends OverHub implements NatsTransport {
         else if (this.early.length < MAX_EARLY) this.early.push(message);
       },
     });
-    // A connection that is closed for good may leave a flush without an answer.
+    // A flush may never settle if the connection closes permanently.
     await Promise.race([connection.flush(), connection.closed()]);
     if (this.hub.isClosed) return;
     if (connection !== this.connection) throw new Error('the connection to the broker was closed');
@@ -209,7 +238,7 @@ class Nats extends OverHub implements NatsTransport {
     if (this.isConnected) this.callAll();
   }
 
-  /** Dials and answers from now on. */
+  /** Starts dialing and processing messages. */
   begin(): void {
     const early = this.early ?? [];
     this.early = null;
@@ -255,7 +284,7 @@ class Nats extends OverHub implements NatsTransport {
     this.subscription?.unsubscribe();
     if (isConnected) {
       await new Promise<void>((resolve) => {
-        const cancel = this.machine.after(LAST_WORDS_MS, resolve);
+        const cancel = this.machine.after(GOODBYE_FLUSH_MS, resolve);
         void connection.flush().catch(ignore).then(cancel).then(resolve);
       });
     }
@@ -268,7 +297,7 @@ class Nats extends OverHub implements NatsTransport {
   }
 
   private onEnded(link: Link, end: Refusal): void {
-    // Without a broker no peer is dialled. `callAll` dials them all once there is one.
+    // Peers are not dialed without a broker. `callAll` dials them after the reconnect.
     if (this.isConnected) this.callers.get(link.peer?.from ?? link.options.expected)?.onDown(end);
   }
 
@@ -286,10 +315,10 @@ class Nats extends OverHub implements NatsTransport {
     }
   }
 
-  /** The broker was silent and didn't answer the ping, so the node tries another broker. */
+  /** Fails over after the broker has not responded to a ping. */
   private onSilent(connection: NatsConnectionLike): void {
     if (connection !== this.connection) return;
-    this.refused(new Error('the broker does not answer: the node leaves it'));
+    this.refused(new Error('the broker is not responding; disconnecting from it'));
     if (leaveBroker(connection) || this.connect === null) return;
     this.onClosed(connection);
     connection.close().catch(() => undefined);
@@ -300,10 +329,10 @@ class Nats extends OverHub implements NatsTransport {
    * `max_payload`, and a server that reloads its configuration sends a new INFO
    * (https://docs.nats.io/reference/protocols/client.md#info).
    */
-  private roomOfServer(): number {
-    // The client has no `info` while it looks for a server.
+  private serverFrameLimit(): number {
+    // The client has no `info` while it is reconnecting.
     const payload = this.connection?.info?.max_payload;
-    if (payload !== undefined) this.mostFrameBytes = Math.max(1, payload - ROOM_BYTES);
+    if (payload !== undefined) this.mostFrameBytes = Math.max(1, payload - HEADER_ALLOWANCE_BYTES);
     return this.mostFrameBytes;
   }
 
@@ -312,7 +341,7 @@ class Nats extends OverHub implements NatsTransport {
     try {
       checkPayload(connection);
     } catch (error) {
-      // No batch would fit, so the node stays without peers until the client finds another server.
+      // No batch would fit, so stay disconnected from all peers until the client finds another server.
       return this.refused(error);
     }
     this.isConnected = true;
@@ -323,7 +352,7 @@ class Nats extends OverHub implements NatsTransport {
     this.isConnected = false;
     this.watchOfBroker.stop();
     this.hub.renewSession();
-    this.exchange.endAll('the connection to the broker broke');
+    this.exchange.endAll('the connection to the broker was lost');
     for (const caller of this.callers.values()) caller.onBrokerLost('there is no connection to the broker');
   }
 
@@ -357,7 +386,7 @@ class Nats extends OverHub implements NatsTransport {
     );
   }
 
-  /** The broker forbids something, or can't be reached. */
+  /** Reports a permission error or an unreachable broker. */
   private refused(error: unknown): void {
     this.hub.stats.rejected({ peer: null, address: '', reason: 'broken', detail: String(error) });
   }

@@ -1,10 +1,10 @@
 /**
- * The node's end of all its pipes: its links, the peers that they lead to, its events and counters. Each carrier dials
- * in its own way, and makes its own pipes of ports or sockets.
+ * Connection manager shared by the message-based ("piped") transports: WebSocket, MessagePort and NATS. The hub tracks
+ * a node's links, peers, events and counters. Each transport does its own dialing and supplies the pipes.
  */
 
 import type { OptionNames } from '@dsys/codec';
-import { Claimants, Sessions } from '../duplicate-id.js';
+import { DuplicateIdDetector, Sessions } from '../duplicate-id.js';
 import { checkedLimits, integerWithin, type Limits, type TransportLimits } from '../limits.js';
 import { checkNodeId } from '../node-id.js';
 import { LIMIT_NAMES } from '../options.js';
@@ -17,12 +17,22 @@ import type { PipeReason } from './reason.js';
 import { settleLinks } from './tie-break.js';
 import type { PipeHello } from './wire.js';
 
-/** Options that all piped carriers share. */
+/** Options shared by the WebSocket, MessagePort and NATS transports. */
 export interface PipedOptions extends TransportLimits {
+  /** This node's ID: 1 to 255 bytes of UTF-8. */
   readonly self: NodeId;
-  /** Only nodes of the same cluster talk. 1 to 255 bytes of UTF-8. Default `default`. */
+  /**
+   * Cluster name: 1 to 255 bytes of UTF-8. Nodes of other clusters are rejected.
+   *
+   * @defaultValue `'default'`
+   */
   readonly clusterId?: string;
-  /** Most bytes that one peer may have under way to this node. A single batch may exceed it. Default 1 MiB. */
+  /**
+   * Flow-control window: the maximum unacknowledged bytes that one peer may send to this node. A single batch may
+   * exceed it.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly windowBytes?: number;
 }
 
@@ -33,17 +43,17 @@ export const PIPED_OPTION_NAMES: OptionNames<PipedOptions> = {
   windowBytes: true,
 };
 
-/** Options that a carrier adds. */
+/** Options that the transport implementation supplies. */
 export interface HubOptions extends PipedOptions {
   readonly machine: Machine;
   readonly idleTimeoutMs: number;
-  /** The largest frame that the carrier accepts now, for carriers where that may change. */
+  /** Current frame size limit, for transports whose limit can change. */
   mostFrameBytes?(): number;
-  /** Most accepted connections that may be without a hello. One more ends the connection that has waited longest. */
+  /** Maximum number of incoming connections with an incomplete handshake. A new one evicts the oldest. */
   readonly maxWaiting?: number;
-  /** Decides whether to let in a node that dialled us with this id and token. It is asked after all other checks. */
+  /** Authorizes an incoming connection by its ID and token. Called after all other checks. */
   authorize?(hello: PipeHello, address: string): boolean | Promise<boolean>;
-  /** A link has ended. The carrier may dial again. */
+  /** Called when a link has closed, so that the transport can redial. */
   onEnded?(link: Link, refusal: Refusal): void;
   onUp?(link: Link): void;
 }
@@ -53,7 +63,7 @@ interface Peer {
   link: Link | null;
   /** The peer's processes. */
   readonly sessions: Sessions;
-  /** The session that this node tells this peer; `null` for the session that all peers are told. */
+  /** The session ID sent to this peer, or `null` to use the hub's default session. */
   ownSession: number | null;
 }
 
@@ -67,14 +77,14 @@ export class Hub {
   private readonly options: HubOptions;
   private readonly clusterId: string;
   private readonly host: LinkHost;
-  private readonly claimants: Claimants;
+  private readonly duplicateIds: DuplicateIdDetector;
   private session = 0;
-  /** Peers that are connected or were named. */
+  /** Peers that are connected or were passed to `setPeers`. */
   private readonly peers = new Map<NodeId, Peer>();
-  /** The peers that `setPeers` named. `null` until it is called, when every node that is let in is a peer. */
+  /** The peers passed to `setPeers`. Until the first call it is `null`, and every admitted node is a peer. */
   private named: ReadonlySet<NodeId> | null = null;
   private readonly links = new Set<Link>();
-  /** Links that others dialled and that were not let in yet, in the order in which they came. */
+  /** Incoming links with an incomplete handshake, oldest first. */
   private readonly waiting = new Set<Link>();
 
   constructor(options: HubOptions) {
@@ -85,7 +95,7 @@ export class Hub {
     this.options = options;
     this.self = self;
     this.clusterId = clusterId;
-    this.claimants = new Claimants(machine, this.stats);
+    this.duplicateIds = new DuplicateIdDetector(machine, this.stats);
     this.renewSession();
     this.host = {
       machine,
@@ -104,7 +114,7 @@ export class Hub {
     return Math.min(this.host.limits.maxFrameBytes, this.options.mostFrameBytes?.() ?? Infinity);
   }
 
-  /** As `Transport.send`. */
+  /** Implements `Transport.send`. */
   send(to: NodeId, frame: Uint8Array, lane: Lane = 'control'): SendResult {
     if (this.isClosed) return 'closed';
     const peer = this.peers.get(to);
@@ -120,14 +130,14 @@ export class Hub {
     return result;
   }
 
-  /** As `Transport.writable`. */
+  /** Implements `Transport.writable`. */
   async writable(to: NodeId, lane: Lane = 'control'): Promise<void> {
     await this.peers.get(to)?.link?.queue(lane).writable();
   }
 
   /**
-   * Starts a new session. The next hello tells peers that their old connections are dead, which they may not have
-   * noticed yet.
+   * Starts a new session. Its ID in the next hello informs peers that their old connections are dead, which they may
+   * not have detected yet.
    */
   renewSession(): void {
     this.session = this.drawSession();
@@ -144,12 +154,12 @@ export class Hub {
   }
 
   /**
-   * Makes a link of a pipe. The function `pipe` makes the pipe, and is handed a way to the link that gets its messages.
-   * Throws when the hub is closed.
+   * Creates a link. `pipe` creates the underlying pipe, and receives a getter for the link that handles its messages.
+   * Throws if the hub is closed.
    */
   connect(options: LinkOptions, pipe: (link: () => Link) => Pipe): Link {
     if (this.isClosed) throw new TypeError('the transport is closed');
-    // The pipe may speak before it is handed out, though none of ours does.
+    // A getter is needed because the pipe is created before the link.
     let made: Link | null = null;
     const opened = pipe(() => made!);
     const link = new Link(this.host, opened, options);
@@ -159,7 +169,7 @@ export class Hub {
     return link;
   }
 
-  /** Sets the peers, and forgets all others. */
+  /** Replaces the peers, and disconnects the removed ones. */
   setNamed(ids: Iterable<NodeId>): void {
     const named = new Set(ids);
     named.delete(this.self);
@@ -168,9 +178,9 @@ export class Hub {
     this.named = named;
     for (const [id, { link }] of [...this.peers]) {
       if (named.has(id)) continue;
-      link?.end('removed', 'setPeers left the node out');
+      link?.end('removed', 'the node was removed by setPeers');
       this.peers.delete(id);
-      this.claimants.forget(id);
+      this.duplicateIds.forget(id);
     }
     for (const id of named) if (!this.peers.has(id)) this.peers.set(id, newPeer());
   }
@@ -181,14 +191,18 @@ export class Hub {
     this.receiver.close();
     for (const link of [...this.links]) link.end('closed', 'the transport was closed');
     this.peers.clear();
-    this.claimants.close();
+    this.duplicateIds.close();
   }
 
-  /** A peer's hello arrives within a round trip. So silent connections, however many, can't keep a peer out. */
+  /**
+   * Evicts the oldest pending handshake at the limit. A real peer's hello arrives within a round trip, so idle
+   * connections cannot lock it out.
+   */
   private admit(link: Link): void {
     const { maxWaiting = Infinity } = this.options;
     const [longest] = this.waiting;
-    if (this.waiting.size >= maxWaiting) longest?.end('too-many', 'this connection waited longest without a hello');
+    if (this.waiting.size >= maxWaiting)
+      longest?.end('too-many', 'too many pending handshakes; the oldest connection was closed');
     this.waiting.add(link);
   }
 
@@ -212,15 +226,14 @@ export class Hub {
     if (clusterId !== this.clusterId)
       return {
         reason: 'other-cluster',
-        detail: `the other side is of cluster ${clusterId}, this node of ${this.clusterId}`,
+        detail: `the remote node is in cluster ${clusterId}, but this node is in ${this.clusterId}`,
       };
-    if (from === this.self)
-      return { reason: 'own-id', detail: `the other side says that it is ${from}, which is this node's id` };
+    if (from === this.self) return { reason: 'own-id', detail: `the remote node uses this node's ID, ${from}` };
     if (expected !== '' && from !== expected)
-      return { reason: 'wrong-node', detail: `${from} answered where ${expected} was dialled` };
+      return { reason: 'wrong-node', detail: `expected node ${expected}, but reached ${from}` };
     if (to !== '' && to !== this.self)
-      return { reason: 'wrong-node', detail: `the other side looks for ${to}, but this node is ${this.self}` };
-    if (this.named?.has(from) === false) return { reason: 'unknown-node', detail: `${from} is not among the peers` };
+      return { reason: 'wrong-node', detail: `the remote node expected ${to}, but this node is ${this.self}` };
+    if (this.named?.has(from) === false) return { reason: 'unknown-node', detail: `${from} is not a configured peer` };
     const rival = this.peers.get(from)?.link ?? null;
     const refusal = rival === null ? null : this.dispute(link, hello, rival);
     if (refusal !== null || isDialled || this.options.authorize === undefined) return refusal;
@@ -229,22 +242,23 @@ export class Hub {
     if (typeof verdict === 'boolean') return verdict ? null : refused;
     return verdict.then((isWelcome) => {
       if (!isWelcome) return refused;
-      // Others may have come while the token was looked at.
-      if (this.named?.has(from) === false) return { reason: 'unknown-node', detail: `${from} is not among the peers` };
+      // The peers or connections may have changed during authorization.
+      if (this.named?.has(from) === false)
+        return { reason: 'unknown-node', detail: `${from} is not a configured peer` };
       const late = this.peers.get(from)?.link ?? null;
       return late === null ? null : this.dispute(link, hello, late);
     });
   }
 
-  /** Whether another process says that it is this node. */
+  /** Whether another process is using this node's ID. */
   get isClaimedTwice(): boolean {
     return this.stats.warnings().some(({ kind, peer }) => kind === 'claimed-twice' && peer === this.self);
   }
 
-  /** Two processes say that they are this node. The carrier doesn't know their addresses. */
+  /** Reports that two processes use `id`. Their addresses are unknown. */
   claimedTwice(id: NodeId): void {
-    const words = `Two processes say that they are ${id}. Stop the one that should not run`;
-    this.claimants.refused(id, ['', ''], words);
+    const words = `Two processes use the node ID ${id}. Stop the one that should not be running`;
+    this.duplicateIds.refused(id, ['', ''], words);
   }
 
   private dispute(link: Link, hello: PipeHello, rival: Link): Refusal | null {
@@ -252,12 +266,12 @@ export class Hub {
     const { sessions } = this.peers.get(from)!;
     const ruling = settleLinks({ self: this.self, link, hello, rival, sessions });
     if (ruling === 'take') return null;
-    if (ruling === 'duplicate') return { reason: ruling, detail: 'another connection of this node stays' };
+    if (ruling === 'duplicate') return { reason: ruling, detail: 'another connection to this node takes precedence' };
     const addresses = [rival.options.address, link.options.address] as const;
-    const [stays, goes] = addresses.map((address) => address || 'an address that is not known');
-    const words = `Two processes say that they are ${from}: one at ${stays}, which came later and stays connected, and one at ${goes}. Stop the one that should not run`;
-    this.claimants.refused(from, addresses, words);
-    return { reason: ruling, detail: `another process that says it is ${from} came later, and is connected` };
+    const [stays, goes] = addresses.map((address) => address || 'an unknown address');
+    const words = `Two processes use the node ID ${from}: a newer one at ${stays}, which stays connected, and an older one at ${goes}. Stop the one that should not be running`;
+    this.duplicateIds.refused(from, addresses, words);
+    return { reason: ruling, detail: `a newer process with the node ID ${from} is already connected` };
   }
 
   private onUp(link: Link): void {
@@ -267,10 +281,10 @@ export class Hub {
     const rival = peer.link;
     if (rival !== null) {
       const isSame = rival.peer!.session === session;
-      rival.end(isSame ? 'duplicate' : 'superseded', 'a newer connection of the node took its place');
+      rival.end(isSame ? 'duplicate' : 'superseded', 'replaced by a newer connection');
       // A listener of that event may have removed the node or closed the transport.
       if (!link.isUp) return;
-      if (this.named?.has(from) === false) return link.end('removed', 'setPeers left the node out');
+      if (this.named?.has(from) === false) return link.end('removed', 'the node was removed by setPeers');
     }
     peer.link = link;
     peer.sessions.letIn(session);
@@ -303,9 +317,9 @@ export class Hub {
       this.stats.rejected({ peer: link.claimed, address: link.options.address, reason, detail });
     if (!isOurs && id === null && !QUIET.has(reason)) {
       const { expected, address } = link.options;
-      const words = `the other side said: ${detail}`;
+      const words = `the remote node reported: ${detail}`;
       this.stats.rejected({ peer: expected || null, address, reason, detail: words });
-      if (reason === 'claimed-twice') this.claimants.refused(this.self, ['', ''], words);
+      if (reason === 'claimed-twice') this.duplicateIds.refused(this.self, ['', ''], words);
     }
     if (id !== null) {
       const dropped = reason === 'removed' || (reason === 'closed' && isOurs) ? reason : 'down';
@@ -314,7 +328,7 @@ export class Hub {
       const peer = this.peers.get(id);
       if (peer?.link === link) {
         peer.link = null;
-        // The other side may not have noticed. A new session in the next hello tells it that the old link is dead.
+        // The peer may not have detected the disconnect. A new session ID in the next hello invalidates the old link.
         if (reason !== 'duplicate' && reason !== 'superseded') peer.ownSession = this.drawSession();
         if (this.named?.has(id) !== true) this.peers.delete(id);
         this.stats.down(id, reason);
@@ -324,7 +338,7 @@ export class Hub {
   }
 }
 
-/** Reasons that are no rejection, since they happen every day. */
+/** Reasons that occur in normal operation and do not cause a `rejected` event. */
 const QUIET: ReadonlySet<PipeReason> = /* @__PURE__ */ new Set<PipeReason>([
   'closed',
   'removed',

@@ -1,13 +1,13 @@
 /**
- * One connection through a pipe.
+ * One connection over a pipe: handshake, batching, flow control and heartbeats.
  *
- *     greeting ── hello judged ──► up ──► ended
+ *     greeting ── hello validated ──► up ──► ended
  *
- *     send ──► queue a lane ──► batches, one a tick ──► in flight, at most the peer's window ──► acknowledged
+ *     send ──► queue per lane ──► batches, once per tick ──► in flight, up to the peer's window ──► acknowledged
  *
- * Ports have no back-pressure, and browsers' WebSockets don't tell when they have drained. So each side acknowledges
- * every batch once it has received its frames, in its own next batch or in an empty one. This bounds the bytes under
- * way to a peer that reads nothing, wherever they wait.
+ * Message ports have no backpressure, and browser WebSockets have no drain event. Each side therefore acknowledges
+ * every batch after delivering its frames, either in its next batch or in an empty one. This bounds the bytes in flight
+ * to a peer that stops reading, wherever they are buffered.
  */
 import { assert, isDecodeError } from '@dsys/codec';
 import { FrameQueue } from '../frame-queue.js';
@@ -26,64 +26,65 @@ import {
   readFrame,
 } from './wire.js';
 
-/** Carries whole messages in order. */
+/** An ordered channel that preserves message boundaries. */
 export interface Pipe {
-  /** The bytes are the pipe's from now on. A failure shows as its end. */
+  /** Sends a message and takes ownership of its bytes. A failure is reported by closing the pipe. */
   send(message: Uint8Array<ArrayBuffer>): void;
-  /** Closes the pipe after the messages that were sent. May be called again. */
+  /** Closes the pipe after the messages already sent. Idempotent. */
   close(): void;
 }
 
-/** Why a hello was refused, or a link ended. */
+/** Why a handshake was rejected or a link was closed. */
 export interface Refusal {
   readonly reason: PipeReason;
   readonly detail: string;
 }
 
-/** The calls that a link makes to its hub. */
+/** Callbacks from a link to its hub. */
 export interface LinkHost {
   readonly machine: Machine;
   readonly limits: Limits;
   readonly windowBytes: number;
   readonly idleTimeoutMs: number;
-  /** Makes this node's hello. */
+  /** Builds this node's hello. */
   hello(link: Link): PipeHello;
-  /** `null` lets the other side in. */
+  /** Validates the remote hello. Returns `null` to accept it. */
   judge(link: Link, hello: PipeHello): Refusal | null | Promise<Refusal | null>;
   up(link: Link): void;
   frame(link: Link, frame: Uint8Array, lane: Lane): void;
   /**
-   * The link has ended. `control` and `bulk` are the numbers of dropped frames. `isOurs` says that this side ended it.
+   * Called when the link has closed. `control` and `bulk` count the dropped frames. `isOurs` is true if this side
+   * closed it.
    */
   ended(link: Link, end: Refusal & { readonly isOurs: boolean; readonly control: number; readonly bulk: number }): void;
 }
 
 /** Options of a link. */
 export interface LinkOptions {
-  /** Whether this side says its hello at once, or only after it has let the other side in. */
+  /** Whether this side sends its hello first. Otherwise it replies after accepting the remote hello. */
   readonly isDialled: boolean;
-  /** The node that this side expects; empty when it can't know. */
+  /** ID of the expected remote node, or an empty string to accept any. */
   readonly expected: NodeId;
-  /** Where the other side is, for people. */
+  /** Human-readable remote address. */
   readonly address: string;
   /** The token in this side's hello. */
   readonly token: string | null;
-  /** The largest frame that the pipe can deliver. Default any. */
+  /** Maximum frame size that the pipe can deliver. Unlimited by default. */
   readonly maxFrameBytes?: number;
   /**
-   * Counts this node's connections where both sides say hello at once, as on ports. The token tells it to the other
-   * side.
+   * Sequence number of this connection, used for tie-breaking when both sides send their hello first, as on message
+   * ports. It is sent in the token field.
    */
   readonly serial?: number;
-  /** How long the other side may take to say its hello and be let in, in milliseconds. 0 waits for ever. */
+  /** Handshake timeout in milliseconds, or 0 for none. */
   readonly handshakeTimeoutMs: number;
-  /** A missing answer is normal on this link: it ends without a goodbye and without a rejection. */
+  /** Whether a handshake timeout is expected. If so, the link closes without a goodbye or a `rejected` event. */
   readonly isQuiet?: boolean;
 }
 
 /**
- * Most bytes of a batch. A larger frame goes alone. The limit also bounds the memory that one kept frame holds, since
- * frames are views into their batch.
+ * Maximum batch size. A larger frame is sent alone. Frames are views into their batch, so this also bounds the memory
+ * that one frame retains.
  */
 const BATCH_BYTES = 64 * 1024;
 
@@ -98,9 +99,9 @@ interface InFlight {
 
 export class Link {
   readonly options: LinkOptions;
-  /** The id that the other side claims, true or not. */
+  /** The ID in the remote hello, before validation. */
   claimed: NodeId | null = null;
-  /** The other side's hello, once it was let in. */
+  /** The remote hello, once it has been accepted. */
   peer: PipeHello | null = null;
   private readonly host: LinkHost;
   private readonly pipe: Pipe;
@@ -108,14 +109,14 @@ export class Link {
   private state: 'greeting' | 'judging' | 'up' | 'ended' = 'greeting';
   private readonly inFlight: InFlight[] = [];
   private inFlightBytes = 0;
-  /** Counts of batches with frames: sent and acknowledged, received, and received with the other side knowing of it. */
+  /** Counts of non-empty batches: acknowledged by the peer, received, and acknowledged to the peer. */
   private acknowledged = 0;
   private received = 0;
   private told = 0;
   private isFlushDue = false;
   private lastSent: number;
   private lastHeard: number;
-  /** After this long without a message to the other side, this side sends a sign of life. */
+  /** A heartbeat is sent after this long without an outgoing message. */
   private heartbeatMs = Infinity;
   private cancelTimer: (() => void) | null = null;
 
@@ -128,7 +129,7 @@ export class Link {
     if (options.isDialled) this.transmit(encodeHello(host.hello(this)));
     if (options.handshakeTimeoutMs > 0)
       this.cancelTimer = host.machine.after(options.handshakeTimeoutMs, () => {
-        const detail = `no hello within ${options.handshakeTimeoutMs} ms`;
+        const detail = `the handshake timed out after ${options.handshakeTimeoutMs} ms`;
         if (options.isQuiet === true) this.onEnd(detail);
         else this.end('hello-timeout', detail);
       });
@@ -144,22 +145,21 @@ export class Link {
 
   /** Sends a frame. The link must be up. */
   send(frame: Uint8Array, lane: Lane): 'queued' | 'full' | 'too-large' {
-    assert(this.peer !== null, 'frames go to a peer that was let in');
+    assert(this.peer !== null, 'frames are sent only after the handshake');
     if (frame.length > this.peer.maxFrameBytes) return 'too-large';
     if (!this.queue(lane).push(frame)) return 'full';
     this.flushSoon();
     return 'queued';
   }
 
-  /** A message came out of the pipe. */
+  /** Handles a message from the pipe. */
   onMessage(bytes: Uint8Array): void {
     if (this.state === 'ended') return;
     this.lastHeard = this.host.machine.now();
     try {
       this.take(decodeMessage(bytes));
       // Browsers run the timers of a hidden tab once a minute
-      // (https://developer.chrome.com/blog/timer-throttling-in-chrome-88), but deliver messages at once. So the other
-      // side's signs of life trigger ours.
+      // (https://developer.chrome.com/blog/timer-throttling-in-chrome-88), but deliver messages at once. Incoming heartbeats therefore trigger outgoing ones.
       this.maybeBeat();
     } catch (error) {
       if (!isDecodeError(error)) throw error;
@@ -173,12 +173,12 @@ export class Link {
     }
   }
 
-  /** The pipe has ended. */
+  /** Handles the closing of the pipe. */
   onEnd(detail: string): void {
     this.finish({ reason: 'broken', detail, isOurs: false });
   }
 
-  /** Ends the link, with a goodbye to the other side. */
+  /** Sends a goodbye and closes the link. */
   end(reason: PipeReason, detail: string): void {
     if (this.state === 'ended') return;
     this.transmit(encodeGoodbye(reason, detail));
@@ -189,7 +189,7 @@ export class Link {
     switch (message.kind) {
       case 'batch':
         if (this.state === 'up') this.takeBatch(message);
-        else this.end('malformed-hello', 'a batch came before the hello');
+        else this.end('malformed-hello', 'received a batch before the handshake');
         return;
       case 'goodbye':
         this.finish({ reason: message.reason, detail: message.detail, isOurs: false });
@@ -199,7 +199,7 @@ export class Link {
         return;
       case 'hello':
         if (this.state === 'greeting') this.takeHello(message.hello);
-        else this.end('malformed-frame', 'a second hello came');
+        else this.end('malformed-frame', 'received a second hello');
     }
   }
 
@@ -230,7 +230,7 @@ export class Link {
     if (received < this.acknowledged || received > this.acknowledged + this.inFlight.length)
       return this.end(
         'malformed-frame',
-        `${received} batches acknowledged of ${this.acknowledged + this.inFlight.length}`,
+        `the peer acknowledged ${received} batches, but only ${this.acknowledged + this.inFlight.length} were sent`,
       );
     if (received > this.acknowledged) this.acknowledge(received - this.acknowledged);
     if (reader.remaining === 0) return;
@@ -267,7 +267,7 @@ export class Link {
     });
   }
 
-  /** Sends all waiting frames that fit the window, and an acknowledgement that is due in any case. */
+  /** Sends the queued frames that fit the window. A pending acknowledgement is sent even if the window is full. */
   private flush(): void {
     const window = this.peer!.windowBytes;
     while (this.inFlight.length === 0 || this.inFlightBytes < window) {
@@ -315,24 +315,24 @@ export class Link {
     this.pipe.send(message);
   }
 
-  /** Sends signs of life, and ends the link when the other side is silent for `idleTimeoutMs`. */
+  /** Sends heartbeats, and closes the link if the peer is silent for `idleTimeoutMs`. */
   private watch(): void {
     const { machine, idleTimeoutMs } = this.host;
     const theirs = this.peer!.idleTimeoutMs;
     if (idleTimeoutMs === 0 && theirs === 0) return;
-    // The other side's `idleTimeoutMs` must not make this timer run without a pause.
+    // The lower bound keeps a tiny remote `idleTimeoutMs` from causing a busy loop.
     const heartbeatMs = Math.max(Math.min(idleTimeoutMs || Infinity, theirs || Infinity) / 3, MIN_HEARTBEAT_MS);
     if (theirs > 0) this.heartbeatMs = heartbeatMs;
     let due = machine.now() + heartbeatMs;
     let lateAt: number | null = null;
     const look = (): void => {
       const now = machine.now();
-      // A late timer shows that this program stood still, and has not yet read what was sent to it. So the link gets
-      // another turn; a second one only if something came meanwhile, since in a hidden tab every timer is late.
+      // A late timer means that this process was paused and may have unread messages, so the link gets one more
+      // interval. It gets another only if a message arrived in between, because every timer is late in a hidden tab.
       const isLate = now - due > heartbeatMs / 2 && (lateAt === null || this.lastHeard >= lateAt);
       lateAt = isLate ? now : null;
       if (idleTimeoutMs > 0 && now - this.lastHeard >= idleTimeoutMs && !isLate)
-        return this.end('silent', `nothing was heard for ${Math.round(now - this.lastHeard)} ms`);
+        return this.end('silent', `no data received for ${Math.round(now - this.lastHeard)} ms`);
       this.maybeBeat();
       due = now + heartbeatMs;
       this.cancelTimer = machine.after(heartbeatMs, look);

@@ -1,4 +1,4 @@
-/** The clock, timers and randomness of a carrier. Tests give their own. */
+/** The clock, timers and randomness that a transport uses. Tests inject a fake. */
 export interface Machine {
   /** Milliseconds, monotonic. */
   now(): number;

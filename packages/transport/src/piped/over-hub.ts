@@ -3,7 +3,7 @@ import type { Lane, NodeId, SendResult } from '../transport.js';
 import type { TransportWarning } from '../warning.js';
 import type { Hub } from './hub.js';
 
-/** The methods of a piped transport that only forward to its hub. Each carrier adds its own way to make links. */
+/** Base class of the message-based transports. It delegates to the hub; subclasses create the links. */
 export abstract class OverHub {
   protected abstract readonly hub: Hub;
 

@@ -1,45 +1,45 @@
 /**
- * Why a pipe was refused or ended. A reason goes to the other side as one byte, its place in this list. So places never
- * change, and new reasons join at the end. Reasons that `/tcp` has too mean the same there.
+ * Reasons why a WebSocket, MessagePort or NATS connection was rejected or closed. A reason is sent as its index in this
+ * list, so the list is append-only. Reasons shared with the TCP transport have the same meaning.
  */
 export const PIPE_REASONS = [
   /** The transport was closed, on either side. */
   'closed',
-  /** The first message is no hello of this carrier. */
+  /** The first message is not a hello of this protocol. */
   'not-dsys',
-  /** The hello is in another version. */
+  /** The hello has an unsupported format version. */
   'other-carrier-version',
   'malformed-hello',
-  /** No hello within `handshakeTimeoutMs`. */
+  /** The handshake did not complete within `handshakeTimeoutMs`. */
   'hello-timeout',
   'other-cluster',
-  /** Another node answered than was dialled. */
+  /** The connection reached a different node than expected. */
   'wrong-node',
-  /** The node is not among the peers. */
+  /** The node is not a configured peer. */
   'unknown-node',
-  /** The node claims the id of the node that it speaks to. */
+  /** Both ends of the connection have the same node ID. */
   'own-id',
-  /** `authorize` said no. */
+  /** `authorize` rejected the node. */
   'token',
-  /** Another connection of the same node won, since both sides dialled at once. */
+  /** Both sides dialed simultaneously, and the other connection was kept. */
   'duplicate',
-  /** A newer connection of the same node took its place. */
+  /** A newer connection to the same node replaced this one. */
   'superseded',
-  /** `setPeers` left the node out. */
+  /** `setPeers` removed the node. */
   'removed',
-  /** Too many connections have not said their hello. */
+  /** Too many handshakes are pending. */
   'too-many',
-  /** A frame above `maxFrameBytes`. */
+  /** A frame exceeded `maxFrameBytes`. */
   'oversized-frame',
-  /** A message could not be read. */
+  /** A message could not be decoded. */
   'malformed-frame',
   /** The other side was silent for `idleTimeoutMs`. */
   'silent',
-  /** The pipe broke, or the other side closed it without a goodbye. */
+  /** The underlying connection failed, or was closed without a goodbye. */
   'broken',
-  /** Another process says that it is the same node. That process came later, and stays. */
+  /** A newer process with the same node ID is connected. */
   'claimed-twice',
 ] as const;
 
-/** Why a pipe was refused or ended. */
+/** One of {@link PIPE_REASONS}. */
 export type PipeReason = (typeof PIPE_REASONS)[number];

@@ -1,6 +1,6 @@
 /**
- * Decides which of two links with one node stays. Both sides must decide alike, or each would end the link that the
- * other keeps.
+ * Chooses between two links to the same node. Both sides must choose the same link, or each would close the one that
+ * the other keeps.
  */
 import type { Sessions } from '../duplicate-id.js';
 import type { NodeId } from '../transport.js';
@@ -9,23 +9,23 @@ import type { PipeHello } from './wire.js';
 
 export interface Dispute {
   readonly self: NodeId;
-  /** The link that wants to come up, with the other side's `hello` on it. */
+  /** The new link. `hello` is the remote hello received on it. */
   readonly link: Link;
   readonly hello: PipeHello;
-  /** The link that is up already. */
+  /** The established link. */
   readonly rival: Link;
-  /** The sessions that were let in as this node. */
+  /** The sessions that have been admitted under the peer's ID. */
   readonly sessions: Sessions;
 }
 
 /**
- * - Two sessions: the later one wins, since the node has restarted or has given the old link up. A session that was let
- *   in before the other belongs to a second process, and is refused.
- * - One session, dialled from both sides: the link that the lower id dialled stays. If one side dialled both, the newer
- *   link stays.
- * - Ports have no dialler, and each side may hear the hellos in another order. Within one session, the port that the
- *   lower id connected last stays. Between two sessions, each side keeps the port that it connected last, however late
- *   a hello is.
+ * - Different sessions: the newer one wins, because the node has restarted or abandoned the old link. An older session
+ *   belongs to a duplicate process and is rejected.
+ * - Same session, dialed from both sides: the link dialed by the lower ID wins. If one side dialed both, the newer link
+ *   wins.
+ * - Message ports have no dialer, and each side may receive the hellos in a different order. Within a session, the port
+ *   that the lower ID connected last wins. Across sessions, each side keeps the port that it connected last, regardless
+ *   of when the hellos arrive.
  */
 export function settleLinks({ self, link, hello, rival, sessions }: Dispute): 'take' | 'duplicate' | 'claimed-twice' {
   const { from, session, token } = hello;

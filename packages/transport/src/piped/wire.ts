@@ -1,11 +1,11 @@
 /**
- * The messages of a pipe, such as a port or a WebSocket. A pipe carries them whole and in order.
+ * Wire format of the message-based transports.
  *
  *     hello    1 │ "dsys" │ version u8 │ cluster │ from │ to │ session │ maxFrameBytes │ windowBytes │ idleTimeoutMs │ token
  *     goodbye  2 │ reason u8 │ detail
  *     batch    3 │ batches received so far │ ( length · 2 + lane │ the frame's bytes )*
  *
- * A batch without frames is an acknowledgement or a sign of life, and is not counted.
+ * A batch without frames is an acknowledgement or a heartbeat, and is not counted.
  */
 import {
   ByteReader,
@@ -33,22 +33,22 @@ const GOODBYE = 2;
 const BATCH = 3;
 const MAX_DETAIL_BYTES = 1024;
 const PRINTABLE = /^[\x20-\x7e]*$/;
-/** Longest token, in bytes. */
+/** Maximum token length in bytes. */
 export const MAX_TOKEN_BYTES: number = 4096;
 
-/** How one side introduces itself. */
+/** The handshake message. */
 export interface PipeHello {
   readonly clusterId: string;
   readonly from: NodeId;
-  /** The node that the sender expects at the other side; empty when it can't know. */
+  /** ID of the node that the sender expects to reach, or an empty string for any. */
   readonly to: NodeId;
-  /** A random number of this transport. It tells apart two transports that were opened under one id. */
+  /** Random session ID. It distinguishes two transports opened with the same node ID. */
   readonly session: number;
   /** The largest frame that the sender accepts. */
   readonly maxFrameBytes: number;
-  /** Most bytes of frames that may be under way to the sender. A single batch may exceed it. */
+  /** Maximum unacknowledged frame bytes that the sender accepts. A single batch may exceed it. */
   readonly windowBytes: number;
-  /** The sender gives the connection up after this much silence, in milliseconds. 0: never. */
+  /** The sender's idle timeout in milliseconds, or 0 for none. */
   readonly idleTimeoutMs: number;
   readonly token: string | null;
 }
@@ -58,7 +58,7 @@ export type PipeMessage =
   | { readonly kind: 'hello'; readonly hello: PipeHello }
   | { readonly kind: 'goodbye'; readonly reason: PipeReason; readonly detail: string }
   | { readonly kind: 'batch'; readonly received: number; readonly reader: ByteReader }
-  /** The first bytes are not of this carrier, or have another version. */
+  /** The message belongs to another protocol or format version. */
   | { readonly kind: 'stranger'; readonly reason: 'not-dsys' | 'other-carrier-version'; readonly detail: string };
 
 export function encodeHello(hello: PipeHello): Uint8Array<ArrayBuffer> {
@@ -81,12 +81,13 @@ export function encodeGoodbye(reason: PipeReason, detail: string): Uint8Array<Ar
   const writer = new ByteWriter();
   writeU8(writer, GOODBYE);
   writeU8(writer, PIPE_REASONS.indexOf(reason));
-  // The detail may quote a stranger. In ASCII it has as many bytes as characters, and can always be encoded.
+  // The detail may quote untrusted input. Restricting it to ASCII makes the byte length equal the string length, so
+  // encoding cannot fail.
   writeString(writer, detail.slice(0, MAX_DETAIL_BYTES).replace(/[^\x20-\x7e]/g, '?'), MAX_DETAIL_BYTES);
   return writer.view().slice();
 }
 
-/** Whether the message's first byte is that of a goodbye. */
+/** Whether the message is a goodbye, judging by its first byte. */
 export const isGoodbye = (message: Uint8Array): boolean => message[0] === GOODBYE;
 
 /** Throws `DecodeError`. */
@@ -97,20 +98,20 @@ export function decodeMessage(bytes: Uint8Array): PipeMessage {
   if (kind === GOODBYE) {
     const reason = PIPE_REASONS[readU8(reader, 'reason')] ?? 'broken';
     const detail = readString(reader, 'detail', MAX_DETAIL_BYTES);
-    // The detail goes into logs, and may come from a stranger.
+    // The detail is untrusted and ends up in logs.
     if (!PRINTABLE.test(detail)) throw reader.invalid('detail', 'printable ASCII', detail);
     reader.end();
     return { kind: 'goodbye', reason, detail };
   }
   if (kind !== HELLO || !startsWithMagic(bytes))
-    return { kind: 'stranger', reason: 'not-dsys', detail: 'the first message is no hello' };
+    return { kind: 'stranger', reason: 'not-dsys', detail: 'the first message is not a handshake' };
   reader.offset += MAGIC.length;
   const version = readU8(reader, 'version');
   if (version !== VERSION)
     return {
       kind: 'stranger',
       reason: 'other-carrier-version',
-      detail: `the hello has version ${version}, this node reads version ${VERSION}`,
+      detail: `the handshake has format version ${version}, but this node supports version ${VERSION}`,
     };
   const hello = readHello(reader);
   reader.end();
@@ -122,7 +123,7 @@ const startsWithMagic = (bytes: Uint8Array): boolean => MAGIC.every((byte, i) =>
 function readHello(reader: ByteReader): PipeHello {
   const clusterId = readString(reader, 'clusterId', MAX_ID_BYTES);
   const from = readString(reader, 'from', MAX_ID_BYTES);
-  if (from === '') throw reader.invalid('from', 'an id', from);
+  if (from === '') throw reader.invalid('from', 'a node ID', from);
   return {
     clusterId,
     from,
@@ -141,7 +142,7 @@ export interface LanedFrame {
   readonly lane: Lane;
 }
 
-/** Encodes a batch in an `ArrayBuffer` of its own, since some pipes transfer it. */
+/** Encodes a batch into a dedicated `ArrayBuffer`, because some pipes transfer the buffer. */
 export function encodeBatch(received: number, frames: readonly LanedFrame[]): Uint8Array<ArrayBuffer> {
   let size = 1 + varintBytes(received);
   for (const { frame } of frames) size += varintBytes(frame.length * 2) + frame.length;
@@ -167,7 +168,7 @@ export function readFrame(reader: ByteReader, maxFrameBytes: number): LanedFrame
   return { lane, frame: readFixedBytes(reader, 'frame', (head - (head % 2)) / 2) };
 }
 
-/** Writes as `writeVarint` does, but into existing bytes, so that a batch takes one allocation. */
+/** Like `writeVarint`, but writes into an existing array so that a batch needs only one allocation. */
 function putVarint(bytes: Uint8Array, start: number, value: number): number {
   let at = start;
   let rest = value;

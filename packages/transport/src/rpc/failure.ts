@@ -1,27 +1,37 @@
-/** Why a request has no answer, or a stream no end. Stable: compare `error.code`. */
+/** Reason why a request or stream failed. The values of `error.code` are stable. */
 export type CallErrorCode =
-  /** `send` gave this result. */
+  /** This code and the next two are results of `send`. */
   | 'unknown-peer'
   | 'too-large'
   | 'closed'
-  /** This side has `maxOutstanding` requests under way. */
+  /** This node already has `maxOutstanding` requests in flight. */
   | 'too-many'
-  /** The other side is serving as many as it allows. */
+  /** The peer is at its limit of concurrent requests or streams. */
   | 'busy'
-  /** The connection went away. Whether the request was carried out is unknown. */
+  /** The connection was lost. The request may or may not have been executed. */
   | 'lost'
   /** The other side has no handler. */
   | 'no-handler'
-  /** The other side's handler threw. The message is that of its error. */
+  /** The peer's handler threw. The message includes that error's message. */
   | 'failed'
-  /** The other side gave up. */
+  /** The peer canceled the call. */
   | 'aborted'
-  /** The other side broke the protocol: it sent more than it was allowed to, or left a gap. */
+  /** The peer violated the protocol, for example by exceeding its window or skipping bytes. */
   | 'malformed';
 
-/** A request or a stream failed. Misuse is a `RangeError` or a `TypeError` instead. */
+/**
+ * A failed request or stream. Invalid arguments cause a `RangeError` or `TypeError` instead.
+ *
+ * @example
+ * ```ts
+ * import { CallError } from '@dsys/transport';
+ *
+ * const isSafeToRetry = (error: unknown) => error instanceof CallError && error.code === 'busy';
+ * ```
+ */
 export class CallError extends Error {
   override readonly name: string = 'CallError';
+  /** The reason for the failure. */
   readonly code: CallErrorCode;
 
   constructor(code: CallErrorCode, message: string) {
@@ -30,17 +40,17 @@ export class CallError extends Error {
   }
 }
 
-/** The codes that go over the wire, each as its place in this list. New codes join at the end. */
-export const TOLD: readonly CallErrorCode[] = ['failed', 'busy', 'no-handler', 'aborted', 'malformed'];
+/** The codes that are sent to peers, encoded as their index. The list is append-only. */
+export const WIRE_CODES: readonly CallErrorCode[] = ['failed', 'busy', 'no-handler', 'aborted', 'malformed'];
 
-/** Longest error message that goes over the wire, in bytes. */
+/** Maximum length in bytes of an error message sent to a peer. */
 export const MAX_REASON_BYTES = 1024;
 
-/** The message of an error for the other side, cut to `MAX_REASON_BYTES`. */
+/** Returns an error's message, truncated to `MAX_REASON_BYTES`. */
 export function reasonOf(error: unknown): string {
   const text = String((error as { message?: unknown } | null | undefined)?.message ?? error);
   let reason = '';
-  // A UTF-16 unit takes at most three bytes of UTF-8. Half a surrogate pair becomes U+FFFD.
+  // A UTF-16 code unit needs at most three bytes of UTF-8. A lone surrogate becomes U+FFFD.
   for (const character of text.slice(0, Math.floor(MAX_REASON_BYTES / 3))) {
     const point = character.codePointAt(0)!;
     reason += point >= 0xd800 && point <= 0xdfff ? '\ufffd' : character;

@@ -1,6 +1,5 @@
 /**
- * Requests and replies as frames. Each carries the requester's boot and the request's number. The boot tells a late
- * reply to an earlier life of the node, which also counted from 1, from a reply to this one.
+ * Wire format of RPC. A request ID is the caller's boot count and a sequence number. Sequence numbers restart at 1, so the boot count is needed to recognize late replies to a previous process.
  *
  *     │ kind u8 │ boot │ number │ request, reply: the body    failure: code u8, message    cancel: nothing
  */
@@ -16,12 +15,12 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import { type CallErrorCode, MAX_REASON_BYTES, TOLD } from './failure.js';
+import { type CallErrorCode, MAX_REASON_BYTES, WIRE_CODES } from './failure.js';
 
-/** Most bytes that go before a body. */
+/** Maximum size of the header before a body. */
 export const CALL_HEAD_BYTES: number = 1 + 8 + 8;
 
-/** Names a request: the requester's boot, and the number that the request has there. */
+/** A request ID: the caller's boot count and sequence number. */
 export interface CallId {
   readonly boot: number;
   readonly number: number;
@@ -41,7 +40,7 @@ export function encodeCall(writer: ByteWriter, message: CallMessage): Uint8Array
   writeVarint(writer, message.id.boot);
   writeVarint(writer, message.id.number);
   if (message.kind === 'failure') {
-    writeU8(writer, TOLD.indexOf(message.code));
+    writeU8(writer, WIRE_CODES.indexOf(message.code));
     writeString(writer, message.reason, MAX_REASON_BYTES);
   } else if (message.kind !== 'cancel') writeFixedBytes(writer, message.body, message.body.length);
   return writer.finish();
@@ -59,8 +58,8 @@ export function decodeCall(frame: Uint8Array): CallMessage {
     reader.end();
     return { kind, id };
   }
-  const code = TOLD[readU8(reader, 'code')];
-  if (code === undefined) throw reader.invalid('code', `0..${TOLD.length - 1}`, 'another');
+  const code = WIRE_CODES[readU8(reader, 'code')];
+  if (code === undefined) throw reader.invalid('code', `0..${WIRE_CODES.length - 1}`, 'another');
   const reason = readString(reader, 'message', MAX_REASON_BYTES);
   reader.end();
   return { kind, id, code, reason };

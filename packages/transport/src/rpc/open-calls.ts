@@ -7,7 +7,7 @@ interface OpenCall {
   fail(error: unknown): void;
 }
 
-/** Requests that wait for their replies, by number. */
+/** Pending requests, by sequence number. */
 export class OpenCalls {
   private readonly max: number;
   private readonly calls = new Map<number, OpenCall>();
@@ -27,10 +27,13 @@ export class OpenCalls {
     return this.calls.has(number);
   }
 
-  /** Opens a request under the next number. It ends with the signal at the latest. Throws `too-many` at the limit. */
+  /**
+   * Registers a request under the next sequence number. It fails when the signal aborts. Throws `too-many` at the
+   * limit.
+   */
   open(to: NodeId, signal: AbortSignal): { readonly number: number; readonly reply: Promise<Uint8Array> } {
     if (this.calls.size >= this.max)
-      throw new CallError('too-many', `${this.max} requests are under way: wait, or raise maxOutstanding`);
+      throw new CallError('too-many', `${this.max} requests are already in flight; wait, or raise maxOutstanding`);
     const number = ++this.latest;
     const reply = new Promise<Uint8Array>((resolve, reject) => {
       this.listen(signal, number);
@@ -53,7 +56,7 @@ export class OpenCalls {
     return { number, reply };
   }
 
-  /** False for a number that is not open, and for a reply from a node that was not asked. */
+  /** Resolves a request. Returns `false` if it is not pending or was sent to a different node. */
   settle(from: NodeId, number: number, reply: Uint8Array): boolean {
     const call = this.calls.get(number);
     if (call?.to !== from) return false;

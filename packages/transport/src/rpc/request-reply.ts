@@ -8,34 +8,55 @@ import { CallError, reasonOf } from './failure.js';
 import { CALL_HEAD_BYTES, type CallId, type CallMessage, decodeCall, encodeCall, frameWriter } from './message.js';
 import { OpenCalls } from './open-calls.js';
 
-/** Tells a handler where the request comes from, and when to stop. */
+/** Context passed to a {@link RequestHandler}. */
 export interface RequestContext {
+  /** The node that sent the request. */
   readonly from: NodeId;
-  /** Aborted when the requester has given up, and when this side is closed. */
+  /** Aborted when the caller cancels the request or this endpoint is closed. */
   readonly signal: AbortSignal;
 }
 
-/** Answers requests. An error that it throws goes back as `failed`, with the error's message. */
+/**
+ * Handles a request and returns the reply. If it throws, the caller receives a `failed` error with the same message.
+ */
 export type RequestHandler = (body: Uint8Array, context: RequestContext) => Uint8Array | Promise<Uint8Array>;
 
-/** How requests are asked and answered. */
+/** Options of {@link requestReply}. */
 export interface RequestReplyOptions {
   /**
-   * A number that no earlier life of this node had: its boot count from disk, or a random one. It keeps replies to an
-   * earlier life from being taken for ours.
+   * A number that differs on every start of this node, such as a persisted boot count or a random integer. It prevents
+   * late replies to a previous process from being matched to new requests.
    */
   readonly boot: number;
-  /** Answers requests. Without this handler, every request is answered `no-handler`. */
+  /**
+   * Handler for incoming requests.
+   *
+   * @defaultValue none: requests fail with `no-handler`
+   */
   readonly onRequest?: RequestHandler;
-  /** The lane of requests and replies. Default `control`. */
+  /**
+   * Lane for requests and replies.
+   *
+   * @defaultValue `'control'`
+   */
   readonly lane?: Lane;
-  /** Most requests of this side that are under way at a time; one more fails with `too-many`. Default 1024. */
+  /**
+   * Maximum number of outgoing requests in flight. Further requests fail with `too-many`.
+   *
+   * @defaultValue 1,024
+   */
   readonly maxOutstanding?: number;
-  /** Most requests that this side answers at a time; one more fails with `busy` at the requester. Default 1024. */
+  /**
+   * Maximum number of incoming requests handled concurrently. Further requests fail with `busy`.
+   *
+   * @defaultValue 1,024
+   */
   readonly maxServing?: number;
   /**
-   * Ends the requests of a peer when this transport tells `down`. Give the transport itself, or the one below a
-   * channel.
+   * Transport whose `down` events fail a peer's pending requests with `lost`. If you use a channel, pass the underlying
+   * transport.
+   *
+   * @defaultValue none
    */
   readonly watch?: Pick<WatchedTransport, 'on'>;
 }
@@ -52,20 +73,34 @@ const OPTION_NAMES: OptionNames<RequestReplyOptions> = {
 /** Options of one request. */
 export interface RequestOptions {
   /**
-   * Ends the wait: `AbortSignal.timeout(500)`. It is required, since a frame may be lost and the request would wait for
-   * ever.
+   * Cancels the request, for example `AbortSignal.timeout(500)`. It is required because a request would wait forever if
+   * a frame were lost.
    */
   readonly signal: AbortSignal;
 }
 
-/** Sends requests and replies over a transport or a channel, and takes its receiver. It sets no timer. */
+/**
+ * Creates an RPC endpoint on a transport or channel, and registers it as the receiver. Requests are not retried and
+ * have no built-in timeout.
+ *
+ * @example
+ * ```ts
+ * import { memoryNetwork, requestReply } from '@dsys/transport';
+ *
+ * const network = memoryNetwork();
+ * requestReply(network.join('server'), { boot: 1, onRequest: (body) => body });
+ * const client = requestReply(network.join('client'), { boot: 1 });
+ * const reply = await client.request('server', Uint8Array.of(42), { signal: AbortSignal.timeout(500) });
+ * console.log(reply[0]);
+ * ```
+ */
 export function requestReply(transport: Transport, options: RequestReplyOptions): RequestReply {
   return new RequestReply(transport, options);
 }
 
-/** Requests and replies over one transport. `requestReply` makes it. */
+/** An RPC endpoint, created by {@link requestReply}. */
 export class RequestReply {
-  /** Largest request or reply, in bytes. */
+  /** Maximum size of a request or reply, in bytes. */
   readonly maxBodyBytes: number;
   private readonly transport: Transport;
   private readonly boot: number;
@@ -74,7 +109,7 @@ export class RequestReply {
   private readonly maxServing: number;
   private readonly writer: ByteWriter;
   private readonly calls: OpenCalls;
-  /** Requests that are being answered. `stop` aborts the handler's signal. */
+  /** Incoming requests in progress. `stop` aborts the handler's signal. */
   private readonly serving = new Map<string, { readonly from: NodeId; stop(reason: CallError): void }>();
   private readonly stops: (() => void)[] = [];
   private ignored = 0;
@@ -99,20 +134,20 @@ export class RequestReply {
     if (watch !== undefined) this.stops.push(watch.on('down', ({ peer }) => this.lose(peer)));
   }
 
-  /** How many requests of this side are under way. */
+  /** Number of outgoing requests in flight. */
   get outstanding(): number {
     return this.calls.count;
   }
 
-  /** How many frames were ignored: malformed ones, and replies to no open request, such as late ones. */
+  /** Number of ignored frames: malformed frames, and replies that match no pending request. */
   get ignoredFrames(): number {
     return this.ignored;
   }
 
   /**
-   * Sends a request and resolves to the reply. Rejects with a `CallError`, or with the signal's reason. After
-   * `unknown-peer`, `too-large`, `too-many`, `busy` and `no-handler` the request was not carried out; after any other
-   * rejection this is unknown.
+   * Sends a request and resolves to the reply. Rejects with a {@link CallError} or the signal's reason. After
+   * `unknown-peer`, `too-large`, `too-many`, `busy` or `no-handler`, the request was not executed. After any other
+   * rejection, it may have been.
    */
   async request(to: NodeId, body: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
     warnIfUnknown('RequestReply.request', options, { signal: true }, { timeoutMs: 'signal', timeout: 'signal' });
@@ -120,38 +155,38 @@ export class RequestReply {
     if (typeof signal?.aborted !== 'boolean') throw wrongType('signal', 'an AbortSignal', signal);
     if (typeof body !== 'object' || typeof body?.length !== 'number') throw wrongType('body', 'a Uint8Array', body);
     signal.throwIfAborted();
-    if (this.isClosed) throw new CallError('closed', 'this side was closed');
+    if (this.isClosed) throw new CallError('closed', 'the RPC endpoint is closed');
     if (body.length > this.maxBodyBytes)
-      throw new CallError('too-large', `a request has at most ${this.maxBodyBytes} bytes, got ${body.length}`);
+      throw new CallError('too-large', `a request must be at most ${this.maxBodyBytes} bytes, got ${body.length}`);
     const call = this.calls.open(to, signal);
     const id = { boot: this.boot, number: call.number };
-    // The sending is not awaited, so that the signal can also end a request that still waits for room.
+    // Not awaited, so that the signal can also cancel a request that is waiting for queue capacity.
     this.sendWhenWritable(to, { kind: 'request', id, body }, () => this.calls.has(call.number)).catch(
       (error: unknown) => this.calls.fail(call.number, error),
     );
     try {
       return await call.reply;
     } catch (error) {
-      // The cancel spares the other side the work. If it is lost, the other side works on in vain.
+      // Cancellation is best-effort. If the message is lost, the peer only does unnecessary work.
       if (signal.aborted && !this.isClosed) this.send(to, { kind: 'cancel', id });
       throw error;
     }
   }
 
   /**
-   * Gives the receiver back. Requests under way reject with `closed`, and handlers are told to stop. The transport
+   * Unregisters the receiver, rejects pending requests with `closed`, and aborts the handlers' signals. The transport
    * stays open.
    */
   async close(): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;
     for (const stop of this.stops) stop();
-    this.calls.failAll(new CallError('closed', 'this side was closed'));
-    for (const { stop } of this.serving.values()) stop(new CallError('closed', 'this side was closed'));
+    this.calls.failAll(new CallError('closed', 'the RPC endpoint is closed'));
+    for (const { stop } of this.serving.values()) stop(new CallError('closed', 'the RPC endpoint is closed'));
     this.serving.clear();
   }
 
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -171,7 +206,7 @@ export class RequestReply {
         void this.answer(from, id, message.body);
         return;
       case 'cancel':
-        this.serving.get(keyOf(from, id))?.stop(new CallError('aborted', 'the requester has given up'));
+        this.serving.get(keyOf(from, id))?.stop(new CallError('aborted', 'the caller canceled the request'));
         return;
       case 'reply':
         if (id.boot !== this.boot || !this.calls.settle(from, id.number, message.body)) this.ignored++;
@@ -186,10 +221,10 @@ export class RequestReply {
   private async answer(from: NodeId, id: CallId, body: Uint8Array): Promise<void> {
     const key = keyOf(from, id);
     if (this.onRequest === null)
-      return this.refuse(from, id, new CallError('no-handler', 'nobody answers requests here'));
-    if (this.serving.has(key)) return this.refuse(from, id, new CallError('malformed', 'this request is under way'));
+      return this.refuse(from, id, new CallError('no-handler', 'no onRequest handler is configured'));
+    if (this.serving.has(key)) return this.refuse(from, id, new CallError('malformed', 'duplicate request ID'));
     if (this.serving.size >= this.maxServing)
-      return this.refuse(from, id, new CallError('busy', `${this.maxServing} requests are being answered`));
+      return this.refuse(from, id, new CallError('busy', `already handling ${this.maxServing} requests (maxServing)`));
     const controller = new AbortController();
     this.serving.set(key, { from, stop: (reason) => controller.abort(reason) });
     const isWanted = (): boolean => !this.isClosed && !controller.signal.aborted;
@@ -198,14 +233,14 @@ export class RequestReply {
       const answer = await this.onRequest(body, { from, signal: controller.signal });
       reply =
         answer.length > this.maxBodyBytes
-          ? failure(id, new CallError('failed', `the reply has more than ${this.maxBodyBytes} bytes`))
+          ? failure(id, new CallError('failed', `the reply exceeds ${this.maxBodyBytes} bytes`))
           : { kind: 'reply', id, body: answer };
     } catch (error) {
       reply = failure(id, new CallError('failed', reasonOf(error)));
     }
-    // The request counts against `maxServing` until its reply is out, so that waiting replies are bounded too. An
-    // unwanted reply is not sent. If the reply can't go, for example because the requester takes no frame so large, the
-    // requester gets a failure instead.
+    // The request counts toward `maxServing` until its reply is queued, which also bounds the waiting replies. A
+    // canceled request gets no reply. If the reply cannot be sent, for example because it exceeds the caller's frame
+    // limit, a failure is sent instead.
     await this.sendWhenWritable(from, reply, isWanted)
       .catch((error: unknown) => this.refuse(from, id, new CallError('failed', reasonOf(error))))
       .catch(() => undefined);
@@ -213,8 +248,8 @@ export class RequestReply {
   }
 
   /**
-   * Sends a refusal once. If the lane is full the refusal is lost, so a peer that overloads this node gets no queue
-   * here.
+   * Sends a failure without retrying. It is dropped if the lane is full, so an overloading peer cannot build up a
+   * backlog here.
    */
   private refuse(to: NodeId, id: CallId, error: CallError): void {
     this.send(to, failure(id, error));
@@ -224,20 +259,20 @@ export class RequestReply {
     return this.transport.send(to, encodeCall(this.writer, message), this.lane);
   }
 
-  /** Throws a `CallError` when the frame can't go. */
+  /** Waits for queue capacity and sends. Throws a `CallError` if the frame cannot be sent. */
   private async sendWhenWritable(to: NodeId, message: CallMessage, isWanted: () => boolean): Promise<void> {
     while (isWanted()) {
       const result = this.send(to, message);
       if (result === 'queued') return;
-      if (result !== 'full') throw new CallError(result, `a frame for ${String(to)} can't go: ${result}`);
+      if (result !== 'full') throw new CallError(result, `cannot send to ${String(to)}: ${result}`);
       await this.transport.writable(to, this.lane);
     }
   }
 
   private lose(peer: NodeId): void {
-    this.calls.failPeer(peer, new CallError('lost', `the connection to ${peer} went away`));
+    this.calls.failPeer(peer, new CallError('lost', `the connection to ${peer} was lost`));
     for (const { from, stop } of this.serving.values())
-      if (from === peer) stop(new CallError('lost', `the connection to ${peer} went away`));
+      if (from === peer) stop(new CallError('lost', `the connection to ${peer} was lost`));
   }
 }
 

@@ -1,16 +1,16 @@
 import { CallError } from '../rpc/failure.js';
 
-/** Waiting chunks are joined up to this size. A small chunk alone would hold many times its bytes in memory. */
+/** Buffered chunks are coalesced up to this size, because a small chunk can retain many times its size in memory. */
 const JOINED_BYTES = 4096;
 
-/** The call that an incoming stream makes to its side. */
+/** Callback from an incoming stream to its endpoint. */
 export interface IncomingHost {
-  /** Lets the other side send up to this offset. */
+  /** Grants the sender credit up to this offset. */
   grant(offset: number): void;
 }
 
 /**
- * A stream from another node. It holds the bytes that came and were not read, never more than the window.
+ * The receiving end of a stream. It buffers unread bytes, up to the flow-control window.
  *
  *     0 ── read ──┬── waiting ──┬── may come ──┐
  *              consumed      received       granted = consumed + window
@@ -19,7 +19,7 @@ export class Incoming implements AsyncIterable<Uint8Array> {
   private readonly windowBytes: number;
   private readonly host: IncomingHost;
   private chunks: Uint8Array[] = [];
-  /** The buffer of the last chunk, if it was joined. It has room for more. */
+  /** Buffer of the last chunk if it was coalesced. It may have spare capacity. */
   private joined: ArrayBuffer | null = null;
   private received = 0;
   private consumed = 0;
@@ -34,7 +34,7 @@ export class Incoming implements AsyncIterable<Uint8Array> {
     this.host = host;
   }
 
-  /** Whether all bytes came and were read. */
+  /** Whether all bytes have been received and read. */
   get isComplete(): boolean {
     return this.hasEnded && this.failure === null && this.consumed === this.received;
   }
@@ -44,14 +44,17 @@ export class Incoming implements AsyncIterable<Uint8Array> {
     this.maybeGrant();
   }
 
-  /** Takes a chunk. Returns what is wrong with it, or `null`. */
+  /** Buffers a chunk. Returns an error if it violates the protocol, or `null`. */
   push(offset: number, bytes: Uint8Array): CallError | null {
     if (this.hasEnded || bytes.length === 0)
-      return new CallError('malformed', 'a chunk that is empty, or behind the end');
+      return new CallError('malformed', 'received an empty chunk, or a chunk after the end of the stream');
     if (offset !== this.received)
-      return new CallError('malformed', `a chunk at ${offset}, where ${this.received} is next`);
+      return new CallError('malformed', `received a chunk at offset ${offset}, expected ${this.received}`);
     if (offset + bytes.length > this.granted)
-      return new CallError('malformed', `a chunk up to ${offset + bytes.length}, where ${this.granted} was allowed`);
+      return new CallError(
+        'malformed',
+        `received a chunk up to offset ${offset + bytes.length}, beyond the granted ${this.granted}`,
+      );
     this.received += bytes.length;
     this.keep(bytes);
     this.wake?.();
@@ -73,10 +76,13 @@ export class Incoming implements AsyncIterable<Uint8Array> {
     this.chunks[this.chunks.length - 1] = both;
   }
 
-  /** Takes the end of the stream. Returns what is wrong with it, or `null`. */
+  /** Handles the end of the stream. Returns an error if it violates the protocol, or `null`. */
   end(offset: number): CallError | null {
     if (this.hasEnded || offset !== this.received)
-      return new CallError('malformed', `an end at ${offset}, where ${this.received} bytes came`);
+      return new CallError(
+        'malformed',
+        `the stream ended at offset ${offset}, but ${this.received} bytes were received`,
+      );
     this.hasEnded = true;
     this.wake?.();
     return null;
@@ -90,7 +96,7 @@ export class Incoming implements AsyncIterable<Uint8Array> {
   }
 
   [Symbol.asyncIterator](): AsyncIterator<Uint8Array> {
-    if (this.isIterated) throw new TypeError('a stream is read once');
+    if (this.isIterated) throw new TypeError('a stream can be read only once');
     this.isIterated = true;
     return this.read();
   }
@@ -112,7 +118,7 @@ export class Incoming implements AsyncIterable<Uint8Array> {
     }
   }
 
-  /** Grants at least half a window at a time, so that not every chunk is answered. */
+  /** Grants credit in steps of at least half a window, to avoid one message per chunk. */
   private maybeGrant(): void {
     const limit = this.consumed + this.windowBytes;
     if (this.hasEnded || (limit - this.granted) * 2 < this.windowBytes) return;

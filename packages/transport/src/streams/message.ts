@@ -1,5 +1,5 @@
 /**
- * Streams as frames. Each frame names its stream by the opener's boot and the stream's number there.
+ * Wire format of streams. A stream ID is the opener's boot count and a sequence number.
  *
  *     opener                              acceptor
  *     open   head                ──►
@@ -26,12 +26,12 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import { type CallErrorCode, MAX_REASON_BYTES, TOLD } from '../rpc/failure.js';
+import { type CallErrorCode, MAX_REASON_BYTES, WIRE_CODES } from '../rpc/failure.js';
 import type { CallId } from '../rpc/message.js';
 
-/** Longest head of a stream, in bytes. The head says what the stream is. */
+/** Maximum size in bytes of a stream's head, which is application-defined metadata. */
 export const MAX_STREAM_HEAD_BYTES: number = 4096;
-/** Bytes of a chunk's frame beside the chunk: kind, boot and number; the envelope; the offset. */
+/** Frame overhead per chunk: the kind and stream ID, the envelope, and the offset. */
 export const CHUNK_OVERHEAD_BYTES: number = 17 + 24 + 8;
 
 /** One frame, decoded. */
@@ -65,13 +65,13 @@ export function encodeStreamMessage(message: StreamMessage): Uint8Array {
       break;
     case 'abort':
     case 'refuse':
-      writeU8(writer, TOLD.indexOf(message.code));
+      writeU8(writer, WIRE_CODES.indexOf(message.code));
       writeString(writer, message.reason, MAX_REASON_BYTES);
   }
   return writer.finish();
 }
 
-/** Throws `DecodeError`, also for a chunk that was altered. The bytes are views into the frame. */
+/** Throws `DecodeError`, also for a corrupted chunk. Returned byte arrays are views into the frame. */
 export function decodeStreamMessage(frame: Uint8Array): StreamMessage {
   const reader = new ByteReader(frame);
   const kind = KINDS[readU8(reader, 'kind')];
@@ -97,14 +97,14 @@ function readRest(reader: ByteReader, kind: Exclude<StreamMessage['kind'], 'chun
       return { kind, id };
     case 'abort':
     case 'refuse': {
-      const code = TOLD[readU8(reader, 'code')];
-      if (code === undefined) throw reader.invalid('code', `0..${TOLD.length - 1}`, 'another');
+      const code = WIRE_CODES[readU8(reader, 'code')];
+      if (code === undefined) throw reader.invalid('code', `0..${WIRE_CODES.length - 1}`, 'another');
       return { kind, id, code, reason: readString(reader, 'reason', MAX_REASON_BYTES) };
     }
   }
 }
 
-/** The checksum covers the offset too, so that a chunk can't be taken for another. */
+/** The checksum also covers the offset, so a misplaced chunk is detected. */
 function sealChunk(offset: number, bytes: Uint8Array): Uint8Array {
   const writer = new ByteWriter({ maxBytes: bytes.length + 8, chunkBytes: bytes.length + 8 });
   writeVarint(writer, offset);

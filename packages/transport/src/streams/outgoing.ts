@@ -1,11 +1,11 @@
 import type { NodeId } from '../transport.js';
 
-/** A stream that this node sends: how much it may send, and why it ended. */
+/** The sending end of a stream: its flow-control credit and its outcome. */
 export class Outgoing {
   readonly to: NodeId;
-  /** Whether the first frame was sent. If it was, the other side must be told when the stream breaks. */
+  /** Whether the first frame has been sent. If so, the peer must be notified when the stream fails. */
   isAnnounced = false;
-  /** The offset up to which the other side lets this node send. */
+  /** The offset up to which the peer has granted credit. */
   private granted = 0;
   private isDone = false;
   private failure: { readonly error: unknown } | null = null;

@@ -15,34 +15,54 @@ import {
 } from './message.js';
 import { Outgoing } from './outgoing.js';
 
-/** Tells a handler where a stream comes from, and what it is. */
+/** Context passed to a {@link StreamHandler}. */
 export interface StreamContext {
+  /** The node that opened the stream. */
   readonly from: NodeId;
-  /** The opener's description of the stream, at most 4096 bytes. */
+  /** Metadata that the sender passed as `head`, at most 4,096 bytes. */
   readonly head: Uint8Array;
 }
 
 /**
- * Takes one stream. The opener's promise resolves when the handler has read to the end and returned. If the handler
- * returns earlier, or throws, the opener gets an error. Read at your own pace: at most `windowBytes` wait for you. The
- * iteration throws a `CallError` when the stream breaks.
+ * Consumes one incoming stream. The sender's `openStream` resolves when the handler has read to the end and returned,
+ * and rejects if the handler returns early or throws. At most `windowBytes` are buffered, so a slow handler slows the
+ * sender. The iteration throws a {@link CallError} if the stream fails.
  */
 export type StreamHandler = (chunks: AsyncIterable<Uint8Array>, context: StreamContext) => Promise<void> | void;
 
-/** Options of `streams`. */
+/** Options of {@link streams}. */
 export interface StreamsOptions {
-  /** A number that no earlier life of this node had: its boot count from disk, or a random one. */
+  /** A number that differs on every start of this node, such as a persisted boot count or a random integer. */
   readonly boot: number;
-  /** Takes the streams of other nodes. Without this handler, every stream is refused with `no-handler`. */
+  /**
+   * Handler for incoming streams.
+   *
+   * @defaultValue none: streams fail with `no-handler`
+   */
   readonly onStream?: StreamHandler;
-  /** Most bytes of one stream that wait here to be read; the opener sends no more. Default 1 MiB. */
+  /**
+   * Flow-control window: the maximum unread bytes per incoming stream.
+   *
+   * @defaultValue 1 MiB
+   */
   readonly windowBytes?: number;
-  /** Most streams that this side takes at a time; one more fails with `busy` at its opener. Default 16. */
+  /**
+   * Maximum number of concurrent incoming streams. Further streams fail with `busy`.
+   *
+   * @defaultValue 16
+   */
   readonly maxIncoming?: number;
-  /** Largest chunk that is sent. Default 64 KiB, or less where a frame holds less. */
+  /**
+   * Maximum size of an outgoing chunk, in bytes.
+   *
+   * @defaultValue 64 KiB, or the largest chunk that fits in a frame if that is smaller
+   */
   readonly maxChunkBytes?: number;
   /**
-   * Ends the streams of a peer when this transport tells `down`. Give the transport itself, or the one below a channel.
+   * Transport whose `down` events fail a peer's streams with `lost`. If you use a channel, pass the underlying
+   * transport.
+   *
+   * @defaultValue none
    */
   readonly watch?: Pick<WatchedTransport, 'on'>;
 }
@@ -58,26 +78,49 @@ const OPTION_NAMES: OptionNames<StreamsOptions> = {
 
 /** Options of one stream. */
 export interface OpenStreamOptions {
-  /** Tells the handler what the stream is, in at most 4096 bytes. Default empty. */
+  /**
+   * Metadata for the peer's handler, at most 4,096 bytes.
+   *
+   * @defaultValue empty
+   */
   readonly head?: Uint8Array;
-  /** Ends the stream. It is required, since a frame may be lost and the stream would wait for ever. */
+  /** Cancels the stream. It is required because a stream would wait forever if a frame were lost. */
   readonly signal: AbortSignal;
-  /** Called with the bytes that have been sent so far, after each chunk. */
+  /**
+   * Called after each chunk with the total number of bytes sent.
+   *
+   * @defaultValue none
+   */
   readonly onProgress?: (sentBytes: number) => void;
 }
 
 const OPEN_OPTION_NAMES: OptionNames<OpenStreamOptions> = { head: true, signal: true, onProgress: true };
 
 /**
- * Sends bytes of any length, such as a snapshot or a file, over a transport or a channel, and takes its receiver. The
- * bytes go on the bulk lane, no faster than the other side reads them; credit and answers go on the control lane. It
- * sets no timer.
+ * Creates an endpoint for flow-controlled byte streams of any length, such as snapshots, and registers it as the
+ * receiver of a transport or channel. Data uses the bulk lane; credit and responses use the control lane. There is no
+ * built-in timeout.
+ *
+ * @example
+ * ```ts
+ * import { memoryNetwork, streams } from '@dsys/transport';
+ *
+ * const network = memoryNetwork();
+ * streams(network.join('n2'), {
+ *   boot: 1,
+ *   async onStream(chunks) {
+ *     for await (const chunk of chunks) console.log(chunk.length);
+ *   },
+ * });
+ * const sender = streams(network.join('n1'), { boot: 1 });
+ * await sender.openStream('n2', [new Uint8Array(1000)], { signal: AbortSignal.timeout(5000) });
+ * ```
  */
 export function streams(transport: Transport, options: StreamsOptions): Streams {
   return new Streams(transport, options);
 }
 
-/** The streams over one transport. `streams` makes it. */
+/** A stream endpoint, created by {@link streams}. */
 export class Streams {
   private readonly transport: Transport;
   private readonly boot: number;
@@ -100,7 +143,8 @@ export class Streams {
     checkCallback('onStream', onStream);
     checkWatch(watch);
     const most = transport.maxFrameBytes - CHUNK_OVERHEAD_BYTES;
-    if (most < 1) throw new RangeError(`frames of ${transport.maxFrameBytes} bytes hold no chunk`);
+    if (most < 1)
+      throw new RangeError(`the transport's maxFrameBytes (${transport.maxFrameBytes}) is too small to hold a chunk`);
     this.transport = transport;
     this.boot = integerWithin('boot', boot, 0, Number.MAX_SAFE_INTEGER);
     this.onStream = onStream ?? null;
@@ -111,19 +155,19 @@ export class Streams {
     if (watch !== undefined) this.stops.push(watch.on('down', ({ peer }) => this.lose(peer)));
   }
 
-  /** How many streams are under way, in both directions. */
+  /** Number of open streams, incoming and outgoing. */
   get open(): number {
     return this.outgoing.size + this.incoming.size;
   }
 
-  /** How many frames belonged to no stream, or could not be read. */
+  /** Number of frames that were malformed or belonged to no open stream. */
   get ignoredFrames(): number {
     return this.ignored;
   }
 
   /**
-   * Sends all of `source`, and resolves once the other side's handler has read it to the end and returned. Rejects with
-   * a `CallError`, with the signal's reason, or with the source's error; the other side's iteration then throws too.
+   * Streams `source` to a peer. Resolves when the peer's handler has read it to the end and returned. Rejects with a
+   * {@link CallError}, the signal's reason or the source's error; the peer's iteration then throws too.
    */
   async openStream(
     to: NodeId,
@@ -134,9 +178,9 @@ export class Streams {
     const { head = new Uint8Array(), signal, onProgress } = options;
     if (typeof signal?.aborted !== 'boolean') throw wrongType('signal', 'an AbortSignal', signal);
     signal.throwIfAborted();
-    if (this.isClosed) throw new CallError('closed', 'this side was closed');
+    if (this.isClosed) throw new CallError('closed', 'the stream endpoint is closed');
     if (head.length > MAX_STREAM_HEAD_BYTES)
-      throw new CallError('too-large', `a head has at most ${MAX_STREAM_HEAD_BYTES} bytes, got ${head.length}`);
+      throw new CallError('too-large', `head must be at most ${MAX_STREAM_HEAD_BYTES} bytes, got ${head.length}`);
     const chunks = iteratorOf(source);
     const id = { boot: this.boot, number: ++this.latest };
     const stream = new Outgoing(to);
@@ -170,24 +214,24 @@ export class Streams {
     }
   }
 
-  /** Gives the receiver back and ends all streams with `closed`. The transport stays. */
+  /** Unregisters the receiver and fails all streams with `closed`. The transport stays open. */
   async close(): Promise<void> {
     if (this.isClosed) return;
     for (const [key, { from, stream }] of this.incoming) {
-      stream.fail(new CallError('closed', 'this side was closed'));
+      stream.fail(new CallError('closed', 'the stream endpoint is closed'));
       this.tell(from, { kind: 'refuse', id: idOf(key), code: 'aborted', reason: 'the other side was closed' });
     }
     this.isClosed = true;
     for (const stop of this.stops) stop();
     for (const [number, stream] of this.outgoing) {
-      const error = new CallError('closed', 'this side was closed');
+      const error = new CallError('closed', 'the stream endpoint is closed');
       void this.abort(stream, { boot: this.boot, number }, error);
       stream.fail(error);
     }
     this.incoming.clear();
   }
 
-  /** As `close()`, for `await using`. */
+  /** Calls `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -207,7 +251,7 @@ export class Streams {
     else this.take(from, message);
   }
 
-  /** Handles a frame from the acceptor of a stream that this node opened. */
+  /** Handles a frame for an outgoing stream. */
   private steer(from: NodeId, message: StreamMessage): void {
     const stream = message.id.boot === this.boot ? this.outgoing.get(message.id.number) : undefined;
     if (stream?.to !== from) {
@@ -219,14 +263,14 @@ export class Streams {
     else if (message.kind === 'refuse') stream.fail(new CallError(message.code, `${from}: ${message.reason}`));
   }
 
-  /** Handles a frame from the opener of a stream that this node takes. */
+  /** Handles a frame for an incoming stream. */
   private take(from: NodeId, message: StreamMessage): void {
     const { id } = message;
     const stream = this.incoming.get(keyOf(from, id))?.stream;
     if (stream === undefined) {
       this.ignored++;
-      // The opener may be waiting for credit, so it is told that the stream has ended.
-      if (message.kind !== 'abort') this.refuse(from, id, new CallError('aborted', 'there is no such stream here'));
+      // Notify the sender, which may be waiting for credit.
+      if (message.kind !== 'abort') this.refuse(from, id, new CallError('aborted', 'unknown stream'));
       return;
     }
     let fault: CallError | null = null;
@@ -239,10 +283,15 @@ export class Streams {
   private accept(from: NodeId, id: CallId, head: Uint8Array): void {
     const key = keyOf(from, id);
     const { onStream } = this;
-    if (onStream === null) return this.refuse(from, id, new CallError('no-handler', 'nobody takes streams here'));
-    if (this.incoming.has(key)) return this.refuse(from, id, new CallError('malformed', 'this stream is open'));
+    if (onStream === null)
+      return this.refuse(from, id, new CallError('no-handler', 'no onStream handler is configured'));
+    if (this.incoming.has(key)) return this.refuse(from, id, new CallError('malformed', 'duplicate stream ID'));
     if (this.incoming.size >= this.maxIncoming)
-      return this.refuse(from, id, new CallError('busy', `${this.maxIncoming} streams are being taken`));
+      return this.refuse(
+        from,
+        id,
+        new CallError('busy', `already receiving ${this.maxIncoming} streams (maxIncoming)`),
+      );
     const stream = new Incoming(this.windowBytes, {
       grant: (offset) => void this.steerWhenWritable(from, key, { kind: 'credit', id, offset }),
     });
@@ -258,19 +307,19 @@ export class Streams {
       await onStream(stream, context);
       answer = stream.isComplete
         ? { kind: 'done', id }
-        : { kind: 'refuse', id, code: 'aborted', reason: 'the handler returned before the end' };
+        : { kind: 'refuse', id, code: 'aborted', reason: 'the handler returned before the end of the stream' };
     } catch (error) {
       const code = error instanceof CallError && error.code === 'malformed' ? 'malformed' : 'failed';
       answer = { kind: 'refuse', id, code, reason: reasonOf(error) };
     }
-    // The stream counts against `maxIncoming` until its answer is sent, so that waiting answers are bounded too.
+    // The stream counts toward `maxIncoming` until its response is queued, which also bounds the waiting responses.
     await this.steerWhenWritable(context.from, key, answer);
     this.incoming.delete(key);
   }
 
   /**
-   * Sends a refusal once. If the lane is full the refusal is lost, so a peer that overloads this node gets no queue
-   * here.
+   * Sends a rejection without retrying. It is dropped if the lane is full, so an overloading peer cannot build up a
+   * backlog here.
    */
   private refuse(to: NodeId, id: CallId, { code, message }: CallError): void {
     this.tell(to, { kind: 'refuse', id, code, reason: message });
@@ -281,8 +330,8 @@ export class Streams {
   }
 
   /**
-   * Sends on the control lane while the stream is open here, waiting for room. Without a connection the message is
-   * dropped.
+   * Sends on the control lane, waiting for capacity while the stream is open. The message is dropped if the peer is
+   * down.
    */
   private async steerWhenWritable(to: NodeId, key: string, message: StreamMessage): Promise<void> {
     const frame = encodeStreamMessage(message);
@@ -290,10 +339,7 @@ export class Streams {
       await this.transport.writable(to, 'control');
   }
 
-  /**
-   * Sends a frame in the order of the stream, waiting for room. Throws the error that ended the stream, or a
-   * `CallError`.
-   */
+  /** Sends a frame on the bulk lane, waiting for capacity. Throws the stream's failure or a `CallError`. */
   private async sendOn(stream: Outgoing, message: StreamMessage): Promise<void> {
     const frame = encodeStreamMessage(message);
     const lane: Lane = 'bulk';
@@ -304,14 +350,14 @@ export class Streams {
         stream.isAnnounced = true;
         return;
       }
-      if (result !== 'full') throw new CallError(result, `a frame for ${String(stream.to)} can't go: ${result}`);
+      if (result !== 'full') throw new CallError(result, `cannot send to ${String(stream.to)}: ${result}`);
       await stream.unlessFailed(this.transport.writable(stream.to, lane));
     }
   }
 
   /**
-   * Sends the abort on the bulk lane, as the stream, and waits for room. If the abort were lost, or overtook the first
-   * frame, the other side would keep the stream open.
+   * Sends the abort on the stream's lane, waiting for capacity. If the abort were dropped or overtook the first frame,
+   * the peer would keep the stream open.
    */
   private async abort({ to, isAnnounced }: Outgoing, id: CallId, error: unknown): Promise<void> {
     const frame = encodeStreamMessage({ kind: 'abort', id, code: 'aborted', reason: reasonOf(error) });
@@ -319,7 +365,7 @@ export class Streams {
   }
 
   private lose(peer: NodeId): void {
-    const error = new CallError('lost', `the connection to ${peer} went away`);
+    const error = new CallError('lost', `the connection to ${peer} was lost`);
     for (const stream of this.outgoing.values()) if (stream.to === peer) stream.fail(error);
     for (const { from, stream } of this.incoming.values()) if (from === peer) stream.fail(error);
   }
@@ -337,7 +383,7 @@ async function letGo(chunks: AsyncIterator<Uint8Array> | Iterator<Uint8Array>): 
   try {
     await chunks.return?.();
   } catch {
-    // The stream has ended already, so an error of the source is of no use.
+    // The stream has already failed, so this error can be ignored.
   }
 }
 

@@ -2,7 +2,7 @@ import { outOfRange, wrongType } from '@dsys/codec';
 
 /** The address at which a node listens or is reached. */
 export interface Address {
-  /** A name or an IP address, without the brackets of IPv6. */
+  /** Host name or IP address. An IPv6 address has no brackets. */
   readonly host: string;
   readonly port: number;
 }
@@ -15,7 +15,7 @@ export function parseAddress(option: string, text: string, { lowestPort }: { rea
   const parts = SHAPE.exec(text);
   const port = Number(parts?.[3]);
   if (parts === null || port < lowestPort || port > 65535)
-    throw outOfRange(option, `host:port or [v6]:port, the port ${lowestPort}..65535`, text);
+    throw outOfRange(option, `host:port or [ipv6]:port, with a port in ${lowestPort}..65535`, text);
   return { host: parts[1] ?? parts[2]!, port };
 }
 
@@ -25,8 +25,8 @@ export function formatAddress({ host, port }: Address): string {
 }
 
 /**
- * The part of an address that the limits count by. An IPv4 address counts whole, also when it is mapped into IPv6. An
- * IPv6 address counts by its first 64 bits, since the owner of one address of such a network has all of them.
+ * Returns the key for per-address connection limits: the full address for IPv4 (including IPv4-mapped IPv6), and the
+ * /64 prefix for IPv6, because one host typically controls a whole /64.
  */
 export function addressGroup(address: string): string {
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address);

@@ -1,35 +1,35 @@
 /**
- * Limits the connections of strangers. A stranger costs a socket until it has said its hello, so strangers are counted:
- * in all, by address, and while they wait. When too many wait, the address that has most of them loses the one that has
- * waited longest. A peer's hello arrives within a round trip. So a thousand silent connections can't keep a peer out,
- * and a single address that opens them without end can't even end a peer's wait.
+ * Admission control for incoming connections. It limits connections in total, per address, and while their handshake is
+ * pending. At the limit of pending handshakes, the oldest connection of the address with the most pending handshakes is
+ * evicted. A real peer's hello arrives within a round trip, so idle connections cannot lock it out, and a flood from
+ * one address evicts only that address's connections.
  */
 import { assert } from '@dsys/codec';
 import { addressGroup } from './address.js';
 
-export interface DoorLimits {
-  /** Most accepted sockets that are open at a time. */
+export interface AdmissionLimits {
+  /** Maximum number of open incoming sockets. */
   readonly maxConnections: number;
   readonly maxConnectionsPerAddress: number;
-  /** Most of these that may be strangers: without a hello, or refused and not closed yet. */
+  /** Maximum number of those sockets that are awaiting a hello, or are rejected but not yet closed. */
   readonly maxWaiting: number;
 }
 
-/** A connection that the door let in. */
-export interface Guest {
+/** An admitted connection. */
+export interface Admitted {
   readonly group: string;
   /** Ends the connection. */
   readonly evict: () => void;
 }
 
-export class Door {
-  private readonly limits: DoorLimits;
+export class AdmissionControl {
+  private readonly limits: AdmissionLimits;
   private readonly byGroup = new Map<string, number>();
-  /** Connections without a hello, in the order in which they came. */
-  private readonly waitingGuests = new Set<Guest>();
+  /** Connections with a pending handshake, oldest first. */
+  private readonly pending = new Set<Admitted>();
   private total = 0;
 
-  constructor(limits: DoorLimits) {
+  constructor(limits: AdmissionLimits) {
     this.limits = limits;
   }
 
@@ -38,48 +38,48 @@ export class Door {
   }
 
   get waiting(): number {
-    return this.waitingGuests.size;
+    return this.pending.size;
   }
 
-  /** Lets a connection in, or returns the reason against it. It may end another connection that waits. */
-  enter(address: string, evict: () => void): Guest | 'too-many' | 'too-many-from-address' {
+  /** Admits a connection, or returns the reason for rejecting it. May evict another pending connection. */
+  enter(address: string, evict: () => void): Admitted | 'too-many' | 'too-many-from-address' {
     const group = addressGroup(address);
     const ofGroup = this.byGroup.get(group) ?? 0;
     if (ofGroup >= this.limits.maxConnectionsPerAddress) return 'too-many-from-address';
     if (this.total >= this.limits.maxConnections) return 'too-many';
-    if (this.waitingGuests.size >= this.limits.maxWaiting) {
+    if (this.pending.size >= this.limits.maxWaiting) {
       const longest = this.longestOfMost();
-      this.waitingGuests.delete(longest);
+      this.pending.delete(longest);
       longest.evict();
     }
-    const guest = { group, evict };
+    const admitted = { group, evict };
     this.total++;
     this.byGroup.set(group, ofGroup + 1);
-    this.waitingGuests.add(guest);
-    return guest;
+    this.pending.add(admitted);
+    return admitted;
   }
 
-  /** The guest has said its hello, and is a peer. */
-  letIn(guest: Guest): void {
-    this.waitingGuests.delete(guest);
+  /** Records that the connection has completed its handshake. */
+  letIn(admitted: Admitted): void {
+    this.pending.delete(admitted);
   }
 
-  /** The guest's socket is closed. */
-  leave(guest: Guest): void {
-    this.waitingGuests.delete(guest);
+  /** Records that the connection's socket has closed. */
+  leave(admitted: Admitted): void {
+    this.pending.delete(admitted);
     this.total--;
-    const ofGroup = this.byGroup.get(guest.group)! - 1;
-    if (ofGroup === 0) this.byGroup.delete(guest.group);
-    else this.byGroup.set(guest.group, ofGroup);
+    const ofGroup = this.byGroup.get(admitted.group)! - 1;
+    if (ofGroup === 0) this.byGroup.delete(admitted.group);
+    else this.byGroup.set(admitted.group, ofGroup);
   }
 
-  /** The guest that has waited longest, among those of the address with most waiting guests. */
-  private longestOfMost(): Guest {
+  /** Returns the oldest pending connection of the address with the most pending connections. */
+  private longestOfMost(): Admitted {
     const counts = new Map<string, number>();
-    for (const { group } of this.waitingGuests) counts.set(group, (counts.get(group) ?? 0) + 1);
+    for (const { group } of this.pending) counts.set(group, (counts.get(group) ?? 0) + 1);
     const most = Math.max(...counts.values());
-    const longest = [...this.waitingGuests].find(({ group }) => counts.get(group) === most);
-    assert(longest !== undefined, 'when too many guests wait, at least one waits');
+    const longest = [...this.pending].find(({ group }) => counts.get(group) === most);
+    assert(longest !== undefined, 'a connection is pending when the limit is reached');
     return longest;
   }
 }

@@ -1,14 +1,14 @@
 /**
- * One lane to one peer, once both sides have introduced themselves: frames out of the queue onto the socket, and off
- * the socket to the receiver.
+ * An established connection for one lane to one peer. It writes queued frames to the socket and delivers incoming
+ * frames.
  *
- * **Out.** All frames of one turn of the event loop leave in one write. Small frames are copied together with their
- * lengths, large ones go by reference. The socket gets a limited number of bytes at a time. The rest waits in the
- * queue, where it is counted, and where a goodbye can overtake it.
+ * **Writes.** Frames queued in one event-loop turn are batched into one write. Small frames are copied together with
+ * their length prefixes, and large ones are passed by reference. The bytes handed to the socket are limited. The rest
+ * stay in the queue, where they count toward its limits and a goodbye can overtake them.
  *
- * **Alive.** A side that has written nothing for `heartbeatMs` sends a beat. A side that has heard nothing for `idleTimeoutMs`
- * gives the connection up. Beats need no answer, so a lane that is full in one direction counts as alive, like an idle
- * one.
+ * **Liveness.** A side that has written nothing for `heartbeatMs` sends a heartbeat. A side that has received nothing
+ * for `idleTimeoutMs` closes the connection. Heartbeats are not acknowledged, so a lane that is congested in one
+ * direction still counts as alive.
  */
 import type { Socket } from 'node:net';
 import type { FrameQueue } from '../frame-queue.js';
@@ -19,14 +19,13 @@ import { lingerThenDestroy } from './socket.js';
 import type { ClaimOnConnection } from './tie-break.js';
 
 /**
- * Frames up to this size are copied into the buffer of a write, since three writes of a socket that leave as one cost more
- * than the copy. Larger ones go to the socket as they are.
+ * Frames up to this size are copied into the write buffer, because three corked socket writes cost more than the copy.
  */
 const COPIED_BYTES = 32 * 1024;
 const BUFFER_BYTES = 64 * 1024;
-/** Most bytes that the socket holds at a time. A single frame may exceed it. */
+/** Maximum bytes buffered in the socket. A single frame may exceed it. */
 const IN_FLIGHT_BYTES = 512 * 1024;
-/** Most bytes of one write, so that bulk doesn't hold up the event loop. */
+/** Maximum bytes per write, so that bulk transfers do not block the event loop. */
 const WRITE_BYTES = 256 * 1024;
 
 export interface ConnectionParts extends ClaimOnConnection {
@@ -35,12 +34,12 @@ export interface ConnectionParts extends ClaimOnConnection {
   readonly address: string;
   readonly queue: FrameQueue;
   readonly machine: Machine;
-  /** Bytes that came behind the greeting. */
+  /** Bytes that were received after the handshake message. */
   readonly rest: Uint8Array | null;
   readonly maxFrameBytes: number;
   /** The largest frame that the other side accepts. */
   readonly peerMaxFrameBytes: number;
-  /** The protocol version that both sides speak. */
+  /** The negotiated protocol version. */
   readonly protocol: number;
   readonly heartbeatMs: number;
   readonly idleTimeoutMs: number;
@@ -65,7 +64,7 @@ export class Connection implements FrameSink {
   private inFlight = 0;
   private heardAt: number;
   private spokeAt: number;
-  /** When the unfinished frame began; `null` when there is none. */
+  /** Time at which the partially received frame started, or `null`. */
   private unfinishedSince: number | null = null;
   private spare: Uint8Array | null = null;
   private socketError: string | null = null;
@@ -77,7 +76,7 @@ export class Connection implements FrameSink {
     this.heardAt = this.spokeAt = parts.machine.now();
   }
 
-  /** Begins to read and write. `onDown` is called once, whichever side ends the connection. */
+  /** Starts reading and writing. `onDown` is called once, whichever side closes the connection. */
   start(onDown: (ending: Ending) => void): void {
     const { socket } = this;
     this.onDown = onDown;
@@ -86,15 +85,19 @@ export class Connection implements FrameSink {
       this.socketError ??= error.message;
     });
     socket.on('close', () => {
-      this.end({ reason: 'broken', detail: this.socketError ?? 'the other side hung up', isByPeer: false });
+      this.end({
+        reason: 'broken',
+        detail: this.socketError ?? 'the remote node closed the connection',
+        isByPeer: false,
+      });
     });
     if (socket.destroyed) {
-      queueMicrotask(() => this.end({ reason: 'broken', detail: 'the socket was closed at once', isByPeer: false }));
+      queueMicrotask(() => this.end({ reason: 'broken', detail: 'the socket closed immediately', isByPeer: false }));
       return;
     }
     const { rest } = this.parts;
     if (rest === null) socket.resume();
-    // The frames wait for a microtask, since a receiver is never called from inside `send`.
+    // Deferred, because a receiver must never be called from inside `send`.
     else
       queueMicrotask(() => {
         this.onData(rest);
@@ -110,8 +113,8 @@ export class Connection implements FrameSink {
   }
 
   /**
-   * Writes further frames in the next turn. The system may accept megabytes without a pause, and other work needs its
-   * turn.
+   * Continues writing in the next event-loop turn. The kernel may accept megabytes without blocking, which would starve
+   * other work.
    */
   private flushNextTurn(): void {
     if (this.isScheduled || this.inFlight >= IN_FLIGHT_BYTES) return;
@@ -119,22 +122,22 @@ export class Connection implements FrameSink {
     setImmediate(this.flush);
   }
 
-  /** Sends a beat, or gives the connection up, when it is time. It is called a few times within each `heartbeatMs`. */
+  /** Checks the timeouts and sends a heartbeat if one is due. Called several times per `heartbeatMs`. */
   pulse(now: number): void {
     const { heartbeatMs, idleTimeoutMs, frameTimeoutMs } = this.parts;
     if (now - this.heardAt >= idleTimeoutMs)
-      return this.close('silent', `nothing came for ${Math.round(now - this.heardAt)} ms`);
+      return this.close('silent', `no data received for ${Math.round(now - this.heardAt)} ms`);
     if (!this.reader.isUnfinished) this.unfinishedSince = null;
     else this.unfinishedSince ??= now;
     if (this.unfinishedSince !== null && now - this.unfinishedSince >= frameTimeoutMs)
-      return this.close('slow-frame', `a frame was not whole after ${frameTimeoutMs} ms`);
+      return this.close('slow-frame', `a frame was still incomplete after ${frameTimeoutMs} ms`);
     if (now - this.spokeAt < heartbeatMs || this.inFlight > 0) return;
     this.spokeAt = now;
     this.spare = null; // an idle connection keeps no buffer
     this.socket.write(beat());
   }
 
-  /** Says goodbye and ends the connection. Waiting frames are not sent. */
+  /** Sends a goodbye and closes the connection. Queued frames are not sent. */
   close(reason: Reason, detail: string): void {
     if (this.onDown === null) return;
     const { socket, parts } = this;
@@ -152,7 +155,7 @@ export class Connection implements FrameSink {
   onGoodbye(reason: Reason): void {
     this.socket.off('data', this.onData);
     this.socket.destroy();
-    this.end({ reason, detail: 'the other side said so', isByPeer: true });
+    this.end({ reason, detail: 'reported by the remote node', isByPeer: true });
   }
 
   private readonly onData = (chunk: Uint8Array): void => {
@@ -163,8 +166,8 @@ export class Connection implements FrameSink {
 
   private describe(): string {
     return this.reader.fault === 'oversized-frame'
-      ? `a frame above ${this.parts.maxFrameBytes} bytes was announced`
-      : 'the other side sent an unknown signal';
+      ? `the remote node announced a frame larger than maxFrameBytes (${this.parts.maxFrameBytes})`
+      : 'the remote node sent an unknown signal';
   }
 
   private end(ending: Ending): void {
@@ -219,10 +222,10 @@ export class Connection implements FrameSink {
       }
     }
     this.inFlight += bytes;
-    // This write may be empty. It still calls back, in its turn.
+    // This write may be empty. Its callback still runs after the preceding writes.
     socket.write(buffer.subarray(written, filled), (error) => {
-      // If the connection broke, these frames stay in the queue's count, and are dropped when the socket has closed.
-      // (Node calls back without an error for a write that was under way when the socket was destroyed.)
+      // If the connection failed, these frames stay counted in the queue and are dropped when the socket closes.
+      // Node.js reports no error for a write that was pending when the socket was destroyed.
       if (error != null || socket.destroyed || this.onDown === null) return;
       this.inFlight -= bytes;
       this.spare = buffer;

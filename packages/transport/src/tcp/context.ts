@@ -1,9 +1,6 @@
-/**
- * The carrier as a whole: the methods that its user calls, and its peers. `handshake.ts` turns sockets into
- * connections.
- */
+/** The TCP transport's public methods and peer table. `handshake.ts` turns sockets into connections. */
 import { wrongType } from '@dsys/codec';
-import { Claimants } from '../duplicate-id.js';
+import { DuplicateIdDetector } from '../duplicate-id.js';
 import type { TransportCounters, TransportEvents } from '../events.js';
 import { checkNodeId } from '../node-id.js';
 import { warnIfUnknown } from '../options.js';
@@ -16,8 +13,8 @@ import type { TransportWarning } from '../warning.js';
 import { type Address, formatAddress, parseAddress } from './address.js';
 import type { Ending } from './connection.js';
 import { ExpiryWatch } from './expiry.js';
-import { Introductions } from './handshake.js';
-import { Pulse } from './heartbeat.js';
+import { Handshakes } from './handshake.js';
+import { HeartbeatTimer } from './heartbeat.js';
 import { Link } from './link.js';
 import { Listener } from './listener.js';
 import { Peer } from './peer.js';
@@ -26,8 +23,8 @@ import type { Settings } from './settings.js';
 import type { PeerStatus, TcpTransport } from './tcp-transport.js';
 import { type Credentials, TLS_OPTION_NAMES, type TlsOptions, TlsSide } from './tls.js';
 
-/** See `TcpTransport`. */
-export class Carrier implements TcpTransport {
+/** Implements `TcpTransport`. */
+export class TcpTransportImpl implements TcpTransport {
   readonly self: NodeId;
   readonly maxFrameBytes: number;
   private readonly settings: Settings;
@@ -35,12 +32,12 @@ export class Carrier implements TcpTransport {
   private readonly tls: TlsSide | null;
   private readonly listener: Listener | null;
   private readonly stats = new TransportStats();
-  private readonly claimants: Claimants;
+  private readonly duplicateIds: DuplicateIdDetector;
   private readonly expiry: ExpiryWatch;
   private readonly known = new Map<NodeId, Peer>();
   private readonly up = new Set<NodeId>();
-  private readonly introductions: Introductions;
-  private readonly pulse: Pulse;
+  private readonly handshakes: Handshakes;
+  private readonly pulse: HeartbeatTimer;
   private readonly receiver = new Receiver();
   private closing: Promise<void> | null = null;
 
@@ -54,38 +51,38 @@ export class Carrier implements TcpTransport {
     this.self = settings.self;
     this.maxFrameBytes = settings.limits.maxFrameBytes;
     this.tls = tls === undefined ? null : new TlsSide(settings.self, tls);
-    this.pulse = new Pulse(machine, {
+    this.pulse = new HeartbeatTimer(machine, {
       idleTimeoutMs: settings.idleTimeoutMs,
       minHeartbeatMs: () =>
         Math.min(settings.heartbeatMs, ...this.links().map((link) => link.standing?.heartbeatMs ?? Infinity)),
-      onPulse: (now) => {
+      onTick: (now) => {
         for (const link of this.links()) link.pulse(now);
       },
     });
     const reject = (peer: NodeId | null, address: string, reason: Reason, detail: string): void =>
       this.reject(peer, address, reason, detail);
-    this.claimants = new Claimants(machine, this.stats);
+    this.duplicateIds = new DuplicateIdDetector(machine, this.stats);
     this.expiry = new ExpiryWatch(machine, this.stats);
-    this.introductions = new Introductions({
+    this.handshakes = new Handshakes({
       settings,
       machine,
       tls: this.tls,
-      claimants: this.claimants,
+      duplicateIds: this.duplicateIds,
       peer: (id) => this.known.get(id),
       onFrame: (from, lane, frame) => this.onFrame(from, lane, frame),
       onRejected: reject,
       onCertificate: (from, validity) => this.expiry.look(from, validity),
       onBeats: (heartbeatMs) => this.pulse.quicken(heartbeatMs),
     });
-    const { door, handshakeTimeoutMs } = settings;
+    const { admission, handshakeTimeoutMs } = settings;
     this.listener = !listens
       ? null
       : new Listener({
           machine,
           tls: this.tls,
-          door,
+          admission,
           handshakeTimeoutMs,
-          onCaller: (caller) => this.introductions.onCaller(caller),
+          onCaller: (caller) => this.handshakes.onCaller(caller),
           onRejected: (address, reason, detail) => reject(null, address, reason, detail),
         });
   }
@@ -96,7 +93,7 @@ export class Carrier implements TcpTransport {
     if (listen !== null) await this.listener?.listen(listen);
     this.pulse.start();
     this.applyPeers(parsed);
-    // The watch begins a turn later, so that the program that opened the transport can add its listeners.
+    // Deferred, so that the caller of `openTcp` can add its listeners first.
     if (this.tls !== null) this.machine.after(0, () => this.watchOwnCertificate());
   }
 
@@ -128,7 +125,8 @@ export class Carrier implements TcpTransport {
   }
 
   setCredentials(credentials: Credentials): void {
-    if (this.tls === null) throw new TypeError('the transport was opened without tls');
+    if (this.tls === null)
+      throw new TypeError('cannot set credentials: the transport was opened without the tls option');
     warnIfUnknown<TlsOptions>('TcpTransport.setCredentials', credentials, TLS_OPTION_NAMES);
     this.tls.replace(credentials);
     this.listener?.useCredentials();
@@ -180,15 +178,15 @@ export class Carrier implements TcpTransport {
 
   private async closeNow(): Promise<void> {
     this.pulse.stop();
-    this.introductions.close();
-    this.claimants.close();
+    this.handshakes.close();
+    this.duplicateIds.close();
     this.expiry.stop();
     const closed = this.listener?.close();
     for (const peer of this.known.values()) this.part(peer, 'closed');
-    this.listener?.dismissStrangers();
+    this.listener?.closePending();
     this.receiver.close();
     await closed;
-    await this.introductions.allClosed();
+    await this.handshakes.allClosed();
   }
 
   private links(): Link[] {
@@ -201,7 +199,7 @@ export class Carrier implements TcpTransport {
   }
 
   private parsePeers(peers: ReadonlyMap<NodeId, string>): Map<NodeId, Address> {
-    if (!(peers instanceof Map)) throw wrongType('peers', 'a Map of ids and addresses', peers);
+    if (!(peers instanceof Map)) throw wrongType('peers', 'a Map from node IDs to addresses', peers);
     const parsed = new Map<NodeId, Address>();
     for (const [id, address] of peers) {
       checkNodeId('peers', id);
@@ -214,7 +212,7 @@ export class Carrier implements TcpTransport {
     for (const [id, peer] of this.known) {
       if (peers.has(id)) continue;
       this.known.delete(id);
-      this.claimants.forget(id);
+      this.duplicateIds.forget(id);
       this.stats.clearWarning('certificate', id);
       this.part(peer, 'removed');
     }
@@ -247,7 +245,7 @@ export class Carrier implements TcpTransport {
         }),
     );
     this.known.set(id, peer);
-    for (const link of peer.links) link.begin(this.introductions.diallerFor(peer, link));
+    for (const link of peer.links) link.begin(this.handshakes.diallerFor(peer, link));
     peer.reach.seek();
   }
 
@@ -281,8 +279,8 @@ export class Carrier implements TcpTransport {
   }
 
   private onLinkDown(peer: Peer, { reason, detail, isByPeer }: Ending): void {
-    if (isPutOut(reason))
-      this.reject(peer.id, formatAddress(peer.address), reason, isByPeer ? `${peer.id} said so` : detail);
+    if (isRejection(reason))
+      this.reject(peer.id, formatAddress(peer.address), reason, isByPeer ? `reported by ${peer.id}` : detail);
     peer.reach.seek();
     if (this.up.delete(peer.id)) this.stats.down(peer.id, reason);
   }
@@ -292,7 +290,7 @@ export class Carrier implements TcpTransport {
   }
 }
 
-/** Whether one side ended the connection for a fault of the other, and not because it broke or was closed. */
-function isPutOut(reason: Reason): boolean {
+/** Whether the reason is a rejection by either side, as opposed to a network failure or a normal close. */
+function isRejection(reason: Reason): boolean {
   return !['closed', 'removed', 'superseded', 'duplicate', 'silent', 'broken'].includes(reason);
 }

@@ -1,12 +1,11 @@
 /**
- * Dials one lane of one peer until there is a connection, again and again.
+ * Dials one lane of one peer repeatedly until it is connected.
  *
  *     idle ──start──► waiting ──jitter──► connecting ──TCP, TLS──► introducing ──welcome──► idle, with a connection
  *                        ▲                    │ failed                  │ failed
  *                        └────────────────────┴─────────────────────────┘
  *
- * Failures in a row make the waits longer; only a connection that lasted makes them short again, since a peer that
- * answers may still refuse this node, or disconnect it at once.
+ * Consecutive failures increase the backoff. Only a stable connection resets it, because a reachable peer may still reject this node or disconnect it immediately.
  */
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -19,9 +18,7 @@ import type { Reason } from './reason.js';
 import { awaitGreeting } from './socket.js';
 import { type Shown, shownOn, type TlsSide } from './tls.js';
 
-/**
- * A connection on which the other side has said welcome. The receiver of this object owns the socket, which is paused.
- */
+/** A connection on which the peer has replied with a welcome. The socket is paused, and the recipient owns it. */
 export interface Welcome {
   readonly socket: Socket;
   readonly hello: Hello;
@@ -46,7 +43,7 @@ export interface DiallerParts {
   address(): Address;
   /** A new hello for each dial. */
   hello(): Hello;
-  /** Judges the hello, and calls `connected` if it is good. */
+  /** Validates the peer's welcome, and calls `connected` if it is accepted. */
   onWelcome(welcome: Welcome): void;
   onFailure(failure: DialFailure): void;
 }
@@ -55,9 +52,9 @@ export class Dialler {
   private readonly parts: DiallerParts;
   private stage: 'idle' | 'waiting' | 'connecting' | 'introducing' = 'idle';
   private readonly backoff = new Backoff();
-  /** When this node said its latest hello. */
+  /** Time at which this node sent its latest hello. */
   private saidAt = 0;
-  /** Gives up the current wait or dial. */
+  /** Cancels the current backoff delay or dial. */
   private undo: (() => void) | null = null;
 
   constructor(parts: DiallerParts) {
@@ -65,15 +62,15 @@ export class Dialler {
   }
 
   /**
-   * Whether a hello from this node is under way. After a quarter of `handshakeTimeoutMs` without an answer it counts as lost, so
-   * that it doesn't keep the peer out.
+   * Whether this node's hello is awaiting a response. After a quarter of `handshakeTimeoutMs` it counts as lost, so
+   * that it cannot block the peer's own dial.
    */
   get isIntroducing(): boolean {
     const { machine, handshakeTimeoutMs } = this.parts;
     return this.stage === 'introducing' && machine.now() - this.saidAt < handshakeTimeoutMs / 4;
   }
 
-  /** Dials, at once or after the next wait. */
+  /** Dials, either immediately or after the backoff delay. */
   start({ atOnce }: { readonly atOnce: boolean }): void {
     if (this.stage !== 'idle') return;
     if (atOnce) return this.dial();
@@ -83,7 +80,7 @@ export class Dialler {
     this.undo = machine.after(this.backoff.next(machine.now(), machine.random()), () => this.dial(), true);
   }
 
-  /** Gives up the current wait or dial, since there is a connection, or none is wanted any more. */
+  /** Cancels the current backoff delay or dial. */
   stop(): void {
     this.undo?.();
     this.undo = null;
@@ -103,7 +100,7 @@ export class Dialler {
       this.failed({ reason, detail, isByPeer: false });
     };
     const cancel = machine.after(connectTimeoutMs, () =>
-      fail('connect-timeout', `no connection within ${connectTimeoutMs} ms`),
+      fail('connect-timeout', `the connection attempt timed out after ${connectTimeoutMs} ms`),
     );
     const introduce = (socket: Socket): void => {
       cancel();
@@ -156,7 +153,7 @@ export class Dialler {
   }
 }
 
-/** Does the TLS handshake on a connected socket. The returned function gives it up. */
+/** Performs the TLS handshake on a connected socket. The returned function cancels it. */
 function secure(
   raw: Socket,
   tls: TlsSide,
@@ -175,7 +172,7 @@ function secure(
   };
   const onError = (error: Error & { code?: string }): void =>
     fail(reasonOfTls(error.code), error.message || String(error.code));
-  const onClose = (): void => fail('broken', 'the other side hung up before its greeting');
+  const onClose = (): void => fail('broken', 'the remote node closed the connection during the handshake');
   socket.on('secureConnect', onConnect).on('error', onError).on('close', onClose);
   return () => {
     settle();
@@ -187,7 +184,11 @@ function failureOf(heard: Parameters<Parameters<typeof awaitGreeting>[3]>[0]): D
   if ('fault' in heard) return { reason: heard.fault, detail: heard.detail, isByPeer: false };
   const { greeting } = heard;
   if (greeting.kind === 'refusal') return { reason: greeting.reason, detail: greeting.detail, isByPeer: true };
-  return { reason: 'malformed-hello', detail: 'the other side answered with a hello', isByPeer: false };
+  return {
+    reason: 'malformed-hello',
+    detail: 'the remote node replied with a hello instead of a welcome',
+    isByPeer: false,
+  };
 }
 
 /** Maps a code of OpenSSL to a reason: no TLS at all, a bad certificate, or a broken connection. */

@@ -1,7 +1,6 @@
 /**
- * Warns of certificates that run out soon. An expired certificate keeps its node out of the cluster from the next
- * connection on, and an operator notices only when the node restarts. The warning comes while there is time to renew
- * it.
+ * Warns about certificates that expire soon. An expired certificate affects only new connections, so an operator might
+ * not notice until the node restarts and cannot rejoin.
  */
 import { X509Certificate } from 'node:crypto';
 import type { Machine } from '../piped/machine.js';
@@ -10,12 +9,12 @@ import type { NodeId } from '../transport.js';
 
 const DAY_MS = 86_400_000;
 /**
- * The warning comes two weeks before the end, or in the last quarter of a shorter life. Tools that renew certificates
- * by themselves do so after two thirds.
+ * The warning starts two weeks before expiry, or in the last quarter of a shorter lifetime. Automatic renewal tools
+ * renew after two thirds, so they do not trigger it.
  */
 const MOST_NOTICE_MS = 14 * DAY_MS;
 const NOTICE_SHARE = 1 / 4;
-/** How often this node looks at its own certificate. */
+/** Interval between checks of this node's certificate. */
 const LOOK_MS = DAY_MS / 24;
 
 /** The time during which a certificate is valid, in milliseconds since 1970. */
@@ -29,21 +28,24 @@ export const validityOf = ({ validFrom, validTo }: X509Certificate): Validity =>
   to: Date.parse(validTo),
 });
 
-export function isRunningOut({ from, to }: Validity, now: number): boolean {
+export function expiresSoon({ from, to }: Validity, now: number): boolean {
   return to - now < Math.min(MOST_NOTICE_MS, (to - from) * NOTICE_SHARE);
 }
 
-/** The certificate that ends first. One expired certificate breaks the whole chain. */
+/** Returns the validity that expires first. One expired certificate invalidates the whole chain. */
 export function firstToEnd(chain: readonly Validity[]): Validity {
   return chain.reduce((first, one) => (one.to < first.to ? one : first));
 }
 
-/** The node's own chain: the certificates that it shows, and the authority among `ca` that signed the last of them. */
+/**
+ * Returns the validity periods of this node's chain: the certificates that it presents, and the CA in `ca` that signed
+ * the last one.
+ */
 export function chainOf(cert: string, ca: readonly string[]): Validity[] {
   const shown = certificatesIn(cert);
   const last = shown.at(-1);
   if (last === undefined) return [validityOf(new X509Certificate(cert))];
-  // A renewed authority may be there twice, with the same name and key. The newer certificate counts.
+  // A renewed CA may be listed twice with the same name and key. Use the certificate that expires last.
   const issuers = ca
     .flatMap(certificatesIn)
     .filter((authority) => last.checkIssued(authority))
@@ -67,8 +69,8 @@ function certificatesIn(pem: string): X509Certificate[] {
 }
 
 /**
- * Reports certificates that run out soon. It checks this node's own at once and every hour, and a peer's when the peer
- * shows it.
+ * Raises the `certificate` warning. It checks this node's certificate at startup and hourly, and a peer's certificate
+ * on each connection.
  */
 export class ExpiryWatch {
   private readonly machine: Machine;
@@ -80,19 +82,19 @@ export class ExpiryWatch {
     this.stats = stats;
   }
 
-  /** Watches `chain`, which the node shows from now on. */
+  /** Starts monitoring `chain`, replacing any previous chain. */
   start(self: NodeId, chain: readonly Validity[]): void {
     this.cancel();
     this.look(self, firstToEnd(chain));
     this.cancel = this.machine.after(LOOK_MS, () => this.start(self, chain));
   }
 
-  /** `node` has shown a certificate. */
+  /** Checks a node's certificate, and raises or clears its warning. */
   look(node: NodeId, validity: Validity): void {
     const now = Date.now();
-    if (!isRunningOut(validity, now)) return this.stats.clearWarning('certificate', node);
-    const verb = validity.to < now ? 'has run out:' : 'runs out on';
-    const detail = `The certificate of ${node} ${verb} ${new Date(validity.to).toISOString()}. Have it signed again`;
+    if (!expiresSoon(validity, now)) return this.stats.clearWarning('certificate', node);
+    const verb = validity.to < now ? 'expired on' : 'expires on';
+    const detail = `The certificate of ${node} ${verb} ${new Date(validity.to).toISOString()}. Renew it`;
     this.stats.warning({ kind: 'certificate', peer: node, expiresAt: validity.to, detail });
   }
 

@@ -1,18 +1,18 @@
 /**
- * Frames on a stream: a length of 32 bits, little-endian, then that many bytes. Lengths that no frame can have are
- * signals:
+ * Length-prefixed framing: a little-endian u32 length, followed by the payload. Lengths above the maximum frame size
+ * are reserved for signals:
  *
- *     0 .. 0xfffffeff   a frame
- *     0xffffff00 + r    goodbye, for reason r
- *     0xfffffff0        a beat: "I am here", when there was nothing else to say
+ *     0 .. 0xfffffeff   frame
+ *     0xffffff00 + r    goodbye with reason r
+ *     0xfffffff0        heartbeat
  *
- * **Memory.** The reader never allocates by an announced length. It holds only the chunks of an unfinished frame that
- * came.
+ * **Allocation.** The reader never allocates based on an announced length. It holds only the bytes of a partial frame
+ * that have arrived.
  *
- * **Who pins what.** A frame is a view, and a view keeps all of its `ArrayBuffer` alive: a vote of 40 bytes kept by its
- * receiver would hold on to the 64 KiB that it was read with. An `ArrayBuffer` for each frame is no way out, since each
- * costs V8 more than half a microsecond. So small frames out of large chunks are copied in runs of up to 8 KiB, one
- * buffer a run: a frame that is kept pins at most four times its own size, or 16 KiB, whichever is more.
+ * **Retention.** A frame is a view, which keeps its entire `ArrayBuffer` alive: a 40-byte vote could retain a 64 KiB
+ * read buffer. One `ArrayBuffer` per frame is too slow, at more than half a microsecond each in V8. Small frames are
+ * therefore copied out of large chunks in runs of up to 8 KiB, with one buffer per run. A frame retains at most four
+ * times its size or 16 KiB, whichever is larger.
  */
 import type { Reason } from './reason.js';
 import { REASONS, reasonOf } from './reason.js';
@@ -23,7 +23,7 @@ const BEAT = 0xffff_fff0;
 const UNPINNED_BYTES = 16 * 1024;
 const RUN_BYTES = 8 * 1024;
 
-/** Gets the frames and signals that were read. */
+/** Receives decoded frames and signals. */
 export interface FrameSink {
   onFrame(frame: Uint8Array): void;
   onGoodbye(reason: Reason): void;
@@ -46,14 +46,14 @@ function signal(word: number): Uint8Array {
 export const beat = (): Uint8Array => signal(BEAT);
 export const goodbye = (reason: Reason): Uint8Array => signal(FIRST_SIGNAL + REASONS.indexOf(reason));
 
-/** Splits a stream into frames. After a fault, or after `stop`, it ignores all input. */
+/** Splits a byte stream into frames. It ignores all input after a protocol error or `stop`. */
 export class FrameReader {
-  /** The fault that ended the reading; `null` if there was none. */
+  /** The protocol error that stopped the reader, or `null`. */
   fault: Reason | null = null;
   private readonly maxFrameBytes: number;
   private readonly sink: FrameSink;
   private isStopped = false;
-  /** The length of the unfinished frame, as far as it came. */
+  /** The bytes of the partial frame's length prefix received so far. */
   private readonly head = new Uint8Array(LENGTH_BYTES);
   private headBytes = 0;
   /** The parts of the unfinished frame's body, and how many bytes are missing. */
@@ -68,12 +68,12 @@ export class FrameReader {
     this.sink = sink;
   }
 
-  /** Whether a frame has begun and not ended. */
+  /** Whether a frame is partially received. */
   get isUnfinished(): boolean {
     return this.headBytes > 0;
   }
 
-  /** Hands out no more frames. */
+  /** Stops delivering frames. */
   stop(): void {
     this.isStopped = true;
     this.parts = [];
@@ -100,7 +100,7 @@ export class FrameReader {
     if (!this.isStopped && at < end) this.begin(chunk, at);
   }
 
-  /** Keeps the beginning of a frame whose end has not come. */
+  /** Buffers the start of an incomplete frame. */
   private begin(chunk: Uint8Array, at: number): void {
     const rest = chunk.length - at;
     this.headBytes = Math.min(rest, LENGTH_BYTES);
@@ -110,7 +110,7 @@ export class FrameReader {
     if (rest > LENGTH_BYTES) this.keep(chunk, at + LENGTH_BYTES, chunk.length);
   }
 
-  /** Continues a frame that an earlier chunk began. Returns the position behind it in this chunk. */
+  /** Continues a frame from an earlier chunk. Returns the offset in this chunk after the consumed bytes. */
   private resume(chunk: Uint8Array): number {
     let at = 0;
     if (this.headBytes < LENGTH_BYTES) {
@@ -179,7 +179,7 @@ export class FrameReader {
   }
 }
 
-/** A copy in a buffer of its own (`slice` of a `Buffer` would be a view). */
+/** Copies into a new buffer. `Buffer.prototype.slice` would return a view. */
 const copy = (chunk: Uint8Array, from: number, to: number): Uint8Array =>
   Uint8Array.prototype.slice.call(chunk, from, to);
 

@@ -1,13 +1,13 @@
 /**
- * Turns sockets into connections of peers: says this node's hellos, judges those of others, and decides which of two
- * processes is the peer.
+ * The handshake. It sends this node's hellos, validates remote ones, and resolves conflicts between connections and
+ * processes with the same node ID.
  *
- *     dialler ── welcome ──┐                                          ┌── control ── queue, connection
- *                          ├── hello judged, claim settled ── peer ───┤
- *     listener ── hello ───┘                                          └── bulk ───── queue, connection
+ *     dialer ── welcome ───┐                                   ┌── control ── queue, connection
+ *                          ├── validate, tie-break ── peer ────┤
+ *     listener ── hello ───┘                                   └── bulk ───── queue, connection
  */
 import type { Socket } from 'node:net';
-import type { Claimants } from '../duplicate-id.js';
+import type { DuplicateIdDetector } from '../duplicate-id.js';
 import type { Machine } from '../piped/machine.js';
 import type { Lane, NodeId } from '../transport.js';
 import { formatAddress } from './address.js';
@@ -24,41 +24,41 @@ import type { Settings } from './settings.js';
 import { lingerThenDestroy } from './socket.js';
 import { type ClaimOnConnection, compareLives, type Life } from './tie-break.js';
 import type { Shown, TlsSide } from './tls.js';
-import { judgeHello } from './validate-handshake.js';
+import { validateHello } from './validate-handshake.js';
 
-export interface IntroductionsParts {
+export interface HandshakesParts {
   readonly settings: Settings;
   readonly machine: Machine;
   readonly tls: TlsSide | null;
-  readonly claimants: Claimants;
+  readonly duplicateIds: DuplicateIdDetector;
   peer(id: NodeId): Peer | undefined;
   onFrame(from: NodeId, lane: Lane, frame: Uint8Array): void;
   onRejected(peer: NodeId | null, address: string, reason: Reason, detail: string): void;
-  /** A peer was let in with this certificate. */
+  /** Called with the certificate of each admitted peer. */
   onCertificate(peer: NodeId, validity: Validity): void;
-  /** A connection has come up on which this node sends beats this often. */
+  /** Called with the heartbeat interval of each new connection. */
   onBeats(heartbeatMs: number): void;
 }
 
-export class Introductions {
-  private readonly parts: IntroductionsParts;
+export class Handshakes {
+  private readonly parts: HandshakesParts;
   private readonly session: number;
   private serial = 0;
   /** The sockets of connections, until they are closed. */
   private readonly sockets = new Set<Socket>();
   private isClosed = false;
 
-  constructor(parts: IntroductionsParts) {
+  constructor(parts: HandshakesParts) {
     this.parts = parts;
     this.session = Math.floor(parts.machine.random() * Number.MAX_SAFE_INTEGER);
   }
 
-  /** Lets no more peers in. */
+  /** Stops admitting peers. */
   close(): void {
     this.isClosed = true;
   }
 
-  /** Resolves when no socket of a connection is left. */
+  /** Resolves when all connection sockets have closed. */
   async allClosed(): Promise<void> {
     await Promise.all([...this.sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve))));
   }
@@ -78,7 +78,7 @@ export class Introductions {
     });
   }
 
-  /** Another node has dialled this one. */
+  /** Handles the hello of an incoming connection. */
   onCaller({ socket, hello, rest, shown, address, letIn }: Caller): void {
     const refuse = (reason: Reason, detail: string, { quietly = false } = {}): void => {
       if (!quietly) this.parts.onRejected(hello.from, address, reason, detail);
@@ -91,14 +91,15 @@ export class Introductions {
     const link = peer.link(hello.lane);
     const claim = { claim: hello, dialledBy: peer.id };
     const ruling = peer.judge(hello.lane, claim);
-    if (ruling === 'duplicate') return refuse(ruling, 'another connection of this node stays', { quietly: true });
+    if (ruling === 'duplicate')
+      return refuse(ruling, 'another connection to this node takes precedence', { quietly: true });
     if (ruling !== 'take') return refuse(ruling, this.dismiss(peer, hello, address));
     letIn();
     socket.write(encodeGreeting({ kind: 'welcome', hello: this.helloTo(peer.id, hello.lane) }));
     this.connect(peer, link, claim, { socket, hello, rest, shown, address }, judgement.protocol);
   }
 
-  /** A peer that this node dialled has said welcome. */
+  /** Handles the welcome on an outgoing connection. */
   private onWelcome(peer: Peer, link: Link, { socket, hello, rest, shown }: Welcome): void {
     const address = formatAddress(peer.address);
     const refuse = (reason: Reason, detail: string, { quietly = false } = {}): void => {
@@ -112,38 +113,41 @@ export class Introductions {
     const judgement = this.judge(hello, peer.id, shown);
     if ('fault' in judgement) return refuse(judgement.fault, judgement.detail);
     if (hello.lane !== link.lane)
-      return refuse('malformed-hello', `the other side answered for the lane ${hello.lane}`);
+      return refuse('malformed-hello', `the remote node replied for the wrong lane, ${hello.lane}`);
     const claim = { claim: hello, dialledBy: this.parts.settings.self };
     const ruling = peer.judge(link.lane, claim);
-    if (ruling === 'duplicate') return refuse(ruling, 'another connection of this node stays', { quietly: true });
+    if (ruling === 'duplicate')
+      return refuse(ruling, 'another connection to this node takes precedence', { quietly: true });
     if (ruling !== 'take') return refuse(ruling, this.dismiss(peer, hello, address));
     this.connect(peer, link, claim, { socket, hello, rest, shown, address }, judgement.protocol);
   }
 
-  /** Explains why this process is not the peer: a later one is connected, or has been. */
+  /**
+   * Returns the rejection detail for an outdated process, and reports a duplicate ID if a newer process is connected.
+   */
   private dismiss(peer: Peer, hello: Hello, address: string): string {
     const { id, latest } = peer;
     const other = peer.laterThan(hello);
     const seen = latest === null ? 'none' : describe(latest);
     if (other !== null) {
-      const words = `Two processes say that they are ${id}: one at ${other} (${seen}), which came later and stays connected, and one at ${address} (${describe(hello)}). Stop the one that should not run`;
-      this.parts.claimants.refused(id, [other, address], words);
+      const words = `Two processes use the node ID ${id}: a newer one at ${other} (${seen}), which stays connected, and an older one at ${address} (${describe(hello)}). Stop the one that should not be running`;
+      this.parts.duplicateIds.refused(id, [other, address], words);
     }
     const isLifeOver = latest !== null && compareLives(hello, latest) < 0;
     return isLifeOver
-      ? `the other side has ${describe(hello)}, but ${seen} was seen already`
-      : `another process that says it is ${id} came later, and is connected from ${other}`;
+      ? `the remote node has ${describe(hello)}, but ${seen} has already connected`
+      : `a newer process with the node ID ${id} is already connected from ${other}`;
   }
 
   private onDialFailed(peer: Peer, link: Link, { reason, detail, isByPeer }: DialFailure): void {
     const address = formatAddress(peer.address);
-    const words = isByPeer ? `${peer.id} said: ${detail}` : detail;
+    const words = isByPeer ? `${peer.id} reported: ${detail}` : detail;
     if (!QUIET_FAILURES.includes(reason)) this.parts.onRejected(peer.id, address, reason, words);
     if (reason !== 'duplicate') peer.reach.failed({ address, reason, detail: words });
-    // If a peer had let this node in and now calls it stale, it has met a later start of this node, which runs
-    // somewhere else.
+    // If a peer that admitted this node earlier now rejects it as stale, a newer process with this ID is running
+    // elsewhere.
     const isBeaten = reason === 'claimed-twice' || (reason === 'stale' && peer.latest !== null);
-    if (isByPeer && isBeaten) this.parts.claimants.refused(this.parts.settings.self, ['', ''], words);
+    if (isByPeer && isBeaten) this.parts.duplicateIds.refused(this.parts.settings.self, ['', ''], words);
     link.redial();
   }
 
@@ -155,10 +159,10 @@ export class Introductions {
     return { protocol, clusterId, from, to, lane, incarnation, boot, session, serial, maxFrameBytes, idleTimeoutMs };
   }
 
-  private judge(hello: Hello, dialled: NodeId | null, shown: Shown | null): ReturnType<typeof judgeHello> {
+  private judge(hello: Hello, dialled: NodeId | null, shown: Shown | null): ReturnType<typeof validateHello> {
     const { self, clusterId, protocol } = this.parts.settings;
     const isPeer = (id: NodeId): boolean => this.parts.peer(id) !== undefined;
-    return judgeHello(hello, { self, clusterId, protocol, dialled, names: shown?.names ?? null, isPeer });
+    return validateHello(hello, { self, clusterId, protocol, dialled, names: shown?.names ?? null, isPeer });
   }
 
   private connect(
@@ -170,7 +174,7 @@ export class Introductions {
   ): void {
     const { settings, machine } = this.parts;
     const { limits, idleTimeoutMs, frameTimeoutMs } = settings;
-    // Beats come often enough for the other side's `idleTimeoutMs`, which may be shorter than ours.
+    // Send heartbeats often enough for the peer's `idleTimeoutMs`, which may be shorter than ours.
     const heartbeatMs = Math.min(settings.heartbeatMs, hello.idleTimeoutMs >> 2);
     peer.meet(hello);
     this.sockets.add(socket);
@@ -197,8 +201,8 @@ export class Introductions {
 }
 
 /**
- * Failures that are no rejection, since they happen every day: the peer is not up yet, both sides dialled at once, or
- * the other side is closing.
+ * Failures that occur in normal operation and do not cause a `rejected` event: the peer is not up yet, both sides
+ * dialed simultaneously, or the peer is closing.
  */
 const QUIET_FAILURES: readonly Reason[] = ['broken', 'connect-timeout', 'duplicate', 'closed'];
 

@@ -1,13 +1,11 @@
 /**
- * Connects to a name that may have several addresses, as RFC 8305 (Happy Eyeballs, §5) has it: the next address is
- * tried when the one before has not answered for 250 ms, and all of them go on until one connects.
+ * Happy Eyeballs (RFC 8305 §5): connects to a host name with several addresses. A new attempt starts every 250 ms, and all attempts continue until one succeeds.
  *
  *     IPv6, dead       ├──────────────────────────────────────────✕
  *     IPv4, 300 ms     ·    250 ms   ├──────────────── connected
  *
- * Node gives an address up after `autoSelectFamilyAttemptTimeout`, 250 ms, before it tries the next
- * (https://nodejs.org/api/net.html#socketconnectoptions-connectlistener). With that, a peer 300 ms away was never
- * reached if its name had a dead address behind the good one.
+ * Node.js abandons an address after `autoSelectFamilyAttemptTimeout`, 250 ms, before it tries the next
+ * (https://nodejs.org/api/net.html#socketconnectoptions-connectlistener). With that behavior, a peer 300 ms away is unreachable if a dead address follows its working one.
  */
 import { lookup } from 'node:dns';
 import { connect, isIP, type Socket } from 'node:net';
@@ -19,7 +17,7 @@ const ATTEMPT_DELAY_MS = 250;
 /** Further addresses of a name are ignored. */
 const MAX_ADDRESSES = 8;
 
-/** Name look-up and sockets. Tests give their own. */
+/** DNS lookup and socket creation. Tests inject fakes. */
 export interface Wires {
   /** The addresses of a name, in the order in which they should be tried. */
   lookup(host: string, done: (error: Error | null, addresses: readonly string[]) => void): void;
@@ -38,11 +36,11 @@ export interface AttemptsParts {
   readonly machine: Machine;
   /** The socket is connected, and has no listeners. */
   onConnected(socket: Socket): void;
-  /** No address answered. */
+  /** Called when all addresses have failed. */
   onFailed(detail: string): void;
 }
 
-/** Calls `onConnected` or `onFailed`, once. The returned function gives all attempts up. */
+/** Calls either `onConnected` or `onFailed`, once. The returned function cancels all attempts. */
 export function connectToAny({ host, port }: Address, parts: AttemptsParts, wires: Wires = SYSTEM): () => void {
   const { machine, onConnected, onFailed } = parts;
   const underWay = new Set<Socket>();
@@ -96,10 +94,7 @@ export function connectToAny({ host, port }: Address, parts: AttemptsParts, wire
   return stop;
 }
 
-/**
- * Puts IPv4 and IPv6 addresses in turns (RFC 8305 §4). If one family is dead, the second attempt already uses the
- * other.
- */
+/** Interleaves IPv4 and IPv6 addresses (RFC 8305 §4), so that the second attempt uses the other address family. */
 export function alternating(addresses: readonly string[]): string[] {
   const family = isIP(addresses[0] ?? '');
   const same = addresses.filter((address) => isIP(address) === family);

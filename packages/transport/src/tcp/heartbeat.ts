@@ -1,42 +1,42 @@
 import type { Machine } from '../piped/machine.js';
 
-export interface PulseParts {
+export interface HeartbeatTimerParts {
   readonly idleTimeoutMs: number;
-  /** The shortest time between beats that any open connection needs. */
+  /** The shortest heartbeat interval of any open connection. */
   minHeartbeatMs(): number;
-  onPulse(now: number): void;
+  onTick(now: number): void;
 }
 
 /**
- * Calls back a few times within each beat, often enough for the peer with the shortest `idleTimeoutMs`. After a stall of
- * this process it skips a turn, so that the peers' unread messages are read before a peer is given up.
+ * Timer for heartbeats and timeouts. It fires several times per heartbeat interval. After a process pause it skips one
+ * tick, so that buffered messages are read before any peer is declared down.
  */
-export class Pulse {
+export class HeartbeatTimer {
   private readonly machine: Machine;
-  private readonly parts: PulseParts;
+  private readonly parts: HeartbeatTimerParts;
   private heartbeatMs = Infinity;
   private cancel: (() => void) | null = null;
 
-  constructor(machine: Machine, parts: PulseParts) {
+  constructor(machine: Machine, parts: HeartbeatTimerParts) {
     this.machine = machine;
     this.parts = parts;
   }
 
   start(): void {
     const { machine } = this;
-    const { idleTimeoutMs, minHeartbeatMs, onPulse } = this.parts;
+    const { idleTimeoutMs, minHeartbeatMs, onTick } = this.parts;
     this.heartbeatMs = minHeartbeatMs();
     const before = machine.now();
     const everyMs = Math.max(1, this.heartbeatMs >> 2);
     this.stop();
     this.cancel = machine.after(everyMs, () => {
       const now = machine.now();
-      if (now - before < 4 * everyMs + idleTimeoutMs / 4) onPulse(now);
+      if (now - before < 4 * everyMs + idleTimeoutMs / 4) onTick(now);
       if (this.cancel !== null) this.start();
     });
   }
 
-  /** A connection has come up that needs beats this often. */
+  /** Restarts the timer if a new connection needs a shorter heartbeat interval. */
   quicken(heartbeatMs: number): void {
     if (heartbeatMs < this.heartbeatMs && this.cancel !== null) this.start();
   }

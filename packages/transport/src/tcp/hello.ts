@@ -1,12 +1,11 @@
 /**
- * The greetings, which both sides send before any frame. The dialler sends `hello`. The other side answers `welcome`,
- * with the same fields about itself, or `refusal`, with the reason.
+ * Wire format of the handshake messages ("greetings"), which precede all frames. The dialer sends `hello`. The listener replies with `welcome`, which has the same fields, or with `refusal` and a reason.
  *
  *     0         8        9      10       12
  *     │ magic   │version │ kind │ length │ body of this length, at most 2048
  *     │dsystcp\n│ 1      │ 1..3 │ u16    │
  *
- * The first wrong byte ends the connection. So a stranger's bytes take at most the memory of one body.
+ * An invalid header byte closes the connection immediately. An unauthenticated client can occupy at most one body's worth of memory.
  */
 import {
   ByteReader,
@@ -25,22 +24,24 @@ import type { Lane, NodeId } from '../transport.js';
 import { codeOf, type Reason, reasonOf } from './reason.js';
 
 const MAGIC = /* @__PURE__ */ Uint8Array.of(0x64, 0x73, 0x79, 0x73, 0x74, 0x63, 0x70, 0x0a); // "dsystcp\n"
-const CARRIER_VERSION = 1;
+const FORMAT_VERSION = 1;
 const HEAD_BYTES = 12;
 const MAX_BODY_BYTES = 2048;
 const MAX_NAME_BYTES = 255;
 const MAX_DETAIL_BYTES = 1024;
 
-/** Smallest `idleTimeoutMs`. A smaller one would demand beats without a pause. */
+/** Minimum `idleTimeoutMs`. A smaller value would require heartbeats in a busy loop. */
 export const MIN_IDLE_TIMEOUT_MS = 20;
 
-/** The versions that a node speaks of the protocol above the transport, `min..max`, both included. */
+/** The range of application protocol versions that a node supports. */
 export interface ProtocolRange {
+  /** Lowest supported version, inclusive. */
   readonly min: number;
+  /** Highest supported version, inclusive. */
   readonly max: number;
 }
 
-/** One side of an introduction. */
+/** The fields of a hello or welcome. */
 export interface Hello {
   readonly protocol: ProtocolRange;
   readonly clusterId: string;
@@ -50,13 +51,13 @@ export interface Hello {
   readonly lane: Lane;
   readonly incarnation: number;
   readonly boot: number;
-  /** A random number of this transport. It tells apart two transports that were opened with one boot. */
+  /** Random session ID. It distinguishes two transports opened with the same boot count. */
   readonly session: number;
-  /** Counts the hellos and welcomes of one transport, so that the other side knows which is the latest. */
+  /** Sequence number of the sender's hellos and welcomes, which lets the peer order them. */
   readonly serial: number;
   /** The largest frame that the sender accepts. */
   readonly maxFrameBytes: number;
-  /** The sender gives a connection up after this much silence, in milliseconds. */
+  /** The sender's idle timeout in milliseconds. */
   readonly idleTimeoutMs: number;
 }
 
@@ -76,14 +77,14 @@ export function encodeGreeting(greeting: Greeting): Uint8Array {
   const body = writer.view();
   const bytes = new Uint8Array(HEAD_BYTES + body.length);
   bytes.set(MAGIC);
-  bytes[8] = CARRIER_VERSION;
+  bytes[8] = FORMAT_VERSION;
   bytes[9] = KINDS.indexOf(greeting.kind) + 1;
   new DataView(bytes.buffer).setUint16(10, body.length, true);
   bytes.set(body, HEAD_BYTES);
   return bytes;
 }
 
-/** A detail may quote a stranger. It is cut to fit, and half a surrogate pair in it must not break the writer. */
+/** Truncates a detail, which may quote untrusted input, and replaces surrogates so that encoding cannot fail. */
 const shortened = (detail: string): string => detail.slice(0, MAX_DETAIL_BYTES / 4).replace(/[\ud800-\udfff]/g, '?');
 
 export function writeHello(writer: ByteWriter, hello: Hello): void {
@@ -108,7 +109,7 @@ export function readHello(reader: ByteReader): Hello {
   if (max < min) throw reader.invalid('protocol.max', `at least protocol.min, ${min}`, max);
   const clusterId = readString(reader, 'clusterId', MAX_NAME_BYTES);
   const from = readString(reader, 'from', MAX_NAME_BYTES);
-  if (from === '') throw reader.invalid('from', 'an id', from);
+  if (from === '') throw reader.invalid('from', 'a node ID', from);
   const to = readString(reader, 'to', MAX_NAME_BYTES);
   const lane = readU8(reader, 'lane');
   if (lane > 1) throw reader.invalid('lane', '0 or 1', lane);
@@ -131,7 +132,7 @@ export function readHello(reader: ByteReader): Hello {
   return hello;
 }
 
-/** The outcome of one chunk: the greeting needs more, is whole, or has a fault. */
+/** Result of reading one chunk: more input is needed, the message is complete, or it is invalid. */
 export type GreetingStep =
   | 'more'
   | { readonly greeting: Greeting; readonly rest: Uint8Array | null }
@@ -168,17 +169,20 @@ export class GreetingReader {
     for (let i = 0; i < Math.min(have, MAGIC.length); i++)
       if (bytes[i] !== MAGIC[i])
         return { fault: 'not-dsys', detail: `byte ${i} is ${hex(bytes[i]!)}, not ${hex(MAGIC[i]!)}` };
-    if (have > 8 && bytes[8] !== CARRIER_VERSION)
+    if (have > 8 && bytes[8] !== FORMAT_VERSION)
       return {
         fault: 'other-carrier-version',
-        detail: `the greeting has version ${bytes[8]}, this node reads version ${CARRIER_VERSION}`,
+        detail: `the handshake has format version ${bytes[8]}, but this node supports version ${FORMAT_VERSION}`,
       };
     if (have > 9 && (bytes[9]! < 1 || bytes[9]! > KINDS.length))
-      return { fault: 'malformed-hello', detail: `the greeting has the unknown kind ${bytes[9]}` };
+      return { fault: 'malformed-hello', detail: `the handshake message has the unknown kind ${bytes[9]}` };
     if (have < HEAD_BYTES) return null;
     const length = bytes[10]! + bytes[11]! * 256;
     return length > MAX_BODY_BYTES
-      ? { fault: 'malformed-hello', detail: `the greeting announces ${length} bytes, more than ${MAX_BODY_BYTES}` }
+      ? {
+          fault: 'malformed-hello',
+          detail: `the handshake message announces ${length} bytes, more than ${MAX_BODY_BYTES}`,
+        }
       : null;
   }
 

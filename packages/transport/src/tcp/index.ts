@@ -1,6 +1,6 @@
 /**
- * Connects nodes over TCP, with or without TLS: `openTcp`. Each lane has a connection of its own and a bounded queue.
- * Nodes introduce themselves before any frame, and notice a dead connection within `idleTimeoutMs`.
+ * Transport over TCP with optional mutual TLS. Start with {@link openTcp}. Each lane has a separate connection and a
+ * bounded queue. A handshake precedes all frames, and heartbeats detect a dead connection after `idleTimeoutMs`.
  *
  * @module
  */

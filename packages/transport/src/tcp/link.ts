@@ -1,8 +1,8 @@
 /**
- * One lane to one peer, over all its connections: the queue, the dialler, and the rule by which one connection is kept.
+ * One lane to one peer, across reconnects. It owns the send queue, the dialer and the current connection.
  *
- * Frames are dropped while there is no connection, and waiting frames are dropped when it breaks. So a peer that comes
- * back after an hour doesn't get an hour's votes.
+ * Frames are dropped while there is no connection, and queued frames are dropped when it closes. A peer that returns
+ * after an hour therefore does not receive an hour of stale messages.
  */
 import type { DropReason } from '../events.js';
 import { FrameQueue } from '../frame-queue.js';
@@ -49,12 +49,12 @@ export class Link {
     return this.connection !== null;
   }
 
-  /** The other side's claim and address; `null` while there is no connection. */
+  /** Identity, address and heartbeat interval of the current connection, or `null` if disconnected. */
   get standing(): Pick<ConnectionParts, 'claim' | 'address' | 'heartbeatMs'> | null {
     return this.connection?.parts ?? null;
   }
 
-  /** The version spoken with the peer; `null` while there is no connection. */
+  /** The negotiated protocol version, or `null` if disconnected. */
   get protocol(): number | null {
     return this.connection?.parts.protocol ?? null;
   }
@@ -75,7 +75,7 @@ export class Link {
     return 'queued';
   }
 
-  /** Whether a connection may take this lane over; see `tie-break.ts`. */
+  /** Decides whether a new connection may replace the current one. See `tie-break.ts`. */
   judge(candidate: ClaimOnConnection, latest: Life | null): 'take' | 'stale' | 'duplicate' {
     return settleClaim({
       self: this.parts.self,
@@ -91,19 +91,19 @@ export class Link {
   adopt(connection: Connection): void {
     const { dialler, connection: before } = this;
     connection.start((ending) => this.onDown(connection, ending));
-    // A listener that was told of the peer's earlier life may have ended this link meanwhile.
-    if (dialler === null) return connection.close('removed', 'the link has ended');
+    // A listener for the previous connection's `down` event may have removed this link.
+    if (dialler === null) return connection.close('removed', 'the link was closed');
     dialler.stop();
     dialler.connected();
     this.connection = connection;
     this.largest = Math.min(this.parts.limits.maxFrameBytes, connection.parts.peerMaxFrameBytes);
-    before?.close('superseded', 'a newer connection took its place');
+    before?.close('superseded', 'replaced by a newer connection');
     if (this.connection === connection) this.parts.onUp(this);
   }
 
-  /** Ends the connection, since a later process is the peer now. */
+  /** Closes the connection because a newer process has taken over the peer's ID. */
   supersede(): void {
-    this.connection?.close('superseded', 'the node has started again');
+    this.connection?.close('superseded', 'the node has restarted');
   }
 
   /** Dials again after a failed dial, with a wait. */
@@ -111,7 +111,7 @@ export class Link {
     if (this.connection === null) this.dialler?.start({ atOnce: false });
   }
 
-  /** Dials anew because the peer's address has changed, and a dial under way goes to the old one. */
+  /** Restarts dialing after an address change, because a pending dial still targets the old address. */
   dialAfresh(): void {
     if (this.connection !== null || this.dialler === null) return;
     this.dialler.stop();
@@ -127,12 +127,15 @@ export class Link {
     this.connection?.pulse(now);
   }
 
-  /** Ends the link for good. */
+  /** Closes the link permanently. */
   end(reason: 'closed' | 'removed'): void {
     this.dialler?.stop();
     this.dialler = null;
     this.drop(reason);
-    this.connection?.close(reason, reason === 'closed' ? 'the transport was closed' : 'setPeers left the node out');
+    this.connection?.close(
+      reason,
+      reason === 'closed' ? 'the transport was closed' : 'the node was removed by setPeers',
+    );
   }
 
   private onDown(connection: Connection, ending: Ending): void {

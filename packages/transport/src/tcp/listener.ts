@@ -1,27 +1,27 @@
 /**
- * Accepts sockets, does the TLS handshake, and waits for each stranger's hello. The number of strangers and their time
- * are limited.
+ * Accepts sockets, performs the TLS handshake, and waits for each connection's hello. Pending handshakes are limited in
+ * number and duration.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import type { Machine } from '../piped/machine.js';
 import { type Address, formatAddress } from './address.js';
-import { Door, type DoorLimits, type Guest } from './admission.js';
+import { AdmissionControl, type AdmissionLimits, type Admitted } from './admission.js';
 import { encodeGreeting, type Hello } from './hello.js';
 import type { Reason } from './reason.js';
 import { awaitGreeting, lingerThenDestroy } from './socket.js';
 import { type Shown, shownOn, type TlsSide } from './tls.js';
 
-/** A node that has dialled and said its hello. The receiver of this object owns the socket, which is paused. */
+/** An incoming connection whose hello has arrived. The socket is paused, and the recipient owns it. */
 export interface Caller {
   readonly socket: Socket;
   readonly hello: Hello;
   readonly rest: Uint8Array | null;
-  /** The caller's certificate; `null` when it need not show one. */
+  /** The client's certificate, or `null` without mutual TLS. */
   readonly shown: Shown | null;
   /** `host:port`. */
   readonly address: string;
-  /** Lets the caller in as a peer, so that it no longer counts as waiting. */
+  /** Admits the connection, so that it no longer counts as pending. */
   letIn(): void;
 }
 
@@ -29,39 +29,39 @@ export interface ListenerParts {
   readonly machine: Machine;
   readonly tls: TlsSide | null;
   readonly handshakeTimeoutMs: number;
-  readonly door: DoorLimits;
+  readonly admission: AdmissionLimits;
   onCaller(caller: Caller): void;
   onRejected(address: string, reason: Reason, detail: string): void;
 }
 
 const NO_ROOM = 'too many connections are open';
 
-/** A connection that has not said its hello. */
+/** An incoming connection whose hello has not arrived yet. */
 interface Stranger {
   readonly raw: Socket;
-  readonly guest: Guest;
+  readonly admitted: Admitted;
   readonly address: string;
   /** Stops waiting for the hello. */
   forget: () => void;
 }
 
 export class Listener {
-  readonly door: Door;
+  readonly admission: AdmissionControl;
   private readonly parts: ListenerParts;
   private readonly server: Server;
   /** Does the handshakes on the sockets that `server` accepts. */
   private readonly secure: TlsServer | null;
   private readonly strangers = new Set<Stranger>();
   /**
-   * Strangers in a TLS handshake, by the addresses of their sockets, which also identify the socket that the TLS server
-   * reports.
+   * Connections in a TLS handshake, keyed by socket addresses. The TLS server reports a different socket object with
+   * the same addresses.
    */
   private readonly shaking = new Map<string, Stranger>();
 
   constructor(parts: ListenerParts) {
-    const { tls, door, handshakeTimeoutMs } = parts;
+    const { tls, admission, handshakeTimeoutMs } = parts;
     this.parts = parts;
-    this.door = new Door(door);
+    this.admission = new AdmissionControl(admission);
     this.server = createServer({ noDelay: true, pauseOnConnect: tls === null }, (socket) => this.accept(socket));
     this.secure =
       tls === null
@@ -76,7 +76,8 @@ export class Listener {
   listen({ host, port }: Address): Promise<void> {
     return new Promise((resolve, reject) => {
       const onError = (error: NodeJS.ErrnoException): void => {
-        if (error.code === 'EADDRINUSE') error.message += ': is this node running already? Else listen elsewhere';
+        if (error.code === 'EADDRINUSE')
+          error.message += '; check whether this node is already running, or use a different listen address';
         reject(error);
       };
       this.server.once('error', onError);
@@ -95,7 +96,7 @@ export class Listener {
     return bound === null || typeof bound === 'string' ? '' : formatAddress({ host: bound.address, port: bound.port });
   }
 
-  /** Handshakes from now on show the new certificate. */
+  /** Applies the current credentials to future TLS handshakes. */
   useCredentials(): void {
     const { tls } = this.parts;
     if (tls !== null) this.secure?.setSecureContext(tls.serverOptions());
@@ -108,8 +109,8 @@ export class Listener {
     });
   }
 
-  /** Ends all connections that have not said their hello. */
-  dismissStrangers(): void {
+  /** Closes all connections whose hello has not arrived. */
+  closePending(): void {
     for (const stranger of this.strangers) {
       stranger.forget();
       stranger.raw.destroy();
@@ -121,25 +122,25 @@ export class Listener {
     const address = addressOf(raw);
     const key = keyOf(raw);
     raw.on('error', () => raw.destroy());
-    const guest = this.door.enter(raw.remoteAddress ?? '', () => {
-      // A stranger that was refused already is not reported again.
+    const admitted = this.admission.enter(raw.remoteAddress ?? '', () => {
+      // Do not report a connection that has already been rejected.
       if (this.strangers.has(stranger))
-        this.parts.onRejected(address, 'too-many', 'this connection waited longest without a hello');
+        this.parts.onRejected(address, 'too-many', 'too many pending handshakes; the oldest connection was closed');
       stranger.forget();
       raw.destroy();
     });
-    if (typeof guest === 'string') {
-      this.parts.onRejected(address, guest, NO_ROOM);
-      if (tls === null) raw.end(encodeGreeting({ kind: 'refusal', reason: guest, detail: NO_ROOM }));
+    if (typeof admitted === 'string') {
+      this.parts.onRejected(address, admitted, NO_ROOM);
+      if (tls === null) raw.end(encodeGreeting({ kind: 'refusal', reason: admitted, detail: NO_ROOM }));
       raw.destroySoon();
       return;
     }
-    const stranger: Stranger = { raw, guest, address, forget: () => undefined };
+    const stranger: Stranger = { raw, admitted, address, forget: () => undefined };
     this.strangers.add(stranger);
     raw.once('close', () => {
       this.strangers.delete(stranger);
       this.shaking.delete(key);
-      this.door.leave(guest);
+      this.admission.leave(admitted);
     });
     if (this.secure === null) return this.hear(raw, stranger, null);
     const cancel = machine.after(handshakeTimeoutMs, () => {
@@ -165,7 +166,7 @@ export class Listener {
     stranger.forget();
     socket.on('error', () => socket.destroy());
     const { isMutual } = this.parts.tls!;
-    // The certificate is judged here. Within the handshake, the refusal could not carry a reason.
+    // Verify the certificate after the TLS handshake, so that a rejection can include the reason.
     if (isMutual && !socket.authorized) this.refuse(socket, stranger, 'certificate', whyUntrusted(socket));
     else this.hear(socket, stranger, isMutual ? shownOn(socket) : null);
   }
@@ -173,22 +174,23 @@ export class Listener {
   private onHandshakeFailed(error: Error & { code?: string }, socket: TLSSocket): void {
     const stranger = this.shaking.get(keyOf(socket));
     socket.destroy();
-    if (stranger === undefined) return; // the stranger was refused for another reason
+    if (stranger === undefined) return; // Already rejected for another reason.
     stranger.forget();
     if (error.code !== 'ECONNRESET') this.parts.onRejected(stranger.address, 'not-dsys', error.message);
   }
 
   private hear(socket: Socket, stranger: Stranger, shown: Shown | null): void {
     const { machine, handshakeTimeoutMs } = this.parts;
-    const { address, guest } = stranger;
+    const { address, admitted } = stranger;
     stranger.forget = awaitGreeting(socket, handshakeTimeoutMs, machine, (heard) => {
       if ('greeting' in heard && heard.greeting.kind === 'hello') {
         this.strangers.delete(stranger);
         const { hello } = heard.greeting;
-        const letIn = (): void => this.door.letIn(guest);
+        const letIn = (): void => this.admission.letIn(admitted);
         this.parts.onCaller({ socket, hello, rest: heard.rest, shown, address, letIn });
-      } else if (!('fault' in heard)) this.refuse(socket, stranger, 'malformed-hello', 'no hello came first');
-      // A caller that hangs up was not refused. A dial that is no longer needed does so.
+      } else if (!('fault' in heard))
+        this.refuse(socket, stranger, 'malformed-hello', 'the first message is not a hello');
+      // A client that disconnects is not a rejection: peers cancel dials that they no longer need.
       else if (heard.fault !== 'broken') this.refuse(socket, stranger, heard.fault, heard.detail);
     });
   }
@@ -201,7 +203,9 @@ export class Listener {
 }
 
 function whyUntrusted(socket: TLSSocket): string {
-  return socket.getPeerX509Certificate() === undefined ? 'no certificate was shown' : String(socket.authorizationError);
+  return socket.getPeerX509Certificate() === undefined
+    ? 'the client presented no certificate'
+    : String(socket.authorizationError);
 }
 
 /** The key has both ends, since one remote port may be connected to several addresses of this node. */

@@ -3,22 +3,39 @@ import { thisMachine } from '../driver/this-machine.js';
 import { warnIfUnknown } from '../options.js';
 import type { Machine } from '../piped/machine.js';
 import { parseAddress } from './address.js';
-import { Carrier } from './context.js';
+import { TcpTransportImpl } from './context.js';
 import { settingsOf, type TcpOptions } from './settings.js';
 import type { TcpTransport } from './tcp-transport.js';
 import { TLS_OPTION_NAMES } from './tls.js';
 
 /**
- * Opens a transport over TCP: listens, dials its peers, and dials again whenever a connection is missing. Resolves when
- * it listens; peers may come up later. Throws a `RangeError` or `TypeError` with `code: 'bad-option'` for options that
- * make no sense, and the system's error when it can't listen (`EADDRINUSE` …).
+ * Opens a TCP transport. It listens, dials its peers, and reconnects with exponential backoff. The promise resolves
+ * when the node is listening; peers may connect later. If listening fails, it rejects with the system error, such as
+ * `EADDRINUSE`.
+ *
+ * @throws RangeError or TypeError with `code: 'bad-option'` if an option is invalid.
+ * @example
+ * ```ts
+ * import { openTcp } from '@dsys/transport/tcp';
+ *
+ * const transport = await openTcp({
+ *   self: 'n1',
+ *   clusterId: 'shop',
+ *   listen: '127.0.0.1:7001',
+ *   peers: new Map([['n2', '127.0.0.1:7002']]),
+ *   incarnation: 1,
+ *   boot: 1, // Increase this on every start.
+ *   protocol: { min: 1, max: 1 },
+ * });
+ * transport.on('up', ({ peer }) => transport.send(peer, Uint8Array.of(1)));
+ * ```
  */
 export function openTcp(options: TcpOptions): Promise<TcpTransport> {
   return openTcpOn(thisMachine, options);
 }
 
 /**
- * The same with another clock and other randomness, for tests.
+ * Like `openTcp`, with an injected clock and randomness for tests.
  *
  * @internal
  */
@@ -28,7 +45,7 @@ export async function openTcpOn(machine: Machine, options: TcpOptions): Promise<
   if (tls === null) throw wrongType('tls', 'an object with cert, key, ca', tls);
   if (tls !== undefined) warnIfUnknown('openTcp (tls)', tls, TLS_OPTION_NAMES, { requestCert: 'mutual' });
   const address = listen === null ? null : parseAddress('listen', listen, { lowestPort: 0 });
-  const transport = new Carrier(settings, machine, { tls, listens: address !== null });
+  const transport = new TcpTransportImpl(settings, machine, { tls, listens: address !== null });
   try {
     await transport.begin(address, peers);
   } catch (error) {

@@ -5,7 +5,7 @@ import type { Address } from './address.js';
 import type { Link } from './link.js';
 import { type Claim, type ClaimOnConnection, compareLives, type Life } from './tie-break.js';
 
-/** Another node: its address, its two lanes, and its latest life that this node has met. */
+/** A remote node: its address, its two lanes, and the highest incarnation and boot count seen from it. */
 export class Peer {
   readonly id: NodeId;
   address: Address;
@@ -13,7 +13,7 @@ export class Peer {
   readonly control: Link;
   readonly bulk: Link;
   latest: Life | null = null;
-  /** The sessions of the latest life. */
+  /** The sessions seen with the latest incarnation and boot count. */
   private readonly sessions = new Sessions();
 
   constructor(id: NodeId, address: Address, reach: Reach, link: (lane: Lane) => Link) {
@@ -37,22 +37,19 @@ export class Peer {
     return this.control.isUp && this.bulk.isUp;
   }
 
-  /**
-   * The address of a connected process that claims this peer's id and came later than the process with this claim;
-   * `null` if there is none.
-   */
+  /** Returns the address of a connected process that has this peer's ID and is newer than `claim`, or `null`. */
   laterThan(claim: Claim): string | null {
     const later = this.links.find(({ standing }) => standing !== null && this.isBefore(claim, standing.claim));
     return later?.standing?.address ?? null;
   }
 
-  /** Whether a connection may take a lane over; see `tie-break.ts`. */
+  /** Decides whether a new connection may take over a lane. See `tie-break.ts`. */
   judge(lane: Lane, candidate: ClaimOnConnection): 'take' | 'stale' | 'duplicate' | 'claimed-twice' {
     const ruling = this.link(lane).judge(candidate, this.latest);
     return ruling === 'take' && this.laterThan(candidate.claim) !== null ? 'claimed-twice' : ruling;
   }
 
-  /** Lets a process in as the latest one. Connections of earlier processes end. */
+  /** Records a process as the peer's newest, and closes the connections of older processes. */
   meet(claim: Claim): void {
     const { incarnation, boot, session } = claim;
     if (this.latest === null || compareLives(claim, this.latest) > 0) this.sessions.clear();

@@ -1,46 +1,46 @@
 /**
- * Why a connection was refused or ended. A reason goes to the other side as one byte, its place in this list, so that
- * both sides report the same. So places never change, and new reasons join at the end.
+ * Reasons why a TCP connection was rejected or closed. A reason is sent to the peer as its index in this list, so that
+ * both sides report the same one. The list is append-only.
  */
 export const REASONS = [
   /** The transport was closed, on either side. */
   'closed',
-  /** The first bytes are no greeting of this carrier: another program dialled, or only one side uses TLS. */
+  /** The first bytes are not a handshake of this protocol: another program connected, or only one side uses TLS. */
   'not-dsys',
-  /** The other side writes its hello in another version. */
+  /** The handshake has an unsupported format version. */
   'other-carrier-version',
   'malformed-hello',
-  /** No whole hello within `handshakeTimeoutMs`. */
+  /** The handshake did not complete within `handshakeTimeoutMs`. */
   'hello-timeout',
   'other-cluster',
-  /** The ranges of `protocol` have nothing in common. */
+  /** The `protocol` ranges do not overlap. */
   'no-common-protocol',
-  /** Another node answered than was dialled. */
+  /** The connection reached a different node than expected. */
   'wrong-node',
-  /** The node is not among the peers. */
+  /** The node is not a configured peer. */
   'unknown-node',
-  /** The node claims the id of the node that it speaks to. */
+  /** Both ends of the connection have the same node ID. */
   'own-id',
-  /** The certificate doesn't have the id that the node claims. */
+  /** The certificate does not match the node's ID. */
   'certificate-name',
   /** The certificate is not signed by a trusted authority, has expired, or is missing. */
   'certificate',
-  /** The incarnation or boot is below one that was seen already. */
+  /** A higher incarnation or boot count has already been seen for this node. */
   'stale',
-  /** Another connection of the same node won. This is no fault: both sides dialled at once. */
+  /** Both sides dialed simultaneously, and the other connection was kept. This is normal. */
   'duplicate',
-  /** A newer connection of the same node took its place. */
+  /** A newer connection to the same node replaced this one. */
   'superseded',
-  /** `setPeers` left the node out. */
+  /** `setPeers` removed the node. */
   'removed',
-  /** Too many connections are open, or have not said their hello. */
+  /** Too many connections are open, or too many handshakes are pending. */
   'too-many',
   'too-many-from-address',
-  /** A frame above `maxFrameBytes`. */
+  /** A frame exceeded `maxFrameBytes`. */
   'oversized-frame',
   /** The other side sent an unknown signal. */
   'malformed-frame',
-  /** A frame that had begun was not whole within `frameTimeoutMs`. */
+  /** A frame was not fully received within `frameTimeoutMs`. */
   'slow-frame',
   /** The other side was silent for `idleTimeoutMs`: its process, its machine or the network is down. */
   'silent',
@@ -48,19 +48,19 @@ export const REASONS = [
   'broken',
   /** No connection within `connectTimeoutMs`. */
   'connect-timeout',
-  /** Another process says that it is the same node. That process came later, and stays. */
+  /** A newer process with the same node ID is connected. */
   'claimed-twice',
 ] as const;
 
-/** One of `REASONS`. The `rejected` and `down` events of this carrier have it. */
+/** One of {@link REASONS}, as reported in `rejected` and `down` events. */
 export type Reason = (typeof REASONS)[number];
 
-/** Returns the byte of a reason. */
+/** Returns the wire code of a reason. */
 export function codeOf(reason: Reason): number {
   return REASONS.indexOf(reason);
 }
 
-/** Returns the reason of a byte, and `broken` for an unknown one. */
+/** Returns the reason for a wire code, or `broken` if the code is unknown. */
 export function reasonOf(code: number): Reason {
   return REASONS[code] ?? 'broken';
 }

@@ -3,82 +3,116 @@ import { checkedLimits, integerWithin, type Limits, type TransportLimits } from 
 import { checkNodeId } from '../node-id.js';
 import { LIMIT_NAMES, readDuration } from '../options.js';
 import type { NodeId } from '../transport.js';
-import type { DoorLimits } from './admission.js';
+import type { AdmissionLimits } from './admission.js';
 import { MIN_IDLE_TIMEOUT_MS, type ProtocolRange } from './hello.js';
 import type { TlsOptions } from './tls.js';
 
-/** Limits and times of a TCP transport. A peer with a smaller `maxFrameBytes` is sent no larger frames than that. */
+/**
+ * Limits and timeouts of a TCP transport. If a peer has a smaller `maxFrameBytes`, that limit applies to frames sent to
+ * it.
+ */
 export interface TcpLimits extends TransportLimits {
-  /** How long connecting may take, TLS included, in milliseconds. Default 2000. */
+  /**
+   * Timeout for establishing a connection, including the TLS handshake, in milliseconds.
+   *
+   * @defaultValue 2,000
+   */
   readonly connectTimeoutMs?: number;
   /** @deprecated Use `connectTimeoutMs`. */
   readonly connectMs?: number;
   /**
-   * How long the other side's greeting may take, in milliseconds; for an accepted connection also the TLS handshake
-   * before it. Default 2000.
+   * Timeout for the peer's handshake message, in milliseconds. On incoming connections it also applies to the TLS
+   * handshake.
+   *
+   * @defaultValue 2,000
    */
   readonly handshakeTimeoutMs?: number;
   /** @deprecated Use `handshakeTimeoutMs`. */
   readonly helloMs?: number;
   /**
-   * A connection that was idle for this long sends a beat, in milliseconds. Default 500, or a quarter of `idleTimeoutMs` if
-   * that is less. A peer with a shorter `idleTimeoutMs` gets beats more often.
+   * Heartbeat interval on an idle connection, in milliseconds. A peer with a shorter `idleTimeoutMs` receives
+   * heartbeats more often.
+   *
+   * @defaultValue 500, or a quarter of `idleTimeoutMs` if that is smaller
    */
   readonly heartbeatMs?: number;
   /** @deprecated Use `heartbeatMs`. */
   readonly beatMs?: number;
   /**
-   * A connection on which nothing came for this long counts as dead, in milliseconds. The node notices at most a
-   * quarter of `heartbeatMs` later. Default 2000, at least 20.
+   * Time in milliseconds without incoming data after which a connection is closed. Must be at least 20. Detection can
+   * take up to a quarter of `heartbeatMs` longer.
+   *
+   * @defaultValue 2,000
    */
   readonly idleTimeoutMs?: number;
   /** @deprecated Use `idleTimeoutMs`. */
   readonly silentMs?: number;
   /**
-   * How long a frame may take from its first byte to its last, in milliseconds. After that the connection ends. Default
-   * 30,000.
+   * Timeout for receiving one frame, from its first byte to its last, in milliseconds. Exceeding it closes the
+   * connection.
+   *
+   * @defaultValue 30,000
    */
   readonly frameTimeoutMs?: number;
   /** @deprecated Use `frameTimeoutMs`. */
   readonly frameMs?: number;
-  /** Most accepted sockets at a time. Default 1024. */
+  /**
+   * Maximum number of incoming connections.
+   *
+   * @defaultValue 1,024
+   */
   readonly maxConnections?: number;
-  /** Most accepted sockets from one IPv4 address or one IPv6 network of 64 bits. Default 256. A peer needs two. */
+  /**
+   * Maximum number of incoming connections from one IPv4 address or IPv6 /64 network. Each peer needs two.
+   *
+   * @defaultValue 256
+   */
   readonly maxConnectionsPerAddress?: number;
   /**
-   * Most accepted sockets without a hello. When there are more, the address that has most of them loses its oldest.
-   * Default 64.
+   * Maximum number of incoming connections with a pending handshake. At the limit, the address with the most pending
+   * connections loses its oldest one.
+   *
+   * @defaultValue 64
    */
   readonly maxWaiting?: number;
 }
 
-/** Options of `openTcp`. */
+/** Options of {@link openTcp}. */
 export interface TcpOptions extends TcpLimits {
+  /** This node's ID: 1 to 255 bytes of UTF-8. */
   readonly self: NodeId;
   /**
-   * The address to listen at, `host:port` or `[v6]:port`. Port 0 takes a free port, and `address` of the transport has
-   * it. With `null` the node only dials.
+   * Listen address, as `host:port` or `[ipv6]:port`. Port 0 selects a free port, which the transport's `address`
+   * reports. Pass `null` for a node that only dials.
    */
   readonly listen: string | null;
   /**
-   * The peers' ids and addresses, `host:port`. Only these nodes are dialled, and only these may connect. This node
-   * itself may be among them.
+   * Map from peer IDs to `host:port` addresses. Only these nodes are dialed and accepted. The map may include this
+   * node.
    */
   readonly peers: ReadonlyMap<NodeId, string>;
-  /** Only nodes of the same cluster talk. 1..255 bytes in UTF-8. */
+  /** Cluster name: 1 to 255 bytes of UTF-8. Nodes of other clusters are rejected. */
   readonly clusterId: string;
-  /** The identity of this node's disk: an integer from 0, given out by a membership change. */
+  /**
+   * Generation number of this node's storage: a non-negative integer, assigned by a membership change. Peers reject an
+   * incarnation below one that they have seen.
+   */
   readonly incarnation: number;
-  /** Counts the starts of this node: an integer from 0, kept on disk and raised before it opens its transport. */
+  /**
+   * Boot count: a non-negative integer that must be incremented and persisted before each start. Within an incarnation,
+   * peers reject a count below one that they have seen.
+   */
   readonly boot: number;
   /**
-   * The versions that this node speaks of the protocol above the transport, integers from 0. Two nodes take the highest
-   * version that both have.
+   * Supported versions of the application protocol, as non-negative integers. Two nodes negotiate the highest common
+   * version.
    */
   readonly protocol: ProtocolRange;
   /**
-   * Certificates for TLS. Without them nothing is encrypted, and any program can claim any id. Do without them only
-   * within one machine or a network that you control.
+   * TLS certificates. Without TLS, traffic is unencrypted and any program can impersonate any node, so omit it only on
+   * one machine or a trusted network.
+   *
+   * @defaultValue no TLS
    */
   readonly tls?: TlsOptions;
 }
@@ -91,7 +125,7 @@ export interface Settings {
   readonly boot: number;
   readonly protocol: ProtocolRange;
   readonly limits: Limits;
-  readonly door: DoorLimits;
+  readonly admission: AdmissionLimits;
   readonly connectTimeoutMs: number;
   readonly handshakeTimeoutMs: number;
   readonly heartbeatMs: number;
@@ -157,7 +191,7 @@ export function settingsOf(options: TcpOptions): Settings {
       max: integerWithin('protocol.max', max, min, Number.MAX_SAFE_INTEGER),
     },
     limits: checkedLimits(options),
-    door: {
+    admission: {
       maxConnections: integerWithin('maxConnections', options.maxConnections ?? 1024, 1, 2 ** 20),
       maxConnectionsPerAddress: integerWithin(
         'maxConnectionsPerAddress',

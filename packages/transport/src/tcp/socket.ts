@@ -1,20 +1,20 @@
-/** Sockets before and after they carry frames: waiting for a greeting, and sending a last message. */
+/** Socket helpers for receiving the handshake and for closing gracefully. */
 import type { Socket } from 'node:net';
 import type { Machine } from '../piped/machine.js';
 import { type Greeting, GreetingReader } from './hello.js';
 import type { Reason } from './reason.js';
 
-/** How long a last message may take, in milliseconds. */
+/** Time allowed for sending the final message, in milliseconds. */
 const LINGER_MS = 250;
 
-/** The greeting that came, or the reason why none did. */
+/** The received handshake message, or the reason why none was received. */
 export type Heard =
   | { readonly greeting: Greeting; readonly rest: Uint8Array | null }
   | { readonly fault: Reason; readonly detail: string };
 
 /**
- * Calls back once: with a greeting, with its fault, or when `ms` have passed. Afterwards the socket has no listeners of
- * this function, and is paused. The returned function stops the wait.
+ * Calls `done` once, with the handshake message, an error, or a timeout after `ms`. The socket is then paused and this
+ * function's listeners are removed. The returned function cancels the wait.
  */
 export function awaitGreeting(socket: Socket, ms: number, machine: Machine, done: (heard: Heard) => void): () => void {
   const reader = new GreetingReader();
@@ -33,13 +33,13 @@ export function awaitGreeting(socket: Socket, ms: number, machine: Machine, done
     const step = reader.push(chunk);
     if (step !== 'more') finish(step);
   };
-  let broken = 'the other side hung up before its greeting';
+  let broken = 'the remote node closed the connection during the handshake';
   const onError = (error: Error): void => {
     broken = error.message;
   };
   const onClose = (): void => finish({ fault: 'broken', detail: broken });
   const cancel = machine.after(ms, () =>
-    finish({ fault: 'hello-timeout', detail: `no whole greeting within ${ms} ms` }),
+    finish({ fault: 'hello-timeout', detail: `the handshake timed out after ${ms} ms` }),
   );
   socket.on('data', onData).on('error', onError).on('close', onClose);
   socket.resume();
@@ -49,14 +49,14 @@ export function awaitGreeting(socket: Socket, ms: number, machine: Machine, done
 const ignore = (): undefined => undefined;
 
 /**
- * Ends a socket after a last message. Bytes that still come are read and thrown away, since closing a socket with
- * unread bytes resets it, and the reset may overtake the message.
+ * Sends a final message and closes the socket. Incoming bytes are drained, because closing a socket with unread data
+ * sends a TCP reset that can overtake the message.
  */
-export function lingerThenDestroy(socket: Socket, lastWord: Uint8Array, machine: Machine): void {
+export function lingerThenDestroy(socket: Socket, finalMessage: Uint8Array, machine: Machine): void {
   if (socket.destroyed) return;
   const cancel = machine.after(LINGER_MS, () => socket.destroy());
   socket.once('close', cancel);
   socket.on('error', () => socket.destroy());
   socket.resume();
-  socket.end(lastWord);
+  socket.end(finalMessage);
 }

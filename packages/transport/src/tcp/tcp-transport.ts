@@ -4,46 +4,47 @@ import type { Credentials } from './tls.js';
 
 /** The state of one peer; see `TcpTransport.peers`. */
 export interface PeerStatus {
+  /** The peer's ID. */
   readonly id: NodeId;
+  /** The peer's configured address. */
   readonly address: string;
   /** Whether both lanes are connected. */
   readonly isUp: boolean;
-  /** The protocol version that both nodes speak; `null` while the control lane is down. */
+  /** The negotiated protocol version, or `null` while the control lane is down. */
   readonly protocol: number | null;
-  /** The peer's latest incarnation that this node has met; `null` before the first. */
+  /** The highest incarnation seen from the peer, or `null` before its first connection. */
   readonly incarnation: number | null;
+  /** The highest boot count seen in that incarnation, or `null` before the first connection. */
   readonly boot: number | null;
-  /** Bytes held for the peer, in the queue or in the system's buffers. */
+  /** Bytes queued or being written on the control lane. */
   readonly controlBytes: number;
+  /** Bytes queued or being written on the bulk lane. */
   readonly bulkBytes: number;
 }
 
 /**
- * A transport over TCP. `openTcp` makes it. A peer is `up` when both lanes are connected, and `down` when either
- * breaks, though the other goes on. The reason of `down` and `rejected` is one of `REASONS`.
+ * A TCP transport, created by {@link openTcp}. A peer is `up` when both lanes are connected. It is `down` when either
+ * lane disconnects, although the other lane keeps working. `down` and `rejected` events carry one of {@link REASONS}.
  */
 export interface TcpTransport extends WatchedTransport {
-  /**
-   * The address at which the node listens, with the port that the system chose for port 0; `null` when the node only
-   * dials.
-   */
+  /** The listen address with the actual port, or `null` if the node only dials. */
   readonly address: string | null;
 
   /**
-   * Replaces the peers. New peers are dialled, and peers that are left out are disconnected. A changed address counts
-   * from the next dial on. Throws for an invalid id or address, and then changes nothing.
+   * Replaces the peers: dials the new ones and disconnects the removed ones. A changed address applies to the next
+   * dial. If an ID or address is invalid, it throws and changes nothing.
    */
   setPeers(peers: ReadonlyMap<NodeId, string>): void;
 
   /**
-   * Replaces the certificate and the trusted authorities from the next connection on. Open connections stay. Throws for
-   * credentials that can't be used or don't name this node, and then changes nothing.
+   * Rotates the certificate and the trusted CAs. Existing connections are not affected. If the credentials are invalid
+   * or do not name this node, it throws and changes nothing.
    */
   setCredentials(credentials: Credentials): void;
 
   /** The current state of each peer. */
   peers(): PeerStatus[];
 
-  /** Says goodbye to all peers. Resolves when every socket is closed, after a quarter of a second at most. */
+  /** Disconnects from all peers gracefully. Resolves when every socket has closed, within 250 ms. */
   close(): Promise<void>;
 }

@@ -1,22 +1,21 @@
 /**
- * Decides which of two connections with a peer stays. Both sides must decide alike, or each would close the connection
- * that the other keeps, for ever.
+ * Chooses between two connections to the same peer. Both sides must choose the same one, or each would keep closing the
+ * connection that the other keeps.
  *
- *  1. A higher (incarnation, boot) wins: it is the node's later life, and the earlier one no longer counts.
- *  2. If a careless user opened one boot twice, the newer completed hello wins.
- *  3. Among connections of one transport, the one on which it said its latest hello or welcome wins, since by then it
- *     had given the other up. Each hello and welcome carries a serial, so that their order is known even if the network
- *     delayed one.
- *  4. If both nodes dial at once, the dial of the lower id wins. The lower id refuses the other's hello while its own
- *     is under way; the higher id accepts the lower id's hello and gives its own dial up.
+ * 1. The higher (incarnation, boot) wins, because it belongs to the newer process.
+ * 2. If two transports were opened with the same boot count, the handshake that completed last wins.
+ * 3. Within one transport, the connection with its latest hello or welcome wins, because the transport had abandoned
+ * the other connection by then. Serial numbers establish this order even if the network delays a message.
+ * 4. On a simultaneous open, the dial of the lower ID wins. The lower ID rejects the other's hello while its own is
+ * pending. The higher ID accepts the lower ID's hello and cancels its own dial.
  *
- *        n1 ──hello 1──►  ╲ ╱  ◄──hello 1── n2       n2 answers n1's dial (serial 2) and hangs up on its own;
- *                          ╳                         n1 refuses that one, or if it comes late sees 1 < 2: the
- *        n1 ◄──welcome 2─ ╱ ╲  ──refusal──► n2       connection that n1 dialled stays.
+ *     n1 ──hello 1──►  ╲ ╱  ◄──hello 1── n2       n2 accepts n1's dial (serial 2) and cancels its own.
+ *                       ╳                         n1 rejects n2's dial, even if it arrives late (1 < 2),
+ *     n1 ◄──welcome 2─ ╱ ╲  ──refusal──► n2       so the connection that n1 dialed is kept.
  */
 import type { NodeId } from '../transport.js';
 
-/** The other side's statement about itself. */
+/** The identity that the peer presented in the handshake. */
 export interface Claim {
   readonly incarnation: number;
   readonly boot: number;
@@ -30,23 +29,23 @@ export interface ClaimOnConnection {
   readonly dialledBy: NodeId;
 }
 
-/** The identity of a node's disk, and the count of the node's starts. */
+/** Identifies one run of a node: its storage generation and boot count. */
 export type Life = Pick<Claim, 'incarnation' | 'boot'>;
 
-/** Below zero when `a` is the earlier life. */
+/** Returns a negative number if `a` is the older run. */
 export function compareLives(a: Life, b: Life): number {
   return a.incarnation !== b.incarnation ? a.incarnation - b.incarnation : a.boot - b.boot;
 }
 
-/** The facts when a connection comes up. */
+/** Inputs to the tie-break for a new connection. */
 export interface Dispute {
   readonly self: NodeId;
   readonly peer: NodeId;
-  /** The latest life of the peer that this node has met. */
+  /** The newest run of the peer that this node has seen. */
   readonly latest: Life | null;
   readonly current: ClaimOnConnection | null;
   readonly candidate: ClaimOnConnection;
-  /** Whether a hello from this node to the peer is under way, unanswered. */
+  /** Whether this node's hello to the peer is awaiting a response. */
   readonly isIntroducing: boolean;
 }
 

@@ -1,13 +1,13 @@
 /**
- * TLS 1.3 with certificates as ids. On both sides, the certificate must name the node that the hello claims. So the
- * holder of a certificate for `n2` can be `n2` and no other node.
+ * TLS 1.3 with certificates as node identities. On both sides, the certificate must name the node ID in the hello, so
+ * the holder of a certificate for `n2` can act only as `n2`.
  *
- * **Which name.** The DNS names of the subject alternative name, compared byte for byte, no wildcards; where a
- * certificate has none of these, its one common name. (An id need not be a host's name, and node's own check would
- * compare it with the address that was dialled, which may move.)
+ * **Name matching.** The ID is compared byte for byte with the DNS subject alternative names, without wildcards. If
+ * there are none, it is compared with the single common name. Node's default check is not used, because it compares
+ * against the dialed address, which can change and need not match the ID.
  *
- * **No session is resumed.** A resumed session is not verified again, so a certificate that was replaced or revoked
- * would live on in it. The server keeps no sessions, and the client offers none.
+ * **No session resumption.** A resumed session is not verified again, so it would outlive a replaced or revoked
+ * certificate. The server stores no sessions, and the client offers none.
  */
 import { constants, X509Certificate } from 'node:crypto';
 import {
@@ -22,22 +22,37 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import type { NodeId } from '../transport.js';
 import { chainOf, type Validity, validityOf } from './expiry.js';
 
-/** The certificate that a node shows, and the authorities that it trusts: PEM, as text or bytes. */
+/**
+ * A node's certificate and key, and the certificate authorities (CAs) that it trusts. All are PEM, as text or bytes.
+ */
 export interface Credentials {
-  /** The certificate that names this node, followed by those between it and the authority. */
+  /** The certificate that names this node, followed by any intermediate certificates. */
   readonly cert: string | Uint8Array;
+  /** The certificate's private key. */
   readonly key: string | Uint8Array;
-  /** The authorities that sign this cluster's certificates. No others are trusted, not even those of the web. */
+  /** The CAs that sign this cluster's certificates. No others are trusted, including the system's root CAs. */
   readonly ca: string | Uint8Array | readonly (string | Uint8Array)[];
-  /** Lists of revoked certificates. */
+  /**
+   * Certificate revocation lists.
+   *
+   * @defaultValue none
+   */
   readonly crl?: string | Uint8Array | readonly (string | Uint8Array)[];
+  /**
+   * Passphrase of an encrypted `key`.
+   *
+   * @defaultValue none
+   */
   readonly passphrase?: string;
 }
 
+/** The `tls` option of {@link openTcp}. */
 export interface TlsOptions extends Credentials {
   /**
-   * Whether a node that dials must show a certificate too. Default true. With false, a node can verify the peers that
-   * it dials, but not those that dial it, so senders are not authenticated.
+   * Whether to require client certificates (mutual TLS). If `false`, a node verifies only the peers that it dials, so
+   * senders are not authenticated.
+   *
+   * @defaultValue `true`
    */
   readonly mutual?: boolean;
 }
@@ -51,13 +66,13 @@ export const TLS_OPTION_NAMES: OptionNames<TlsOptions> = {
   mutual: true,
 };
 
-/** One node's side of TLS: its credentials can be replaced while connections run. */
+/** A node's TLS configuration. The credentials can be rotated while connections are open. */
 export class TlsSide {
   readonly isMutual: boolean;
   private readonly self: NodeId;
   private credentials: Credentials;
   private context: SecureContext;
-  /** The validity of the certificates that this node shows now, and of the authority that signed them. */
+  /** Validity periods of this node's current certificates and of the CA that signed them. */
   chain: readonly Validity[] = [];
 
   constructor(self: NodeId, { mutual = true, ...credentials }: TlsOptions) {
@@ -83,7 +98,7 @@ export class TlsSide {
       ...nodeCredentials(this.credentials),
       minVersion: 'TLSv1.3',
       requestCert: this.isMutual,
-      // The listener judges the certificate, so that its refusal can carry a reason.
+      // The listener verifies the certificate, so that a rejection can include the reason.
       rejectUnauthorized: false,
       secureOptions: constants.SSL_OP_NO_TICKET,
       ALPNProtocols: ['dsys'],
@@ -109,9 +124,9 @@ function checkedContext(self: NodeId, credentials: Credentials): SecureContext {
   const { subjectAltName, subject, validTo } = new X509Certificate(cert);
   // Every peer would refuse an expired certificate, and the reason would be found only in the peers' logs.
   if (Date.parse(validTo) < Date.now())
-    throw outOfRange('tls.cert', 'one that has not expired (have it signed again)', `expired ${validTo}`);
+    throw outOfRange('tls.cert', 'a certificate that has not expired (renew it)', `expired ${validTo}`);
   const names = namesIn(subjectAltName ?? '', commonNames(subject));
-  if (!names.includes(self)) throw outOfRange('tls.cert', `one that names ${self}`, names.join(', '));
+  if (!names.includes(self)) throw outOfRange('tls.cert', `a certificate that names ${self}`, names.join(', '));
   return context;
 }
 

@@ -1,4 +1,4 @@
-/** The rules for a hello that need no state. Both sides check them. */
+/** Stateless validation of a hello or welcome. Both sides run it. */
 import type { NodeId } from '../transport.js';
 import type { Hello, ProtocolRange } from './hello.js';
 import type { Reason } from './reason.js';
@@ -8,15 +8,15 @@ export interface Expectation {
   readonly self: NodeId;
   readonly clusterId: string;
   readonly protocol: ProtocolRange;
-  /** The node that this side dialled; `null` when the other side dialled, and may be any peer. */
+  /** The dialed node, or `null` for an incoming connection. */
   readonly dialled: NodeId | null;
   isPeer(id: NodeId): boolean;
-  /** The names in the other side's certificate; `null` without TLS, or when it need not show one. */
+  /** The names in the peer's certificate, or `null` if no certificate is required. */
   readonly names: readonly string[] | null;
 }
 
-/** Returns the protocol version that both speak, or the reason to refuse the hello. */
-export function judgeHello(
+/** Returns the negotiated protocol version, or the reason for rejecting the hello. */
+export function validateHello(
   hello: Hello,
   expected: Expectation,
 ): { readonly protocol: number } | { readonly fault: Reason; readonly detail: string } {
@@ -30,25 +30,24 @@ export function judgeHello(
   if (hello.clusterId !== clusterId)
     return {
       fault: 'other-cluster',
-      detail: `the other side is of cluster ${quoted(hello.clusterId)}, this node of ${quoted(clusterId)}`,
+      detail: `the remote node is in cluster ${quoted(hello.clusterId)}, but this node is in ${quoted(clusterId)}`,
     };
   const version = Math.min(hello.protocol.max, protocol.max);
   if (version < Math.max(hello.protocol.min, protocol.min))
     return {
       fault: 'no-common-protocol',
-      detail: `the other side speaks ${range(hello.protocol)}, this node ${range(protocol)}`,
+      detail: `the remote node supports ${range(hello.protocol)}, but this node supports ${range(protocol)}`,
     };
-  if (hello.from === self)
-    return { fault: 'own-id', detail: `the other side says that it is ${quoted(self)}, which is this node's id` };
+  if (hello.from === self) return { fault: 'own-id', detail: `the remote node uses this node's ID, ${quoted(self)}` };
   if (hello.to !== self)
     return {
       fault: 'wrong-node',
-      detail: `the other side looks for ${quoted(hello.to)}, but this node is ${quoted(self)}`,
+      detail: `the remote node expected ${quoted(hello.to)}, but this node is ${quoted(self)}`,
     };
   if (dialled !== null && hello.from !== dialled)
-    return { fault: 'wrong-node', detail: `${quoted(hello.from)} answered where ${quoted(dialled)} was dialled` };
+    return { fault: 'wrong-node', detail: `expected node ${quoted(dialled)}, but reached ${quoted(hello.from)}` };
   if (!expected.isPeer(hello.from))
-    return { fault: 'unknown-node', detail: `${quoted(hello.from)} is not among the peers` };
+    return { fault: 'unknown-node', detail: `${quoted(hello.from)} is not a configured peer` };
   return { protocol: version };
 }
 

@@ -1,7 +1,7 @@
 import { fill, holds, inbox, numbered, resolves, sendWhenPossible, settle, until } from './harness.js';
 import type { CaseDraft } from './suite.js';
 
-/** Cases about bounded queues, and lanes that don't wait for each other. */
+/** Conformance tests for bounded queues and lane independence. */
 export const boundCases: readonly CaseDraft[] = [
   {
     name: 'what waits for a peer that reads nothing is bounded in bytes, and goes on in order when it reads',
@@ -19,11 +19,11 @@ export const boundCases: readonly CaseDraft[] = [
       await harness.stall!('b', false);
       holds(await resolves(harness, writable), 'writable resolves once the peer has read');
       await sendWhenPossible(harness, a, 'b', numbered(2, 20));
-      await until(harness, () => got.at(-1) === 'a 2/20', 'a peer that reads on gets what comes');
+      await until(harness, () => got.at(-1) === 'a 2/20', 'a peer that resumes reading receives new frames');
       holds(got.length <= taken + 1, 'nothing arrives twice');
       holds(
         got.slice(0, -1).every((frame) => frame === `a 1/${size}`),
-        'what was full is not sent',
+        'a frame rejected as full is not sent',
       );
     },
   },
@@ -49,7 +49,7 @@ export const boundCases: readonly CaseDraft[] = [
       await harness.stall!('b', true);
       await fill(harness, a, 'b', numbered(1, Math.min(a.maxFrameBytes, 64 << 10)));
       for (let n = 0; n < 100; n++) await sendWhenPossible(harness, a, 'c', numbered(n, 100));
-      await until(harness, () => got.length === 100, 'other peers get what is theirs');
+      await until(harness, () => got.length === 100, 'other peers receive their frames');
     },
   },
   {
@@ -61,7 +61,7 @@ export const boundCases: readonly CaseDraft[] = [
       await harness.stall!('b', true);
       await fill(harness, a, 'b', numbered(1, Math.min(a.maxFrameBytes, 64 << 10)));
       const writable = a.writable('b');
-      holds(await resolves(harness, a.close()), 'close does not wait for a peer that reads nothing');
+      holds(await resolves(harness, a.close()), 'close does not wait for a stalled peer');
       holds(await resolves(harness, writable), 'writable resolves on close');
     },
   },
@@ -75,10 +75,13 @@ export const boundCases: readonly CaseDraft[] = [
       const size = Math.min(a.maxFrameBytes, 64 << 10);
       const bulk = await fill(harness, a, 'b', numbered(1, size), 'bulk');
       holds(bulk >= 2, 'more than one frame may wait');
-      holds(a.send('b', numbered(2, 20), 'control') === 'queued', 'a full bulk lane leaves the control lane its room');
+      holds(
+        a.send('b', numbered(2, 20), 'control') === 'queued',
+        'a full bulk lane does not reduce the capacity of the control lane',
+      );
       holds(await resolves(harness, a.writable('b', 'control')), 'a full bulk lane leaves control writable');
       await harness.stall!('b', false);
-      await until(harness, () => got.includes('a 2/20'), 'control arrives while bulk is under way');
+      await until(harness, () => got.includes('a 2/20'), 'control frames arrive during a bulk transfer');
       const before = got.indexOf('a 2/20');
       await until(harness, () => got.length >= bulk + 1, 'bulk arrives too');
       holds(before < bulk, 'control never waits behind bulk', `${before} of ${bulk} bulk frames came before it`);

@@ -1,7 +1,7 @@
 import { fill, holds, inbox, numbered, resolves, sendWhenPossible, settle, until } from './harness.js';
 import type { CaseDraft } from './suite.js';
 
-/** Cases about connections that break and come back, and peers that come and go. */
+/** Conformance tests for reconnects and peer changes. */
 export const connectionCases: readonly CaseDraft[] = [
   {
     name: 'a broken connection comes back, and nothing that waited is kept over it',
@@ -16,21 +16,14 @@ export const connectionCases: readonly CaseDraft[] = [
       const writable = a.writable('b');
       await harness.cut!('a', 'b');
       await harness.stall?.('b', false);
-      holds(
-        await resolves(harness, writable),
-        'what waited is forgotten when the connection breaks: writable resolves',
-      );
+      holds(await resolves(harness, writable), 'writable resolves when a disconnect drops the queued frames');
       await settle(harness);
       const before = got.length;
       await harness.heal!('a', 'b');
       await sendWhenPossible(harness, a, 'b', numbered(2, 20));
       await until(harness, () => got.includes('a 2/20'), 'frames flow again');
       await settle(harness);
-      holds(
-        got.slice(before).join() === 'a 2/20',
-        'nothing is kept over a reconnect',
-        `got ${got.slice(before).join()}`,
-      );
+      holds(got.slice(before).join() === 'a 2/20', 'no frame survives a reconnect', `got ${got.slice(before).join()}`);
     },
   },
   {
@@ -66,14 +59,14 @@ export const connectionCases: readonly CaseDraft[] = [
       if (harness.stall !== undefined) await fill(harness, a, 'b', numbered(1, Math.min(a.maxFrameBytes, 64 << 10)));
       const writable = a.writable('b');
       a.setPeers(new Map([...all].filter(([id]) => id === 'c')));
-      holds(a.send('b', numbered(2, 20)) === 'unknown-peer', 'a peer that was left out is unknown');
-      holds(await resolves(harness, writable), 'nobody waits for a peer that was left out');
+      holds(a.send('b', numbered(2, 20)) === 'unknown-peer', 'a removed peer is unknown');
+      holds(await resolves(harness, writable), 'writable resolves for a removed peer');
       await harness.stall?.('b', false);
       for (let n = 0; n < 10; n++) b.send('a', numbered(3, 20));
       await settle(harness);
-      holds(!gotA.some((frame) => frame.startsWith('b')), 'a peer that was left out is not heard');
+      holds(!gotA.some((frame) => frame.startsWith('b')), 'frames from a removed peer are not delivered');
       await sendWhenPossible(harness, a, 'c', numbered(4, 20));
-      await until(harness, () => gotC.includes('a 4/20'), 'a peer that stays is not disturbed');
+      await until(harness, () => gotC.includes('a 4/20'), 'a remaining peer is unaffected');
       const before = gotB.length;
       a.setPeers(new Map([...all].filter(([id]) => id !== 'a')));
       await until(
@@ -82,12 +75,12 @@ export const connectionCases: readonly CaseDraft[] = [
           if (!gotB.includes('a 5/20')) a.send('b', numbered(5, 20));
           return gotB.includes('a 5/20');
         },
-        'a peer that is named again is reached again',
+        'a peer that is added again is reachable',
       );
       await settle(harness);
       holds(
         gotB.slice(before).every((frame) => frame === 'a 5/20'),
-        'what waited for a peer that was left out is forgotten',
+        'frames queued for a removed peer are dropped',
         `got ${gotB.slice(before, before + 5).join()}`,
       );
     },

@@ -3,7 +3,7 @@ import type { CaseDraft } from './suite.js';
 
 const LANES = ['control', 'bulk'] as const;
 
-/** Cases about single frames. */
+/** Conformance tests for frame delivery. */
 export const frameCases: readonly CaseDraft[] = [
   {
     name: 'frames of any size arrive whole and unaltered, under the id of their sender',
@@ -25,11 +25,11 @@ export const frameCases: readonly CaseDraft[] = [
       const expected = [...sizes, ...sizes].map((size) => `a ${shown(numbered(size, size))}`).sort();
       holds(
         [...got].sort().join() === expected.join(),
-        'a frame arrives whole and unaltered, under the id of its sender',
+        'a frame arrives intact, with the ID of its sender',
         `sent ${expected.join()}, got ${got.join()}`,
       );
       const named = [...gotByA].sort().join();
-      holds(named === 'b 1/300,c 2/300', 'a frame comes under the id of its sender', `got ${named}`);
+      holds(named === 'b 1/300,c 2/300', 'a frame arrives with the ID of its sender', `got ${named}`);
     },
   },
   {
@@ -42,7 +42,7 @@ export const frameCases: readonly CaseDraft[] = [
       await sendWhenPossible(harness, a, 'b', numbered(1, size));
       await until(harness, () => got.length > 0, 'a frame of maxFrameBytes arrives');
       await settle(harness);
-      holds(got.join() === `a 1/${size}`, 'nothing arrives of a frame that was too large', `got ${got.join()}`);
+      holds(got.join() === `a 1/${size}`, 'no part of an oversized frame arrives', `got ${got.join()}`);
     },
   },
   {
@@ -60,7 +60,7 @@ export const frameCases: readonly CaseDraft[] = [
         if (n % 500 === 0) await harness.pass();
       }
       const received = (): number => got.length;
-      await until(harness, () => received() >= count, 'what was queued for a peer that reads arrives', received);
+      await until(harness, () => received() >= count, 'frames queued for a reading peer arrive', received);
       await settle(harness);
       for (const lane of LANES) {
         const known = new Set(expected[lane]);
@@ -99,7 +99,7 @@ export const frameCases: readonly CaseDraft[] = [
       });
       send(a, 'b');
       send(a, 'b');
-      await until(harness, () => arrived >= 100, 'answers that are sent from inside a receiver arrive');
+      await until(harness, () => arrived >= 100, 'replies sent from inside a receiver arrive');
       holds(!isInside, 'a receiver is never called from inside send');
     },
   },
@@ -120,11 +120,11 @@ export const frameCases: readonly CaseDraft[] = [
       holds(shown(frame) === '5/300', 'the bytes of a frame are not changed');
       holds(
         around.every((byte, i) => (i >= 100 && i < 400) || byte === 0xee),
-        'nor is what lies round them',
+        'the bytes around a frame are not changed',
       );
       holds(
         [...gotB, ...gotC].every((one) => one === 'a 5/300'),
-        'a frame that is a view into a larger buffer arrives alone',
+        'only the viewed bytes of a larger buffer arrive',
         `got ${[...gotB, ...gotC].join()}`,
       );
     },
@@ -140,7 +140,7 @@ export const frameCases: readonly CaseDraft[] = [
         await sendWhenPossible(harness, a, 'b', numbered(n, size(n)));
         if (n % 10 === 0) await harness.pass();
       }
-      await until(harness, () => kept.length >= 300, 'what was queued for a peer that reads arrives');
+      await until(harness, () => kept.length >= 300, 'frames queued for a reading peer arrive');
       const changed = kept.findIndex((frame, n) => shown(frame) !== `${n}/${size(n)}`);
       holds(
         changed < 0,
@@ -158,7 +158,7 @@ export const frameCases: readonly CaseDraft[] = [
         await sendWhenPossible(harness, a, 'b', numbered(n, 50));
         await sendWhenPossible(harness, b, 'a', numbered(n, 60));
       }
-      await until(harness, () => gotA.length >= 200 && gotB.length >= 200, 'what both sides sent arrives');
+      await until(harness, () => gotA.length >= 200 && gotB.length >= 200, 'frames from both sides arrive');
       const all = (from: string, size: number): string =>
         Array.from({ length: 200 }, (_, n) => `${from} ${n}/${size}`).join();
       holds(gotA.join() === all('b', 60) && gotB.join() === all('a', 50), 'each direction keeps its order');

@@ -1,53 +1,61 @@
 import type { NodeId, SendResult, Transport } from '../transport.js';
 
 /**
- * Nodes that can reach each other, for one case of the suite. Cases open `a` first and send only between `a` and the
- * others, so that a hub with its clients passes too. A harness leaves out the optional methods that it can't offer.
+ * A set of connected nodes for one conformance test. Tests open node `a` first and send only between `a` and the
+ * others, so a star topology is sufficient. Omit the optional methods that your transport cannot support.
  */
 export interface TransportHarness {
-  /** Opens a node under this id. Resolves when frames can go between it and `a`. */
+  /** Opens a node with this ID. Resolves when it is connected to `a`. */
   open(id: NodeId): Promise<Transport>;
-  /** Lets a moment pass in which frames under way move a step further: some milliseconds for sockets. */
+  /** Waits one step, so that in-flight frames make progress. For real sockets, wait a few milliseconds. */
   pass(): Promise<void>;
-  /** The most bytes and frames that may wait between two nodes on one lane, the buffers of the system included. */
+  /** Upper bounds on the bytes and frames buffered between two nodes on one lane, including kernel buffers. */
   readonly mostWaiting: { readonly bytes: number; readonly frames: number };
-  /** Makes a node stop reading, or read on. */
+  /** Pauses or resumes reading on a node. */
   stall?(id: NodeId, isStalled: boolean): void | Promise<void>;
-  /** Breaks the connection of two nodes; resolves when both know. It stays broken until `heal`. */
+  /** Disconnects two nodes until `heal`. Resolves when both have detected it. */
   cut?(a: NodeId, b: NodeId): void | Promise<void>;
-  /** Connects two nodes again, or lets them connect. Resolves when both know. */
+  /** Reconnects two nodes, or allows them to reconnect. Resolves when both are connected. */
   heal?(a: NodeId, b: NodeId): void | Promise<void>;
   /** The addresses of the open nodes, for `setPeers`. */
   addresses?(): ReadonlyMap<NodeId, string>;
   /**
-   * Opens a node that claims the id `claimed` with the credentials of another. Resolves when it was let in or refused.
+   * Opens a node that presents the ID `claimed` with another node's credentials. Resolves when it has been admitted or
+   * rejected.
    */
   openImpostor?(claimed: NodeId): Promise<Transport>;
-  /** Opens a node that may share its id with an open one. Resolves when it was let in or refused. */
+  /**
+   * Opens a node with the given incarnation and boot count. Its ID may already be in use. Resolves when it has been
+   * admitted or rejected.
+   */
   openLife?(id: NodeId, life: { readonly incarnation: number; readonly boot: number }): Promise<Transport>;
-  /** Called at the end of the case, also when it failed. Closes all nodes that are still open. */
+  /** Closes all open nodes. Called after each test, even if it failed. */
   dispose?(): void | Promise<void>;
 }
 
 /** The optional methods of a harness. */
 export type HarnessAbility = 'stall' | 'cut' | 'heal' | 'addresses' | 'openImpostor' | 'openLife';
 
-/** The transport broke a promise of the contract. */
+/** Thrown when a transport violates the delivery contract. */
 export class ConformanceError extends Error {
   override readonly name = 'ConformanceError';
   readonly code = 'not-conformant';
 }
 
-/** Fails the case with this promise unless `isSo`. */
+/** Fails the test with the given guarantee unless `isSo` is true. */
 export function holds(isSo: boolean, promise: string, found = ''): asserts isSo {
-  if (!isSo) throw new ConformanceError(`a transport must keep this: ${promise}${found === '' ? '' : `; ${found}`}`);
+  if (!isSo)
+    throw new ConformanceError(`the transport violates the guarantee: ${promise}${found === '' ? '' : `; ${found}`}`);
 }
 
-/** How many moments the suite waits for an event that must happen, and for one that must not. */
-const PATIENCE = 2000;
-const CAUTION = 20;
+/** Number of steps to wait for an expected event, and for an event that must not occur. */
+const TIMEOUT_STEPS = 2000;
+const SETTLE_STEPS = 20;
 
-/** Waits until `isSo` returns true, or fails. Patience ends only while `progress` stands still: a machine may be slow. */
+/**
+ * Waits until `isSo` returns true, or fails. The timeout restarts whenever `progress` changes, so a slow machine does
+ * not fail the test.
+ */
 export async function until(
   harness: TransportHarness,
   isSo: () => boolean,
@@ -55,36 +63,36 @@ export async function until(
   progress: () => number = () => 0,
 ): Promise<void> {
   let before = progress();
-  for (let still = 0; still < PATIENCE && !isSo(); still++) {
+  for (let still = 0; still < TIMEOUT_STEPS && !isSo(); still++) {
     await harness.pass();
     const now = progress();
     if (now !== before) still = 0;
     before = now;
   }
-  holds(isSo(), promise, `it did not come about in ${PATIENCE} moments`);
+  holds(isSo(), promise, `timed out after ${TIMEOUT_STEPS} steps`);
 }
 
-/** Waits long enough for all frames under way to arrive. */
+/** Waits long enough for all in-flight frames to arrive. */
 export async function settle(harness: TransportHarness): Promise<void> {
-  for (let i = 0; i < CAUTION; i++) await harness.pass();
+  for (let i = 0; i < SETTLE_STEPS; i++) await harness.pass();
 }
 
-/** Whether a promise has resolved by now, or in the next moments. */
+/** Returns whether the promise resolves before the timeout. */
 export async function resolves(harness: TransportHarness, promise: Promise<unknown>): Promise<boolean> {
   let isDone = false;
   void promise.then(() => (isDone = true));
-  for (let i = 0; i < PATIENCE && !isDone; i++) await harness.pass();
+  for (let i = 0; i < TIMEOUT_STEPS && !isDone; i++) await harness.pass();
   return isDone;
 }
 
-/** Makes a frame whose bytes follow from its number: 4 bytes of the number, then a pattern. */
+/** Creates a verifiable frame: four bytes of `number`, then a pattern derived from it. */
 export function numbered(number: number, byteCount: number): Uint8Array {
   const frame = new Uint8Array(byteCount);
   for (let i = 0; i < byteCount; i++) frame[i] = i < 4 ? number >>> (8 * i) : (number * 31 + i * 7) & 0xff;
   return frame;
 }
 
-/** Describes a frame of `numbered` as `number/length`, and says where it was altered. */
+/** Formats a `numbered` frame as `number/length`, with the offset of any corruption. */
 export function shown(frame: Uint8Array): string {
   const { length } = frame;
   if (length < 4) return `${frame.join(' ')}/${length}`;
@@ -110,11 +118,11 @@ export async function sendWhenPossible(
   lane?: 'control' | 'bulk',
 ): Promise<void> {
   let result = transport.send(to, frame, lane);
-  for (let i = 0; i < PATIENCE && result === 'full'; i++) {
+  for (let i = 0; i < TIMEOUT_STEPS && result === 'full'; i++) {
     holds(await resolves(harness, transport.writable(to, lane)), 'writable resolves once the peer has read');
     result = transport.send(to, frame, lane);
   }
-  holds(result === 'queued', 'a frame for a peer that is there is queued, or its queue is full', `it was ${result}`);
+  holds(result === 'queued', 'send to a connected peer returns queued or full', `it was ${result}`);
 }
 
 /**
@@ -131,8 +139,7 @@ export async function fill(
   const { bytes, frames } = harness.mostWaiting;
   const most = Math.min(frames, Math.ceil(bytes / Math.max(1, frame.length))) + 1;
   let taken = 0;
-  // The system takes frames off the queue and so makes room for more. The queue counts as full when several moments
-  // make no difference.
+  // The queue drains into kernel buffers at first. It counts as full once several steps free no capacity.
   for (let calm = 0; calm < 5; calm++) {
     let result: SendResult = 'queued';
     for (; taken <= most; taken++) {
@@ -140,8 +147,8 @@ export async function fill(
       if (result !== 'queued') break;
       calm = 0;
     }
-    holds(taken <= most, 'what waits for a peer that does not read is bounded, in bytes and in frames');
-    holds(result === 'full', 'a queue without room is full', `send said ${result}`);
+    holds(taken <= most, 'the queue for a stalled peer is bounded in bytes and in frames');
+    holds(result === 'full', 'send returns full when the queue is full', `send returned ${result}`);
     await harness.pass();
   }
   return taken;

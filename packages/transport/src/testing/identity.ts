@@ -1,7 +1,7 @@
 import { holds, inbox, numbered, settle, until } from './harness.js';
 import type { CaseDraft } from './suite.js';
 
-/** Cases about the identity of senders. */
+/** Conformance tests for sender authentication and fencing. */
 export const identityCases: readonly CaseDraft[] = [
   {
     name: 'nobody is let in under an id that it can’t prove',
@@ -24,7 +24,7 @@ export const identityCases: readonly CaseDraft[] = [
           if (!got.includes('b 1/20')) b.send('a', numbered(1, 20));
           return got.includes('b 1/20');
         },
-        'a node that can prove its id is let in',
+        'a node that proves its ID is admitted',
       );
     },
   },
@@ -56,14 +56,14 @@ export const identityCases: readonly CaseDraft[] = [
               speak();
               return mine();
             },
-            'a later life is let in',
+            'a newer process is admitted',
           );
         else {
           for (let n = 0; n < 20; n++) {
             speak();
             await harness.pass();
           }
-          holds(!mine(), 'an earlier life is not let in');
+          holds(!mine(), 'an older process is rejected');
         }
         got.length = 0;
         for (const [j, earlier] of open.entries()) if (j < i) earlier.send('a', numbered(j, 20));
@@ -71,7 +71,7 @@ export const identityCases: readonly CaseDraft[] = [
         const latest = isLater[i] ? i : i - 1;
         holds(
           got.every((frame) => frame.startsWith(`b ${latest}/`)),
-          'what an earlier life says is void',
+          'frames from an older process are not delivered',
           `got ${got.join()}`,
         );
       }

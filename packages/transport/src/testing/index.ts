@@ -1,6 +1,5 @@
 /**
- * The delivery contract as a test suite: cases for any test runner, the harness that they need, and the capabilities
- * that a carrier declares.
+ * Conformance suite for `Transport` implementations. It works with any test runner. Start with {@link transportCases}.
  *
  * @module
  */

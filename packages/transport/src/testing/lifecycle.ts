@@ -12,11 +12,11 @@ function sent(transport: Transport, to: string, frame: Uint8Array, lane?: Lane):
   } catch (error) {
     holds(false, 'send never throws', `it threw ${String(error)}`);
   }
-  holds(RESULTS.includes(result), 'send says what became of the frame, at once', `it said ${String(result)}`);
+  holds(RESULTS.includes(result), 'send synchronously returns a SendResult', `it returned ${String(result)}`);
   return result;
 }
 
-/** Cases about receivers that come and go, unknown peers, and closed transports. */
+/** Conformance tests for receivers, unknown peers and closing. */
 export const lifeCases: readonly CaseDraft[] = [
   {
     name: 'there is one receiver: a second one is refused, and the first goes on',
@@ -31,7 +31,7 @@ export const lifeCases: readonly CaseDraft[] = [
       }
       holds(isRefused, 'receive throws when there is a receiver');
       await sendWhenPossible(harness, a, 'b', numbered(1, 10));
-      await until(harness, () => got.length === 1, 'the first receiver goes on');
+      await until(harness, () => got.length === 1, 'the first receiver still receives frames');
     },
   },
   {
@@ -47,14 +47,14 @@ export const lifeCases: readonly CaseDraft[] = [
       isIn = false;
       stop();
       await settle(harness);
-      holds(late === 0, 'a receiver that was taken away is not called', `it was called ${late} times`);
+      holds(late === 0, 'a removed receiver is not called', `it was called ${late} times`);
       await sendWhenPossible(harness, a, 'b', numbered(60, 100));
       await settle(harness);
       const got = inbox(b);
       stop();
       await settle(harness);
       await sendWhenPossible(harness, a, 'b', numbered(61, 100));
-      await until(harness, () => got.length > 0, 'the next receiver gets what comes from then on');
+      await until(harness, () => got.length > 0, 'a new receiver receives later frames');
       holds(got.join() === 'a 61/100', 'frames that came while there was no receiver are dropped', `got ${got.join()}`);
     },
   },
@@ -69,7 +69,7 @@ export const lifeCases: readonly CaseDraft[] = [
           holds(await resolves(harness, a.writable(id, lane)), 'writable resolves for an unknown peer');
         }
       await settle(harness);
-      holds(gotA.length + gotB.length === 0, 'what is sent to nobody arrives nowhere');
+      holds(gotA.length + gotB.length === 0, 'frames for unknown peers are not delivered');
     },
   },
   {
@@ -93,7 +93,7 @@ export const lifeCases: readonly CaseDraft[] = [
         await harness.pass();
       }
       await a.close();
-      holds(sent(a, 'b', numbered(1, 10)) === 'closed', 'a closed transport says closed');
+      holds(sent(a, 'b', numbered(1, 10)) === 'closed', 'send returns closed after close');
     },
   },
   {
@@ -109,13 +109,13 @@ export const lifeCases: readonly CaseDraft[] = [
       for (let n = 0; n < 50; n++) await sendWhenPossible(harness, a, 'b', numbered(n, 100));
       const closing = b.close();
       isClosed = true;
-      holds(sent(b, 'a', numbered(1, 10)) === 'closed', 'send says closed as soon as close was called');
+      holds(sent(b, 'a', numbered(1, 10)) === 'closed', 'send returns closed as soon as close is called');
       holds(await resolves(harness, closing), 'close resolves');
       await settle(harness);
       holds(late === 0, 'a closed transport delivers nothing', `it delivered ${late} frames`);
       holds(await resolves(harness, b.writable('a')), 'writable of a closed transport resolves');
       holds(await resolves(harness, b.close()), 'close may be called again');
-      holds(await resolves(harness, Promise.all([a.close(), a.close()])), 'also while it is being closed');
+      holds(await resolves(harness, Promise.all([a.close(), a.close()])), 'close may be called while closing');
     },
   },
 ];

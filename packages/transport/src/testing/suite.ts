@@ -1,12 +1,4 @@
-/**
- * The delivery contract as cases that need no test runner:
- *
- *     for (const { name, skipped, run } of transportCases({ capabilities, makeHarness, able }))
- *       if (skipped === null) test(name, run);
- *
- * Each case makes a harness of its own, so that none depends on another. A case that fails throws a `ConformanceError`
- * with the broken promise. Capabilities that a carrier doesn't declare are skipped, and belong in the carrier's README.
- */
+/** Assembles the conformance tests. Each test creates a separate harness, so the tests are independent. */
 import { wrongType } from '@dsys/codec';
 import { boundCases } from './bounds.js';
 import { connectionCases } from './connections.js';
@@ -15,29 +7,32 @@ import type { HarnessAbility, TransportHarness } from './harness.js';
 import { identityCases } from './identity.js';
 import { lifeCases } from './lifecycle.js';
 
-/** Promises that not every carrier can make. */
+/** Optional guarantees that a transport can declare. */
 export interface TransportCapabilities {
-  /** Control never waits behind bulk. */
+  /** Bulk frames never block control frames. */
   readonly lanes: boolean;
-  /** A peer that reads nothing fills its queue, and `writable` waits for it. */
+  /** A stalled peer fills its queue, and `writable` waits until it reads again. */
   readonly backPressure: boolean;
-  /** No node can send under the id of another. */
+  /** No node can impersonate another. */
   readonly authenticatedSender: boolean;
-  /** When two nodes claim one id, the one with the higher (incarnation, boot) is let in. */
+  /** If two processes use one ID, only the one with the higher (incarnation, boot) is admitted. */
   readonly incarnations: boolean;
   /** The transport has `setPeers`. */
   readonly peers: boolean;
-  /** A broken connection comes back, by itself or because its user makes a new one in `heal` of the harness. */
+  /** A broken connection is re-established, either automatically or by the harness's `heal`. */
   readonly reconnects: boolean;
 }
 
-/** A test of one promise. */
+/** One conformance test. */
 export interface TransportCase {
-  /** The promise as a sentence. */
+  /** The guarantee under test, as a test title. */
   readonly name: string;
-  /** Why the case doesn't apply: a capability is not declared. `null` when it applies. */
+  /** The reason for skipping the test (an undeclared capability), or `null` if it applies. */
   readonly skipped: string | null;
-  /** Resolves when the promise was kept. Rejects with a `ConformanceError`, or with another error that occurred. */
+  /**
+   * Runs the test. Rejects with a {@link ConformanceError} on a violation, or with any error that the transport or
+   * harness throws.
+   */
   run(): Promise<void>;
 }
 
@@ -51,10 +46,11 @@ export interface CaseDraft {
 
 /** The transport to test. */
 export interface TransportUnderTest {
+  /** The optional guarantees that the transport provides. */
   readonly capabilities: TransportCapabilities;
-  /** Makes the harness of one case. */
+  /** Creates a new harness for each test. */
   makeHarness(): TransportHarness | Promise<TransportHarness>;
-  /** A harness that shows which optional methods it has. None is called. */
+  /** A sample harness, used only to detect which optional methods exist. None of them is called. */
   readonly able: Pick<TransportHarness, HarnessAbility>;
 }
 
@@ -68,7 +64,19 @@ const NEEDS: Readonly<Record<keyof TransportCapabilities, readonly HarnessAbilit
   reconnects: ['cut', 'heal'],
 };
 
-/** Returns the cases. Throws when a declared capability can't be tested with this harness. */
+/**
+ * Returns the conformance tests for a transport. Tests of undeclared capabilities are marked as skipped.
+ *
+ * @throws TypeError if the harness has no method for testing a declared capability.
+ * @example
+ * ```ts
+ * import { type TransportUnderTest, transportCases } from '@dsys/transport/testing';
+ *
+ * declare const subject: TransportUnderTest;
+ * declare function test(name: string, run: () => Promise<void>): void;
+ * for (const { name, skipped, run } of transportCases(subject)) if (skipped === null) test(name, run);
+ * ```
+ */
 export function transportCases(subject: TransportUnderTest): TransportCase[] {
   for (const field of ['capabilities', 'able'] as const)
     if (typeof subject?.[field] !== 'object') throw wrongType(`subject.${field}`, 'an object', subject?.[field]);
@@ -76,7 +84,9 @@ export function transportCases(subject: TransportUnderTest): TransportCase[] {
   for (const [capability, abilities] of Object.entries(NEEDS)) {
     const missing = abilities.filter((ability) => able[ability] === undefined);
     if (capabilities[capability as keyof TransportCapabilities] && missing.length > 0)
-      throw new TypeError(`${capability} is declared, but the harness lacks ${missing.join(', ')} to test it`);
+      throw new TypeError(
+        `${capability} is declared, but testing it requires these harness methods: ${missing.join(', ')}`,
+      );
   }
   const drafts = [...frameCases, ...lifeCases, ...boundCases, ...connectionCases, ...identityCases];
   return drafts.map(({ name, of, run }) => ({

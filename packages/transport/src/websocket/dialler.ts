@@ -5,7 +5,7 @@ import { Reach } from '../reach.js';
 import type { NodeId } from '../transport.js';
 import { largestFrameOf, openSocket, type WebSocketLike } from './socket.js';
 
-/** Makes the sockets that are dialled. */
+/** Constructor of client WebSockets. */
 export type WebSocketConstructor = new (url: string) => WebSocketLike;
 
 /** The settings that all diallers of a node share. */
@@ -16,7 +16,7 @@ export interface DialSettings {
   token(peer: NodeId): string | null | Promise<string | null>;
 }
 
-/** Dials one peer again and again until there is a connection to it. */
+/** Dials one peer repeatedly until it is connected. */
 export class Dialler {
   readonly peer: NodeId;
   url: string;
@@ -26,7 +26,7 @@ export class Dialler {
   private readonly backoff = new Backoff();
   private isBusy = false;
   private isStopped = false;
-  /** Ends the wait for the next dial, or a dial that is not connected yet. */
+  /** Cancels the backoff delay or the pending dial. */
   private cancel: (() => void) | null = null;
 
   constructor(hub: Hub, settings: DialSettings, peer: NodeId, url: string) {
@@ -52,14 +52,14 @@ export class Dialler {
     this.reach.rest();
   }
 
-  /** The peer was let in. */
+  /** Handles a completed handshake. */
   onUp(): void {
     this.backoff.connected(this.settings.machine.now());
     this.isBusy = false;
     this.reach.rest();
   }
 
-  /** The connection has ended, or a dial failed. */
+  /** Handles a disconnect or a failed dial. */
   onDown({ reason, detail }: { readonly reason: string; readonly detail: string }): void {
     if (this.isStopped) return;
     this.reach.seek();
@@ -85,9 +85,9 @@ export class Dialler {
     const giveUp = (detail: string): void => {
       if (isUnderWay) this.onDown({ reason: 'broken', detail });
     };
-    // The time limit covers the token too, which may take as long as the socket.
+    // The timeout also covers fetching the token, which can be as slow as connecting.
     const cancelTimer = machine.after(handshakeTimeoutMs, () =>
-      giveUp(`no connection within ${handshakeTimeoutMs} ms`),
+      giveUp(`the connection attempt timed out after ${handshakeTimeoutMs} ms`),
     );
     this.cancel = () => {
       if (!isUnderWay) return;
@@ -96,13 +96,13 @@ export class Dialler {
       if (socket?.terminate !== undefined) socket.terminate();
       else socket?.close();
     };
-    await null; // so that the program that opened the transport can add its listeners
+    await null; // Lets the caller of `openWebSocket` add its listeners first.
     try {
       const token = await this.settings.token(this.peer);
       if (!isUnderWay) return;
       const dialled = new WebSocket(this.url);
       socket = dialled;
-      // Browsers tell a page only that the connection failed; `ws` also says why.
+      // Browsers give no reason for a failed connection; `ws` does.
       dialled.addEventListener('error', ({ message }) => giveUp(message || 'the connection failed'));
       dialled.addEventListener('close', () => giveUp('the connection was closed'));
       dialled.addEventListener('open', () => {
@@ -121,7 +121,7 @@ export class Dialler {
       });
     } catch (error) {
       if (!isUnderWay) return;
-      // There is no token, or the URL is invalid. The dialler reports it and tries again, since either may change.
+      // Fetching the token failed, or the URL is invalid. Report it and retry, because either may change.
       const failure = { reason: 'broken', detail: String(error) };
       this.hub.stats.rejected({ peer: this.peer, address: this.url, ...failure });
       this.onDown(failure);

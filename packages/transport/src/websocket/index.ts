@@ -1,6 +1,6 @@
 /**
- * Connects nodes over WebSockets, also nodes in browsers: `openWebSocket`. The node that is dialled checks a token,
- * since a browser can't present a certificate.
+ * Transport over WebSockets, for nodes in browsers or Node.js. Start with {@link openWebSocket}. The server
+ * authenticates clients by token, because a web page cannot supply a client certificate.
  *
  * @module
  */

@@ -7,33 +7,35 @@ interface WebSocketEvent {
   readonly reason?: string;
 }
 
-/** A WebSocket of a browser, of Node from 22 on, of Deno or Bun, or of the package `ws`. */
+/**
+ * The subset of the WebSocket API that the transport uses. Browsers, Node.js 22 and later, Deno, Bun and the `ws`
+ * package implement it.
+ */
 export interface WebSocketLike {
   binaryType: string;
   /** 0 connecting, 1 open, 2 closing, 3 closed. */
   readonly readyState: number;
-  /** Sends one message of bytes; the bytes are the socket's from then on. */
+  /** Sends a binary message. The socket takes ownership of the bytes. */
   send(data: Uint8Array<ArrayBuffer>): void;
   /** Begins the closing handshake. */
   close(code?: number, reason?: string): void;
-  /** Listens to the socket. Its messages must be bytes; a text message ends the connection. */
-  // biome-ignore lint/suspicious/noExplicitAny: each runtime has a type of its own for events.
+  /** Subscribes to a socket event. Messages must be binary; a text message closes the connection. */
+  // biome-ignore lint/suspicious/noExplicitAny: event types differ between runtimes.
   addEventListener(type: 'open' | 'message' | 'error' | 'close', listener: (event: any) => void): void;
   /**
    * The negotiated extensions, once the socket is open. They include `permessage-deflate` if messages are compressed.
    */
   readonly extensions?: string;
-  /** Ends the socket without a handshake. Sockets of `ws` have it. */
+  /** Closes the socket without a closing handshake. Provided by `ws`. */
   terminate?(): void;
 }
 
-/** The largest compressed message that Node's own client accepts, less the bytes around a frame. */
+/** Maximum decompressed message size of Node's built-in client, minus the framing overhead. */
 const LARGEST_INFLATED_BYTES = (4 << 20) - 64;
 
 /**
  * The largest frame that this socket can receive. Node's own client breaks the connection at a compressed message that
- * inflates to more than 4 MiB, and has no option for that (https://github.com/nodejs/undici/issues/4899). So the hello
- * tells the limit to the other side, where `send` then answers `too-large`.
+ * inflates to more than 4 MiB, and has no option for that (https://github.com/nodejs/undici/issues/4899). The handshake therefore advertises this limit, and the peer's `send` returns `too-large`.
  */
 export function largestFrameOf({ extensions = '', terminate }: WebSocketLike): number {
   const { process } = globalThis as { process?: { versions?: { undici?: string } } };
@@ -44,7 +46,7 @@ export function largestFrameOf({ extensions = '', terminate }: WebSocketLike): n
 /** How long a socket may take to close, in milliseconds. After that it is terminated. */
 const CLOSE_MS = 2000;
 
-/** Makes a pipe of a socket that is open. */
+/** Wraps an open socket as a pipe. */
 export function openSocket(
   socket: WebSocketLike,
   link: () => Link,
@@ -55,7 +57,7 @@ export function openSocket(
   socket.addEventListener('message', ({ data }: WebSocketEvent) => {
     const bytes = bytesOf(data);
     if (bytes !== null) link().onMessage(bytes);
-    else link().end('malformed-frame', 'the other side sent a text message');
+    else link().end('malformed-frame', 'the remote node sent a text message');
   });
   socket.addEventListener('close', ({ code, reason }: WebSocketEvent) => {
     isClosed = true;

@@ -12,48 +12,65 @@ import type { NodeId } from '../transport.js';
 import { Dialler, type DialSettings, type WebSocketConstructor } from './dialler.js';
 import { openSocket, type WebSocketLike } from './socket.js';
 
-/** The id and token that a node claims when it dials. */
+/** The credentials of a connecting client, as passed to `authorize`. */
 export interface Introduction {
+  /** The node ID that the client presented. */
   readonly id: NodeId;
+  /** The client's token, or `null` if it sent none. */
   readonly token: string | null;
   /** The address that was given to `accept`. */
   readonly address: string;
 }
 
-/** Options of `openWebSocket`. */
+/** Options of {@link openWebSocket}. */
 export interface WebSocketOptions extends PipedOptions {
   /**
-   * The peers' ids and URLs, `wss://…`, as for `setPeers`. A peer that dials this node has an empty URL. Without this
-   * option no node is dialled, and each authorized node is a peer while it is connected.
+   * Map from peer IDs to URLs (`wss://…`), as for `setPeers`. Use an empty URL for a peer that connects to this node.
+   *
+   * @defaultValue none: the node does not dial, and each authorized client is a peer while it is connected
    */
   readonly peers?: ReadonlyMap<NodeId, string>;
   /**
-   * The token that proves this node's id to the peers that it dials, at most 4096 bytes. A function is called anew for
-   * each dial. Default none.
+   * Token that authenticates this node to the peers that it dials, at most 4,096 bytes. A function is called for each
+   * dial.
+   *
+   * @defaultValue none
    */
   readonly token?: string | ((peer: NodeId) => string | null | Promise<string | null>);
   /**
-   * Decides whether a node that dials this one is let in with its id and token. If it throws, the node is refused.
-   * Without this function, no dialling node is let in.
+   * Authorizes a connecting client by its ID and token. If it throws, the client is rejected.
+   *
+   * @defaultValue all clients are rejected
    */
   readonly authorize?: (introduction: Introduction) => boolean | Promise<boolean>;
   /**
-   * The constructor for sockets that this node dials. Default: the global `WebSocket`, which Node has from version 22
-   * on. The one of `ws` works too.
+   * Constructor for outgoing sockets. Before Node.js 22, pass `WebSocket` from the `ws` package.
+   *
+   * @defaultValue the global `WebSocket`
    */
   readonly WebSocket?: WebSocketConstructor;
-  /** How long connecting may take, and then again the hello, in milliseconds. Default 5000. */
+  /**
+   * Timeout in milliseconds for connecting, and separately for the handshake.
+   *
+   * @defaultValue 5,000
+   */
   readonly handshakeTimeoutMs?: number;
   /** @deprecated Use `handshakeTimeoutMs`. */
   readonly helloMs?: number;
   /**
-   * A connection on which nothing came for this long counts as dead, in milliseconds. Both sides send a sign of life
-   * every third of it. Default 10,000.
+   * Time in milliseconds without messages after which a connection is closed. Heartbeats are sent at a third of this
+   * interval.
+   *
+   * @defaultValue 10,000
    */
   readonly idleTimeoutMs?: number;
   /** @deprecated Use `idleTimeoutMs`. */
   readonly silentMs?: number;
-  /** Most accepted sockets without a hello. One more ends the socket that has waited longest. Default 256. */
+  /**
+   * Maximum number of incoming sockets with a pending handshake. A new one evicts the oldest.
+   *
+   * @defaultValue 256
+   */
   readonly maxWaiting?: number;
 }
 
@@ -80,22 +97,39 @@ const SUGGESTIONS = {
 
 /** Options of `accept`. */
 export interface AcceptOptions {
-  /** The other side's address, for `authorize` and for the events. Default empty. */
+  /**
+   * The client's address, which is passed to `authorize` and included in events.
+   *
+   * @defaultValue `''`
+   */
   readonly address?: string;
 }
 
 /**
- * Opens a transport over WebSockets. A node that only dials needs no server. A node that is dialled hands in the
- * sockets that its server accepts:
+ * Opens a transport over WebSockets. A client needs only `peers` and a `token`. A server needs `authorize`, and passes
+ * each socket from its WebSocket server to `accept`.
  *
- *     new WebSocketServer({ port, maxPayload }).on('connection', (socket) => transport.accept(socket));
+ * @example
+ * ```ts
+ * import { openWebSocket, type WebSocketLike } from '@dsys/transport/websocket';
+ *
+ * // Server
+ * declare const socket: WebSocketLike; // From the 'connection' event of a WebSocket server.
+ * declare function isValidToken(id: string, token: string | null): Promise<boolean>;
+ * const hub = openWebSocket({ self: 'hub', authorize: ({ id, token }) => isValidToken(id, token) });
+ * hub.accept(socket);
+ *
+ * // Browser
+ * const page = openWebSocket({ self: 'page', token: 'secret', peers: new Map([['hub', 'wss://example.org/']]) });
+ * page.on('up', () => page.send('hub', Uint8Array.of(1)));
+ * ```
  */
 export function openWebSocket(options: WebSocketOptions): WebSocketTransport {
   return openWebSocketOn(thisMachine, options);
 }
 
 /**
- * The same with another clock and other randomness, for tests.
+ * Like `openWebSocket`, with an injected clock and randomness for tests.
  *
  * @internal
  */
@@ -103,18 +137,21 @@ export function openWebSocketOn(machine: Machine, options: WebSocketOptions): We
   return new Sockets(machine, options);
 }
 
-/** A transport over WebSockets. `openWebSocket` makes it. */
+/** A transport over WebSockets, created by {@link openWebSocket}. */
 export interface WebSocketTransport extends WatchedTransport {
-  /** Largest message, in bytes. Give it to your server as `maxPayload`, so that larger messages are not even read. */
+  /**
+   * Maximum WebSocket message size in bytes. Pass it to your server as `maxPayload`, so that larger messages are
+   * rejected before they are buffered.
+   */
   readonly maxMessageBytes: number;
-  /** Takes a socket that a server has accepted. The peer is up once its hello was let in; `up` tells of it. */
+  /** Takes ownership of a socket that a server has accepted. `up` is emitted when the handshake succeeds. */
   accept(socket: WebSocketLike, options?: AcceptOptions): void;
   /**
-   * Replaces the peers. Dials those with a URL, and expects the others to dial this node. Throws for an invalid id, or
-   * a URL that is not a string, and then changes nothing.
+   * Replaces the peers. Peers with a URL are dialed, and the others are expected to connect to this node. If an ID is
+   * invalid or a URL is not a string, it throws and changes nothing.
    */
   setPeers(peers: ReadonlyMap<NodeId, string>): void;
-  /** Says goodbye on all sockets, and closes them. The server that accepted them stays open. */
+  /** Closes all sockets gracefully. Your WebSocket server stays open. */
   close(): Promise<void>;
 }
 
@@ -173,7 +210,7 @@ class Sockets extends OverHub implements WebSocketTransport {
   setPeers(peers: ReadonlyMap<NodeId, string>): void {
     checkPeers(peers);
     for (const url of peers.values())
-      if (typeof url !== 'string') throw wrongType('peers', 'a Map of ids and URLs', url);
+      if (typeof url !== 'string') throw wrongType('peers', 'a Map from node IDs to URLs', url);
     this.hub.setNamed(peers.keys());
     if (this.hub.isClosed) return;
     for (const [id, dialler] of [...this.diallers]) {
@@ -204,16 +241,13 @@ class Sockets extends OverHub implements WebSocketTransport {
   }
 }
 
-/**
- * The runtime's own WebSocket. A node that only accepts needs none, so its absence is an error only when the node
- * dials.
- */
+/** Returns the global `WebSocket`. A server does not need it, so its absence is an error only when the node dials. */
 function globalWebSocket(): WebSocketConstructor {
   const { WebSocket } = globalThis as unknown as { WebSocket?: WebSocketConstructor };
   if (WebSocket !== undefined) return WebSocket;
   return class {
     constructor() {
-      throw new TypeError('this runtime has no WebSocket: give the one of the package ws as the option WebSocket');
+      throw new TypeError('this runtime has no WebSocket; pass the class from the ws package as the WebSocket option');
     }
   } as unknown as WebSocketConstructor;
 }

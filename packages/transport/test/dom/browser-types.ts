@@ -1,4 +1,4 @@
-/** What browsers have is what `connect` and `accept` take: it compiles against the DOM's own types. */
+/** Compile-time check that `connect` and `accept` take the DOM's own types. */
 import type { PortLike } from '../../src/message-port/index.js';
 import type { WebSocketConstructor, WebSocketLike } from '../../src/websocket/index.js';
 

@@ -1,4 +1,4 @@
-/** A node in a page: says how round trips went with its worker, and with a server. */
+/** A node in a page. It reports the results of round trips with its worker and with a server. */
 import type { WatchedTransport } from '@dsys/transport';
 import { openMessagePorts } from '@dsys/transport/message-port';
 import { openWebSocket } from '@dsys/transport/websocket';
