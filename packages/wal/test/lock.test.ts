@@ -2,10 +2,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { type Holder, type Life, lifeOfListener, lifeOfProcess, parseHolder } from '../src/file/holder.js';
+import { type Holder, type Liveness, listenerLiveness, processLiveness, parseHolder } from '../src/file/holder.js';
 import { acquireLock } from '../src/file/lock.js';
 import { nodeFiles } from '../src/file/node-files.js';
-import { bePresent, isPresent, socketName } from '../src/file/owner-liveness.js';
+import { listenAsOwner, probeOwner, socketName } from '../src/file/owner-liveness.js';
 import { CrashFiles } from './crash-files.js';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-lock-'));
@@ -18,7 +18,7 @@ const ticks = new Map([
 ]);
 const startOf = (pid: number): string | null => ticks.get(pid) ?? null;
 
-test.each<[string, Partial<Holder>, Life]>([
+test.each<[string, Partial<Holder>, Liveness]>([
   ['a running process is alive', { pid: 11, started: '700' }, 'alive'],
   ['an exited process is dead', { pid: 12, started: '700' }, 'dead'],
   ['a process whose pid was reused is dead', { pid: 11, started: '600' }, 'dead'],
@@ -30,12 +30,12 @@ test.each<[string, Partial<Holder>, Life]>([
   ['a process in another pid namespace is unknown', { pid: 12, namespace: 'pid:[2]' }, 'unknown'],
   ['a process without a start time is alive while its pid exists', { pid: 11, started: '' }, 'alive'],
 ])('%s', (_name, holder, life) => {
-  expect(lifeOfProcess({ ...own, ...holder }, own, startOf)).toBe(life);
+  expect(processLiveness({ ...own, ...holder }, own, startOf)).toBe(life);
 });
 
 const LISTED = `0000: 00000002 00000000 00010000 0001 01 4711 /log/lock-${'a'.repeat(16)}.tmp\n`;
 
-test.each<[string, Partial<Holder>, Record<number, string>, Life]>([
+test.each<[string, Partial<Holder>, Record<number, string>, Liveness]>([
   ['a running process whose socket is listed is alive', {}, { 11: LISTED }, 'alive'],
   ['a running process that has closed its socket is dead', {}, { 11: '' }, 'dead'],
   ['an invisible process is left to the socket check', { namespace: 'pid:[2]' }, { 10: '', 11: LISTED }, 'dead'],
@@ -46,7 +46,7 @@ test.each<[string, Partial<Holder>, Record<number, string>, Life]>([
   ['without a socket list, this process is left to the socket check', { pid: 10, started: '500' }, {}, 'dead'],
 ])('process check: %s', (_name, fields, sockets, life) => {
   const holder = { ...own, token: 'a'.repeat(16), pid: 11, started: '700', listens: true, ...fields };
-  expect(lifeOfListener(holder, own, startOf, (pid) => sockets[pid] ?? null)).toBe(life);
+  expect(listenerLiveness(holder, own, startOf, (pid) => sockets[pid] ?? null)).toBe(life);
 });
 
 test('a dead holder’s lock is taken over by exactly one of many', async () => {
@@ -111,13 +111,13 @@ test('concurrent acquires and releases never give the lock to two holders', asyn
 
 test('an owner removes dead sockets and keeps live ones', async () => {
   const folder = mkdtempSync(join(root, 'litter-'));
-  const contender = await bePresent(folder, 'a'.repeat(16));
+  const contender = await listenAsOwner(folder, 'a'.repeat(16));
   writeFileSync(join(folder, socketName('b'.repeat(16))), '');
   const lock = await acquireLock(nodeFiles, folder, { takeOver: false });
-  expect(await isPresent(folder, 'a'.repeat(16))).toBe('alive'); // Otherwise a live process could be mistaken for dead, allowing two owners.
+  expect(await probeOwner(folder, 'a'.repeat(16))).toBe('alive'); // Otherwise a live process could be mistaken for dead, allowing two owners.
   expect(readdirSync(folder)).not.toContain(socketName('b'.repeat(16)));
   await contender!.end();
-  expect(await isPresent(folder, 'a'.repeat(16))).toBe('dead');
+  expect(await probeOwner(folder, 'a'.repeat(16))).toBe('dead');
   await lock.release();
   expect(readdirSync(folder)).toEqual([]);
 });

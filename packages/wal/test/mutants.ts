@@ -88,7 +88,7 @@ export const mutants: readonly Mutant[] = [
     id: 'W6',
     sentence: 'Recovery trusts data that exists only in the page cache.',
     file: 'src/file/open.ts',
-    find: 'await writeAgain(site, survey, pool);',
+    find: 'await rewriteUnrecorded(site, survey, pool);',
     replace: '',
     killedBy: TORN,
   },
@@ -128,7 +128,7 @@ export const mutants: readonly Mutant[] = [
     id: 'W11',
     sentence: 'A full disk is a fatal error.',
     file: 'src/file/pool.ts',
-    find: 'if (!isNoRoom(error)) throw error;\n      await removeIfThere(files, draft);',
+    find: 'if (!isDiskFull(error)) throw error;\n      await removeIfThere(files, draft);',
     replace: 'throw error;',
     killedBy: SUITE,
   },
@@ -177,8 +177,8 @@ export const mutants: readonly Mutant[] = [
     sentence:
       'Only the owner’s process is checked, although it outlives a worker thread and is invisible from another container.',
     file: 'src/file/lock.ts',
-    find: 'holder.listens === true ? await combinedLife(folder, holder, own) : lifeOfProcess(holder, own);',
-    replace: 'lifeOfProcess(holder, own);',
+    find: 'holder.listens === true ? await combinedLiveness(folder, holder, own) : processLiveness(holder, own);',
+    replace: 'processLiveness(holder, own);',
     killedBy: ['test/lock.test.ts'],
   },
   {
@@ -218,7 +218,7 @@ export const mutants: readonly Mutant[] = [
     sentence:
       'An owner removes a contender’s socket, so the contender is later mistaken for dead while it holds the log.',
     file: 'src/file/lock.ts',
-    find: "kind !== '.socket' || (await isPresent(folder, token)) === 'dead'",
+    find: "kind !== '.socket' || (await probeOwner(folder, token)) === 'dead'",
     replace: 'true',
     killedBy: ['test/lock.test.ts'],
   },

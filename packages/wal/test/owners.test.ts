@@ -8,7 +8,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { openLog, readLog } from '../src/file/index.js';
 import { acquireLock } from '../src/file/lock.js';
 import { nodeFiles } from '../src/file/node-files.js';
-import { isPresent } from '../src/file/owner-liveness.js';
+import { probeOwner } from '../src/file/owner-liveness.js';
 import { type Child, startChild } from './kill.js';
 import { acquireLock as acquireReleased } from './released-lock.js';
 
@@ -74,7 +74,7 @@ test('a suspended owner keeps its log when its socket backlog is full', async ()
   owner.process.kill('SIGSTOP');
   const token = tokenOf(folder);
   // Node's default backlog holds 511 connections.
-  for (let attempt = 0; attempt < 600; attempt++) expect(await isPresent(folder, token)).toBe('alive');
+  for (let attempt = 0; attempt < 600; attempt++) expect(await probeOwner(folder, token)).toBe('alive');
   await expect(openLog(folder, { takeOverLock: true })).rejects.toMatchObject(LOCKED);
 });
 
@@ -86,7 +86,7 @@ test('a running owner keeps its log when its socket is unreachable, as through a
   const socket = join(folder, `lock-${tokenOf(folder)}.socket`);
   rmSync(socket);
   writeFileSync(socket, '');
-  expect(await isPresent(folder, tokenOf(folder))).toBe('dead');
+  expect(await probeOwner(folder, tokenOf(folder))).toBe('dead');
   await expect(openLog(folder, { takeOverLock: true })).rejects.toMatchObject(LOCKED);
   await expect(readLog(folder)).rejects.toMatchObject(LOCKED);
   owner.process.kill('SIGKILL');

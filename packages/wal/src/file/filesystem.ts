@@ -52,7 +52,7 @@ export function errorCode(error: unknown): string | undefined {
 }
 
 /** Whether an error means that the disk is full, or that a quota or file size limit was reached. */
-export function isNoRoom(error: unknown): boolean {
+export function isDiskFull(error: unknown): boolean {
   const code = errorCode(error);
   return code === 'ENOSPC' || code === 'EDQUOT' || code === 'EFBIG';
 }

@@ -30,7 +30,7 @@ export interface Holder {
 }
 
 /** Liveness of a holder. `unknown` means that it is not visible to this process. */
-export type Life = 'alive' | 'dead' | 'unknown';
+export type Liveness = 'alive' | 'dead' | 'unknown';
 
 /** Parses a lock file. Returns `null` if it is invalid. */
 export function parseHolder(text: string): Holder | null {
@@ -58,11 +58,11 @@ export function parseHolder(text: string): Holder | null {
 }
 
 /** Checks whether the holder's process is running. A process in another container is `unknown`. */
-export function lifeOfProcess(
+export function processLiveness(
   holder: Holder,
   own: Holder,
   startOf: (pid: number) => string | null = startOfProcess,
-): Life {
+): Liveness {
   if (holder.bootId !== own.bootId) return 'dead';
   if (holder.namespace !== own.namespace) return 'unknown';
   const started = startOf(holder.pid);
@@ -78,13 +78,13 @@ export function lifeOfProcess(
  * when the thread ends, so the holder is alive exactly as long as the kernel lists the socket. Unlike a connection
  * attempt, this does not depend on the mount through which the directory is reached.
  */
-export function lifeOfListener(
+export function listenerLiveness(
   holder: Holder,
   own: Holder,
   startOf: (pid: number) => string | null = startOfProcess,
   socketsOf: (pid: number) => string | null = unixSocketsOf,
-): Life {
-  const isRunning = holder.pid !== 0 && lifeOfProcess(holder, own, startOf) === 'alive';
+): Liveness {
+  const isRunning = holder.pid !== 0 && processLiveness(holder, own, startOf) === 'alive';
   // A holder without a visible pid may still share the network namespace of this process.
   const sockets = socketsOf(isRunning ? holder.pid : own.pid);
   if (sockets !== null) return sockets.includes(`lock-${holder.token}.`) ? 'alive' : 'dead';

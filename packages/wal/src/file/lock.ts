@@ -20,10 +20,10 @@
  */
 import { join } from 'node:path';
 import { WalError } from '../errors.js';
-import { errorCode, type FileSystem, isNoRoom, readWhole, removeIfThere } from './filesystem.js';
+import { errorCode, type FileSystem, isDiskFull, readWhole, removeIfThere } from './filesystem.js';
 import { ROOM_FOR_LOCK } from './folder.js';
-import { type Holder, type Life, lifeOfListener, lifeOfProcess, parseHolder, thisProcess } from './holder.js';
-import { bePresent, isPresent, socketName } from './owner-liveness.js';
+import { type Holder, type Liveness, listenerLiveness, processLiveness, parseHolder, thisProcess } from './holder.js';
+import { listenAsOwner, probeOwner, socketName } from './owner-liveness.js';
 
 /** A lock that is held. */
 export interface Lock {
@@ -45,7 +45,7 @@ export async function acquireLock(
     try {
       return await tryToAcquire(files, folder, { takeOver, isFull });
     } catch (error) {
-      if (!isNoRoom(error)) throw error;
+      if (!isDiskFull(error)) throw error;
       if (isFull) throw noRoom(folder, error);
       await removeIfThere(files, join(folder, ROOM_FOR_LOCK));
     }
@@ -58,8 +58,8 @@ async function tryToAcquire(
   { takeOver, isFull }: { readonly takeOver: boolean; readonly isFull: boolean },
 ): Promise<Lock> {
   const self = thisProcess();
-  const presence = await bePresent(folder, self.token);
-  const own = presence === null ? self : { ...self, listens: true };
+  const ownerSocket = await listenAsOwner(folder, self.token);
+  const own = ownerSocket === null ? self : { ...self, listens: true };
   const path = join(folder, LOCK);
   try {
     await claim(LOCK);
@@ -101,7 +101,7 @@ async function tryToAcquire(
       await files.link(draft, target);
       return true;
     } catch (error) {
-      if (isNoRoom(error) && isFull && presence !== null) return createLink(target);
+      if (isDiskFull(error) && isFull && ownerSocket !== null) return createLink(target);
       if (['EEXIST', 'ENOENT'].includes(errorCode(error) ?? '')) return false;
       throw error;
     } finally {
@@ -134,7 +134,7 @@ async function tryToAcquire(
     try {
       if ((await readHolder(files, path))?.token === own.token) await removeIfThere(files, path);
     } finally {
-      await presence?.end();
+      await ownerSocket?.end();
     }
   }
 }
@@ -153,7 +153,7 @@ async function sweep(files: FileSystem, folder: string, own: string): Promise<vo
   for (const name of await files.list(folder)) {
     const [, token, kind] = /^lock-(?:after-)?([0-9a-f]{16})(\.tmp|\.socket)?$/.exec(name) ?? [];
     if (token === undefined || token === own) continue;
-    if (kind !== '.socket' || (await isPresent(folder, token)) === 'dead')
+    if (kind !== '.socket' || (await probeOwner(folder, token)) === 'dead')
       await removeIfThere(files, join(folder, name));
   }
 }
@@ -197,7 +197,7 @@ async function readLinkedHolder(files: FileSystem, target: string): Promise<Hold
 async function refuseAlive(folder: string, holder: Holder, own: Holder, takeOver: boolean): Promise<void> {
   if (holder.token === NOBODY) return;
   const isElsewhere = holder.pid !== 0 && holder.namespace !== own.namespace;
-  const life = holder.listens === true ? await combinedLife(folder, holder, own) : lifeOfProcess(holder, own);
+  const life = holder.listens === true ? await combinedLiveness(folder, holder, own) : processLiveness(holder, own);
   if (life === 'dead' || (life === 'unknown' && takeOver)) return;
   const who = holder.pid === 0 ? 'another process' : `process ${holder.pid}`;
   const where = isElsewhere ? `${who} of another container or pid namespace` : who;
@@ -209,10 +209,10 @@ async function refuseAlive(folder: string, holder: Holder, own: Holder, takeOver
 }
 
 /** A holder with a socket is alive if either check finds it alive, and dead only if both find it dead. */
-async function combinedLife(folder: string, holder: Holder, own: Holder): Promise<Life> {
-  const bySocket = await isPresent(folder, holder.token);
+async function combinedLiveness(folder: string, holder: Holder, own: Holder): Promise<Liveness> {
+  const bySocket = await probeOwner(folder, holder.token);
   if (bySocket === 'alive') return bySocket;
-  const byProcess = lifeOfListener(holder, own);
+  const byProcess = listenerLiveness(holder, own);
   return byProcess === 'dead' ? bySocket : byProcess;
 }
 

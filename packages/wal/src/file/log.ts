@@ -63,7 +63,7 @@ export class FileLog implements Storage {
     this.damage = survey?.damage ?? null;
     this.segments = new LogSegments(parts);
     this.writer = new LogWriter(parts, this.segments, {
-      areUnderWay: () => this.compactions > 0,
+      areInProgress: () => this.compactions > 0,
       onFlushed: () => this.freeOwed(),
     });
   }
@@ -129,7 +129,7 @@ export class FileLog implements Storage {
     this.isHealing = damage !== null;
     const before = this.compaction;
     this.compactions++;
-    const done = this.letGoBefore(
+    const done = this.truncatePrefix(
       upTo,
       carried.finally(() => before),
     );
@@ -175,9 +175,9 @@ export class FileLog implements Storage {
       this.writer.abandon();
       this.closing ??= Promise.resolve();
       // An abandoned disk may fail here as well, and no caller waits for the error.
-      this.letGo().catch(() => undefined);
+      this.releaseFiles().catch(() => undefined);
     }
-    this.closing ??= this.closeTidily();
+    this.closing ??= this.closeCleanly();
     return abandon ? Promise.resolve() : this.closing;
   }
 
@@ -186,15 +186,15 @@ export class FileLog implements Storage {
     return this.close();
   }
 
-  private async closeTidily(): Promise<void> {
+  private async closeCleanly(): Promise<void> {
     this.writer.isClosed = true;
     await this.compaction;
     if (this.damage === null) await this.writer.settle();
-    await this.letGo();
+    await this.releaseFiles();
   }
 
   /** Waits for pending writes, then closes the files and releases the lock. */
-  private async letGo(): Promise<void> {
+  private async releaseFiles(): Promise<void> {
     const { lock, snapshots } = this.parts;
     await this.writer.atRest();
     await this.compaction; // Otherwise it could rename segments that the next owner is using.
@@ -207,7 +207,7 @@ export class FileLog implements Storage {
   }
 
   /** The second half of a compaction, once the carried records are durable and the compaction before it has ended. */
-  private async letGoBefore(upTo: Position, carried: Promise<Appended>): Promise<Appended> {
+  private async truncatePrefix(upTo: Position, carried: Promise<Appended>): Promise<Appended> {
     try {
       const appended = await carried;
       // A mark may advance `start` only after the carried records are durable.

@@ -19,7 +19,7 @@ import {
   RECORDS_OFFSET,
   segmentSeed,
 } from '../format/segment.js';
-import { errorCode, type FileSystem, isNoRoom, readWhole, removeIfThere } from './filesystem.js';
+import { errorCode, type FileSystem, isDiskFull, readWhole, removeIfThere } from './filesystem.js';
 import {
   DRAFT,
   type FolderContents,
@@ -33,7 +33,7 @@ import {
 import { FileLog } from './log.js';
 import { type Machine, thisMachine } from './machine.js';
 import { durably, SegmentPool } from './pool.js';
-import { type Survey, sourceOf, surveyLog } from './scan.js';
+import { type Survey, sourceOf, scanLog } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
 import { LogTail, type TailOptions } from './tail.js';
 
@@ -152,7 +152,7 @@ export async function openLogOn(machine: Machine, folder: string, options: OpenL
     return await reopenLog(site, contents);
   } catch (error) {
     await lock.release().catch(() => undefined);
-    if (isNoRoom(error))
+    if (isDiskFull(error))
       throw new WalError('log-full', `not enough disk space for the log in ${path}`, { cause: error });
     throw error;
   }
@@ -240,7 +240,7 @@ async function reopenLog(site: Site, contents: FolderContents): Promise<FileLog>
   const { segmentBytes, logId } = manifest;
   await removeIfThere(files, join(folder, DRAFT));
   await makeSnapshots(files, folder);
-  const survey = await surveyLog(sourceOf(files, folder, manifest, contents.segments));
+  const survey = await scanLog(sourceOf(files, folder, manifest, contents.segments));
   const { end, damage } = survey;
   if (end.boot >= MAX_BOOT)
     throw new WalError(
@@ -262,7 +262,7 @@ async function reopenLog(site: Site, contents: FolderContents): Promise<FileLog>
   const compacted = contents.segments.filter(({ number }) => !survey.segments.some((used) => used.number === number));
   for (const segment of new Set([...dead, ...compacted])) await pool.free(segment);
   if (dead.length + compacted.length > 0) await pool.settleFreed();
-  await writeAgain(site, survey, pool);
+  await rewriteUnrecorded(site, survey, pool);
   const { name, number } = last;
   const file = await files.open(join(folder, name), 'write');
   const block = new Uint8Array(last.end % BLOCK_BYTES);
@@ -298,7 +298,7 @@ function snapshotsOf({ machine, folder }: Site): Promise<FileSnapshots> {
 }
 
 /** Recovery step 2. It rewrites identical bytes, so it is safe to interrupt. */
-async function writeAgain(
+async function rewriteUnrecorded(
   { machine, folder }: Site,
   { segments, unsettledFrom }: Survey,
   pool: SegmentPool,

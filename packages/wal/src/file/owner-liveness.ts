@@ -13,8 +13,8 @@ import { close, constants, open, rename, unlink } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { errorCode, isNoRoom } from './filesystem.js';
-import type { Life } from './holder.js';
+import { errorCode, isDiskFull } from './filesystem.js';
+import type { Liveness } from './holder.js';
 
 const openFolder = promisify(open);
 const closeFolder = promisify(close);
@@ -22,7 +22,7 @@ const renameFile = promisify(rename);
 const removeFile = promisify(unlink);
 
 /** The socket of an owner. */
-export interface Presence {
+export interface OwnerSocket {
   /** Closes the socket. Other processes then consider the owner dead. */
   end(): Promise<void>;
 }
@@ -36,7 +36,7 @@ export function socketName(token: string): string {
  * Listens on a socket in the directory. Resolves to `null` if sockets are unsupported or unreachable there. Rejects if
  * the disk is full.
  */
-export async function bePresent(folder: string, token: string): Promise<Presence | null> {
+export async function listenAsOwner(folder: string, token: string): Promise<OwnerSocket | null> {
   if (process.platform === 'win32') return null;
   const file = join(folder, socketName(token));
   let address: Address | null = null;
@@ -55,13 +55,13 @@ export async function bePresent(folder: string, token: string): Promise<Presence
       () => true,
       () => false,
     );
-    if (isNamed && (await isPresent(folder, token)) === 'alive') return { end };
+    if (isNamed && (await probeOwner(folder, token)) === 'alive') return { end };
     await end();
     // A new owner removes temporary files once, and may have removed this one. The retry comes after that.
-    return isNamed ? null : bePresent(folder, token);
+    return isNamed ? null : listenAsOwner(folder, token);
   } catch (error) {
     await end();
-    if (isNoRoom(error)) throw error;
+    if (isDiskFull(error)) throw error;
     return null;
   }
 }
@@ -70,11 +70,11 @@ export async function bePresent(folder: string, token: string): Promise<Presence
  * Checks the socket of the owner with this token. Returns `unknown` if this process cannot connect, for example for
  * lack of permission.
  */
-export async function isPresent(folder: string, token: string): Promise<Life> {
+export async function probeOwner(folder: string, token: string): Promise<Liveness> {
   let address: Address | null = null;
   try {
     address = await addressOf(folder, socketName(token));
-    await knock(address.path);
+    await tryConnect(address.path);
     return 'alive';
   } catch (error) {
     // EAGAIN means that the listener's backlog is full, which happens while its process is suspended.
@@ -118,7 +118,7 @@ function stop(server: Server): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
 }
 
-function knock(path: string): Promise<void> {
+function tryConnect(path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path });
     socket.once('error', reject);

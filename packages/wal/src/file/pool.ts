@@ -13,7 +13,7 @@
 import { join } from 'node:path';
 import { BLOCK_BYTES, encodeSegmentHeader, RECORDS_OFFSET, type Seed, segmentSeed } from '../format/segment.js';
 import type { SegmentFile } from '../format/walk.js';
-import { type DiskFile, type FileSystem, isNoRoom, removeIfThere, SYNC_BYTES } from './filesystem.js';
+import { type DiskFile, type FileSystem, isDiskFull, removeIfThere, SYNC_BYTES } from './filesystem.js';
 import { ROOM_FOR_LOCK, segmentName } from './folder.js';
 
 /** A segment that can be written to. */
@@ -109,7 +109,7 @@ export class SegmentPool {
       try {
         return await work();
       } catch (error) {
-        if (!isNoRoom(error) || !(await this.giveUp())) throw error;
+        if (!isDiskFull(error) || !(await this.giveUp())) throw error;
       }
   }
 
@@ -184,7 +184,7 @@ export class SegmentPool {
         await file.close();
       }
     } catch (error) {
-      if (!isNoRoom(error)) throw error;
+      if (!isDiskFull(error)) throw error;
     }
   }
 
@@ -209,7 +209,7 @@ export class SegmentPool {
       await files.rename(path, join(folder, segmentName(number)));
     } catch (error) {
       await file.close();
-      if (!isNoRoom(error)) throw error;
+      if (!isDiskFull(error)) throw error;
       this.spares.unshift(spare);
       this.isFull = true;
       return false;
@@ -238,7 +238,7 @@ export class SegmentPool {
       await files.rename(draft, join(folder, `${name}.wal`));
       await files.syncFolder(folder);
     } catch (error) {
-      if (!isNoRoom(error)) throw error;
+      if (!isDiskFull(error)) throw error;
       await removeIfThere(files, draft);
       this.isFull = true;
       return false;

@@ -6,7 +6,7 @@ import { pathOf, readFolder, SNAPSHOTS } from './folder.js';
 import { readRecords } from './load.js';
 import { refuseInUse } from './lock.js';
 import { nodeFiles } from './node-files.js';
-import { sourceOf, surveyLog } from './scan.js';
+import { sourceOf, scanLog } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
 
 /** A read-only view of a closed log, as returned by {@link readLog}. */
@@ -47,7 +47,7 @@ export async function readLog(folder: string): Promise<ClosedLog> {
   if (contents?.manifest == null) throw new WalError('log-missing', `there is no log in ${path}`);
   await refuseInUse(nodeFiles, path);
   const { manifest } = contents;
-  const { end, segments, damage } = await surveyLog(sourceOf(nodeFiles, path, manifest, contents.segments));
+  const { end, segments, damage } = await scanLog(sourceOf(nodeFiles, path, manifest, contents.segments));
   return {
     folder: path,
     boot: end.boot,

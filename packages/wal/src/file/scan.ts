@@ -50,7 +50,7 @@ export function sourceOf(
  * Walks the whole log. Rejects with `log-newer-version`, or with `log-failed` when the bytes that decide where the log
  * ends can't be read.
  */
-export async function surveyLog(source: LogSource): Promise<Survey> {
+export async function scanLog(source: LogSource): Promise<Survey> {
   const segments: UsedSegment[] = [];
   let damage: Damage | null = null;
   let frontier = 0;

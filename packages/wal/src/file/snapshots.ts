@@ -20,7 +20,7 @@ import {
   type SnapshotStore,
   type SnapshotWriter,
 } from '../snapshot.js';
-import { type DiskFile, errorCode, type FileSystem, isNoRoom, removeIfThere, SYNC_BYTES } from './filesystem.js';
+import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfThere, SYNC_BYTES } from './filesystem.js';
 
 const SUFFIX = '.snap';
 const UNFINISHED = '.snap.tmp';
@@ -281,7 +281,7 @@ const damaged = (name: string, what: string): WalError =>
 
 function failed(name: string, error: unknown): WalError {
   const message = error instanceof Error ? error.message : String(error);
-  const code = isNoRoom(error) ? 'log-full' : 'snapshot-failed';
+  const code = isDiskFull(error) ? 'log-full' : 'snapshot-failed';
   return new WalError(code, `snapshot "${name}" could not be written: ${message}. The partial file was discarded`, {
     cause: error,
   });

@@ -10,7 +10,7 @@
 import { checkRecords, recordTooLarge, WalError } from '../errors.js';
 import { bytesOnDisk } from '../format/record.js';
 import type { Appended, Position } from '../storage.js';
-import { isNoRoom } from './filesystem.js';
+import { isDiskFull } from './filesystem.js';
 import type { FileLogParts } from './log.js';
 import type { LogSegments } from './segments.js';
 import { type Flush, unwrite } from './tail.js';
@@ -39,7 +39,7 @@ interface InFlight {
 
 /** The writer's view of the log's compactions. */
 interface Compactions {
-  areUnderWay(): boolean;
+  areInProgress(): boolean;
   /** Called after each flush. */
   onFlushed(): void;
 }
@@ -202,8 +202,8 @@ export class LogWriter {
   }
 
   private readonly written = (error: Error | null): void => {
-    if (!isNoRoom(error) || this.isAbandoned) this.ended(error);
-    else this.goOnWithoutRoom(this.inFlight!).catch(this.ended);
+    if (!isDiskFull(error) || this.isAbandoned) this.ended(error);
+    else this.handleDiskFull(this.inFlight!).catch(this.ended);
   };
 
   private readonly ended = (error: Error | null): void => {
@@ -221,11 +221,11 @@ export class LogWriter {
    * segment. For essential records, it deletes a spare and repeats the whole flush. Otherwise it rolls the flush back
    * and rejects it, so that none of its records appears after a restart.
    */
-  private async goOnWithoutRoom({ flush, batches }: InFlight): Promise<void> {
+  private async handleDiskFull({ flush, batches }: InFlight): Promise<void> {
     const { tail, pool } = this.parts;
     this.isShort = true;
     await pool.atRest();
-    const isNeeded = flush.records > 0 || this.compactions.areUnderWay() || this.flushes === 0; // otherwise the flush is only the mark of an idle log
+    const isNeeded = flush.records > 0 || this.compactions.areInProgress() || this.flushes === 0; // otherwise the flush is only the mark of an idle log
     if (isNeeded && batches.every(({ essential }) => essential) && (await pool.giveUp())) {
       tail.write(flush, this.written);
       return;
@@ -250,7 +250,7 @@ export class LogWriter {
         this.isStuck = false;
         return isThere;
       } catch (error) {
-        if (!isNoRoom(error) || this.isClosed) throw error;
+        if (!isDiskFull(error) || this.isClosed) throw error;
         this.isStuck = true;
         this.refuse([]);
         await new Promise<void>((resolve) => machine.after(LOOK_FOR_ROOM_MS, resolve));
@@ -290,7 +290,7 @@ export class LogWriter {
   /** Puts the log into the failed state. A failed write is never retried. */
   fail(error: unknown): WalError {
     const message = error instanceof Error ? error.message : String(error);
-    const what = isNoRoom(error) ? 'the disk ran out of space in a preallocated segment' : message;
+    const what = isDiskFull(error) ? 'the disk ran out of space in a preallocated segment' : message;
     this.failure ??= new WalError(
       'log-failed',
       `the log has failed: ${what}. Reopen it to recover the durable records`,

@@ -258,14 +258,14 @@ function reasonFor(current: Opened, isShort: boolean, blank: boolean): string {
 }
 
 /** The highest claims and positions found so far, anywhere in the log. */
-interface Learnt {
+interface ScanState {
   frontier: number;
   start: number;
   highest: number;
 }
 
 /** Updates `seen` from the current record, and returns the payload if it is a mark. */
-function learn(seen: Learnt, reader: RecordReader): Claims {
+function learn(seen: ScanState, reader: RecordReader): Claims {
   if (reader.type === DATA) {
     seen.highest = Math.max(seen.highest, reader.position);
     return NO_CLAIMS;
@@ -282,7 +282,7 @@ const NO_CLAIMS: Claims = { frontier: 0, start: 1 };
  * Searches every 8-byte offset after `from`, in this and all later segments, and updates `seen` from each valid record.
  * Returns the first record at which the scan can resume.
  */
-async function lookAhead(source: LogSource, from: Place, here: RecordReader, seen: Learnt): Promise<Place | null> {
+async function lookAhead(source: LogSource, from: Place, here: RecordReader, seen: ScanState): Promise<Place | null> {
   let resume: Place | null = null;
   for (let index = from.index; index < source.segments.length; index++) {
     const reader = index === from.index ? here : (await openSegment(source, source.segments[index]!)).reader;
