@@ -1,6 +1,7 @@
 /**
- * Keys a second, put in and asked for, beside npm `bloomfilter` (the fastest peer) and `bloom-filters` (the one that people
- * install): strings of 16 characters, all distinct, filters for as many at 1 %. `npm run bench -- bloom`.
+ * Measures insertions and lookups per second, compared with npm `bloomfilter` (the fastest peer) and `bloom-filters`
+ * (the most popular). Keys are distinct 16-character strings, and filters are sized for them at 1 %. Run it with `npm
+ * run bench -- bloom`.
  */
 import { Bench, besideNative, type Contender, type NativeKeys, native, nativeKeys } from '@dsys/bench-kit';
 import { BinaryFuseFilter, BloomFilter, type BloomLayout, CountingBloomFilter, ScalableBloomFilter } from '@dsys/bloom';
@@ -16,16 +17,16 @@ interface Peer {
 const Peer = UntypedPeer as new (bits: number, hashes: number) => Peer;
 
 const RATE = 0.01;
-/** What npm `bloom-filters` does of each million, and still takes its time. */
+/** npm `bloom-filters` is slow, so it processes only this many of each million keys. */
 const SLOW = 20_000;
 
-/** Flat strings, as a parser hands them over. */
+/** Flat strings, like the output of a parser. */
 const keysOf = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => Buffer.from(`key:${String(i * 7919).padStart(12, '0')}`).toString('latin1'));
 
 /**
- * A loop of its own for each contender, so that an engine fits it to that one, as in a program that has one filter. Our words
- * are read at the end, so that no key is left waiting.
+ * A separate loop for each contender, so that the JIT specializes it as in a program with one filter. The words are
+ * read at the end to flush deferred keys.
  */
 const newLoop = (method: string): ((filter: unknown, keys: readonly string[]) => unknown) =>
   new Function(
@@ -34,7 +35,7 @@ const newLoop = (method: string): ((filter: unknown, keys: readonly string[]) =>
     `let last; for (let i = 0; i < keys.length; i++) last = filter.${method}(keys[i]); return filter.words?.[0] ?? last;`,
   ) as never;
 
-/** One key at a time: into an empty filter, or asked of a full one. */
+/** Adds keys to an empty filter, or looks them up in a full one, one at a time. */
 function single(
   name: string,
   make: () => unknown,
@@ -183,7 +184,7 @@ if (!bench.skips(others)) {
   });
 }
 
-const beside = 'beside C++ -O3 -mavx2 with libxxhash, 1M keys in a batch, 1.25 MiB of split blocks';
+const beside = 'compared with C++ -O3 -mavx2 with libxxhash, 1M keys in a batch, 1.25 MiB of split blocks';
 if (!bench.skips(beside)) {
   const bytes = 1_310_720;
   const create = (): BloomFilter => BloomFilter.create({ layout: 'split-block', bitCount: 8 * bytes });

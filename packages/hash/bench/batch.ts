@@ -1,6 +1,5 @@
 /**
- * XXH64 of many keys: in batches beside key by key, both kernels, and beside what C++ -O3 does with libxxhash where g++ is
- * present. A batch is worth its code only where it is faster than `xxh64Lanes` in a loop: this program says whether.
+ * Compares batched XXH64 in both kernels with calling `xxh64Lanes` in a loop, and with C++ -O3 and libxxhash if g++ is available.
  *
  *     pnpm build && tsx bench/batch.ts [--only TEXT] [--quick] [--json]
  */
@@ -13,7 +12,7 @@ const bench = new Bench('hash batches', { from: import.meta.url });
 const { strings, packed, words } = nativeKeys(KEYS);
 const pair = new Uint32Array(2);
 
-/** All hashes of a batch xored: work that the engine can't leave out, and the checksum of the C++ program. */
+/** XORs all hashes of a batch, so that the JIT cannot skip the work. The result equals the C++ program's checksum. */
 function inBatches(keys: KeyBatch): number {
   let low = 0;
   let high = 0;
@@ -26,7 +25,7 @@ function inBatches(keys: KeyBatch): number {
   return (Math.imul(low, 31) + high) >>> 0;
 }
 
-/** The same key by key, with a loop of its own for each kind of keys. */
+/** The same key by key, with a separate loop for each kind of keys. */
 function keyByKey(): (keys: ArrayLike<Key>) => number {
   return new Function(
     'xxh64Lanes',
@@ -93,9 +92,9 @@ await bench.compare({
   contenders: [{ name: 'packKeys', run: () => packKeys(strings).bytes.length }],
 });
 
-if (!bench.skips('beside C++')) {
+if (!bench.skips('compared with C++')) {
   const baseline = native('hash', { keys: KEYS });
-  bench.table('beside C++ -O3 with libxxhash: the hash alone', besideNative(baseline, ours));
+  bench.table('compared with C++ -O3 with libxxhash: the hash alone', besideNative(baseline, ours));
   if (baseline.absent === null) {
     for (const [kind, , keys] of kinds) {
       if (inBatches(keys) !== baseline.figures[kind].checksum) throw new Error(`C++ hashes other bits of ${kind}`);

@@ -1,7 +1,5 @@
 /**
- * Every hash of the package on strings, bytes and integers, and beside the libraries that do the same.
- *
- * Our own code stands beside a library's in two places, and this program says whether it still should:
+ * Measures every hash function on strings, bytes and integers, compared with other libraries. The results show whether implementing these algorithms here is still justified:
  *
  * - MD5: ketama needs one digest of a short string per lookup, at least 5 million a second, synchronously, in every
  *   runtime. `node:crypto` is there in Node alone, and crossing into it costs more than the digest; `@noble/hashes` is
@@ -46,8 +44,8 @@ function makeKeys(kind: Kind, length: number, round: number): unknown[] {
 }
 
 /**
- * A contender with a loop of its own: in one loop for all, the engine would see twenty functions at one call and inline
- * none. Slow peers hash fewer keys.
+ * Gives each contender its own loop, because a shared call site with twenty targets would not be inlined. Slow peers
+ * hash fewer keys.
  */
 function contender(name: string, hash: Hash, kind: Kind, length: number, share = 1) {
   const loop = new Function('hash', 'keys', 'count', 'for (let i = 0; i < count; i++) hash(keys[i])') as (
@@ -113,7 +111,7 @@ const wasmMd5 = await createMD5();
 const wasm32 = await createXXHash32();
 const wasm64 = await createXXHash64();
 
-/** What others do for the same input: of strings and of bytes, with the share of the keys that they get to hash. */
+/** The peers for string and byte input, each with the fraction of the keys that it hashes. */
 const peers: { title: string; ours: string; strings: [string, Hash, number][]; bytes: [string, Hash, number][] }[] = [
   {
     title: 'MD5',

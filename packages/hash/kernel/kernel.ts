@@ -3,7 +3,7 @@ import { Kernel } from '@dsys/kernel-kit';
 /** XXH64 of a key, and of many. */
 export const kernel: Kernel = new Kernel({ url: import.meta.url, name: 'xxh64', memoryPages: 2, isFixed: true });
 
-/** The 64-bit hashes of Murmur, of one key. They have a module of their own, so that XXH64 alone stays small. */
+/** The 64-bit hashes of Murmur, of one key. They have a separate module, so that XXH64 alone stays small. */
 export const murmurKernel: Kernel = new Kernel({
   url: import.meta.url,
   name: 'murmur',

@@ -7,7 +7,7 @@ import { anyId, anyWeight, holds, keysOf, nodesOf, shuffled } from './properties
 const idOf = (node: RingNodeObject): string => node.id;
 const small = { pointsPerNode: 16 };
 
-/** What each key's owner is called. */
+/** Returns the ID of each key's owner. */
 const ownersIn = (ring: Ring<RingNodeObject>, keys: readonly string[]): string[] => ring.ownerMany(keys).map(idOf);
 
 describe('the rules of the default dialect', () => {
@@ -59,7 +59,7 @@ describe('the rules of the default dialect', () => {
   });
 });
 
-describe('what a change moves', () => {
+describe('key movement', () => {
   const keys = keysOf(400);
 
   test('adding a node moves keys only to that node', () => {

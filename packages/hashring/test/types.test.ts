@@ -45,11 +45,11 @@ test('unsupported methods do not compile', () => {
   compiles(() => jump.without('a'));
   // @ts-expect-error: only the node that came last can leave
   compiles(() => jumpBack.without('a'));
-  // @ts-expect-error: nodes are all alike
+  // @ts-expect-error: weights are not supported
   compiles(() => jump.reweight('a', 2));
-  // @ts-expect-error: nodes are all alike
+  // @ts-expect-error: weights are not supported
   compiles(() => Jump.of([{ id: 'a', weight: 2 }]));
-  // @ts-expect-error: nodes are all alike
+  // @ts-expect-error: weights are not supported
   compiles(() => jumpBack.with({ id: 'd', weight: 2 }));
   // @ts-expect-error: there is no preference list
   compiles(() => jump.owners('key', { n: 2 }));
@@ -84,7 +84,7 @@ test('nodes keep their own types', () => {
   compiles((): string => Ring.of(servers).owner('key'));
   // @ts-expect-error: a node is a string or has an id
   compiles(() => Ring.of([{ host: 'a' }]));
-  // @ts-expect-error: the predicate is asked about nodes, not ids
+  // @ts-expect-error: the predicate receives nodes, not ids
   compiles(() => Ring.of(servers).owners('key', { n: 1, skip: (node) => node.startsWith('a') }));
 });
 

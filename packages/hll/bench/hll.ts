@@ -1,10 +1,11 @@
 /**
- * Adding, beside npm `streamcount` 1.0.1 and `hyperloglog-lite` 1.0.2 with as many registers (16,384), and beside C++:
- * 1,000,000 distinct strings of 16 characters, one by one and in batches; then what else there is; then how far off each is.
+ * Measures insertions, compared with npm `streamcount` 1.0.1 and `hyperloglog-lite` 1.0.2 with as many registers
+ * (16,384), and with C++: 1,000,000 distinct strings of 16 characters, one by one and in batches; then the other
+ * operations and the accuracy.
  *
  *     pnpm build && tsx bench/hll.ts [--only TEXT] [--quick] [--json]
  *
- * All of it runs on one thread, and is timed by the processor's clock, which other programs of a busy machine don't move.
+ * Everything runs on one thread and is measured in CPU time, which is less sensitive to other load.
  */
 import { Bench, besideNative, type Contender, native } from '@dsys/bench-kit';
 import { packKeys } from '@dsys/hash/batch';
@@ -27,31 +28,31 @@ const Peer = streamcount.HyperLogLog as new (error: number) => Peer;
 // 1.04 / √16,384 is 0.008125: it takes the next power of two.
 const newPeer = (): Peer => new Peer(0.0082);
 
-/** It takes hashes, of its own function. */
+/** It accepts hashes from its own hash function. */
 const newLite = (): Peer => {
   const lite = makeLite(14) as { add(hash: number[]): unknown; count(): number };
   return { add: (key) => void lite.add(makeLite.hash(key)), count: () => lite.count() };
 };
 
-/** Flat strings, as a parser hands them over. */
+/** Flat strings, like the output of a parser. */
 const freshKeys = (round: number, count: number): string[] =>
   Array.from({ length: count }, (_, i) =>
     Buffer.from(`k${String(round + 10).padStart(4, '0')}:${String(i).padStart(10, '0')}`).toString('latin1'),
   );
 
-// The same in every round: what the collection of strings made a moment ago costs would else be counted as the sketch's.
+// Every round uses the same strings, so that garbage collection of fresh ones is not charged to the sketch.
 const keys = freshKeys(0, KEYS);
 const packed = packKeys(keys);
 const column = BigUint64Array.from(keys, (_, i) => BigInt(i * 7919));
 
-/** With a loop of its own, so that an engine fits it to that one, as in a program that has one sketch. */
+/** Uses a separate loop, so that the JIT specializes it as in a program with one sketch. */
 const single = (name: string, make: () => { add(key: string): unknown }): Contender => {
   const loop = new Function(
     'sketch',
     'keys',
     'for (let i = 0; i < keys.length; i++) sketch.add(keys[i]); return sketch;',
   ) as (sketch: unknown, keys: readonly string[]) => { estimate?(): number };
-  // Asked at the end, so that no key is left waiting.
+  // Read the sketch at the end to flush deferred keys.
   return { name, run: () => loop(make(), keys).estimate?.() };
 };
 const peerAdds = single('npm streamcount', newPeer);
@@ -94,10 +95,10 @@ const batches = await bench.compare({
   atLeast: 6,
 });
 
-if (batches !== null && !bench.skips('beside C++')) {
+if (batches !== null && !bench.skips('compared with C++')) {
   const rate = (name: string): number => batches.figures.find((figure) => figure.name === name)!.perSecond;
   const ours = { strings: rate('strings'), packed: rate('packed strings'), words: rate('BigUint64Array') };
-  bench.table('beside C++ (precision 14)', besideNative(native('hll', { precision: 14 }), ours));
+  bench.table('compared with C++ (precision 14)', besideNative(native('hll', { precision: 14 }), ours));
 }
 
 const dense = HyperLogLog.create();
@@ -127,7 +128,7 @@ await bench.compare({
   ],
 });
 
-// After the others: what they leave to the garbage collector is not to be found in the figures above.
+// These run last, so that their garbage does not affect the measurements above.
 await bench.compare({
   title: 'of engines and other peers: add, one by one',
   unit: 'keys',

@@ -176,7 +176,7 @@ export function checkPrecision(precision: unknown): void {
     throw outOfRange('precision', `an integer ${LEAST_PRECISION}..${MOST_PRECISION}`, precision);
 }
 
-/** The error for a key in a sketch of your own hashes, or for a hash in a sketch of keys. */
+/** The error for passing a key to a sketch that expects hashes, or the reverse. */
 export const foreign = (given: string, call: string): HllError =>
   new HllError('foreign-hash', `this sketch does not accept ${given} because of its hash option; call ${call} instead`);
 

@@ -3,8 +3,8 @@
  * between estimators, so its error has no bump.
  *
  * Flajolet's raw estimate α m² / Σ 2^−register is right as long as no register is still 0 and none is full. Ertl
- * replaces the terms of these two kinds by estimates, as if ranks went on below 1 and beyond q + 1 at the rate that the
- * numbers of such registers suggest: σ for the zeros, τ for the full ones.
+ * replaces the terms of these two kinds by estimates, as if ranks continued below 1 and beyond q + 1 at the rate that
+ * the numbers of such registers suggest: σ for the zeros, τ for the full ones.
  *
  * Source: O. Ertl, New cardinality estimation algorithms for HyperLogLog sketches, 2017 (arXiv:1702.01284), Algorithm
  * 6. The division by 1 + (3 ln 2 − 1) / m removes the bias of a mean of 1 / sum, as in hash4j: 0.03 % at p = 12.

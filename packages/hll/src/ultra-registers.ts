@@ -30,7 +30,7 @@ export function union(a: number, b: number): number {
 }
 
 /**
- * Shares of the probability from ranks below this one have a sum of their own, so that both sums are exact at every
+ * Shares of the probability from ranks below this one have a separate sum, so that both sums are exact at every
  * precision, with 20 + 26 bits and 45 bits.
  */
 const SPLIT = 20;

@@ -1,6 +1,5 @@
 /**
- * The insertion of split blocks in AssemblyScript with SIMD: half a block at a time. It knows of no key and no hash; lanes
- * come from `@dsys/hash/batch`, and what it has set is put over the filter by `src/kernel.ts`.
+ * The insertion of split blocks in AssemblyScript with SIMD: half a block at a time. Hashes come from `@dsys/hash/batch`, and `src/kernel.ts` merges the result into the filter.
  *
  *     0          lanes     u64 each, up to 2,048 of them
  *     16,384     blocks    32 bytes each, as many as memory was grown for

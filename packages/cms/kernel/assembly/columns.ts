@@ -10,7 +10,10 @@
  */
 const PLACES: usize = 16384;
 
-/** Places of `count` keys (and of up to three more, which nobody reads) in the row that begins at `row` and has this k. */
+/**
+ * Computes the cell indices of `count` keys in the row that starts at `row` and has this k. Up to three extra indices
+ * are written and ignored.
+ */
 export function places(count: i32, k: i32, width: i32, row: i32): void {
   const ks = i32x4.splat(k);
   const widths = i32x4.splat(width);

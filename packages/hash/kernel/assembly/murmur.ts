@@ -49,8 +49,8 @@ export function murmur3(length: usize, seedLow: u32, seedHigh: u32): void {
 }
 
 /**
- * MurmurHash3_x64_128 of up to 16 bytes that come as words; those behind the last one are zeros. No memory is read, so that
- * nothing waits for a store.
+ * MurmurHash3_x64_128 of up to 16 bytes that come as words; bytes after the last one are zeros. No memory is read, so
+ * that nothing waits for a store.
  */
 export function murmur3OfWords(length: u32, a: u32, b: u32, c: u32, d: u32, seedLow: u32, seedHigh: u32): void {
   let h1 = wide(seedLow, seedHigh);

@@ -1,6 +1,5 @@
 /**
- * XXH64 in AssemblyScript, over what lies in the module's memory: keys one at a time, as long as they like, and thousands
- * at once. It knows of no string, no object and no allocation; TypeScript puts keys in and takes hashes out.
+ * XXH64 in AssemblyScript, for single keys of any length and for batches of thousands. It works on bytes in the module's memory and allocates nothing; TypeScript writes the keys and reads the hashes.
  *
  *     0          lanes     u64 each, of a batch: of words, the keys themselves at first; of ranges, the hashes
  *     16,384     ends      u32 each, one more than keys
@@ -11,7 +10,7 @@
  *
  * Scalar on purpose. SIMD has a 64-bit multiplication that processors before AVX-512 lack, so that engines put it
  * together from three of 32 bits: two words at once took 3.4 ns each, one after the other 2.1 ns (Node 20, AMD EPYC).
- * So any WebAssembly will do, also of 2017.
+ * The module therefore needs only the 2017 version of WebAssembly.
  *
  * Source: xxHash fast digest algorithm (Yann Collet), specification 0.2.0, "XXH64 algorithm description".
  */
@@ -60,22 +59,22 @@ export function hashRanges(lane: usize, count: usize, shift: usize): void {
   }
 }
 
-/** Begins a key of 32 bytes or more: step 1. */
+/** Step 1, for a key of 32 bytes or more. */
 export function start(seedLow: u32, seedHigh: u32): void {
   begin(wide(seedLow, seedHigh));
 }
 
-/** Takes in `count` bytes of the part, a multiple of 32 and not 0: step 2. */
+/** Processes `count` bytes of the part, a multiple of 32 and not 0: step 2. */
 export function consume(count: usize): void {
   stripes(PART, PART + count);
 }
 
 /**
- * Takes in the last `total & 31` bytes, which lie at `at` in the part, and writes the hash: steps 3 to 6. Of a key below 32
- * bytes nothing else is called.
+ * Processes the last `total & 31` bytes, which lie at `at` in the part, and writes the hash: steps 3 to 6. Of a key
+ * below 32 bytes nothing else is called.
  *
- * A function of its own where batches have `finish`, since these bytes have been put there by stores of 32 bits: a load of
- * 64 would have to wait until both are through, which takes 4 ns.
+ * This is separate from the batch version, `finish`, since these bytes have been put there by stores of 32 bits: a load
+ * of 64 would have to wait until both are through, which takes 4 ns.
  */
 export function end(at: usize, totalLow: u32, totalHigh: u32, seedLow: u32, seedHigh: u32): void {
   at += PART;
@@ -90,8 +89,8 @@ export function end(at: usize, totalLow: u32, totalHigh: u32, seedLow: u32, seed
 }
 
 /**
- * Writes the hash of up to 16 bytes that come as words, with seed 0. Those behind the last one are zeros. No memory is read, so
- * that nothing waits for a store.
+ * Writes the hash of up to 16 bytes that come as words, with seed 0. Bytes after the last one are zeros. No memory is
+ * read, so that nothing waits for a store.
  */
 export function ofWords(length: u32, a: u32, b: u32, c: u32, d: u32): void {
   let hash = P5 + (length as u64);
@@ -125,7 +124,7 @@ function begin(seed: u64): void {
   store<u64>(STATE, seed - P1, 24);
 }
 
-/** Step 2 for the stripes of 32 bytes from `at` on, of which there is one at least. Gives where they end. */
+/** Step 2 for the 32-byte stripes from `at` on, of which there must be at least one. Returns the offset after them. */
 function stripes(at: usize, end: usize): usize {
   let a = load<u64>(STATE);
   let b = load<u64>(STATE, 8);
@@ -170,7 +169,7 @@ function finish(hash: u64, at: usize, length: usize): u64 {
   return avalanche(absorbTail(hash, at, length));
 }
 
-/** Step 5 for the last `length & 7` bytes. That there are none is asked at once: a fifth less for keys of 8, 16 or 24 bytes. */
+/** Step 5 for the last `length & 7` bytes. Checking for zero first saves 20 % for keys of 8, 16 or 24 bytes. */
 function absorbTail(hash: u64, at: usize, length: usize): u64 {
   if ((length & 7) === 0) return hash;
   if (length & 4) {

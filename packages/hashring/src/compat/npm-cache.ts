@@ -3,9 +3,9 @@
  * it replaces the old one. A hit in the old generation is promoted to the young one. This retains frequent keys without
  * an LRU list. Time per lookup, compared with the original and with no cache:
  *
- *     1,000 keys again and again, the same strings     19 ns     the original 26     without 190
- *     1,000 keys again and again, read again            53 ns     the original 88     without 170
- *     keys never seen before                          360 ns     the original 3,500  without 220
+ *     1,000 repeated keys, the same strings     19 ns     the original 26     without 190
+ *     1,000 repeated keys, decoded each time    53 ns     the original 88     without 170
+ *     previously unseen keys                   360 ns     the original 3,500  without 220
  */
 export class RecentAnswers {
   readonly #half: number;

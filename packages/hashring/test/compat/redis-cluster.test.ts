@@ -34,7 +34,7 @@ describe('slots of keys', () => {
     expect(keySlot('{}a')).not.toBe(keySlot('{}b'));
   });
 
-  test('what has no closing brace, or nothing within, is hashed whole', () => {
+  test('a key with an unclosed or empty tag is hashed in full', () => {
     for (const key of ['foo{bar', 'foo}bar{', '{', '}{', 'foo{}{bar}', '{}'])
       expect(keySlot(key)).toBe(crc16(key) % 16_384);
   });

@@ -67,7 +67,7 @@ test('every documented hash is supported and distinct', () => {
   expect(new Set(values).size).toBe(DOCUMENTED.length);
 });
 
-test('what twemproxy has copied from libhashkit is the same function', () => {
+test('hashes that twemproxy shares with libhashkit are the same functions', () => {
   const truth = keyHashes();
   const copies: [TwemproxyHash, string][] = [
     ['one_at_a_time', 'DEFAULT_jenkins_oaat'],

@@ -1,6 +1,5 @@
 /**
- * `Registers.raiseAll` (`src/registers.ts`) in AssemblyScript: what a batch of hashes says, by the same formulas in the same
- * order, so that registers and martingale come out alike to the last bit. Registers are copied in and out by
+ * `Registers.raiseAll` (`src/registers.ts`) in AssemblyScript. It uses the same formulas in the same order, so the registers and martingale are bit-identical. Registers are copied in and out by
  * `src/kernel.ts`.
  *
  *     0          lanes        u64 each, up to 2,048 of them
@@ -24,7 +23,7 @@ export function raise(count: usize, precision: u32): void {
     if (rank <= old) continue;
     store<u16>(place, two ^ ((old ^ rank) << (bit & 7)));
     const martingale = load<f64>(SUMS);
-    // NaN compares with nothing.
+    // Every comparison with NaN is false.
     if (!(martingale >= 0)) continue;
     store<f64>(SUMS, martingale + ((1 << precision) as f64) / (load<f64>(SUMS, 8) + load<f64>(SUMS, 16)));
     add(old, -1);

@@ -34,7 +34,7 @@ export interface DataSketchesOptions {
 /**
  * The encoding in which strings are hashed. The serialized form doesn't have it. `utf8`: `update(String)` of the
  * libraries, Spark, PostgreSQL. `utf16`: `update(char[])`, little-endian, as Hive does, and Druid unless its
- * `stringEncoding` says UTF-8.
+ * `stringEncoding` is UTF-8.
  */
 export type StringEncoding = 'utf8' | 'utf16';
 
@@ -111,7 +111,7 @@ export class DataSketchesHyperLogLog {
     return sketch;
   }
 
-  /** The dialect of Apache DataSketches. Its rule tells whether strings are UTF-16. */
+  /** The dialect of Apache DataSketches. Its rule records whether strings are UTF-16. */
   get dialect(): Dialect {
     return DIALECTS[this.strings];
   }

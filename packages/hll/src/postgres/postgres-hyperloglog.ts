@@ -48,7 +48,7 @@ export class PostgresHyperLogLog {
   }
 
   /**
-   * Creates an empty sketch; the defaults are those of `hll_empty()`. Throws `RangeError` or `TypeError` for bad
+   * Creates an empty sketch; the defaults are those of `hll_empty()`. Throws `RangeError` or `TypeError` for invalid
    * parameters.
    */
   static create(options: Partial<PostgresParameters> = {}): PostgresHyperLogLog {
