@@ -1,59 +1,60 @@
 /**
- * Ways round the theorem. Each limits the adversary that chooses the next step: its free choice keeps a protocol undecided for ever.
+ * Assumptions that circumvent FLP. Each restricts the adversarial scheduler, whose free choice can prevent a decision
+ * forever.
  */
-import { optionsOf, outOfRange, unreachable } from '@dsys/codec';
+import { outOfRange, requireOptions, unreachable } from '@dsys/codec';
 import { checkFunction } from './configurations.js';
 
-/** Something that a protocol can rely on. */
-export type Escape =
-  /** From some time on, all processes trust one leader (Ω; Chandra, Hadzilacos and Toueg 1996). Steps for which `may` is false don't happen any more. */
+/** A restriction on the scheduler that a protocol may rely on. */
+export type Assumption =
+  /** All processes eventually trust one leader (Ω; Chandra, Hadzilacos and Toueg 1996). */
   | Leader
-  /** Delays are bounded, and a timeout is longer: the steps that `waits` names happen only when no other can. */
+  /** Delays are bounded, and timeouts exceed the bound. */
   | Pause
-  /** Nobody chooses: the next step is drawn among all that can happen, each as likely. */
+  /** The next step is chosen uniformly at random. */
   | { readonly type: 'coin' };
 
-/** Steps that only a leader may take. */
+/** The assumption of an eventual leader. */
 export interface Leader {
   readonly type: 'leader';
-  /** Whether this step can still happen. */
+  /** Returns whether the action can still happen once there is a leader. */
   readonly may: (action: string) => boolean;
 }
 
-/** Steps that come after a pause longer than any delay. */
+/** The assumption that timeouts exceed all message delays. */
 export interface Pause {
   readonly type: 'pause';
-  /** Whether this step is a timeout, which waits until nothing else can happen. */
+  /** Returns whether the action is a timeout, which happens only when no other action is enabled. */
   readonly waits: (action: string) => boolean;
 }
 
-/** Throws `TypeError` or `RangeError` for an escape that is none of these types. */
-export function checkEscape(under: Escape, ...types: readonly Escape['type'][]): void {
-  const { type } = optionsOf(under);
-  if (!types.includes(type)) throw outOfRange('under.type', types.map((each) => `'${each}'`).join(' or '), type);
-  if (type === 'leader') checkFunction('under.may', (under as Leader).may);
-  else if (type === 'pause') checkFunction('under.waits', (under as Pause).waits);
+/** Throws `TypeError` or `RangeError` unless the assumption has one of these types. */
+export function checkAssumption(assumption: Assumption, ...types: readonly Assumption['type'][]): void {
+  const { type } = requireOptions(assumption);
+  if (!types.includes(type)) throw outOfRange('assumption.type', types.map((each) => `'${each}'`).join(' or '), type);
+  if (type === 'leader') checkFunction('assumption.may', (assumption as Leader).may);
+  else if (type === 'pause') checkFunction('assumption.waits', (assumption as Pause).waits);
 }
 
-/** Takes no step away. */
-const COIN: Escape = { type: 'coin' };
+/** Allows every action. */
+const COIN: Assumption = { type: 'coin' };
 
-/** Which of these steps can happen under the escape, by their places. */
-export function allowed(actions: readonly string[], under: Escape = COIN): number[] {
+/** Returns the indexes of the actions that the assumption allows. */
+export function allowed(actions: readonly string[], assumption: Assumption = COIN): number[] {
   const places = [...actions.keys()];
-  switch (under.type) {
+  switch (assumption.type) {
     case 'leader': {
-      const { may } = under;
+      const { may } = assumption;
       return places.filter((place) => may(actions[place]!));
     }
     case 'pause': {
-      const { waits } = under;
+      const { waits } = assumption;
       const quick = places.filter((place) => !waits(actions[place]!));
       return quick.length > 0 ? quick : places;
     }
     case 'coin':
       return places;
     default:
-      return unreachable(under);
+      return unreachable(assumption);
   }
 }

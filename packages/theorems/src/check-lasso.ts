@@ -1,40 +1,88 @@
 /**
- * Checks a lasso by walking it, with the system's own steps and no code of the search: small enough to be read at one sitting, so that nobody has
- * to believe the search.
+ * Verifies a lasso by replaying it. The verifier does not depend on the search, so a result can be trusted by reading
+ * this file.
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
-import { allowed, checkEscape, type Leader, type Pause } from './assumptions.js';
+import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
+import { allowed, checkAssumption, type Leader, type Pause } from './assumptions.js';
 import { checkedSystem } from './checked.js';
+import type { Limits } from './configurations.js';
 import { initialOf } from './initial.js';
 import type { Lasso } from './lasso.js';
 import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.js';
+import { withOptions } from './with-options.js';
 
-/** The rules that the lasso was found by. */
+// Includes the search limits, so that callers can pass the same options object to `lasso` and `checkLasso`.
+const OPTION_NAMES: OptionNames<CheckLassoOptions<unknown> & Limits> = {
+  turns: true,
+  decided: true,
+  canonicalize: true,
+  fairActions: true,
+  assumption: true,
+  maxStates: true,
+  signal: true,
+  sameBut: 'canonicalize',
+  owed: 'fairActions',
+  under: 'assumption',
+};
+
+/** Options of {@link checkLasso}. Pass the same rules as to {@link lasso}. */
 export interface CheckLassoOptions<S> extends Rules<S> {
-  /** How often to go round. Default 10. */
+  /**
+   * Number of times to repeat the loop.
+   *
+   * @defaultValue 10
+   */
   readonly turns?: number;
-  /** The leader or the pause under which the lasso was found. Under a coin one loop proves nothing: others may lead out of it. */
+  /**
+   * The assumption under which the lasso was found. `coin` is not accepted, because a random scheduler may leave any
+   * single loop.
+   *
+   * @defaultValue none
+   */
+  readonly assumption?: Leader | Pause;
+  /** @deprecated Use `assumption`. */
   readonly under?: Leader | Pause;
 }
 
 /**
- * Null for a fair run without a decision, otherwise the first thing wrong with it. One turn proves a loop that ends in exactly the
- * state where it began. With `sameBut` the steps of later turns have other names, and each is found by the state that it leads to.
+ * Returns null if the lasso is a fair run without a decision, and otherwise a description of the first problem.
+ *
+ * One turn is a proof if the loop returns to exactly the same state. With `canonicalize`, actions in later turns can
+ * have different names, so they are matched by their resulting state.
+ *
+ * @example
+ * ```ts
+ * import { checkLasso } from '@dsys/theorems';
+ *
+ * const system = { initial: () => [0], next: (n: number) => [{ action: 'flip', state: 1 - n }] };
+ * console.log(checkLasso(system, { from: 0, path: [], loop: ['flip', 'flip'] }, { decided: () => null })); // → null
+ * ```
  */
 export function checkLasso<S>(system: TransitionSystem<S>, lasso: Lasso, options: CheckLassoOptions<S>): string | null {
+  return withOptions<CheckLassoOptions<S> & Limits, string | null>('checkLasso', options, OPTION_NAMES, (resolved) =>
+    replayLasso(system, lasso, resolved),
+  );
+}
+
+/** Implements `checkLasso` for options whose names are already resolved. */
+export function replayLasso<S>(
+  system: TransitionSystem<S>,
+  lasso: Lasso,
+  options: CheckLassoOptions<S>,
+): string | null {
   const checked = checkedSystem(system);
-  const { turns = 10, under } = optionsOf(options);
+  const { turns = 10, assumption } = options;
   checkRules(options);
   if (!(Number.isSafeInteger(turns) && turns >= 1)) throw outOfRange('turns', 'an integer from 1', turns);
-  if (under !== undefined) checkEscape(under, 'leader', 'pause');
-  if (!isActions(lasso?.path) || !isActions(lasso.loop)) throw wrongType('lasso', 'one that lasso() gives', lasso);
+  if (assumption !== undefined) checkAssumption(assumption, 'leader', 'pause');
+  if (!isActions(lasso?.path) || !isActions(lasso.loop)) throw wrongType('lasso', 'a lasso returned by lasso()', lasso);
   const text = textBy(checked, options);
   const arriveAt = (state: S): Place<S> => {
     const all = [...checked.next(state)];
     const names = all.map(({ action }) => action);
-    const steps = allowed(names, under).map((place) => all[place]!);
-    return { state, all, steps, owed: owedIn(options, state, names, under) };
+    const steps = allowed(names, assumption).map((place) => all[place]!);
+    return { state, all, steps, owed: owedIn(options, state, names, assumption) };
   };
 
   const initial = initialOf(checked, lasso.from, text);
@@ -69,7 +117,7 @@ export function checkLasso<S>(system: TransitionSystem<S>, lasso: Lasso, options
   return null;
 }
 
-/** A state on the way, with what can happen there, may happen under the escape, and must happen sometime. */
+/** A state with its enabled steps, the steps that the assumption allows, and the actions that fairness requires. */
 interface Place<S> {
   readonly state: S;
   readonly all: readonly Transition<S>[];

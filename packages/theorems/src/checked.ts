@@ -1,15 +1,15 @@
 /**
- * The caller's functions, with their answers checked. A search believes all that a system tells it: a field that is misspelled, or two
- * steps of one name, would end in a verdict on another system.
+ * Validates what a caller's system returns. Otherwise a misspelled field or a duplicate action name would produce a
+ * verdict about a different system.
  */
 import { type Transition, type TransitionSystem, textOf } from '@dsys/check';
 import { mustBe, outOfRange, wrongType } from '@dsys/codec';
 import { TheoremsError } from './errors.js';
 
-/** Most states to begin with, and most steps from one state. */
+/** Maximum number of items read from an iterator of states or steps. */
 const MOST = 100_000;
 
-/** The same system. Its functions throw `TypeError`, `RangeError` or `TheoremsError` for answers that are no states and steps. */
+/** Wraps a system so that malformed states and steps throw `TypeError`, `RangeError` or `TheoremsError`. */
 export function checkedSystem<S>(system: TransitionSystem<S>): TransitionSystem<S> {
   if (typeof system?.initial !== 'function' || typeof system.next !== 'function')
     throw wrongType('system', 'an object with `initial` and `next`', system);
@@ -38,7 +38,7 @@ export function checkedSystem<S>(system: TransitionSystem<S>): TransitionSystem<
   };
 }
 
-/** An iterable as a list. Throws `TypeError` for anything else, and for a string: one name is no list of names. */
+/** Converts an iterable to an array. Throws `TypeError` for anything else, including a string. */
 export function listOf<T>(name: string, items: Iterable<T>): readonly T[] {
   if (typeof items !== 'object' || items === null || typeof items[Symbol.iterator] !== 'function')
     throw wrongType(name, 'a list', items);
@@ -52,8 +52,8 @@ export function listOf<T>(name: string, items: Iterable<T>): readonly T[] {
 }
 
 /**
- * Freezes plain data in all its depth, so that a system that changes a state in place throws there: the state belongs to other runs too.
- * States share most of their parts, and those are frozen already.
+ * Freezes plain data deeply, so that modifying a state shared with other runs throws. Frozen parts are skipped, because
+ * states share most of their structure.
  */
 function frozen<S>(state: S): S {
   const open: unknown[] = [state];

@@ -1,13 +1,8 @@
 /**
- * The letters of CAP and PACELC, measured. CAP asks about a partition alone; PACELC (Abadi, *Consistency Tradeoffs in Modern Distributed
- * Database System Design*, 2012) asks as well what a store does in all the time without one:
- *
- *     if there is a Partition:  A  every node answers      C  the history could be that of one copy
- *     Else:                     L  it answers sooner than  C  the history could be that of one copy
- *
- * Nobody is asked what the store promises. Clients beside each node write and read, and `@dsys/check` judges what they saw.
+ * Measures the CAP and PACELC class of a store (Abadi, *Consistency Tradeoffs in Modern Distributed Database System
+ * Design*, 2012).
  */
-import { outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { below, seededRandom, type Vocabulary } from '@dsys/core';
 import { acceptsClients } from './accepts-clients.js';
 import { TheoremsError } from './errors.js';
@@ -18,38 +13,88 @@ import {
   type StoreRequest,
   type StoreTrial,
   settingsOf,
-  type TryStoreOptions,
+  type StoreScenarioOptions,
 } from './try-store.js';
+import { withOptions } from './with-options.js';
 
-/** How a store is measured. */
-export interface ClassifyOptions extends TryStoreOptions {
-  /** The nodes on one side of the partition. Default: the last ones, half of all at most. */
+const OPTION_NAMES: OptionNames<ClassifyOptions> = {
+  side: true,
+  requests: true,
+  delayMs: true,
+  clientTimeoutMs: true,
+  seed: true,
+  maxSteps: true,
+  hint: true,
+  patienceMs: 'clientTimeoutMs',
+};
+
+/** Options of {@link classify}. */
+export interface ClassifyOptions extends StoreScenarioOptions {
+  /**
+   * The nodes on one side of the partition.
+   *
+   * @defaultValue the last nodes, at most half of them
+   */
   readonly side?: readonly string[];
-  /** Requests without a partition that overlap each other. Default 400: with fewer, a seed now and then shows no old value. */
+  /**
+   * Number of concurrent requests without a partition. With fewer than the default, some seeds miss stale reads.
+   *
+   * @defaultValue 400
+   */
   readonly requests?: number;
-  /** For the messages that are late meanwhile. Default 0. */
+  /**
+   * Seed for the message delays during those requests.
+   *
+   * @defaultValue 0
+   */
   readonly seed?: number;
 }
 
-/** The letters, and what they rest on. */
+/** The class of a store, with the supporting histories. */
 export interface Classification {
-  /** `P`: under a partition the store neither answers everywhere nor behaves as one copy. */
+  /** The CAP class. `P` means that the store is neither available nor consistent during a partition. */
   readonly cap: 'AP' | 'CP' | 'P';
-  /** As in *PA/EL*. A dash stands for neither. */
+  /** The PACELC class, such as `PA/EL`. A dash means neither A nor C. */
   readonly pacelc: `P${'A' | 'C' | '–'}/E${'L' | 'C'}`;
-  /** Without a partition: how long a request takes on average, over clients beside all nodes, in ms of the world. */
+  /** Mean read latency without a partition, over clients at all nodes, in virtual milliseconds. */
   readonly readMs: number;
+  /** Mean write latency, measured in the same way. */
   readonly writeMs: number;
   /** The nodes on one side of the partition. */
   readonly side: readonly string[];
-  /** The requests under the partition. A contradiction may end with a read after it, which misses a confirmed write. */
+  /** The requests during the partition. A contradiction may include a later read that misses an acknowledged write. */
+  readonly partitioned: StoreTrial;
+  /** @deprecated Use `partitioned`. */
   readonly parted: StoreTrial;
-  /** Requests that overlapped without a partition. */
+  /** The concurrent requests without a partition. */
+  readonly connected: StoreTrial;
+  /** @deprecated Use `connected`. */
   readonly whole: StoreTrial;
 }
 
-/** See the top of `classify.ts`. Throws `RangeError` or `TypeError` naming the option, and `TheoremsError`. */
+/**
+ * Measures a store's CAP and PACELC class. Simulated clients at each node read and write, and their history is checked
+ * for linearizability.
+ *
+ * - During a partition, the store is A if every request is answered, and C if the history is linearizable.
+ * - Without a partition, it is C if the history is linearizable, and otherwise L.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @throws TheoremsError if the store does not work even without a partition.
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { classify, type Store } from '@dsys/theorems';
+ *
+ * declare const store: Store<Vocabulary, string>;
+ * console.log(classify(store, { delayMs: 25 }).pacelc);
+ * ```
+ */
 export function classify<V extends Vocabulary, Op>(store: Store<V, Op>, options: ClassifyOptions = {}): Classification {
+  return withOptions('classify', options, OPTION_NAMES, (resolved) => measure(store, resolved));
+}
+
+function measure<V extends Vocabulary, Op>(store: Store<V, Op>, options: ClassifyOptions): Classification {
   const settings = settingsOf(store, options);
   const { nodes } = store.system;
   const { side = nodes.slice(Math.ceil(nodes.length / 2)), requests = 400, seed = 0 } = options;
@@ -77,42 +122,44 @@ export function classify<V extends Vocabulary, Op>(store: Store<V, Op>, options:
   for (const node of near) clients.askAndWait('write', node);
   for (const node of far) clients.askAndWait('read', node);
   for (const node of far) clients.askAndWait('write', node);
-  // A write without an answer may show on one side, and later not on the other.
+  // An unanswered write may be visible on one side, and later not on the other.
   for (const part of [near, far, near]) for (const node of part) clients.askAndWait('read', node);
   const { requests: under } = clients.trial();
-  // A store that takes writes on both sides and refuses reads shows only now which of the writes it has lost.
+  // A store that accepts writes on both sides but rejects reads reveals lost writes only after the partition heals.
   clients.part([]);
-  clients.wait(settings.patienceMs);
+  clients.wait(settings.clientTimeoutMs);
   clients.askAndWait('read', near[0]!);
-  const parted = { ...clients.trial(), requests: under };
+  const partitioned = { ...clients.trial(), requests: under };
 
-  const isAvailable = parted.requests.every(({ outcome }) => outcome === 'answered');
-  const isOneCopy = parted.contradiction === null;
+  const isAvailable = partitioned.requests.every(({ outcome }) => outcome === 'answered');
+  const isOneCopy = partitioned.contradiction === null;
   if (isAvailable && isOneCopy)
     throw new TheoremsError(
       'not-by-messages',
-      'All nodes answer, and each read shows the last write, though no message crossed: nodes share something else.',
+      'All nodes responded with the latest write although no message crossed the partition. The nodes must not share state.',
     );
-  const whole = overlapping(store, settings, places, { requests, seed });
+  const connected = overlapping(store, settings, places, { requests, seed });
   const partition = isAvailable ? 'A' : isOneCopy ? 'C' : '–';
   return {
     cap: partition === '–' ? 'P' : `${partition}P`,
-    pacelc: `P${partition}/E${whole.contradiction === null ? 'C' : 'L'}`,
+    pacelc: `P${partition}/E${connected.contradiction === null ? 'C' : 'L'}`,
     readMs: times.read,
     writeMs: times.write,
     side: cut,
-    parted,
-    whole,
+    partitioned,
+    connected,
+    parted: partitioned,
+    whole: connected,
   };
 }
 
-/** Waits until every node gives the last write, so that only the partition can be the cause of old values after it. */
+/** Waits until every node returns the latest write, so that only the partition can cause later stale reads. */
 function settle<V extends Vocabulary, Op>(
   clients: Clients<V, Op>,
   places: readonly string[],
-  { patienceMs }: Settings,
+  { clientTimeoutMs }: Settings,
 ): void {
-  const pauseMs = patienceMs / 10;
+  const pauseMs = clientTimeoutMs / 10;
   clients.wait(pauseMs);
   const { value } = answered(clients.askAndWait('write', places[0]!));
   for (const node of places) {
@@ -121,7 +168,7 @@ function settle<V extends Vocabulary, Op>(
       if (pauses-- === 0)
         throw new TheoremsError(
           'write-not-seen',
-          `With whole links a read beside ${node} does not show the write, also after ${patienceMs} ms (option patienceMs).`,
+          `Even without a partition, a read at ${node} did not return the write within ${clientTimeoutMs} ms (option clientTimeoutMs).`,
         );
       clients.wait(pauseMs);
     }
@@ -129,19 +176,19 @@ function settle<V extends Vocabulary, Op>(
   clients.forget();
 }
 
-/** A store that is silent on a good day would pass for one that gives up availability in a partition. */
+/** Requires a response. A store that never responds would otherwise be classified as CP. */
 function answered(request: StoreRequest): StoreRequest {
   if (request.outcome === 'answered') return request;
-  throw unanswered(`the ${request.f} beside ${request.node} has`);
+  throw unanswered(`the ${request.f} at ${request.node} has`);
 }
 
 const unanswered = (which: string): TheoremsError =>
   new TheoremsError(
     'unanswered',
-    `Also without a partition ${which} no answer: raise patienceMs, or lower delayMs, if the store is only slow.`,
+    `Even without a partition, ${which} no answer: raise clientTimeoutMs, or lower delayMs, if the store is only slow.`,
   );
 
-/** A client beside each node asks again as soon as it has its answer, while some messages are late. */
+/** Runs one closed-loop client per node while some messages are delayed. */
 function overlapping<V extends Vocabulary, Op>(
   store: Store<V, Op>,
   settings: Settings,
@@ -164,7 +211,7 @@ function overlapping<V extends Vocabulary, Op>(
   for (const node of places) goOn(node);
   clients.until(() => open === 0);
   const trial = clients.trial();
-  // Requests without an answer contradict nothing.
+  // Unanswered requests cannot reveal a violation, so too many of them make the result meaningless.
   const silent = trial.requests.filter(({ outcome }) => outcome !== 'answered').length;
   if (trial.contradiction === null && silent > trial.requests.length / 10)
     throw unanswered(`${silent} of ${trial.requests.length} requests have`);

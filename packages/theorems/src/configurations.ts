@@ -1,40 +1,46 @@
 /**
- * All configurations of a system with the steps between them. The papers call a state of all processes and messages together
- * a configuration.
+ * Builds the graph of a system's configurations. A configuration is the combined state of all processes and messages.
  */
 import { StateSpace, type TransitionSystem } from '@dsys/check';
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import { TheoremsError } from './errors.js';
 
 /** The limits of a search. */
 export interface Limits {
-  /** Most states that are visited before the search gives up. Default 250,000. */
+  /**
+   * Maximum number of states to visit.
+   *
+   * @defaultValue 250,000
+   */
   readonly maxStates?: number;
+  /** Aborts the search with the error code `aborted`. */
   readonly signal?: AbortSignal;
 }
 
-/** Configurations are numbered in the order in which a breadth-first search meets them: the initial ones first. */
+/** A configuration graph, numbered in breadth-first order. The initial configurations come first. */
 export interface Configurations<N> {
   readonly notes: readonly N[];
   readonly next: readonly (readonly number[])[];
   readonly actions: readonly (readonly string[])[];
   /** The number of initial configurations. */
   readonly initial: number;
-  /** So many configurations have all their steps. The others came up when the limit was reached. */
+  /** Number of expanded configurations. The others were still queued when the limit was reached. */
   readonly visited: number;
   readonly isComplete: boolean;
 }
 
 export interface Questions<S, N> extends Limits {
   readonly note: (state: S) => N;
-  /** Equal texts for states that count as one. */
+  /** Returns the same string for equivalent states. */
   readonly symmetry?: ((state: S) => string) | undefined;
 }
 
-/** States between two looks at the signal. */
+/** Number of states between checks of the signal. */
 const SLICE = 1000;
 
-/** Visits all configurations up to the limit. Throws `TheoremsError` aborted, or broken-invariant. */
+/**
+ * Visits all configurations up to the limit. Throws a `TheoremsError` with the code `aborted` or `broken-invariant`.
+ */
 export function configurationsOf<S, N>(system: TransitionSystem<S>, questions: Questions<S, N>): Configurations<N> {
   const { maxStates, signal } = limitsOf(questions);
   const { note, symmetry } = questions;
@@ -54,9 +60,9 @@ export function configurationsOf<S, N>(system: TransitionSystem<S>, questions: Q
   return { notes, next, actions, initial, visited: space.states - space.waiting, isComplete };
 }
 
-/** Fills in the defaults. Throws `TypeError` or `RangeError` that names the option. */
+/** Applies the defaults. Throws a `TypeError` or `RangeError` that names the invalid option. */
 export function limitsOf(options: Limits): Limits & { readonly maxStates: number } {
-  const { maxStates = 250_000, signal } = optionsOf(options);
+  const { maxStates = 250_000, signal } = requireOptions(options);
   if (!(Number.isSafeInteger(maxStates) && maxStates >= 1))
     throw outOfRange('maxStates', 'an integer from 1', maxStates);
   return signal === undefined ? { maxStates } : { maxStates, signal };
@@ -70,13 +76,13 @@ export function checkFunction(option: string, value: unknown): void {
 export const tooManyStates = (maxStates: number): TheoremsError =>
   new TheoremsError('too-many-states', `The system has more than ${maxStates} states (option maxStates).`);
 
-/** The shortest way to a configuration: its first configuration, and the actions from there on. */
-export function wayTo(
+/** Returns a shortest trace to a configuration. */
+export function traceTo(
   { next, actions, initial }: Pick<Configurations<unknown>, 'next' | 'actions' | 'initial'>,
   to: number,
-): Way {
+): Trace {
   if (to < initial) return { from: to, path: [] };
-  // Breadth first, the first step to a new configuration gives it the next number.
+  // In breadth-first order, the first step to a new configuration gives it the next number.
   const parents = new Int32Array(to + 1).fill(-1);
   const steps = new Int32Array(to + 1);
   for (let id = 0, known = initial; known <= to; id++)
@@ -92,7 +98,7 @@ export function wayTo(
 }
 
 /** A run from an initial configuration to another one. */
-export interface Way {
+export interface Trace {
   /** The number of the initial configuration. */
   readonly from: number;
   readonly path: readonly string[];

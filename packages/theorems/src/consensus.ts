@@ -1,52 +1,64 @@
 /**
- * Consensus has three properties (Fischer, Lynch and Paterson 1985, §2), and no protocol has them all where one process may crash and
- * nobody knows how long a message takes. `judgeConsensus` tells which of them a protocol of yours gives up.
+ * The three properties of consensus. No deterministic asynchronous protocol has all three if one process may crash
+ * (Fischer, Lynch and Paterson 1985, §2).
  */
 import type { TransitionSystem } from '@dsys/check';
-import { wrongType } from '@dsys/codec';
+import { resolveOptions, wrongType } from '@dsys/codec';
 import { checkedSystem } from './checked.js';
-import { configurationsOf, type Limits, limitsOf, tooManyStates, type Way, wayTo } from './configurations.js';
+import { configurationsOf, type Limits, limitsOf, tooManyStates, type Trace, traceTo } from './configurations.js';
 import { type Decision, valuesIn } from './decisions.js';
 import { type Lasso, lasso } from './lasso.js';
 
-/** The fields of a state that are judged. Each list has one item for each process. */
+/** The state fields that {@link checkConsensus} reads. Each list has one item per process. */
 export interface Consensus {
   readonly inputs: readonly Decision[];
   readonly decisions: readonly (Decision | null)[];
   readonly crashed: readonly boolean[];
 }
 
-/** For each property null where it holds in every run, and otherwise the shortest way to break it. */
+/** For each property, null if it holds in every run, and otherwise a counterexample. */
 export interface ConsensusVerdict {
   /** No two processes decide differently. */
-  readonly agreement: Way | null;
+  readonly agreement: Trace | null;
   /** A decision is the input of some process. */
-  readonly validity: Way | null;
+  readonly validity: Trace | null;
   /** Every process that doesn't crash decides. */
   readonly termination: Lasso | null;
 }
 
-/** Judges all runs. A step after which one more process has `crashed` need never happen; all others must, if they stay possible. */
-export function judgeConsensus<S extends Consensus>(
+/**
+ * Checks agreement, validity and termination in all runs. Every action that stays enabled must eventually happen,
+ * except actions that crash a process.
+ *
+ * @example
+ * ```ts
+ * import { checkConsensus, protocolWithout } from '@dsys/theorems';
+ *
+ * const { agreement, termination } = checkConsensus(protocolWithout('termination'));
+ * console.log(agreement, termination !== null); // → null true
+ * ```
+ */
+export function checkConsensus<S extends Consensus>(
   system: TransitionSystem<S>,
   limits: Limits = {},
 ): ConsensusVerdict {
-  const { maxStates } = limitsOf(limits);
+  const checkedLimits = limitsOf(resolveOptions('checkConsensus', limits, { maxStates: true, signal: true }));
   const checked = checkedSystem(system);
-  const found = configurationsOf(checked, { ...limits, note: broken });
-  if (!found.isComplete) throw tooManyStates(maxStates);
-  const wayToFirst = (what: keyof ReturnType<typeof broken>): Way | null => {
+  const found = configurationsOf(checked, { ...checkedLimits, note: broken });
+  if (!found.isComplete) throw tooManyStates(checkedLimits.maxStates);
+  const traceToFirst = (what: keyof ReturnType<typeof broken>): Trace | null => {
     const id = found.notes.findIndex((note) => note[what]);
-    return id === -1 ? null : wayTo(found, id);
+    return id === -1 ? null : traceTo(found, id);
   };
   const ending = lasso(checked, {
-    ...limits,
+    ...checkedLimits,
     decided: ({ decisions, crashed }) => (decisions.every((value, i) => value !== null || crashed[i]) ? true : null),
-    owed: (state) => [...checked.next(state)].filter((step) => !isCrash(state, step.state)).map(({ action }) => action),
+    fairActions: (state) =>
+      [...checked.next(state)].filter((step) => !isCrash(state, step.state)).map(({ action }) => action),
   });
   return {
-    agreement: wayToFirst('agreement'),
-    validity: wayToFirst('validity'),
+    agreement: traceToFirst('agreement'),
+    validity: traceToFirst('validity'),
     termination: ending.decides ? null : ending.lasso,
   };
 }

@@ -1,36 +1,89 @@
 /**
- * A protocol's core as a system of states and steps: the same core that runs in a service, on a network that delivers each message
- * once and in any order. Nothing is lost and no disk takes time, so nothing but the order is to blame.
+ * Wraps a protocol core as a transition system. The network delivers each message exactly once in any order, and disks
+ * are instant, so message order is the only source of nondeterminism apart from timeouts and proposals.
  */
 import { type TransitionSystem, worldSystem } from '@dsys/check';
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import type { CoreOf, Input, Protocol, Vocabulary } from '@dsys/core';
 import { type SimAction, type System, World } from '@dsys/sim';
 import { checkFunction } from './configurations.js';
+import { withOptions } from './with-options.js';
 
-/** The nodes, and how much of what can happen to them is looked at. */
+const OPTION_NAMES: OptionNames<CoreSystemOptions<Vocabulary>> = {
+  nodes: true,
+  options: true,
+  ask: true,
+  timeouts: true,
+  maxInFlight: true,
+  complete: true,
+  onTheWay: 'maxInFlight',
+};
+
+/** Options of {@link coreSystem}. */
 export interface CoreSystemOptions<V extends Vocabulary> {
-  /** The nodes, by id, with the value that each is asked to propose at some time, or null. */
+  /** The value that each node eventually proposes, or null, by node ID. */
   readonly nodes: Readonly<Record<string, string | null>>;
-  /** The options of a node's core. Default: `{}`. */
+  /**
+   * Returns the protocol options for a node.
+   *
+   * @defaultValue `() => ({})`
+   */
   readonly options?: (id: string) => V['options'];
-  /** How a node is asked. Default: to propose the value's UTF-8 bytes as a command. */
+  /**
+   * Builds the input that proposes a value.
+   *
+   * @defaultValue a `propose` input with the value's UTF-8 bytes
+   */
   readonly ask?: (value: string, ref: number) => Input<V>;
-  /** How often the timer of each node may run out, once all were asked. Default 0. With `Infinity` `lasso` can go round. */
+  /**
+   * Maximum number of timeouts per node. Timeouts happen only after all proposals. Use `Infinity` to let {@link lasso}
+   * find loops.
+   *
+   * @defaultValue 0
+   */
   readonly timeouts?: number;
-  /** A timer runs out only while at most so many messages are on their way, which keeps the number of states finite. Default: any number. */
+  /**
+   * Maximum number of messages in flight at which a timeout may fire. A limit keeps the state space finite.
+   *
+   * @defaultValue unlimited
+   */
+  readonly maxInFlight?: number;
+  /** @deprecated Use `maxInFlight`. */
   readonly onTheWay?: number;
-  /** Called after each step, with a world to change: take out messages that can't matter any more, and far fewer states are left. */
+  /**
+   * Called after each step. Drop obsolete messages here to reduce the number of states.
+   *
+   * @defaultValue none
+   */
   readonly complete?: (world: World<V, string>) => void;
 }
 
-/** Takes a protocol as it is. `coresOf` reads the cores in its states. Throws `TypeError` or `RangeError` that names the option. */
+/**
+ * Wraps an unmodified `@dsys/core` protocol as a transition system. Use {@link coresOf} to read its states.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import type { Protocol, Vocabulary } from '@dsys/core';
+ * import { coreSystem } from '@dsys/theorems';
+ *
+ * declare const protocol: Protocol<Vocabulary>;
+ * const system = coreSystem(protocol, { nodes: { n1: 'yes', n2: 'no' }, timeouts: 1 });
+ * ```
+ */
 export function coreSystem<V extends Vocabulary>(
   protocol: Protocol<V>,
   options: CoreSystemOptions<V>,
 ): TransitionSystem<World<V, string>> {
-  const { nodes, options: optionsFor = () => ({}), ask = propose, timeouts = 0 } = optionsOf(options);
-  const { onTheWay = Number.POSITIVE_INFINITY, complete } = options;
+  return withOptions('coreSystem', options, OPTION_NAMES, (resolved) => createSystem(protocol, resolved));
+}
+
+function createSystem<V extends Vocabulary>(
+  protocol: Protocol<V>,
+  options: CoreSystemOptions<V>,
+): TransitionSystem<World<V, string>> {
+  const { nodes, options: optionsFor = () => ({}), ask = propose, timeouts = 0 } = options;
+  const { maxInFlight = Number.POSITIVE_INFINITY, complete } = options;
   if (typeof protocol?.recover !== 'function') throw wrongType('protocol', 'a protocol of @dsys/core', protocol);
   if (typeof nodes !== 'object' || nodes === null || Array.isArray(nodes))
     throw wrongType('nodes', 'an object of values by node', nodes);
@@ -39,7 +92,7 @@ export function coreSystem<V extends Vocabulary>(
   checkFunction('options', optionsFor);
   checkFunction('ask', ask);
   if (complete !== undefined) checkFunction('complete', complete);
-  for (const [name, count] of Object.entries({ timeouts, onTheWay }))
+  for (const [name, count] of Object.entries({ timeouts, maxInFlight }))
     if (typeof count !== 'number' || !(count >= 0)) throw outOfRange(name, '0 or more', count);
   const asks = Object.entries(nodes).flatMap(([node, op], i) => (op === null ? [] : [{ node, client: i + 1, op }]));
   const system: System<V, string> = {
@@ -59,7 +112,7 @@ export function coreSystem<V extends Vocabulary>(
     ...(complete !== undefined && { complete }),
     actions(state) {
       const possible = state.enabled();
-      const mayWait = state.network.inOrder().length <= onTheWay && possible.every(({ type }) => type !== 'ask');
+      const mayWait = state.network.inOrder().length <= maxInFlight && possible.every(({ type }) => type !== 'ask');
       return mayWait ? possible : possible.filter(({ type }) => type !== 'timeout');
     },
   });
@@ -68,7 +121,18 @@ export function coreSystem<V extends Vocabulary>(
 const propose = (value: string, ref: number) =>
   ({ type: 'propose', commands: [{ ref, bytes: new TextEncoder().encode(value) }] }) as const;
 
-/** The cores of all nodes, in the order of `nodes`. */
+/**
+ * Returns the cores in a state of {@link coreSystem}, in the order of `nodes`.
+ *
+ * @example
+ * ```ts
+ * import type { Protocol, Vocabulary } from '@dsys/core';
+ * import { coreSystem, coresOf } from '@dsys/theorems';
+ *
+ * declare const protocol: Protocol<Vocabulary>;
+ * for (const state of coreSystem(protocol, { nodes: { n1: 'yes' } }).initial()) console.log(coresOf(state));
+ * ```
+ */
 export function coresOf<V extends Vocabulary>(world: World<V, string>): CoreOf<V>[] {
   if (!(world?.nodes instanceof Map)) throw wrongType('world', 'a state of coreSystem()', world);
   return [...world.nodes.values()].flatMap(({ executor }) => (executor === null ? [] : [executor.core]));

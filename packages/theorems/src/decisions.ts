@@ -5,12 +5,15 @@ import { TheoremsError } from './errors.js';
 export type Decision = string | number | boolean;
 
 /**
- * Reads a state: the value that was decided there, or null. Where processes decide each for itself, a list of their values,
- * with null for those that haven't yet.
+ * Returns the value decided in a state, or null. If processes decide individually, it returns one entry per process,
+ * with null for the undecided ones.
  */
 export type Decided<S> = (state: S) => Decision | null | readonly (Decision | null)[];
 
-/** The values that are decided. Throws `TypeError` for others than `Decision`: two equal objects would count as two values. */
+/**
+ * Returns the decided values. Throws `TypeError` for non-primitive values, because two equal objects would count as
+ * different.
+ */
 export function valuesIn(decided: ReturnType<Decided<unknown>>): Decision[] {
   const values = (Array.isArray(decided) ? decided : [decided]) as readonly (Decision | null)[];
   return values.filter((value) => {
@@ -20,18 +23,18 @@ export function valuesIn(decided: ReturnType<Decided<unknown>>): Decision[] {
   }) as Decision[];
 }
 
-/** Gives each value a bit, in the order in which the values are met. */
+/** Assigns a bit to each decided value, in discovery order. */
 export class Ballot {
   readonly values: Decision[] = [];
 
-  /** The bits of a state's decisions; 0 while there are none. */
+  /** Returns the bits of a state's decisions, or 0 if there are none. */
   bitsOf(decided: ReturnType<Decided<unknown>>): number {
     let bits = 0;
     for (const value of valuesIn(decided)) bits |= this.bitOf(value);
     return bits;
   }
 
-  /** The values of these bits, in the order of their texts. */
+  /** Returns the values for these bits, sorted as strings. */
   valuesOf(bits: number): Decision[] {
     return this.values.filter((_value, i) => (bits >> i) & 1).sort((a, b) => (`${a}` < `${b}` ? -1 : 1));
   }

@@ -1,29 +1,29 @@
-/** The reasons of a `TheoremsError`. Codes are stable: compare `error.code`. */
+/** The stable codes of a {@link TheoremsError}. */
 export type TheoremsErrorCode =
   /** The system has more states than `maxStates`: raise the limit, or make the system smaller. */
   | 'too-many-states'
-  /** A world did not come to an end within `maxSteps`. */
+  /** A simulation did not finish within `maxSteps`. */
   | 'too-many-steps'
-  /** The caller's signal ended the work. */
+  /** The caller's signal aborted the search. */
   | 'aborted'
-  /** The system breaks an invariant of its own, so its runs end there. */
+  /** The system violates one of its own invariants. */
   | 'broken-invariant'
-  /** More than 30 different values are decided: each one takes a bit. */
+  /** More than 30 different values are decided. */
   | 'too-many-values'
-  /** No step of this name can happen at this place of the path. */
+  /** A path contains an action that is not enabled at that point. */
   | 'no-such-step'
-  /** Two steps of one state have the same name and lead to different states: a path could mean either. */
+  /** Two steps of one state have the same name but lead to different states. */
   | 'same-name'
-  /** The system gives other steps when it is asked again, or `sameBut` takes states for one that behave differently. */
+  /** The system is nondeterministic, or `canonicalize` merges states that behave differently. */
   | 'not-repeatable'
-  /** Also with whole links a read gives the same before and after the write, so no stale read could show. */
+  /** A read does not return the write even without a partition, so staleness cannot be detected. */
   | 'write-not-seen'
-  /** A store gives no answers without a partition either, so silence under one would prove nothing. */
+  /** The store does not respond even without a partition, so availability cannot be measured. */
   | 'unanswered'
-  /** Nodes know of each other without a message: they share a variable, say. */
+  /** The nodes communicate without messages, for example through a shared variable. */
   | 'not-by-messages';
 
-/** A question that can't be answered for this system. */
+/** The system cannot be analyzed. `code` gives the reason. */
 export class TheoremsError extends Error {
   override readonly name: string = 'TheoremsError';
   readonly code: TheoremsErrorCode;

@@ -1,17 +1,16 @@
 /**
- * The shortest loop from a state back to itself on which everything owed is done. It remembers what is still owed since the loop
- * began:
+ * Finds a shortest fair cycle through a state. The search tracks the actions that fairness still requires (`owed`):
  *
- *     owed: a, b ──x──► a, b ──a──► b ──y──► b ──b──► nothing, and the same state again: a fair loop
+ *     owed: a, b ──x──► a, b ──a──► b ──y──► b ──b──► none owed and the same state: a fair cycle
  */
 import type { Transition } from '@dsys/check';
 import { TheoremsError } from './errors.js';
 
-/** A system as the search sees it: only steps that may happen, and only to states without a decision. */
+/** A system restricted to allowed steps that lead to undecided states. */
 export interface Undecided<S> {
   next(state: S): Iterable<Transition<S>>;
   owed(state: S): Iterable<string>;
-  /** Equal for states that count as one. */
+  /** Returns the same string for equivalent states. */
   text(state: S): string;
 }
 
@@ -23,24 +22,24 @@ interface Place<S> {
   readonly before: Place<S> | null;
 }
 
-/** The states that may still be visited, and the caller's way to end the search. */
-export interface Room {
+/** The remaining state budget and the abort signal. */
+export interface SearchBudget {
   states: number;
   readonly signal: AbortSignal | undefined;
 }
 
-/** The part of `left` that is still owed after this step: neither done by it nor void. */
+/** Returns the actions in `left` that this step neither performed nor disabled. */
 export function stillOwed(left: readonly string[], action: string, owedNow: Iterable<string>): string[] {
   if (left.length === 0) return [];
   const now = new Set(owedNow);
   return left.filter((each) => each !== action && now.has(each));
 }
 
-/** The actions of the loop; null when there is none of at most so many steps, or no room is left to find it. */
+/** Returns the cycle's actions, or null if there is none of at most `longest` steps or the budget is exhausted. */
 export function fairLoop<S>(
   system: Undecided<S>,
   from: S,
-  room: Room,
+  budget: SearchBudget,
   longest: number = Number.POSITIVE_INFINITY,
 ): readonly string[] | null {
   const goal = system.text(from);
@@ -50,8 +49,8 @@ export function fairLoop<S>(
   ];
   for (const place of queue) {
     if (place.steps >= longest) break;
-    if (room.states-- <= 0) return null;
-    if (room.signal?.aborted === true) throw new TheoremsError('aborted', 'Aborted while it looked for a loop.');
+    if (budget.states-- <= 0) return null;
+    if (budget.signal?.aborted === true) throw new TheoremsError('aborted', 'Aborted while searching for a loop.');
     for (const { action, state } of system.next(place.state)) {
       const left = stillOwed(place.left, action, system.owed(state));
       const text = system.text(state);

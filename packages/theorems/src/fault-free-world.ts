@@ -1,6 +1,6 @@
 /**
- * A world in which nothing goes wrong of itself: frames arrive in order, disks answer, timers run out when they are due. Each action takes
- * a tenth of a millisecond, and is noted: the list is a run that can be replayed.
+ * A simulation without random faults: frames arrive in order, disks respond, and timers fire on time. Each action takes
+ * 0.1 ms and is recorded for replay.
  */
 import type { Vocabulary } from '@dsys/core';
 import { named, RUN_VERSION, type Run, type SimAction, type System, World } from '@dsys/sim';
@@ -8,14 +8,14 @@ import { TheoremsError } from './errors.js';
 
 const STEP_US = 100;
 
-/** An answer as a client saw it, and as the protocol gave it. */
+/** A response, both as the workload interprets it and as the protocol returned it. */
 export interface Heard {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value: unknown;
   readonly answer: unknown;
 }
 
-export class CalmWorld<V extends Vocabulary, Op> {
+export class FaultFreeWorld<V extends Vocabulary, Op> {
   readonly world: World<V, Op>;
   private readonly actions: [at: number, action: string][] = [];
   private readonly maxSteps: number;
@@ -25,7 +25,7 @@ export class CalmWorld<V extends Vocabulary, Op> {
   constructor(system: System<V, Op>, maxSteps: number) {
     this.maxSteps = maxSteps;
     const { workload } = system;
-    // Monitors would end the run at the very answer that it is about.
+    // Disable monitors, which would end the run at the stale response that is being demonstrated.
     this.world = new World<V, Op>({
       ...system,
       monitors: [],
@@ -48,11 +48,11 @@ export class CalmWorld<V extends Vocabulary, Op> {
       for (const to of ids) if (side.has(from) !== side.has(to)) this.perform(named({ type: 'cut', from, to }));
   }
 
-  /** Asks a node, and waits so long for the answer. Null when none comes. */
-  ask(node: string, op: Op, patienceMs: number): Heard | null {
+  /** Sends a request and waits for the response. Returns null on timeout. */
+  ask(node: string, op: Op, clientTimeoutMs: number): Heard | null {
     const client = ++this.clients;
     this.perform(named({ type: 'ask', node, client, op }));
-    const until = this.world.now + patienceMs * 1000;
+    const until = this.world.now + clientTimeoutMs * 1000;
     for (;;) {
       const last = this.world.history().findLast(({ process }) => process === client);
       if (last !== undefined && last.type !== 'invoke')
@@ -61,7 +61,7 @@ export class CalmWorld<V extends Vocabulary, Op> {
     }
   }
 
-  /** Lets time pass. */
+  /** Runs the simulation for this many milliseconds. */
   wait(ms: number): void {
     const until = this.world.now + Math.round(ms * 1000);
     while (this.goOn(until));
@@ -75,7 +75,7 @@ export class CalmWorld<V extends Vocabulary, Op> {
     };
   }
 
-  /** The next thing happens; false when nothing does until then. */
+  /** Performs the next action. Returns false if there is none before `untilUs`. */
   private goOn(untilUs: number): boolean {
     const { world } = this;
     const [timer, dueUs] = this.nextTimer();

@@ -1,63 +1,112 @@
 /**
- * CAP for any register (Gilbert and Lynch, *Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web
- * Services*, 2002, Theorem 1). The network falls into two parts. A client writes in one and another reads in the other:
+ * The CAP proof applied to any register (Gilbert and Lynch, *Brewer's Conjecture and the Feasibility of Consistent,
+ * Available, Partition-Tolerant Web Services*, 2002, Theorem 1). A client writes on one side of a partition, and
+ * another reads on the other side:
  *
- *     write ─► [ n1  n2 ]  ✂  [ n3 ] ◄─ read        No message crosses, so n3 can't tell whether there was a write.
+ *     write ─► [ n1  n2 ]  ✂  [ n3 ] ◄─ read        No message crosses, so n3 cannot know about the write.
  *
- * Either a request has no answer, or the read gives the old value. A node that says no has answered: such a register gives up service
- * openly, and the theorem has nothing against it.
+ * Either a request is not answered or the read is stale. An explicit rejection is reported as neither, because the
+ * register then gives up availability openly.
  */
 import { same } from '@dsys/check';
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
 import type { Run, System } from '@dsys/sim';
 import { acceptsClients } from './accepts-clients.js';
 import { checkFunction } from './configurations.js';
 import { TheoremsError } from './errors.js';
-import { CalmWorld, type Heard } from './fault-free-world.js';
+import { FaultFreeWorld, type Heard } from './fault-free-world.js';
+import { withOptions } from './with-options.js';
 
-/** The two requests, and where the network is cut. */
+const OPTION_NAMES: OptionNames<GilbertLynchOptions<unknown>> = {
+  write: true,
+  read: true,
+  side: true,
+  clientTimeoutMs: true,
+  maxSteps: true,
+  hint: true,
+  patienceMs: 'clientTimeoutMs',
+};
+
+/** Options of {@link gilbertLynch}. */
 export interface GilbertLynchOptions<Op> {
-  /** An operation of the system's workload that changes what `read` gives. */
+  /** A workload operation that changes the result of `read`. */
   readonly write: Op;
+  /** A workload operation that reads the register. */
   readonly read: Op;
-  /** The nodes on the writer's side of the cut. The reader has the others. */
+  /** The nodes on the writer's side of the partition. The reader uses the others. */
   readonly side: readonly string[];
-  /** How long a client waits for an answer, in the world's time. Default 60,000. */
+  /**
+   * Request timeout in virtual milliseconds.
+   *
+   * @defaultValue 60,000
+   */
+  readonly clientTimeoutMs?: number;
+  /** @deprecated Use `clientTimeoutMs`. */
   readonly patienceMs?: number;
-  /** Most steps of the world before the search gives up. Default 100,000. */
+  /**
+   * Maximum number of simulation steps.
+   *
+   * @defaultValue 100,000
+   */
   readonly maxSteps?: number;
-  /** Reads from a refusal which node to ask instead. Default: its field `hint` or `leader`, if that is a node. */
+  /**
+   * Extracts the node to retry at from a rejection.
+   *
+   * @defaultValue the response's `hint` or `leader` field
+   */
   readonly hint?: (answer: unknown) => string | null;
 }
 
-/** A request, the node that it was last made to, and what became of it. */
+/** A request, the node that last received it, and its outcome. */
 export interface Request<Op> {
   readonly op: Op;
   readonly node: string;
-  /** `silent`: no answer in all that time, or only that nobody knows. */
+  /**
+   * `refused` means that the nodes rejected it until the timeout. `silent` means no response, or an unknown outcome.
+   */
   readonly outcome: 'answered' | 'refused' | 'silent';
   readonly value: unknown;
 }
 
-/** Both requests under the partition, and which of them shows the loss. */
+/** The result of {@link gilbertLynch}. */
 export interface Partition<Op> {
-  /** The request without an answer, or the read that gave an old value. Null where a node refused instead. */
+  /**
+   * `unanswered` if a request got no response, `stale` if the read missed the write, or null if a node rejected a
+   * request.
+   */
   readonly broken: 'unanswered' | 'stale' | null;
   readonly write: Request<Op>;
   readonly read: Request<Op>;
-  /** The value that the read gives after the write when all links are whole. */
+  /** The value that the read returns after the write if there is no partition. */
   readonly expected: unknown;
-  /** The schedule: `replay` of `@dsys/sim` runs it again. */
+  /** The schedule, which `replay` from `@dsys/sim` accepts. */
   readonly run: Run;
 }
 
-/** Parts the network, and tells which half of CAP the register gives up. */
+/**
+ * Partitions the network, writes on one side and reads on the other. Reports whether the register gives up consistency
+ * or availability.
+ *
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import type { System } from '@dsys/sim';
+ * import { gilbertLynch } from '@dsys/theorems';
+ *
+ * declare const system: System<Vocabulary, string>;
+ * console.log(gilbertLynch(system, { write: 'set 1', read: 'get', side: ['n1', 'n2'] }).broken);
+ * ```
+ */
 export function gilbertLynch<V extends Vocabulary, Op>(
   system: System<V, Op>,
   options: GilbertLynchOptions<Op>,
 ): Partition<Op> {
-  const { write, read, side, patienceMs = 60_000, maxSteps = 100_000, hint = hintIn } = optionsOf(options);
+  return withOptions('gilbertLynch', options, OPTION_NAMES, (resolved) => runSchedule(system, resolved));
+}
+
+function runSchedule<V extends Vocabulary, Op>(system: System<V, Op>, options: GilbertLynchOptions<Op>): Partition<Op> {
+  const { write, read, side, clientTimeoutMs = 60_000, maxSteps = 100_000, hint = hintIn } = options;
   if (typeof system?.protocol?.recover !== 'function') throw wrongType('system', 'a system of @dsys/sim', system);
   if (system.workload === undefined) throw wrongType('system.workload', 'the operations of clients', undefined);
   if (write === undefined || read === undefined)
@@ -71,25 +120,28 @@ export function gilbertLynch<V extends Vocabulary, Op>(
   for (const part of [near, far])
     if (!part.some((id) => acceptsClients(workload, id)))
       throw outOfRange('side', 'such that clients may ask a node on either side', side.join());
-  for (const [name, value] of Object.entries({ patienceMs, maxSteps }))
+  for (const [name, value] of Object.entries({ clientTimeoutMs, maxSteps }))
     if (!(Number.isSafeInteger(value) && value >= 1)) throw outOfRange(name, 'an integer from 1', value);
   checkFunction('hint', hint);
-  const client = { patienceMs, hint, mayRepeat: false };
+  const client = { clientTimeoutMs, hint, mayRepeat: false };
   const reader = { ...client, mayRepeat: true };
 
-  const whole = new CalmWorld(system, maxSteps);
+  const whole = new FaultFreeWorld(system, maxSteps);
   const before = request(whole, system.nodes, read, reader);
   request(whole, system.nodes, write, client);
-  // Some registers bring a write to all nodes after its answer, and some answer from a cache for a while.
+  // Some registers replicate asynchronously or serve cached values, so retry the read.
   let expected = before;
   for (let i = 0; i < 10 && same(before.value, expected.value); i++) {
-    whole.wait(patienceMs / 10);
+    whole.wait(clientTimeoutMs / 10);
     expected = request(whole, system.nodes, read, reader);
   }
   if (expected.outcome !== 'answered' || same(before.value, expected.value))
-    throw new TheoremsError('write-not-seen', 'With whole links a read does not show the write: choose another one.');
+    throw new TheoremsError(
+      'write-not-seen',
+      'Even without a partition, the read does not return the write: choose a write that changes the result.',
+    );
 
-  const parted = new CalmWorld(system, maxSteps);
+  const parted = new FaultFreeWorld(system, maxSteps);
   request(parted, system.nodes, read, reader); // The system elects a leader if it needs one.
   parted.part(new Set(near));
   const written = request(parted, near, write, client);
@@ -98,7 +150,7 @@ export function gilbertLynch<V extends Vocabulary, Op>(
   if (isStale && same(seen.value, expected.value))
     throw new TheoremsError(
       'not-by-messages',
-      'The read shows the write, and no message crossed: nodes share something else.',
+      'The read returned the write although no message crossed the partition. The nodes must not share state.',
     );
   const isSilent = written.outcome === 'silent' || seen.outcome === 'silent';
   const broken = isSilent ? 'unanswered' : isStale ? 'stale' : null;
@@ -106,38 +158,38 @@ export function gilbertLynch<V extends Vocabulary, Op>(
 }
 
 interface Client {
-  readonly patienceMs: number;
+  readonly clientTimeoutMs: number;
   readonly hint: (answer: unknown) => string | null;
-  /** Whether a request whose outcome nobody knows can be made again. A write could happen twice. */
+  /** Whether a request with an unknown outcome may be retried. A retried write could take effect twice. */
   readonly mayRepeat: boolean;
 }
 
-/** Between two rounds of refusals. */
+/** Delay between rounds of retries. */
 const PAUSE_MS = 100;
 
 /**
- * A client with these nodes in reach. It asks each of them once in a round, those that others name first: hints can lead in a circle. In the
- * next round another node may lead. It takes no for an answer when its patience is over.
+ * Sends a request to the reachable nodes. Each round tries every node once, hinted nodes first, because hints can form
+ * a cycle. Rounds repeat until the timeout, because the leader may change.
  */
 function request<V extends Vocabulary, Op>(
-  calm: CalmWorld<V, Op>,
+  simulation: FaultFreeWorld<V, Op>,
   nodes: readonly string[],
   op: Op,
-  { patienceMs, hint, mayRepeat }: Client,
+  { clientTimeoutMs, hint, mayRepeat }: Client,
 ): Request<Op> {
-  const open = nodes.filter((id) => calm.world.canAsk(id));
-  const until = calm.world.now + patienceMs * 1000;
+  const open = nodes.filter((id) => simulation.world.canAsk(id));
+  const until = simulation.world.now + clientTimeoutMs * 1000;
   let left = open;
   let node = open[0]!;
   for (;;) {
-    const heard: Heard | null = calm.ask(node, op, patienceMs);
+    const heard: Heard | null = simulation.ask(node, op, clientTimeoutMs);
     if (heard?.type === 'ok') return { op, node, outcome: 'answered', value: heard.value };
     if (heard === null || (heard.type === 'info' && !mayRepeat)) return { op, node, outcome: 'silent', value: null };
-    if (calm.world.now >= until)
+    if (simulation.world.now >= until)
       return { op, node, outcome: heard.type === 'info' ? 'silent' : 'refused', value: null };
     left = left.filter((id) => id !== node);
     if (left.length === 0) {
-      calm.wait(PAUSE_MS);
+      simulation.wait(PAUSE_MS);
       left = open;
     }
     const hinted = hint(heard.answer);

@@ -1,14 +1,14 @@
 /**
- * Impossibility theorems as functions: hand in a protocol of yours, and get the run that breaks it.
+ * The FLP and CAP impossibility results as executable checks that construct counterexamples for a protocol.
  *
  * @module
  */
 
-export type { Escape, Leader, Pause } from './assumptions.js';
+export type { Assumption, Leader, Pause } from './assumptions.js';
 export { type CheckLassoOptions, checkLasso } from './check-lasso.js';
 export { type Classification, type ClassifyOptions, classify } from './classify.js';
-export type { Limits, Way } from './configurations.js';
-export { type Consensus, type ConsensusVerdict, judgeConsensus } from './consensus.js';
+export type { Limits, Trace } from './configurations.js';
+export { type Consensus, type ConsensusVerdict, checkConsensus } from './consensus.js';
 export { type CoreSystemOptions, coreSystem, coresOf } from './core-system.js';
 export type { Decided, Decision } from './decisions.js';
 export { TheoremsError, type TheoremsErrorCode } from './errors.js';
@@ -20,8 +20,9 @@ export {
   type StoreRequest,
   type StoreStep,
   type StoreTrial,
-  type TryStoreOptions,
-  tryStore,
+  type StoreScenarioOptions,
+  runStoreScenario,
 } from './try-store.js';
 export { type Configuration, type Valencies, type ValencyOptions, valency } from './valency.js';
-export { type Property, type Trio, withoutOne } from './without-one.js';
+export { type Property, type Trio, protocolWithout } from './without-one.js';
+export { type Way, withoutOne, tryStore, type TryStoreOptions, judgeConsensus, type Escape } from './deprecated.js';

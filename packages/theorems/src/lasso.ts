@@ -1,16 +1,17 @@
 /**
- * A fair run that never decides, in finite words: a way to some configuration, and a loop from there back to it.
+ * Searches for a fair run that never decides, represented as a path followed by a loop.
  *
- *     initial ──► … ──► ●──► ● ──► ●          Once round, every message is delivered and every process has had its turn.
- *                       ▲          │          So nothing is wrong with the network: the order alone keeps
- *                       └── ● ◄────┘          the protocol undecided (Fischer, Lynch and Paterson 1985).
+ *     initial ──► … ──► ●──► ● ──► ●          In each turn, every message is delivered and every process steps.
+ *                       ▲          │          The order of events alone prevents a decision
+ *                       └── ● ◄────┘          (Fischer, Lynch and Paterson 1985).
  *
- * Ballots and the like grow for ever, so no state comes twice. `sameBut` says which states are the same but for that.
+ * If ballots grow without bound, no state repeats. `canonicalize` identifies the states that differ only in such
+ * counters.
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
-import { optionsOf } from '@dsys/codec';
-import { allowed, checkEscape, type Escape } from './assumptions.js';
-import { checkLasso } from './check-lasso.js';
+import { type OptionNames } from '@dsys/codec';
+import { allowed, checkAssumption, type Assumption } from './assumptions.js';
+import { replayLasso } from './check-lasso.js';
 import { checkedSystem, listOf } from './checked.js';
 import {
   type Configurations,
@@ -18,21 +19,40 @@ import {
   type Limits,
   limitsOf,
   tooManyStates,
-  wayTo,
+  traceTo,
 } from './configurations.js';
 import { TheoremsError } from './errors.js';
 import { fairLoop, type Undecided } from './fair-loop.js';
 import { initialOf } from './initial.js';
 import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.js';
-import { expectedRun, isLoop, knots, longestRun, type Steps } from './steps.js';
+import { expectedRun, isLoop, stronglyConnectedComponents, longestRun, type Steps } from './steps.js';
+import { withOptions } from './with-options.js';
 
-/** The rules, the limits, and what the protocol can rely on. */
+const OPTION_NAMES: OptionNames<LassoOptions<unknown>> = {
+  decided: true,
+  canonicalize: true,
+  fairActions: true,
+  assumption: true,
+  maxStates: true,
+  signal: true,
+  sameBut: 'canonicalize',
+  owed: 'fairActions',
+  under: 'assumption',
+};
+
+/** Options of {@link lasso}. */
 export interface LassoOptions<S> extends Rules<S>, Limits {
-  /** Something that the protocol can rely on. Default: nothing. */
-  readonly under?: Escape;
+  /**
+   * A restriction on the scheduler.
+   *
+   * @defaultValue none
+   */
+  readonly assumption?: Assumption;
+  /** @deprecated Use `assumption`. */
+  readonly under?: Assumption;
 }
 
-/** An infinite run: `path` once, then `loop` for ever. An empty loop is a run that has come to rest without a decision. */
+/** An infinite run: `path` once, then `loop` forever. An empty loop means that the run stops without a decision. */
 export interface Lasso {
   /** The number of the initial configuration. */
   readonly from: number;
@@ -40,24 +60,37 @@ export interface Lasso {
   readonly loop: readonly string[];
 }
 
-/** A fair run without a decision, or how long runs are. */
+/** The result of {@link lasso}. */
 export type LassoResult =
   | { readonly decides: false; readonly lasso: Lasso; readonly configurations: number }
   /**
-   * Every fair run decides; under a coin: with probability 1. `steps` is the longest run to a decision from any configuration, under
-   * a coin the expected one from the worst. Null where only fairness ends a run, so that no number bounds it. With `sameBut` the
-   * verdict rests on its word that such states behave alike.
+   * Every fair run decides, or does so with probability 1 under `coin`. `steps` is the length of the longest run from
+   * any configuration, or under `coin` the largest expected length. It is null if there is no finite bound. With
+   * `canonicalize`, the result assumes that merged states behave identically.
    */
   | { readonly decides: true; readonly steps: number | null; readonly configurations: number };
 
 /**
- * Finds a fair run without a decision, or tells that there is none. Under an escape it begins anywhere: in whatever the system came to
- * before it had a leader, a pause or a coin. Throws `TheoremsError` too-many-states where `maxStates` didn't suffice for either.
+ * Finds a fair run without a decision, or reports that none exists. An `assumption` only holds eventually, so the path
+ * to the loop may ignore it.
+ *
+ * @throws TheoremsError with the code `too-many-states` if `maxStates` is too low for either result.
+ * @example
+ * ```ts
+ * import { lasso } from '@dsys/theorems';
+ *
+ * const system = { initial: () => [0], next: (n: number) => [{ action: 'flip', state: 1 - n }] };
+ * console.log(lasso(system, { decided: () => null }).decides); // → false
+ * ```
  */
 export function lasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>): LassoResult {
-  const { under } = optionsOf(options);
+  return withOptions('lasso', options, OPTION_NAMES, (resolved) => findLasso(system, resolved));
+}
+
+function findLasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>): LassoResult {
+  const { assumption } = options;
   checkRules(options);
-  if (under !== undefined) checkEscape(under, 'leader', 'pause', 'coin');
+  if (assumption !== undefined) checkAssumption(assumption, 'leader', 'pause', 'coin');
   const { maxStates, signal } = limitsOf(options);
   const checked = checkedSystem(system);
   const run = new Undeciding(checked, options);
@@ -66,79 +99,81 @@ export function lasso<S>(system: TransitionSystem<S>, options: LassoOptions<S>):
     ...options,
     note: (state) => ({
       isDecided: isDecided(options, state),
-      owed: options.owed === undefined ? null : listOf('the result of owed', options.owed(state)),
+      owed: options.fairActions === undefined ? null : listOf('the result of fairActions', options.fairActions(state)),
     }),
     symmetry: run.text,
   });
   const configurations = found.notes.length;
   const lassoAt = (id: number, loop: readonly string[]): LassoResult => {
-    const right = { ...wayTo(found, id), loop };
-    const { under: _, ...rules } = options;
-    const wrong = checkLasso(system, right, {
+    const right = { ...traceTo(found, id), loop };
+    const { assumption: _, under: _under, ...rules } = options;
+    const wrong = replayLasso(system, right, {
       ...{ ...rules, turns: 2 },
-      ...(under !== undefined && under.type !== 'coin' && { under }),
+      ...(assumption !== undefined && assumption.type !== 'coin' && { assumption }),
     });
     if (wrong !== null) throw notRepeatable(wrong);
     return { decides: false, lasso: right, configurations };
   };
-  const places = found.actions.map((actions) => allowed(actions, under));
+  const places = found.actions.map((actions) => allowed(actions, assumption));
   const isAtRest = (id: number): boolean => {
     const { isDecided, owed } = found.notes[id]!;
     return !isDecided && !places[id]!.some((place) => owed?.includes(found.actions[id]![place]!) ?? true);
   };
   for (let id = 0; id < found.visited; id++) if (isAtRest(id)) return lassoAt(id, []);
   const steps: Steps = found.next.map((next, id) => places[id]!.map((place) => next[place]!));
-  const sets = knots(steps);
-  // Those that are reached soonest come first, and each has its own soonest at its head.
-  const loops = sets.filter((knot) => isLoop(knot, steps)).map((knot) => [...knot].sort((a, b) => a - b));
+  const sets = stronglyConnectedComponents(steps);
+  // Sort the components, and the states within each, by discovery order.
+  const loops = sets
+    .filter((component) => isLoop(component, steps))
+    .map((component) => [...component].sort((a, b) => a - b));
   loops.sort(([a], [b]) => a! - b!);
-  for (const knot of loops) {
-    if (under?.type === 'coin' && hasWayOut(knot, steps)) continue;
-    const round = roundOf(run, found, knot, { maxStates, signal });
+  for (const component of loops) {
+    if (assumption?.type === 'coin' && hasWayOut(component, steps)) continue;
+    const round = roundOf(run, found, component, { maxStates, signal });
     if (round !== null) return lassoAt(round.start, round.loop);
   }
   if (!found.isComplete) throw tooManyStates(maxStates);
-  if (under?.type === 'coin') return { decides: true, steps: expectedRun(steps, sets.flat()), configurations };
+  if (assumption?.type === 'coin') return { decides: true, steps: expectedRun(steps, sets.flat()), configurations };
   return { decides: true, steps: loops.length > 0 ? null : longestRun(steps, sets.flat()), configurations };
 }
 
-/** States that are visited to make a loop shorter that is there already. */
+/** State budget for shortening a loop that has already been found. */
 const POLISH = 5_000;
 
 /**
- * A fair loop among configurations that all lead to one another. One that passes all of them and takes all their steps is fair, if
- * any is: so where the first one has none, none has. Then others are tried for a shorter one, those that are reached soonest first.
+ * Finds a fair loop in a strongly connected component. If any loop in it is fair, so is one that covers the whole
+ * component, so testing the first state is sufficient. The other states are then tried for a shorter loop.
  */
 function roundOf<S>(
   run: Undeciding<S>,
   found: Configurations<unknown>,
-  knot: readonly number[],
+  component: readonly number[],
   { maxStates, signal }: { readonly maxStates: number; readonly signal: AbortSignal | undefined },
 ): { readonly start: number; readonly loop: readonly string[] } | null {
-  const [first, ...others] = knot;
-  const room = { states: maxStates, signal };
-  const loop = fairLoop(run, run.stateAt(found, first!), room);
-  if (room.states < 0) throw tooManyStates(maxStates);
+  const [first, ...others] = component;
+  const budget = { states: maxStates, signal };
+  const loop = fairLoop(run, run.stateAt(found, first!), budget);
+  if (budget.states < 0) throw tooManyStates(maxStates);
   if (loop === null) return null;
   let best = { start: first!, loop };
-  room.states = POLISH;
+  budget.states = POLISH;
   for (const start of others) {
-    if (room.states <= 0) break;
-    const shorter = fairLoop(run, run.stateAt(found, start), room, best.loop.length - 1);
+    if (budget.states <= 0) break;
+    const shorter = fairLoop(run, run.stateAt(found, start), budget, best.loop.length - 1);
     if (shorter !== null) best = { start, loop: shorter };
   }
   return best;
 }
 
-function hasWayOut(knot: readonly number[], steps: Steps): boolean {
-  const members = new Set(knot);
-  return knot.some((id) => steps[id]!.some((to) => !members.has(to)));
+function hasWayOut(component: readonly number[], steps: Steps): boolean {
+  const members = new Set(component);
+  return component.some((id) => steps[id]!.some((to) => !members.has(to)));
 }
 
 const notRepeatable = (wrong: string): TheoremsError =>
-  new TheoremsError('not-repeatable', `The run that was found can't be walked again: ${wrong}.`);
+  new TheoremsError('not-repeatable', `The run that was found can't be replayed: ${wrong}.`);
 
-/** The system up to its decisions, under an escape. */
+/** The system restricted to undecided states and to the steps that the assumption allows. */
 class Undeciding<S> implements Undecided<S> {
   readonly text: (state: S) => string;
   private readonly system: TransitionSystem<S>;
@@ -150,7 +185,7 @@ class Undeciding<S> implements Undecided<S> {
     this.text = textBy(system, options);
   }
 
-  /** The steps without an escape. A decision ends the run. */
+  /** Returns the steps without the assumption. A decision ends the run. */
   free(state: S): Iterable<Transition<S>> {
     return isDecided(this.options, state) ? [] : this.system.next(state);
   }
@@ -159,19 +194,19 @@ class Undeciding<S> implements Undecided<S> {
     const steps = [...this.system.next(state)];
     const places = allowed(
       steps.map(({ action }) => action),
-      this.options.under,
+      this.options.assumption,
     );
     return places.map((place) => steps[place]!).filter((step) => !isDecided(this.options, step.state));
   }
 
   owed(state: S): string[] {
     const possible = [...this.system.next(state)].map(({ action }) => action);
-    return owedIn(this.options, state, possible, this.options.under);
+    return owedIn(this.options, state, possible, this.options.assumption);
   }
 
-  /** Walks there: the graph keeps no states. */
+  /** Recomputes a state by replaying its path, because the graph stores no states. */
   stateAt(found: Configurations<unknown>, id: number): S {
-    const { from, path } = wayTo(found, id);
+    const { from, path } = traceTo(found, id);
     let { state } = initialOf(this.system, from, this.text)!;
     for (const action of path) {
       const step = [...this.system.next(state)].find((each) => each.action === action);

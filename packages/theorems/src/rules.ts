@@ -1,47 +1,61 @@
-/** The rules that a run is judged by, and how they read a state. */
+/** Decisions, state equivalence and fairness. */
 import type { TransitionSystem } from '@dsys/check';
 import { wrongType } from '@dsys/codec';
-import { allowed, type Escape } from './assumptions.js';
+import { allowed, type Assumption } from './assumptions.js';
 import { listOf } from './checked.js';
 import { checkFunction } from './configurations.js';
 import { type Decided, valuesIn } from './decisions.js';
 
-/** The rules that a run is judged by. */
+/** The options that {@link lasso} and {@link checkLasso} share. */
 export interface Rules<S> {
+  /** Returns the decision in a state. */
   readonly decided: Decided<S>;
-  /** Equal texts for states that behave alike, such as those with other numbers of ballots. Default: the whole state. */
+  /**
+   * Returns the same string for states that behave identically, such as states that differ only in ballot numbers.
+   *
+   * @defaultValue the whole state
+   */
+  readonly canonicalize?: (state: S) => string;
+  /** @deprecated Use `canonicalize`. */
   readonly sameBut?: (state: S) => string;
   /**
-   * The actions that must happen sometime if they stay possible, by name: deliveries, and steps of processes that don't crash.
-   * Default: all that can happen.
+   * Returns the actions that must eventually happen if they stay enabled (weak fairness), such as deliveries and steps
+   * of correct processes.
+   *
+   * @defaultValue all enabled actions
    */
+  readonly fairActions?: (state: S) => Iterable<string>;
+  /** @deprecated Use `fairActions`. */
   readonly owed?: (state: S) => Iterable<string>;
 }
 
-/** Throws `TypeError` for rules that are no functions. */
-export function checkRules<S>({ decided, sameBut, owed }: Rules<S>): void {
+/** Throws `TypeError` if a rule is not a function. */
+export function checkRules<S>({ decided, canonicalize, fairActions }: Rules<S>): void {
   checkFunction('decided', decided);
-  if (sameBut !== undefined) checkFunction('sameBut', sameBut);
-  if (owed !== undefined) checkFunction('owed', owed);
+  if (canonicalize !== undefined) checkFunction('canonicalize', canonicalize);
+  if (fairActions !== undefined) checkFunction('fairActions', fairActions);
 }
 
 export const isDecided = <S>({ decided }: Pick<Rules<S>, 'decided'>, state: S): boolean =>
   valuesIn(decided(state)).length > 0;
 
-/** The text by which states count as one. A decision is part of it, whatever `sameBut` leaves out. */
+/**
+ * Returns the state equivalence function. It always distinguishes decided from undecided states, even if `canonicalize`
+ * does not.
+ */
 export function textBy<S>(system: TransitionSystem<S>, rules: Rules<S>): (state: S) => string {
-  const { sameBut } = rules;
-  if (sameBut === undefined) return (state) => system.fingerprint!(state);
+  const { canonicalize } = rules;
+  if (canonicalize === undefined) return (state) => system.fingerprint!(state);
   return (state) => {
-    const text = sameBut(state);
-    if (typeof text !== 'string') throw wrongType('the result of sameBut', 'a string', text);
+    const text = canonicalize(state);
+    if (typeof text !== 'string') throw wrongType('the result of canonicalize', 'a string', text);
     return `${isDecided(rules, state) ? 'decided' : 'open'} ${text}`;
   };
 }
 
-/** The actions that are owed in a state where these are possible. One that can't happen under the escape is not owed either. */
-export function owedIn<S>(rules: Rules<S>, state: S, possible: readonly string[], under?: Escape): string[] {
-  const may = allowed(possible, under).map((place) => possible[place]!);
-  if (rules.owed === undefined) return may;
-  return listOf('the result of owed', rules.owed(state)).filter((action) => may.includes(action));
+/** Returns the enabled actions that fairness requires and the assumption allows. */
+export function owedIn<S>(rules: Rules<S>, state: S, possible: readonly string[], assumption?: Assumption): string[] {
+  const may = allowed(possible, assumption).map((place) => possible[place]!);
+  if (rules.fairActions === undefined) return may;
+  return listOf('the result of fairActions', rules.fairActions(state)).filter((action) => may.includes(action));
 }

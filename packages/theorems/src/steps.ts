@@ -1,13 +1,13 @@
-/** Questions about a graph of steps in which some configurations are ends: its loops, and how long its runs are. */
+/** Graph algorithms for cycles and run lengths. */
 
-/** For each configuration the numbers of those that follow it. An end has none. */
+/** The successors of each configuration. A terminal configuration has none. */
 export type Steps = readonly (readonly number[])[];
 
 /**
- * The sets of configurations that can all be reached from one another (Tarjan 1972). Each run that never ends stays in one of
- * them for good. A set comes before those that lead to it. Without recursion: a run has more steps than a stack has room.
+ * Returns the strongly connected components (Tarjan 1972) in reverse topological order. Every infinite run eventually
+ * stays in one of them. Iterative, because a long run would overflow the call stack.
  */
-export function knots(steps: Steps): number[][] {
+export function stronglyConnectedComponents(steps: Steps): number[][] {
   const found: number[][] = [];
   const order = new Int32Array(steps.length).fill(-1);
   const lowest = new Int32Array(steps.length);
@@ -35,19 +35,19 @@ export function knots(steps: Steps): number[][] {
       const before = trail.at(-1);
       if (before !== undefined) lowest[before.id] = Math.min(lowest[before.id]!, lowest[at.id]!);
       if (lowest[at.id] !== order[at.id]) continue;
-      const knot = open.splice(open.lastIndexOf(at.id));
-      for (const id of knot) isOpen[id] = 0;
-      found.push(knot);
+      const component = open.splice(open.lastIndexOf(at.id));
+      for (const id of component) isOpen[id] = 0;
+      found.push(component);
     }
   }
   return found;
 }
 
-/** Whether a run can stay in the set for ever: a single configuration needs a step to itself. */
-export const isLoop = (knot: readonly number[], steps: Steps): boolean =>
-  knot.length > 1 || steps[knot[0]!]!.includes(knot[0]!);
+/** Returns whether the component contains a cycle. */
+export const isLoop = (component: readonly number[], steps: Steps): boolean =>
+  component.length > 1 || steps[component[0]!]!.includes(component[0]!);
 
-/** The longest run, in steps. Only for steps without loops; `inOrder` has each configuration after those that it leads to. */
+/** Returns the length of the longest run in an acyclic graph. `inOrder` must be in reverse topological order. */
 export function longestRun(steps: Steps, inOrder: Iterable<number>): number {
   const lengths = new Int32Array(steps.length);
   let longest = 0;
@@ -58,16 +58,16 @@ export function longestRun(steps: Steps, inOrder: Iterable<number>): number {
   return longest;
 }
 
-/** Most steps that `expectedRun` looks at, over and over: some seconds. */
-const MOST_LOOKS = 1_000_000_000;
+/** Work limit of `expectedRun`, which corresponds to a few seconds. */
+const MAX_VISITS = 1_000_000_000;
 
 /**
- * The expected length of a run whose steps are drawn, from the worst configuration; null when that takes too long to find. An end
- * must be within reach of each configuration. Value iteration: each length is one step more than the average of the next ones.
+ * Returns the largest expected run length under uniformly random steps, by value iteration. Returns null if it does not
+ * converge within the work limit. Every configuration must be able to reach a terminal one.
  */
 export function expectedRun(steps: Steps, inOrder: readonly number[]): number | null {
   const lengths = new Float64Array(steps.length);
-  for (let looks = 0; looks < MOST_LOOKS; looks += steps.length) {
+  for (let looks = 0; looks < MAX_VISITS; looks += steps.length) {
     let change = 0;
     let longest = 0;
     for (const id of inOrder) {

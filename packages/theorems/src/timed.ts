@@ -1,14 +1,14 @@
 /**
- * A world in which messages take time, so that latencies can be read off. Disks and state machines answer within a millisecond, timers
- * run out when they are due, and nothing is lost but what meets a cut.
+ * A simulation with message delays, for measuring latency. Disks and state machines respond within a millisecond,
+ * timers fire on time, and only cut links lose messages.
  *
- *     client ── beside n1 ──► n1 ──delay──► n2        A client that asks another node than its own waits for one delay more each way.
+ *     client at n1 ──► n1 ──delay──► n2        A request to a remote node takes one extra delay in each direction.
  */
 import { between, type Random, type Vocabulary } from '@dsys/core';
 import { named, type SimNode, type System, type Watcher, World } from '@dsys/sim';
 import { TheoremsError } from './errors.js';
 
-/** An answer as a client saw it, and as the protocol gave it. */
+/** A response, both as the workload interprets it and as the protocol returned it. */
 export interface Heard {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value: unknown;
@@ -26,10 +26,10 @@ const APPLY_US = 10;
 export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
   readonly world: World<V, Op>;
   readonly delayUs: number;
-  /** In order. */
+  /** Pending events, sorted by time. */
   private readonly agenda: Due[] = [];
   private readonly waiting = new Map<number, (heard: Heard) => void>();
-  /** Draws how long each message takes. Null: all take the same. */
+  /** Source of random extra delays, or null for a constant delay. */
   private readonly random: Random | null;
   private stepsLeft: number;
   private readonly maxSteps: number;
@@ -46,7 +46,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
       this.answer = answer;
       return workload.outcome(op, answer, machine);
     };
-    // Monitors would end the run at the very answer that it is about.
+    // Disable monitors, which would end the run at the stale response that is being demonstrated.
     const watched = { ...system, monitors: [], workload: { ...workload, outcome } };
     this.world = new World<V, Op>(watched, { network: 'unnamed', recordHistory: false });
     this.world.watcher = this;
@@ -57,7 +57,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
     return this.world.now / 1_000;
   }
 
-  /** Cuts all links between these nodes and the others, and heals all else. */
+  /** Cuts all links between these nodes and the others, and heals all other links. */
   part(side: ReadonlySet<string>): void {
     const ids = [...this.world.nodes.keys()];
     for (const from of ids)
@@ -66,7 +66,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
           this.world.perform(named({ type: side.has(from) === side.has(to) ? 'heal' : 'cut', from, to }));
   }
 
-  /** Has a client ask this node. A node that never answers never calls back. */
+  /** Sends a request to a node. If the node never responds, `then` is never called. */
   ask(node: string, op: Op, then: (heard: Heard) => void): void {
     const client = ++this.clients;
     this.waiting.set(client, then);
@@ -80,7 +80,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
     this.agenda.splice(place, 0, { at, run });
   }
 
-  /** Lets things happen until this is true. */
+  /** Runs the simulation until the predicate is true. */
   until(isOver: () => boolean): void {
     while (!isOver()) this.next();
   }
@@ -104,11 +104,11 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
       throw new TheoremsError('broken-invariant', `"${broken.invariant}" is broken: ${broken.detail}`);
   }
 
-  // ---- The world tells what it has begun ----
+  // ---- Watcher callbacks ----
 
   sent(frame: Parameters<Watcher<V>['sent']>[0]): void {
     const { random, delayUs } = this;
-    // One message in three is late, so that copies differ while the quick ones have confirmed a write already.
+    // Delay one message in three, so that slow replicas lag after a write has been acknowledged.
     const times = random === null || between(random, 1, 3) > 1 ? 1 : between(random, 2, 8);
     this.after(delayUs * times, () => {
       if (this.world.canDeliver(frame)) this.world.deliver(frame);
@@ -127,7 +127,7 @@ export class TimedWorld<V extends Vocabulary, Op> implements Watcher<V> {
     this.complete('snapshot', node, FLUSH_US);
   }
 
-  /** Deadlines are looked at before each step. */
+  /** Nothing to do, because deadlines are read before each step. */
   stepped(): void {
     return undefined;
   }

@@ -1,74 +1,128 @@
-/**
- * Requests to a store, one after the other, and cuts in its network between them. The history that clients see is judged: could it have
- * come from one copy?
- */
+/** Runs scripted requests and partitions against a store, and checks the history for linearizability. */
 import { type HistoryEvent, linearizable, register } from '@dsys/check';
-import { optionsOf, outOfRange, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, type Vocabulary } from '@dsys/core';
 import type { System } from '@dsys/sim';
 import { checkFunction } from './configurations.js';
 import { hintIn } from './gilbert-lynch.js';
 import { type Heard, TimedWorld } from './timed.js';
+import { withOptions } from './with-options.js';
 
-/** A store as an experiment asks it: one register of a system. */
+const OPTION_NAMES: OptionNames<StoreScenarioOptions> = {
+  delayMs: true,
+  clientTimeoutMs: true,
+  seed: true,
+  maxSteps: true,
+  hint: true,
+  patienceMs: 'clientTimeoutMs',
+};
+
+/** One register of a simulated system. */
 export interface Store<V extends Vocabulary, Op> {
-  /** Its workload says how a node is asked, and what an answer means. The value of a read is the number, or null. */
+  /** The system. Its workload must report the result of a read as the written number, or null. */
   readonly system: System<V, Op>;
-  /** The operation that writes this number. Each write has a higher number than those before it. */
+  /** Returns the operation that writes this number. Numbers increase with each write. */
   write(value: number): Op;
   /** The operation that reads the number. */
   read(): Op;
 }
 
-/** One step of an experiment. */
+/** One step of a scenario. */
 export type StoreStep =
-  /** A client beside this node writes the next number: 1, 2, 3 … */
+  /** A client at this node writes the next number, starting at 1. */
   | { readonly write: string }
   | { readonly read: string }
-  /** From now on nothing passes between these nodes and the others. An empty list heals the network. */
+  /** Partitions these nodes from the others. An empty list heals the network. */
   | { readonly cut: readonly string[] }
   | { readonly waitMs: number };
 
-/** How an experiment is run. */
-export interface TryStoreOptions {
-  /** How long a message takes from one node to another. Default 25. */
+/** Options of {@link runStoreScenario}. */
+export interface StoreScenarioOptions {
+  /**
+   * One-way message delay in virtual milliseconds.
+   *
+   * @defaultValue 25
+   */
   readonly delayMs?: number;
-  /** How long a client waits for an answer. Default 5,000. */
+  /**
+   * Request timeout in virtual milliseconds.
+   *
+   * @defaultValue 5,000
+   */
+  readonly clientTimeoutMs?: number;
+  /** @deprecated Use `clientTimeoutMs`. */
   readonly patienceMs?: number;
-  /** Draws which messages are late, and by how much: one in three takes 2 to 8 times as long. Default: all are on time. */
+  /**
+   * Seed for random delays, which make one message in three take 2 to 8 times as long.
+   *
+   * @defaultValue none: all messages take `delayMs`
+   */
   readonly seed?: number;
-  /** Most steps of the world. Default 200,000. */
+  /**
+   * Maximum number of simulation steps.
+   *
+   * @defaultValue 200,000
+   */
   readonly maxSteps?: number;
-  /** Reads from a refusal which node to ask instead. Default: its field `hint` or `leader`, if that is a node. */
+  /**
+   * Extracts the node to retry at from a rejection.
+   *
+   * @defaultValue the response's `hint` or `leader` field
+   */
   readonly hint?: (answer: unknown) => string | null;
 }
 
-/** A request, and what became of it. */
+/** A request and its outcome. */
 export interface StoreRequest {
-  /** The node beside which the client stands. */
+  /** The node at which the client runs. */
   readonly node: string;
   readonly f: 'write' | 'read';
-  /** The number that was written or read. Null: nothing was there, or there is no answer. */
+  /** The number that was written or read. Null if the register was empty or the read was not answered. */
   readonly value: number | null;
-  /** `refused`: nodes said no until the client lost its patience. `silent`: no answer, or a write that may have happened. */
+  /**
+   * `refused` means that the nodes rejected it until the timeout. `silent` means no response, or a write with an
+   * unknown outcome.
+   */
   readonly outcome: 'answered' | 'refused' | 'silent';
-  /** By the world's time. */
+  /** Start time in virtual milliseconds. */
   readonly fromMs: number;
+  /** Latency in virtual milliseconds. */
   readonly tookMs: number;
 }
 
-/** All requests, and whether they fit together. */
+/** A history and its linearizability verdict. */
 export interface StoreTrial {
   readonly requests: readonly StoreRequest[];
-  /** A few requests that can't have come from one copy, or null where the whole history can. */
+  /** A few requests that cannot be linearized, or null if the history is linearizable. */
   readonly contradiction: readonly StoreRequest[] | null;
 }
 
-/** See the top of `try-store.ts`. Throws `RangeError` or `TypeError` naming the option, and `TheoremsError`. */
-export function tryStore<V extends Vocabulary, Op>(
+/**
+ * Runs a sequence of requests, partitions and waits against a store, and checks the history for linearizability.
+ *
+ * @throws TypeError or RangeError if a step or an option is invalid.
+ * @throws TheoremsError if a node fails or `maxSteps` is reached.
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { runStoreScenario, type Store } from '@dsys/theorems';
+ *
+ * declare const store: Store<Vocabulary, string>;
+ * const { contradiction } = runStoreScenario(store, [{ cut: ['n3'] }, { write: 'n1' }, { read: 'n3' }]);
+ * ```
+ */
+export function runStoreScenario<V extends Vocabulary, Op>(
   store: Store<V, Op>,
   steps: readonly StoreStep[],
-  options: TryStoreOptions = {},
+  options: StoreScenarioOptions = {},
+): StoreTrial {
+  return withOptions('runStoreScenario', options, OPTION_NAMES, (resolved) => runSteps(store, steps, resolved));
+}
+
+function runSteps<V extends Vocabulary, Op>(
+  store: Store<V, Op>,
+  steps: readonly StoreStep[],
+  options: StoreScenarioOptions,
 ): StoreTrial {
   const settings = settingsOf(store, options);
   if (!Array.isArray(steps)) throw wrongType('steps', 'a list of steps', steps);
@@ -82,11 +136,11 @@ export function tryStore<V extends Vocabulary, Op>(
   return clients.trial();
 }
 
-export type Settings = Required<Omit<TryStoreOptions, 'seed'>>;
+export type Settings = Required<Omit<StoreScenarioOptions, 'seed' | 'patienceMs'>>;
 
 /** Checks the store, and fills in the defaults. */
-export function settingsOf<V extends Vocabulary, Op>(store: Store<V, Op>, options: TryStoreOptions): Settings {
-  const { delayMs = 25, patienceMs = 5_000, maxSteps = 200_000, hint = hintIn } = optionsOf(options);
+export function settingsOf<V extends Vocabulary, Op>(store: Store<V, Op>, options: StoreScenarioOptions): Settings {
+  const { delayMs = 25, clientTimeoutMs = 5_000, maxSteps = 200_000, hint = hintIn } = options;
   if (typeof store !== 'object' || store === null) throw wrongType('store', '{ system, write, read }', store);
   const { system } = store;
   if (typeof system?.protocol?.recover !== 'function') throw wrongType('store.system', 'a system of @dsys/sim', system);
@@ -95,14 +149,14 @@ export function settingsOf<V extends Vocabulary, Op>(store: Store<V, Op>, option
   checkFunction('store.write', store.write);
   checkFunction('store.read', store.read);
   checkFunction('hint', hint);
-  for (const [name, value] of Object.entries({ delayMs, patienceMs, maxSteps })) checkCount(name, value, 1);
-  return { delayMs, patienceMs, maxSteps, hint };
+  for (const [name, value] of Object.entries({ delayMs, clientTimeoutMs, maxSteps })) checkCount(name, value, 1);
+  return { delayMs, clientTimeoutMs, maxSteps, hint };
 }
 
-/** Between two rounds of refusals. */
+/** Delay between rounds of retries. */
 const PAUSE_US = 100_000;
 
-/** Clients beside the nodes of one world, and their history. */
+/** Simulated clients and their history. */
 export class Clients<V extends Vocabulary, Op> {
   private readonly store: Store<V, Op>;
   private readonly settings: Settings;
@@ -142,12 +196,12 @@ export class Clients<V extends Vocabulary, Op> {
     return request!;
   }
 
-  /** Lets things happen until this is true. */
+  /** Runs the simulation until the predicate is true. */
   until(isOver: () => boolean): void {
     this.timed.until(isOver);
   }
 
-  /** Begins the history anew. Every node gives the number that was written last. */
+  /** Clears the history. Every node must already return the latest write. */
   forget(): void {
     this.requests.length = 0;
     this.history.length = 0;
@@ -155,7 +209,7 @@ export class Clients<V extends Vocabulary, Op> {
   }
 
   trial(): StoreTrial {
-    // All writes differ, so that there is a verdict for a history of any length.
+    // All writes are distinct, so the checker reaches a verdict for any length.
     const verdict = linearizable(this.history, { ...register, init: this.first });
     const contradiction =
       verdict.verdict === 'illegal'
@@ -165,8 +219,8 @@ export class Clients<V extends Vocabulary, Op> {
   }
 
   /**
-   * The client asks its own node first, then the node that a refusal names, then the others in its reach. It begins again after a pause
-   * until its patience is over. A write of which nobody knows the end is not repeated: it could happen twice.
+   * Tries the local node, then a hinted node, then the other reachable nodes, and repeats after a delay until the
+   * timeout. A write with an unknown outcome is not retried, because it could take effect twice.
    */
   ask(f: StoreRequest['f'], node: string, then: (request: StoreRequest) => void): void {
     const { timed, store, settings, history, requests } = this;
@@ -209,14 +263,14 @@ export class Clients<V extends Vocabulary, Op> {
     };
     requests.length++;
     history.push({ process, type: 'invoke', f, value: given });
-    timed.after(settings.patienceMs * 1_000, () =>
-      // A write that is under way may still happen.
+    timed.after(settings.clientTimeoutMs * 1_000, () =>
+      // A pending write may still take effect.
       end(wasRefused && !(isPending && f === 'write') ? 'refused' : 'silent', null),
     );
     if (open.length > 0) attempt(open[0]!, open);
   }
 
-  /** Text and numbers that the workload made up would look like old values. */
+  /** Rejects values that were never written, which would otherwise look like stale reads. */
   private checkedRead(read: unknown): number | null {
     if (read === null) return null;
     const isWritten = Number.isSafeInteger(read) && (read as number) >= 1 && (read as number) <= this.written;

@@ -5,12 +5,12 @@
  *     bivalent ──► bivalent ──► bivalent ──► critical ─┬─► 0-valent ──► 0 is decided
  *                                                      └─► 1-valent ──► 1 is decided
  *
- * An adversary that chooses the next step can keep a system undecided as long as it is bivalent. The theorem says that there is a first
- * bivalent configuration, and always a way on to another one. A critical configuration has no such way: every step settles
- * the value. Protocols have one only where something is bounded, such as the number of ballots.
+ * An adversarial scheduler can prevent a decision as long as the system is bivalent. FLP shows that there is a
+ * bivalent initial configuration, and that another bivalent one is always reachable. From a critical configuration,
+ * every step settles the value. It exists only if something is bounded, such as the number of ballots.
  */
 import type { TransitionSystem } from '@dsys/check';
-import { optionsOf, wrongType } from '@dsys/codec';
+import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { checkedSystem } from './checked.js';
 import {
   type Configurations,
@@ -19,13 +19,16 @@ import {
   type Limits,
   limitsOf,
   tooManyStates,
-  wayTo,
+  traceTo,
 } from './configurations.js';
 import { Ballot, type Decided, type Decision } from './decisions.js';
 import { TheoremsError } from './errors.js';
 
-/** How a state is read, and the limits. */
+const OPTION_NAMES: OptionNames<ValencyOptions<unknown>> = { decided: true, maxStates: true, signal: true };
+
+/** Options of {@link valency}. */
 export interface ValencyOptions<S> extends Limits {
+  /** Returns the decision in a state. */
   readonly decided: Decided<S>;
 }
 
@@ -39,33 +42,53 @@ export interface Configuration {
   readonly steps: readonly { readonly action: string; readonly valency: readonly Decision[] }[];
 }
 
-/** How many configurations there are of each kind, and some of them. */
+/** The result of {@link valency}. */
 export interface Valencies {
+  /** Total number of configurations. */
   readonly configurations: number;
-  /** From these, two or more values can still be decided. */
+  /** Number of configurations from which two or more values can be decided. */
   readonly bivalent: number;
-  /** From these, only one value can be decided; by value. */
+  /** Number of configurations from which exactly one value can be decided, by value. */
   readonly univalent: ReadonlyMap<Decision, number>;
-  /** From these, no value can be decided any more. */
+  /** Number of configurations from which no value can be decided. */
+  readonly undecidable: number;
+  /** @deprecated Use `undecidable`. */
   readonly hopeless: number;
+  /** Number of configurations that contain a decision. */
   readonly decided: number;
-  /** In these, two values are decided. */
+  /** Number of configurations that contain different decisions. */
   readonly disagreeing: number;
-  /** These are bivalent, and each of their steps settles the value. */
+  /** Number of bivalent configurations whose every step settles the value. */
   readonly critical: number;
+  /** The initial configurations. */
   readonly initial: readonly Configuration[];
   /** The critical configuration that is reached in the fewest steps. */
   readonly firstCritical: Configuration | null;
-  /** The configuration at the end of a path, from initial configuration number `from` (default 0). Throws `TheoremsError` no-such-step. */
+  /**
+   * Returns the configuration at the end of a path from initial configuration `from` (default 0). Throws a
+   * {@link TheoremsError} with the code `no-such-step` for an invalid path.
+   */
   after(path: readonly string[], from?: number): Configuration;
 }
 
 /**
- * Finds the valency of every configuration. It takes some hundred bytes for each, and refuses systems with more than
- * `maxStates` with `TheoremsError` too-many-states.
+ * Computes the valency of every configuration: the set of values that can still be decided from it. Each configuration
+ * takes a few hundred bytes.
+ *
+ * @throws TheoremsError with the code `too-many-states` if the system exceeds `maxStates`.
+ * @example
+ * ```ts
+ * import { valency } from '@dsys/theorems';
+ *
+ * const choice = {
+ *   initial: () => [''],
+ *   next: (state: string) => (state === '' ? ['a', 'b'].map((value) => ({ action: value, state: value })) : []),
+ * };
+ * console.log(valency(choice, { decided: (state) => state || null }).critical); // → 1
+ * ```
  */
 export function valency<S>(system: TransitionSystem<S>, options: ValencyOptions<S>): Valencies {
-  const { decided } = optionsOf(options);
+  const { decided } = resolveOptions('valency', options, OPTION_NAMES);
   checkFunction('decided', decided);
   const { maxStates } = limitsOf(options);
   const ballot = new Ballot();
@@ -78,6 +101,7 @@ class Finding implements Valencies {
   readonly configurations: number;
   readonly bivalent: number = 0;
   readonly univalent: Map<Decision, number> = new Map();
+  readonly undecidable: number = 0;
   readonly hopeless: number = 0;
   readonly decided: number = 0;
   readonly disagreeing: number = 0;
@@ -96,7 +120,7 @@ class Finding implements Valencies {
       const bits = this.bits[id]!;
       if (own !== 0) this.decided++;
       if (isSeveral(own)) this.disagreeing++;
-      if (bits === 0) this.hopeless++;
+      if (bits === 0) this.hopeless = ++this.undecidable;
       else if (isSeveral(bits)) this.bivalent++;
       else {
         const [value] = ballot.valuesOf(bits);
@@ -126,7 +150,7 @@ class Finding implements Valencies {
     return { ...this.configuration(id), path: [...path], from };
   }
 
-  /** Steps that change nothing settle nothing either. */
+  /** Self-loops are ignored. */
   private isCritical(id: number): boolean {
     if (!isSeveral(this.bits[id]!)) return false;
     const others = this.found.next[id]!.filter((after) => after !== id);
@@ -138,7 +162,7 @@ class Finding implements Valencies {
     const steps = next[id]!.flatMap((after, step) =>
       after === id ? [] : [{ action: actions[id]![step]!, valency: this.valencyOf(after) }],
     );
-    return { valency: this.valencyOf(id), ...wayTo(this.found, id), steps };
+    return { valency: this.valencyOf(id), ...traceTo(this.found, id), steps };
   }
 
   private valencyOf(id: number): Decision[] {
@@ -149,8 +173,8 @@ class Finding implements Valencies {
 const isSeveral = (bits: number): boolean => (bits & (bits - 1)) !== 0;
 
 /**
- * For each configuration the decisions of all that can be reached from it. Decisions are handed back from each configuration
- * to those before it, until nobody learns anything new: each is visited at most once for each value.
+ * Returns the decisions reachable from each configuration, by backward propagation to a fixed point. Each configuration
+ * is visited at most once per value.
  */
 function reachable({ notes, next }: Configurations<number>): Int32Array {
   const bits = Int32Array.from(notes);
@@ -167,7 +191,7 @@ function reachable({ notes, next }: Configurations<number>): Int32Array {
   return bits;
 }
 
-/** The steps by where they lead: those to configuration `id` come from `before[starts[id]..starts[id + 1])`. */
+/** Reverses the graph. The predecessors of `id` are `before[starts[id]..starts[id + 1])`. */
 function backwards(next: readonly (readonly number[])[]): { starts: Int32Array; before: Int32Array } {
   const starts = new Int32Array(next.length + 1);
   for (const those of next) for (const to of those) starts[to + 1]!++;

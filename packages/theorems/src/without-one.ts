@@ -1,4 +1,4 @@
-/** Three protocols for three processes, of which one may crash. Each gives up exactly one property of consensus, and keeps the two others. */
+/** Three protocols for three processes, of which one may crash. Each violates exactly one property of consensus. */
 import type { TransitionSystem } from '@dsys/check';
 import { outOfRange } from '@dsys/codec';
 import type { Consensus } from './consensus.js';
@@ -9,14 +9,14 @@ type Bit = 0 | 1;
 export interface Trio extends Consensus {
   readonly inputs: readonly (0 | 1)[];
   readonly decisions: readonly (0 | 1 | null)[];
-  /** The processes whose input each process knows, as bits. */
+  /** For each process, a bit mask of the processes whose inputs it knows. */
   readonly knows: readonly number[];
 }
 
 /** A property of consensus. */
 export type Property = 'agreement' | 'validity' | 'termination';
 
-/** The decision of a process by its own input and all those that it knows; null while it waits for more. */
+/** A process's decision, given its own input and the known inputs. Null means that it waits. */
 const RULES: Readonly<Record<Property, (own: Bit, known: readonly Bit[]) => Bit | null>> = {
   agreement: (own) => own,
   validity: () => 0,
@@ -25,8 +25,18 @@ const RULES: Readonly<Record<Property, (own: Bit, known: readonly Bit[]) => Bit 
 
 const PROCESSES = [0, 1, 2];
 
-/** The protocol that gives up this property. Throws `RangeError` for another word. */
-export function withoutOne(property: Property): TransitionSystem<Trio> {
+/**
+ * Returns a three-process consensus protocol that violates only this property.
+ *
+ * @throws RangeError if the property is unknown.
+ * @example
+ * ```ts
+ * import { checkConsensus, protocolWithout } from '@dsys/theorems';
+ *
+ * console.log(checkConsensus(protocolWithout('validity')).validity !== null); // → true
+ * ```
+ */
+export function protocolWithout(property: Property): TransitionSystem<Trio> {
   if (typeof property !== 'string' || !Object.hasOwn(RULES, property))
     throw outOfRange('property', 'agreement, validity or termination', property);
   const rule = RULES[property];

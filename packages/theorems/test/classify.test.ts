@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { multiPaxosStore, quorumStore, raftStore } from '../../../examples/classify/stores.js';
 import { systemOf } from '../../../examples/two-phase-commit/plain.js';
-import { classify, tryStore } from '../src/index.js';
+import { classify, runStoreScenario } from '../src/index.js';
 import { hasty, lagging, losing, storeOf } from './odd-stores.js';
 
 const linearizable = { rule: 'linearizable' };
@@ -24,7 +24,7 @@ test.each([
 test.each([
   ['Raft', raftStore, 111, 84],
   ['Multi-Paxos', multiPaxosStore, 115, 84],
-])('%s gives up the smaller side, and serves the larger one', (_name, store, ...times) => {
+])('%s is unavailable on the minority side and available on the majority side', (_name, store, ...times) => {
   const { cap, pacelc, side, parted, readMs, writeMs } = classify(store());
   expect([readMs, writeMs].map(Math.round)).toEqual(times);
   expect([cap, pacelc, side]).toEqual(['CP', 'PC/EC', ['n3']]);
@@ -32,27 +32,32 @@ test.each([
   expect(served).not.toContain(false);
 });
 
-test('one store, one cut: the reader that is alone gives the old value with R = 1, and no value with R = 2', () => {
+test('an isolated reader gets a stale value with R = 1, and no value with R = 2', () => {
   const steps = [{ write: 'n1' }, { waitMs: 100 }, { cut: ['n3'] }, { write: 'n1' }, { read: 'n3' }];
-  const hasty = tryStore(quorumStore({ r: 1, w: 1 }), steps);
+  const hasty = runStoreScenario(quorumStore({ r: 1, w: 1 }), steps);
   expect(hasty.requests.at(-1)).toMatchObject({ node: 'n3', f: 'read', value: 1, outcome: 'answered' });
   expect(hasty.contradiction?.map(({ f, value }) => `${f} ${value}`)).toEqual(['write 1', 'write 2', 'read 1']);
 
-  const careful = tryStore(quorumStore({ r: 2, w: 2 }), steps);
+  const careful = runStoreScenario(quorumStore({ r: 2, w: 2 }), steps);
   expect(careful.requests.at(-1)).toMatchObject({ value: null, outcome: 'refused', tookMs: 5_000 });
   expect(careful.contradiction).toBeNull();
 
-  const healed = tryStore(quorumStore({ r: 1, w: 1 }), [...steps, { cut: [] }, { waitMs: 20_000 }, { read: 'n3' }]);
+  const healed = runStoreScenario(quorumStore({ r: 1, w: 1 }), [
+    ...steps,
+    { cut: [] },
+    { waitMs: 20_000 },
+    { read: 'n3' },
+  ]);
   expect(healed.requests.at(-1)).toMatchObject({ value: 2, outcome: 'answered' });
 });
 
-test('an experiment gives the same each time, and another seed other latencies', () => {
+test('a scenario is deterministic, and another seed changes the latencies', () => {
   const requestsOf = (seed) => classify(quorumStore({ r: 2, w: 2 }), { seed }).whole.requests;
   expect(requestsOf(1)).toEqual(requestsOf(1));
   expect(requestsOf(1)).not.toEqual(requestsOf(2));
 });
 
-test('nodes that share a variable are no distributed store, and get no letters', () => {
+test('nodes that share a variable are not classified', () => {
   let shared = null;
   const plain = {
     ...{ name: 'shared', nodes: ['n1', 'n2'], begin: () => ({}), deadline: () => null },
@@ -72,43 +77,43 @@ test('nodes that share a variable are no distributed store, and get no letters',
 
 const code = (name) => expect.objectContaining({ code: name });
 
-test('a store that gives no answers on a good day gets no letters, however it fails', () => {
+test('a store that does not respond without a partition is not classified', () => {
   for (const effect of [null, 'refuse', 'unsure']) {
     const on = (state, { type, ref }) => [state, type === 'ask' && effect !== null ? [{ [effect]: ref }] : []];
     expect(() => classify(storeOf(on)), effect).toThrow(code('unanswered'));
   }
 });
 
-test('a store that is only slow gets no letters: clients would take it for one that gives up availability', () => {
+test('a store that is merely slow is not classified as unavailable', () => {
   expect(() => classify(raftStore(), { delayMs: 500 })).toThrow(code('unanswered'));
   // Requests are in time until messages are late.
-  const impatient = () => classify(quorumStore(linearizable), { patienceMs: 110, requests: 150 });
-  expect(impatient).toThrow(/of 151 requests have no answer: raise patienceMs/);
+  const impatient = () => classify(quorumStore(linearizable), { clientTimeoutMs: 110, requests: 150 });
+  expect(impatient).toThrow(/of 151 requests have no answer: raise clientTimeoutMs/);
 });
 
-test('a store that keeps nothing, and answers that are no numbers, are no old values', () => {
+test('lost writes and non-numeric results are errors, not stale reads', () => {
   expect(classify(hasty()).pacelc).toBe('PA/EL');
   expect(() => classify(hasty(() => null))).toThrow(code('write-not-seen'));
-  const read = (give) => () => tryStore(hasty(give), [{ write: 'n1' }, { read: 'n1' }]);
+  const read = (give) => () => runStoreScenario(hasty(give), [{ write: 'n1' }, { read: 'n1' }]);
   expect(read(String)).toThrow('the value of a read must be the number that was written, or null, got "1"');
   expect(read(() => 0)).toThrow('the value of a read must be a number that was written, 1..1, or null, got 0');
 });
 
-test('old values before the partition say nothing about it', () => {
+test('stale reads before the partition do not affect the result', () => {
   const { pacelc, parted } = classify(lagging);
   expect([pacelc, parted.contradiction]).toEqual(['PC/EL', null]);
   const hurried = classify(hasty()).parted;
   for (const request of hurried.contradiction) expect(hurried.requests).toContain(request);
 });
 
-test('a write that is confirmed in a partition and lost after it counts against C', () => {
+test('a write that is acknowledged during a partition and lost afterwards violates C', () => {
   const { cap, parted } = classify(losing);
   expect(cap).toBe('P');
   expect(parted.requests.filter(({ f, outcome }) => f === 'read' && outcome === 'answered')).toEqual([]);
   expect(parted.contradiction.at(-1)).toMatchObject({ f: 'read', node: 'n1' });
 });
 
-test('clients stand beside nodes that take requests', () => {
+test('clients run only at nodes that accept requests', () => {
   const store = quorumStore({ r: 1, w: 1 });
   const { workload } = store.system;
   const witness = {
@@ -120,7 +125,7 @@ test('clients stand beside nodes that take requests', () => {
   expect([cap, new Set(parted.requests.map(({ node }) => node))]).toEqual(['AP', new Set(['n1', 'n2'])]);
 });
 
-test('what can’t be measured is refused by name', () => {
+test('invalid options are rejected by name', () => {
   const store = quorumStore();
   const option = (name) => expect.objectContaining({ code: 'bad-option', option: name });
   expect(() => classify(store, { side: [] })).toThrow(option('side'));
@@ -131,9 +136,9 @@ test('what can’t be measured is refused by name', () => {
   const { protocol, workload } = store.system;
   expect(() => classify({ ...store, system: { protocol, workload } })).toThrow(option('store.system.nodes'));
   for (const seed of [-1, 0.5, 'one']) expect(() => classify(store, { seed, requests: 1 })).toThrow(option('seed'));
-  expect(() => tryStore(store, [{ waitMs: Number.POSITIVE_INFINITY }])).toThrow(option('steps[0].waitMs'));
-  expect(() => tryStore(store, [{ reed: 'n1' }])).toThrow(option('steps[0]'));
-  expect(() => tryStore(store, [{ write: 'n9' }])).toThrow(option('steps[0]'));
-  expect(() => tryStore(store, [{ cut: 'n1' }])).toThrow(option('steps[0].cut'));
+  expect(() => runStoreScenario(store, [{ waitMs: Number.POSITIVE_INFINITY }])).toThrow(option('steps[0].waitMs'));
+  expect(() => runStoreScenario(store, [{ reed: 'n1' }])).toThrow(option('steps[0]'));
+  expect(() => runStoreScenario(store, [{ write: 'n9' }])).toThrow(option('steps[0]'));
+  expect(() => runStoreScenario(store, [{ cut: 'n1' }])).toThrow(option('steps[0].cut'));
   expect(() => classify(store, { maxSteps: 50 })).toThrow(expect.objectContaining({ code: 'too-many-steps' }));
 });

@@ -74,7 +74,7 @@ function deliver(s, [type, ballot, a, more], majority, all) {
 }
 
 /** The state's text with the least ballots that come in the same order and have the same owners. */
-export function sameBut(s) {
+export function canonicalize(s) {
   const text = JSON.stringify(s);
   const names = new Map();
   let last = 99;

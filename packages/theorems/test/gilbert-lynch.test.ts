@@ -11,20 +11,20 @@ import { refusingRegister } from './refusing-register.js';
 const plain = { write: 'write', read: 'read' };
 const numbered = { write: 'write 1.1', read: 'read 2.1' };
 const cluster = () => raftSystem({ protocol: raftOf({ cluster: 'theorems' }) });
-const raft = { write: { f: 'write', key: 0, value: 7 }, read: { f: 'read', key: 0 }, patienceMs: 10_000 };
+const raft = { write: { f: 'write', key: 0, value: 7 }, read: { f: 'read', key: 0 }, clientTimeoutMs: 10_000 };
 
 test.each([
   ['a majority register, written in the minority', register, { ...numbered, side: ['n1'] }, 'silent', 'answered'],
   ['a majority register, read in the minority', register, { ...numbered, side: ['n1', 'n2'] }, 'answered', 'silent'],
   ['a primary that waits for its backup', primaryBackup, { ...plain, side: ['primary'] }, 'silent', 'answered'],
   ['Raft, where the old leader is alone', cluster(), { ...raft, side: ['n1', 'n2'] }, 'answered', 'refused'],
-])('%s leaves somebody without service', (_name, system, options, write, read) => {
+])('%s leaves a request unanswered', (_name, system, options, write, read) => {
   const found = gilbertLynch(system, options);
   expect([found.write.outcome, found.read.outcome]).toEqual([write, read]);
   expect(found.broken).toBe(write === 'silent' || read === 'silent' ? 'unanswered' : null);
 });
 
-test('a primary that answers before its backup knows gives an old value, and the schedule shows it again', () => {
+test('a primary that acknowledges before replicating causes a stale read, and the schedule replays', () => {
   const found = gilbertLynch(primaryBackupHasty, { ...plain, side: ['primary'] });
   expect(found).toMatchObject({
     broken: 'stale',
@@ -36,7 +36,7 @@ test('a primary that answers before its backup knows gives an old value, and the
   expect(violation).toMatchObject({ invariant: 'who asks later sees no less' });
 });
 
-test("a client follows the hint to Raft's leader, and waits for a new one where the old one is cut off", () => {
+test("a client follows Raft's leader hint, and waits for a new leader if the old one is partitioned", () => {
   const [leader] = ['n1', 'n2', 'n3'].filter(
     (id) => gilbertLynch(cluster(), { ...raft, side: [id] }).write.outcome === 'silent',
   );
@@ -46,13 +46,13 @@ test("a client follows the hint to Raft's leader, and waits for a new one where 
   expect(side).toContain(found.write.node);
 });
 
-test.each([[['n1']], [['n1', 'n2']]])('a register whose nodes may refuse is not refuted, parted at %j', (side) => {
+test.each([[['n1']], [['n1', 'n2']]])('a register that rejects requests is not refuted, partitioned at %j', (side) => {
   const found = gilbertLynch(refusingRegister, { ...plain, side });
   expect(found.broken).toBeNull();
   expect([found.write.outcome, found.read.outcome].sort()).toEqual(['answered', 'refused']);
 });
 
-test('a client whom two nodes send round in a circle asks the others as well', () => {
+test('a client escapes a cycle of hints by trying the other nodes', () => {
   const hint = ({ value }) => value;
   const found = gilbertLynch(circle, { ...plain, side: ['n1', 'n2', 'n3'], hint });
   expect(found).toMatchObject({
@@ -62,7 +62,7 @@ test('a client whom two nodes send round in a circle asks the others as well', (
   });
 });
 
-test('a register that answers from a cache is asked until the write shows', () => {
+test('a register with a cache is read until the write is visible', () => {
   expect(gilbertLynch(cached, { ...plain, side: ['n1'] })).toMatchObject({
     broken: 'stale',
     expected: 1,
@@ -70,14 +70,14 @@ test('a register that answers from a cache is asked until the write shows', () =
   });
 });
 
-test('a read whose outcome nobody knows is made again', () => {
+test('a read with an unknown outcome is retried', () => {
   expect(gilbertLynch(hesitant, { ...plain, side: ['n1'] })).toMatchObject({
     broken: 'stale',
     read: { outcome: 'answered' },
   });
 });
 
-test('a side on which clients may ask nobody is refused: its silence shows nothing', () => {
+test('a side without a node that accepts clients is rejected', () => {
   const { workload } = primaryBackup;
   const closed = { ...primaryBackup, workload: { ...workload, takes: (id) => id === 'primary' } };
   expect(() => gilbertLynch(closed, { ...plain, side: ['primary'] })).toThrow(
@@ -85,7 +85,7 @@ test('a side on which clients may ask nobody is refused: its silence shows nothi
   );
 });
 
-test('what can show nothing is refused', () => {
+test('invalid options are rejected', () => {
   const side = ['primary'];
   const code = (value) => expect.objectContaining({ code: value });
   const blind = { write: 'read', read: 'read', side };

@@ -1,16 +1,16 @@
 import { explore } from '@dsys/check';
 import { expect, test } from 'vitest';
 import { checkLasso, lasso } from '../src/index.js';
-import { duel, sameBut } from './duel.js';
+import { duel, canonicalize } from './duel.js';
 
-const rules = { decided: ({ chosen }) => chosen, sameBut };
+const rules = { decided: ({ chosen }) => chosen, canonicalize };
 
 test.each([
   ['a leader', { type: 'leader', may: (action) => action !== 'q begins' }, 26],
   ['a pause longer than any delay', { type: 'pause', waits: (action) => action.endsWith('begins') }, 16],
   ['a coin', { type: 'coin' }, 19.57],
-])('under %s two proposers of Paxos decide, whatever was before', (_name, under, steps) => {
-  const found = lasso(duel(), { ...rules, under });
+])('under %s, two Paxos proposers decide from any state', (_name, under, steps) => {
+  const found = lasso(duel(), { ...rules, assumption });
   expect(found).toMatchObject({ decides: true, configurations: 25_942 });
   expect(found.steps).toBeCloseTo(steps, 2);
 });
@@ -18,7 +18,7 @@ test.each([
 test('the shortest loop of two proposers with two acceptors is eight deliveries long', () => {
   const paxos = duel();
   const open = { ...paxos, next: (state) => (state.chosen === null ? paxos.next(state) : []) };
-  const { graph } = explore(open, { symmetry: sameBut, keepGraph: true });
+  const { graph } = explore(open, { symmetry: canonicalize, keepGraph: true });
   const loops = graph.next.flatMap((_, start) => loopFrom(graph, start, 8) ?? []);
   const deliveries = ({ loop }) => loop.filter((action) => action.startsWith('deliver')).length;
   expect(Math.min(...loops.map(deliveries))).toBe(8);

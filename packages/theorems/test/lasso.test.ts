@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
 import { checkLasso, coresOf, lasso } from '../src/index.js';
 import { corridor, decided } from './corridor.js';
-import { duel, sameBut } from './duel.js';
+import { duel, canonicalize } from './duel.js';
 
 const paxos = duel();
-const rules = { decided: ({ chosen }) => chosen, sameBut };
+const rules = { decided: ({ chosen }) => chosen, canonicalize };
 const { lasso: right } = lasso(paxos, rules);
 
-test('two proposers keep each other from deciding for ever, though every message is delivered', () => {
+test('two proposers can livelock although every message is delivered', () => {
   expect(checkLasso(paxos, right, { ...rules, turns: 50 })).toBeNull();
   expect(right.loop).toEqual(expect.arrayContaining(['p begins', 'q begins']));
 });
 
-test('without anything that grows, the loop ends in the very state where it began', () => {
+test('in a finite system, the loop returns to exactly the same state', () => {
   const found = lasso(corridor, { decided });
   expect(found).toMatchObject({ decides: false, lasso: { path: [] } });
   expect(found.lasso.loop).toHaveLength(8);
@@ -23,11 +23,11 @@ test.each([
   ['a leader', { type: 'leader', may: (action) => action !== '1 looks' }, null],
   ['a pause longer than any delay', { type: 'pause', waits: (action) => action.endsWith('looks') }, 4],
   ['a coin', { type: 'coin' }, expect.closeTo(10.15, 2)],
-])('under %s the same two people pass, whatever was before', (_name, under, steps) => {
-  expect(lasso(corridor, { decided, under })).toMatchObject({ decides: true, steps });
+])('under %s, the two people pass from any state', (_name, assumption, steps) => {
+  expect(lasso(corridor, { decided, assumption })).toMatchObject({ decides: true, steps });
 });
 
-test('a run that comes to rest without a decision is found, and a faulty process owes nothing', () => {
+test('a run that stops without a decision is found, and fairness ignores a faulty process', () => {
   const waits = {
     initial: () => [{ heard: 0 }],
     next: ({ heard }) =>
@@ -37,14 +37,14 @@ test('a run that comes to rest without a decision is found, and a faulty process
   };
   const both = ({ heard }) => (heard === 3 ? 'both' : null);
   expect(lasso(waits, { decided: both })).toEqual({ decides: true, steps: 2, configurations: 4 });
-  const owed = () => ['hear 0'];
-  const found = lasso(waits, { decided: both, owed });
+  const fairActions = () => ['hear 0'];
+  const found = lasso(waits, { decided: both, fairActions });
   expect(found).toMatchObject({ decides: false, lasso: { path: ['hear 0'], loop: [] } });
-  expect(checkLasso(waits, found.lasso, { decided: both, owed })).toBeNull();
+  expect(checkLasso(waits, found.lasso, { decided: both, fairActions })).toBeNull();
   expect(checkLasso(waits, found.lasso, { decided: both })).toMatch('"hear 1" is owed');
 });
 
-test('the check refuses a lasso that is unfair, that decides, that ends elsewhere or that never happened', () => {
+test('checkLasso rejects a lasso that is unfair, decides, does not close or is not enabled', () => {
   const reason = (changes) => checkLasso(paxos, { ...right, ...changes }, rules);
   expect(reason({ from: 1 })).toMatch('no initial configuration');
   expect(reason({ path: ['q sleeps'] })).toMatch("can't happen on the path");
@@ -64,7 +64,7 @@ test('the check refuses a lasso that is unfair, that decides, that ends elsewher
   expect(lasso(idle, { decided: yes })).toMatchObject({ decides: true, steps: null });
 });
 
-test('the check refuses a way that decides before it comes to the loop', () => {
+test('checkLasso rejects a path that decides before the loop', () => {
   const passing = {
     initial: () => [0],
     next: (at) => [{ action: at === 0 ? 'decide' : 'forget', state: Math.min(at + 1, 2) }],
@@ -73,7 +73,7 @@ test('the check refuses a way that decides before it comes to the loop', () => {
   expect(checkLasso(passing, forged, { decided: (at) => (at === 1 ? 'x' : null) })).toBe('the path decides');
 });
 
-test('the check refuses what is no lasso', () => {
+test('checkLasso rejects a malformed lasso', () => {
   const still = { initial: () => [0], next: (at) => [{ action: 'on', state: at }] };
   const check = (changes) =>
     checkLasso(still, { from: 0, path: [], loop: ['on'], ...changes }, { decided: () => null });
@@ -83,7 +83,7 @@ test('the check refuses what is no lasso', () => {
     expect(() => check(wrong)).toThrow(expect.objectContaining({ code: 'bad-option' }));
 });
 
-test('a lasso that is left under a leader is checked under that leader', () => {
+test('a lasso found under a leader is verified under that leader', () => {
   const shop = {
     initial: () => [0],
     next: (at) => [
@@ -93,17 +93,17 @@ test('a lasso that is left under a leader is checked under that leader', () => {
   };
   const rules = {
     decided: (at) => (at === 1 ? 'sold' : null),
-    under: { type: 'leader', may: (each) => each === 'wait' },
+    assumption: { type: 'leader', may: (each) => each === 'wait' },
   };
   const found = lasso(shop, rules);
   expect(found).toMatchObject({ decides: false, lasso: { loop: ['wait'] } });
   expect(checkLasso(shop, found.lasso, rules)).toBeNull();
   expect(checkLasso(shop, found.lasso, { decided: rules.decided })).toMatch('"sell" is owed');
-  const byCoin = { ...rules, under: { type: 'coin' } };
+  const byCoin = { ...rules, assumption: { type: 'coin' } };
   expect(() => checkLasso(shop, found.lasso, byCoin)).toThrow(expect.objectContaining({ code: 'bad-option' }));
 });
 
-test('states that differ in their decision never count as one', () => {
+test('decided and undecided states are never merged', () => {
   const race = {
     initial: () => [0],
     next: (at) =>
@@ -114,17 +114,17 @@ test('states that differ in their decision never count as one', () => {
           ]
         : [],
   };
-  const rules = { decided: (at) => (at === 1 ? 'x' : null), sameBut: (at) => (at === 0 ? 'awake' : 'done') };
+  const rules = { decided: (at) => (at === 1 ? 'x' : null), canonicalize: (at) => (at === 0 ? 'awake' : 'done') };
   expect(lasso(race, rules)).toMatchObject({ decides: false, lasso: { path: ['sleep'], loop: [] } });
 });
 
-test('options of other types and systems beyond the limit are refused', () => {
+test('invalid options and oversized systems are rejected', () => {
   for (const wrong of [
     {},
-    { decided, sameBut: 1 },
-    { decided, owed: 1 },
-    { decided, under: { type: 'luck' } },
-    { decided, under: { type: 'leader' } },
+    { decided, canonicalize: 1 },
+    { decided, fairActions: 1 },
+    { decided, assumption: { type: 'luck' } },
+    { decided, assumption: { type: 'leader' } },
   ])
     expect(() => lasso(paxos, wrong)).toThrow(expect.objectContaining({ code: 'bad-option' }));
   for (const call of [() => lasso(null, rules), () => checkLasso({}, right, rules), () => coresOf(null)])

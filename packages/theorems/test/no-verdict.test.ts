@@ -1,7 +1,7 @@
 /** A system or a rule with a mistake in it must get an error, and no verdict. */
 import { paxos } from '@dsys/paxos';
 import { expect, test } from 'vitest';
-import { checkLasso, coreSystem, judgeConsensus, lasso, valency } from '../src/index.js';
+import { checkLasso, coreSystem, checkConsensus, lasso, valency } from '../src/index.js';
 
 const system = (next, initial = [0]) => ({ initial: () => initial, next });
 const step = (action, state) => ({ action, state });
@@ -13,9 +13,9 @@ const asks = (of, rules = { decided: never }) => [
   () => checkLasso(of, { from: 0, path: [], loop: [] }, rules),
 ];
 
-test('a system without a beginning decides nothing, and breaks nothing', () => {
+test('a system without an initial state gets no verdict', () => {
   const empty = system(() => [], []);
-  for (const ask of [...asks(empty), () => judgeConsensus(empty)]) expect(ask).toThrow(code('bad-option'));
+  for (const ask of [...asks(empty), () => checkConsensus(empty)]) expect(ask).toThrow(code('bad-option'));
 });
 
 test.each([
@@ -24,11 +24,11 @@ test.each([
   ['undefined, since a field is misspelled', undefined],
   ['no number', Number.NaN],
   ['a list in a list', [['x']]],
-])('a decision that is %s is refused: two equal ones would count as different', (_what, value) => {
+])('a decision that is %s is rejected, because equal ones would count as different', (_what, value) => {
   for (const ask of asks(system(never), { decided: () => value })) expect(ask).toThrow(code('bad-option'));
 });
 
-test('two steps of one name that lead to different states are refused, since a path could mean either', () => {
+test('two steps with the same name and different results are rejected', () => {
   // One way decides, the other one goes round for ever.
   const twins = system((at) => (at === 0 ? [step('go', 1), step('go', 2)] : at === 2 ? [step('round', 2)] : []));
   for (const ask of asks(twins, { decided: (at) => (at === 1 ? 'x' : null) })) expect(ask).toThrow(code('same-name'));
@@ -36,7 +36,7 @@ test('two steps of one name that lead to different states are refused, since a p
   expect(valency(same, { decided: (at) => (at === 1 ? 'x' : null) }).configurations).toBe(2);
 });
 
-test('a system that gives other steps each time has no lasso', () => {
+test('a nondeterministic system gets no lasso', () => {
   let calls = 0;
   const moody = system((at) => (at < 3 ? [step(`step ${calls++}`, at + 1)] : []));
   expect(() => lasso(moody, { decided: never })).toThrow(code('not-repeatable'));
@@ -48,11 +48,11 @@ test.each([
   ['a step without a name', () => [{ state: 0 }]],
   ['a step without a state', () => [{ action: 'x' }]],
   ['no step', () => [null]],
-])('%s is refused with a code', (_what, next) => {
+])('%s is rejected with a code', (_what, next) => {
   for (const ask of asks(system(next))) expect(ask).toThrow(code('bad-option'));
 });
 
-test('a system that changes a state in place throws where it does so', () => {
+test('a system that mutates a state throws', () => {
   const shallow = system(
     (state) => (state.at < 3 ? [step('on', Object.assign(state, { at: state.at + 1 }))] : []),
     [{ at: 0 }],
@@ -67,7 +67,7 @@ test('a system that changes a state in place throws where it does so', () => {
   for (const changing of [shallow, deep]) for (const ask of asks(changing)) expect(ask).toThrow(TypeError);
 });
 
-test('a state with endless steps is given up', () => {
+test('a state with infinitely many steps is rejected', () => {
   const endless = system(function* () {
     for (let i = 0; ; i++) yield step(`to ${i}`, i);
   });
@@ -75,15 +75,15 @@ test('a state with endless steps is given up', () => {
   for (const search of [valency, lasso]) expect(() => search(endless, limited)).toThrow(code('too-many-states'));
 });
 
-test('one action in place of a list is refused: its letters would be owed', () => {
+test('fairActions must return a list, not a string', () => {
   const loop = system((at) => [step('on', at)]);
-  const rules = { decided: never, owed: () => 'on' };
+  const rules = { decided: never, fairActions: () => 'on' };
   expect(() => lasso(loop, rules)).toThrow(code('bad-option'));
   expect(() => checkLasso(loop, { from: 0, path: [], loop: ['on'] }, rules)).toThrow(code('bad-option'));
-  expect(() => lasso(loop, { decided: never, sameBut: () => 7 })).toThrow(code('bad-option'));
+  expect(() => lasso(loop, { decided: never, canonicalize: () => 7 })).toThrow(code('bad-option'));
 });
 
-test('processes are judged only where each has an input, a decision and a word on whether it crashed', () => {
+test('checkConsensus requires an input, a decision and a crash flag per process', () => {
   const right = { inputs: ['a', 'b'], decisions: ['a', null], crashed: [false, false] };
   for (const wrong of [
     { inputs: [], decisions: [], crashed: [] },
@@ -92,19 +92,19 @@ test('processes are judged only where each has an input, a decision and a word o
     { ...right, inputs: [{ v: 1 }, 'b'] },
     { ...right, crashed: ['no', 'no'] },
   ])
-    expect(() => judgeConsensus(system(() => [], [wrong]))).toThrow(code('bad-option'));
-  expect(judgeConsensus(system(() => [], [right]))).toMatchObject({ agreement: null, termination: { loop: [] } });
+    expect(() => checkConsensus(system(() => [], [wrong]))).toThrow(code('bad-option'));
+  expect(checkConsensus(system(() => [], [right]))).toMatchObject({ agreement: null, termination: { loop: [] } });
 });
 
-test('a crash is known by what it does, whatever it is called', () => {
+test('a crash is recognized by its effect, not its name', () => {
   const alone = { inputs: ['a'], decisions: [null], crashed: [false] };
   const waits = system(({ crashed }) => (crashed[0] ? [] : [step('0 stops', { ...alone, crashed: [true] })]), [alone]);
-  expect(judgeConsensus(waits).termination).toEqual({ from: 0, path: [], loop: [] });
+  expect(checkConsensus(waits).termination).toEqual({ from: 0, path: [], loop: [] });
   const reports = system(
     ({ decisions }) => (decisions[0] ? [] : [step('crash report', { ...alone, decisions: ['a'] })]),
     [alone],
   );
-  expect(judgeConsensus(reports).termination).toBeNull();
+  expect(checkConsensus(reports).termination).toBeNull();
 });
 
 test('a search for a loop can be aborted too', () => {
@@ -117,7 +117,7 @@ test('a search for a loop can be aborted too', () => {
   expect(() => lasso(ring, { decided: never, signal: control.signal })).toThrow(code('aborted'));
 });
 
-test('nodes are names with the value that each proposes', () => {
+test('coreSystem requires a map from node IDs to proposals', () => {
   const protocol = paxos({ name: 'one', acceptors: ['n1'] });
   for (const nodes of [['n1'], { n1: 7 }, { n1: undefined }, {}])
     expect(() => coreSystem(protocol, { nodes })).toThrow(code('bad-option'));

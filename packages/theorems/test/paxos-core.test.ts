@@ -1,28 +1,28 @@
 import { more, test } from '@dsys/machine-kit';
 import { expect } from 'vitest';
 import { checkLasso, coreSystem, lasso, valency } from '../src/index.js';
-import { decided, instance, patient, sameBut } from './paxos-core.js';
+import { decided, instance, patient, canonicalize } from './paxos-core.js';
 
 more.each([
   [['n1', 'n2'], { configurations: 74, bivalent: 7, critical: 2 }],
   [['n1', 'n2', 'n3'], { configurations: 1_237, bivalent: 65, critical: 6 }],
-])('the core of Paxos on %j can go both ways until one delivery settles it', (acceptors, counts) => {
+])('the Paxos core on %j is bivalent until one delivery settles the value', (acceptors, counts) => {
   const found = valency(instance(acceptors), { decided });
-  expect(found).toMatchObject({ ...counts, hopeless: 0, disagreeing: 0 });
+  expect(found).toMatchObject({ ...counts, undecidable: 0, disagreeing: 0 });
   expect(found.initial[0].valency).toEqual(['a', 'b']);
   for (const { action } of found.firstCritical.steps) expect(action).toMatch('deliver');
 });
 
-test('two proposers with the core of Paxos overtake each other for ever', () => {
+test('two proposers with the Paxos core can preempt each other forever', () => {
   const system = patient(instance(['n1', 'n2'], { mayRetry: true }));
-  const rules = { decided, sameBut };
+  const rules = { decided, canonicalize };
   const found = lasso(system, { ...rules, maxStates: 2_000 });
   expect(found.decides).toBe(false);
   expect(checkLasso(system, found.lasso, rules)).toBeNull();
   expect(found.lasso.loop).toEqual(expect.arrayContaining(['timeout n1', 'timeout n2']));
 });
 
-test('what is no protocol, and options out of range, are refused', () => {
+test('an invalid protocol and out-of-range options are rejected', () => {
   const nodes = { n1: 'a' };
   for (const wrong of [
     [{}, { nodes }],

@@ -10,7 +10,7 @@ export const instance = (acceptors, { mayRetry = false } = {}) =>
   coreSystem(paxos({ name: 'one', acceptors }), {
     nodes: Object.fromEntries(acceptors.map((id, i) => [id, ['a', 'b'][i] ?? null])),
     options,
-    ...(mayRetry && { timeouts: Number.POSITIVE_INFINITY, onTheWay: 1 }),
+    ...(mayRetry && { timeouts: Number.POSITIVE_INFINITY, maxInFlight: 1 }),
     complete: (world) => dropDeadLetters(world, { mayCrash: false, mayRetry }),
   });
 
@@ -20,7 +20,7 @@ export const decided = (world) => coresOf(world).map((core) => textOf(core.state
 const ROUND = /\d+(?=\.1\.1\.)/g;
 
 /** The world's text, with rounds counted from the lowest, and without times: the pauses don't matter, only whether a timer has run out. */
-export function sameBut(world) {
+export function canonicalize(world) {
   const lines = world
     .fingerprint()
     .split('\n')

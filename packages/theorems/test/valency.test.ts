@@ -8,7 +8,7 @@ test.each([
   [[0, 1], { configurations: 3_921, bivalent: 369, decided: 2_432, critical: 36 }, 1_776, 368],
 ])("Lamport's Paxos with ballots %j has the published valencies", (ballots, counts, each, ends) => {
   const found = valency(lamportPaxos(ballots), { decided: chosen });
-  expect(found).toMatchObject({ ...counts, hopeless: 0, disagreeing: 0 });
+  expect(found).toMatchObject({ ...counts, undecidable: 0, disagreeing: 0 });
   expect(Object.fromEntries(found.univalent)).toEqual({ v: each, w: each });
   expect(found.initial.map(({ valency: each }) => each)).toEqual([['v', 'w']]);
   expect(explore(lamportPaxos(ballots)).terminal).toBe(ends);
@@ -33,9 +33,9 @@ const round = {
   },
 };
 
-test('valencies come round in loops, and from some configurations nothing can be decided', () => {
+test('valencies propagate through cycles, and some configurations are undecidable', () => {
   const found = valency(round, { decided: (at) => (typeof at === 'string' ? at : null) });
-  expect(found).toMatchObject({ configurations: 6, bivalent: 3, hopeless: 1, critical: 0, firstCritical: null });
+  expect(found).toMatchObject({ configurations: 6, bivalent: 3, undecidable: 1, critical: 0, firstCritical: null });
   expect(found.initial).toMatchObject([
     { valency: ['a', 'b'], from: 0 },
     { valency: [], from: 1 },
@@ -47,7 +47,7 @@ test('two processes that decide differently are counted', () => {
   expect(valency(split, { decided: (at) => (at === 1 ? ['a', 'b', null] : null) }).disagreeing).toBe(1);
 });
 
-test('what is no system, no function or no path is refused, and so is a system beyond the limit', () => {
+test('an invalid system, function or path, and an oversized system, are rejected', () => {
   const decided = () => null;
   const endless = { initial: () => [0], next: (at) => [{ action: 'on', state: at + 1 }] };
   expect(() => valency(endless, { decided, maxStates: 100 })).toThrow(

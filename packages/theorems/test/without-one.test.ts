@@ -1,25 +1,25 @@
 import { expect, test } from 'vitest';
-import { judgeConsensus, withoutOne } from '../src/index.js';
+import { checkConsensus, protocolWithout } from '../src/index.js';
 
 test.each(['agreement', 'validity', 'termination'])(
   'the protocol without %s has the two other properties',
   (property) => {
-    const verdict = judgeConsensus(withoutOne(property));
+    const verdict = checkConsensus(protocolWithout(property));
     const lost = Object.keys(verdict).filter((each) => verdict[each] !== null);
     expect(lost).toEqual([property]);
   },
 );
 
-test('a process that waits for everybody waits for ever when one crashes', () => {
-  const { termination } = judgeConsensus(withoutOne('termination'));
+test('a process that waits for all others never decides if one crashes', () => {
+  const { termination } = checkConsensus(protocolWithout('termination'));
   expect(termination.path.filter((action) => action.startsWith('crash'))).toHaveLength(1);
   expect(termination.loop).toEqual([]);
 });
 
-test('other words and other states are refused', () => {
+test('an unknown property and malformed states are rejected', () => {
   for (const wrong of ['consistency', 'toString', null, 7])
-    expect(() => withoutOne(wrong)).toThrow(expect.objectContaining({ code: 'bad-option' }));
+    expect(() => protocolWithout(wrong)).toThrow(expect.objectContaining({ code: 'bad-option' }));
   const shapeless = { initial: () => [{}], next: () => [] };
   for (const wrong of [shapeless, null])
-    expect(() => judgeConsensus(wrong)).toThrow(expect.objectContaining({ code: 'bad-option' }));
+    expect(() => checkConsensus(wrong)).toThrow(expect.objectContaining({ code: 'bad-option' }));
 });
