@@ -10,18 +10,18 @@ function history(random: Random, { operations = 10_000, keys = 100, clients = 32
   const events: HistoryEvent[] = [];
   const store = new Map<string, number>();
   const open = new Map<number, { f: string; key: string; value: number | null; done: boolean }>();
-  let begun = 0;
-  while (begun < operations || open.size > 0) {
+  let pending = 0;
+  while (pending < operations || open.size > 0) {
     const process = below(random, clients);
     const call = open.get(process);
     if (call === undefined) {
-      if (begun === operations) continue;
-      begun++;
+      if (pending === operations) continue;
+      pending++;
       const isWrite = below(random, 2) === 0;
       const next = {
         f: isWrite ? 'put' : 'get',
         key: `k${below(random, keys)}`,
-        value: isWrite ? begun : null,
+        value: isWrite ? pending : null,
         done: false,
       };
       open.set(process, next);

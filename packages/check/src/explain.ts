@@ -1,41 +1,43 @@
 /**
- * Explains why a history is illegal, in as few operations as will do.
+ * Minimizes a non-linearizable history to a witness.
  *
- * Three things weaken a history, so that if the weaker one is illegal the whole one is: cutting it off after some answer;
- * leaving out an operation that changes nothing; forgetting when another operation was answered, so that it may take
- * effect later or never. Each is done wherever the rest stays illegal. The rest is what the contradiction needs.
+ * Three transformations weaken a history, so that the original is illegal if the weaker one is: truncating it after a
+ * response, removing a read, and dropping an operation's response so that it may take effect later or never. Each is
+ * applied wherever the result stays illegal.
  */
 import type { Operation } from './history.js';
 import type { Model } from './model.js';
 import { Search } from './search.js';
 
-/** A contradiction. */
+/** A set of operations that cannot be linearized. */
 export interface Witness {
-  /** The object that it is about. */
+  /** Key of the affected object. */
   readonly key: string;
-  /** The operations that can't all be true, in the order of their calls. One whose answer plays no part has `end: Infinity`. */
+  /**
+   * The contradicting operations, in invocation order. An operation whose response is irrelevant has `end: Infinity`.
+   */
   readonly operations: readonly Operation[];
-  /** The order of some of them that explains most answers; whatever comes next is impossible. */
+  /** The partial linearization that explains the most responses. It cannot be extended. */
   readonly prefix: readonly Operation[];
-  /** The operations that could come next by their times, each of them refused by the model. */
+  /** The operations that real-time order allows after `prefix`. The model rejects each of them. */
   readonly refused: readonly Operation[];
-  /** Whether each operation is needed. False when looking for less took too long. */
+  /** Whether every operation is necessary. False if minimization reached its step limit. */
   readonly isMinimal: boolean;
 }
 
-/** Steps that all the trials of one explanation may take, unless somebody says otherwise. */
+/** Default step limit for minimizing one witness. */
 export const EXPLAIN_STEPS = 2_000_000;
-/** The share of the budget that is kept for the order which explains most answers: without it nothing could be shown. */
+/** The share of the step limit that is reserved for computing `prefix`. */
 const KEPT_SHARE = 1 / 20;
 
-/** One object's operations, which are known to have no order; up to the answers before `blockedAt` they have one. */
+/** The operations of one key, known to be illegal. The history before the response `blockedAt` is linearizable. */
 export interface Contradiction {
   readonly key: string;
   readonly operations: readonly Operation[];
   readonly blockedAt: number;
 }
 
-/** Explains a contradiction in about so many steps; with none the witness is all of the object's operations. */
+/** Minimizes a contradiction in about `steps` steps. With 0 steps, the witness contains all operations of the key. */
 export function explain<S>(model: Model<S>, { key, operations, blockedAt }: Contradiction, steps: number): Witness {
   if (steps === 0) return { key, operations, prefix: [], refused: [], isMinimal: false };
   const trial = new Trial(model, steps);
@@ -69,8 +71,8 @@ class Trial<S> {
   }
 
   /**
-   * The history up to some answer, and of its answers only the latest: there most contradictions are, and with few answers
-   * it is quickly known. The first answer that can't be passed may be right, and one wrong that came soon after it.
+   * Truncates the history and keeps only its latest responses, which usually contain the contradiction and are fast to
+   * check. The wrong response may come shortly after the first one that blocks the search.
    */
   latest(operations: readonly Operation[], blockedAt: number): readonly Operation[] {
     const answers = endsOf(operations);
@@ -87,7 +89,7 @@ class Trial<S> {
     return operations;
   }
 
-  /** Weakened until every operation that is left with its answer is needed: first many at a time, then one by one. */
+  /** Weakens operations, first in large chunks and then singly, until every remaining response is necessary. */
   weakened(operations: readonly Operation[]): readonly Operation[] {
     let current = operations;
     const answered = current.filter(({ end }) => end !== Number.POSITIVE_INFINITY);
@@ -103,7 +105,7 @@ class Trial<S> {
     return current;
   }
 
-  /** Without open operations that help to explain nothing: with or without them the same answers stay unexplained. */
+  /** Removes open operations that do not help to explain any response. */
   withoutIdle(operations: readonly Operation[]): readonly Operation[] {
     const { order, answersLeft } = this.longest(operations);
     const helpful = new Set(order);
@@ -116,7 +118,7 @@ class Trial<S> {
     return current;
   }
 
-  /** The order of them that explains most answers. */
+  /** Returns the partial linearization that explains the most responses. */
   longest(operations: readonly Operation[]): { readonly order: readonly Operation[]; readonly answersLeft: number } {
     const search = new Search(this.model, operations, { keepDeepest: true });
     search.run(Math.max(this.left, this.kept));
@@ -124,7 +126,7 @@ class Trial<S> {
     return search.longest();
   }
 
-  /** Some of them are forgotten, or their answers are. */
+  /** Removes the given reads, and drops the responses of the other given operations. */
   private without(operations: readonly Operation[], some: ReadonlySet<Operation>): Operation[] {
     return operations
       .filter((each) => !some.has(each) || this.model.isRead?.(each) !== true)

@@ -1,19 +1,16 @@
 /**
- * Visits every state that a system can reach, each once.
+ * An explicit-state model checker.
  *
- *     initial states ─► queue ─► next(state) ─► new? remember its fingerprint, whence it came and by what ─► queue
+ *     initial states ─► queue ─► next(state) ─► if new: store fingerprint, parent and action ─► queue
  *
- * Breadth first finds the shortest way to a violation; depth first reaches deep states early. A state costs about 40 bytes
- * in either: 128 bits of its fingerprint, and whence it came.
- *
- * A green exploration proves something only of what it met: `sometimes` counts the states in which what should happen
- * did, and one that stays at zero means that the system was never put to the test.
+ * Breadth-first search finds a shortest counterexample, and depth-first search reaches deep states early. Either uses
+ * about 40 bytes per state, for a 128-bit hash and the parent link.
  */
 import { mustBe, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { type Fingerprints, HashedFingerprints, WholeFingerprints } from './fingerprints.js';
 import { Frontier } from './frontier.js';
 import { textOf } from './model.js';
-import { Ways } from './parents.js';
+import { ParentTree } from './parents.js';
 import type { TransitionSystem } from './system.js';
 
 const OPTION_NAMES: OptionNames<ExploreOptions<unknown>> = {
@@ -30,79 +27,126 @@ const OPTION_NAMES: OptionNames<ExploreOptions<unknown>> = {
   onProgress: true,
 };
 
-/** Predicates of a state, by name: each must hold, or should sometimes. */
+/** State predicates by name. */
 export type Predicates<S> = Readonly<Record<string, (state: S) => boolean>>;
 
-/** An exploration's aims and limits. */
+/** Options of {@link explore}. */
 export interface ExploreOptions<S, N = S> {
-  /** Each of these must hold in every state. */
+  /**
+   * Predicates that must hold in every state.
+   *
+   * @defaultValue none
+   */
   readonly invariants?: Predicates<S>;
-  /** Each of these should hold in some state. */
+  /**
+   * Coverage assertions: predicates whose matching states are counted. A count of zero means that the case was never
+   * exercised.
+   *
+   * @defaultValue none
+   */
   readonly sometimes?: Predicates<S>;
-  /** The fingerprint to take instead of the system's: equal for states that count as one (see `canonicalUnder`, `leastOf`). */
+  /**
+   * Symmetry reduction: returns the same string for equivalent states. See {@link canonicalUnder} and {@link leastOf}.
+   *
+   * @defaultValue the system's fingerprint
+   */
   readonly symmetry?: (state: S) => string;
-  /** Keep 128 bits of each fingerprint (the default), or all of it: then two states can't be taken for one, and memory is theirs. */
+  /**
+   * Whether to store a 128-bit hash of each fingerprint, or the `whole` string, which rules out collisions but uses
+   * more memory.
+   *
+   * @defaultValue `'hashed'`
+   */
   readonly fingerprints?: 'hashed' | 'whole';
   /**
-   * States more than so many steps from the beginning are not visited. Default: all are. Depth first some nearer ones are
-   * missed too: those behind a state that was met on a long way first.
+   * Maximum number of steps from an initial state. Depth-first search can also miss nearer states, if it first reaches
+   * their predecessor by a long path.
+   *
+   * @defaultValue unlimited
    */
   readonly depth?: number;
-  /** Give up after so many states. Default 10 million. */
+  /**
+   * Maximum number of states.
+   *
+   * @defaultValue 10,000,000
+   */
   readonly maxStates?: number;
-  /** Default `breadth`. */
+  /**
+   * Search order. Only `breadth` guarantees a shortest counterexample.
+   *
+   * @defaultValue `'breadth'`
+   */
   readonly order?: 'breadth' | 'depth';
-  /** Keep every state and step, for questions about the whole graph. */
+  /**
+   * Whether to return all states and transitions in `graph`.
+   *
+   * @defaultValue `false`
+   */
   readonly keepGraph?: boolean;
   /**
-   * Makes the note that the graph keeps of each state. Default: the state itself, some kilobytes for a world; a note such as "decided
-   * 1" lets graphs of a hundred thousand states fit.
+   * Selects what the graph stores for each state. A simulated cluster takes several kilobytes, so large graphs need a
+   * small summary.
+   *
+   * @defaultValue the state itself
    */
   readonly note?: (state: S) => N;
+  /** Stops the search. It is checked every 10,000 states. */
   readonly signal?: AbortSignal;
   /** Called every 10,000 states. */
   readonly onProgress?: (progress: { readonly states: number; readonly waiting: number }) => void;
 }
 
-/** The findings of an exploration. */
+/** The result of {@link explore}. */
 export interface Exploration<S, N = S> {
   /** Distinct states visited, initial ones included. */
   readonly states: number;
-  /** Steps taken, those to known states included. */
+  /** Number of transitions taken, including those to known states. */
   readonly steps: number;
-  /** How many steps away the farthest state is, plus one; null for depth first. */
+  /** Distance of the farthest state plus one, or null for depth-first search. */
   readonly levels: number | null;
-  /** Every state was visited: no limit was reached, and no violation ended it. */
+  /** Whether every reachable state was visited, without reaching a limit or a violation. */
   readonly isComplete: boolean;
-  /** States in which nothing can happen. */
+  /** Number of states without a successor. */
   readonly terminal: number;
+  /** The first invariant violation, or null. */
   readonly violation: FoundViolation<S> | null;
-  /** In how many states each of them happened. */
+  /** For each coverage assertion, the number of states that satisfy it. */
   readonly sometimes: Readonly<Record<string, number>>;
-  /** With `keepGraph`. */
+  /** The state graph if `keepGraph` is set, and otherwise null. */
   readonly graph: Graph<N> | null;
 }
 
-/** All states and steps. A state's number is its place in `states`, the order in which the states were met. */
+/** A state graph. States are numbered in discovery order. */
 export interface Graph<N> {
-  /** Each state, or the note that was made of it. */
+  /** Each state, or the result of `note` for it. */
   readonly states: readonly N[];
-  /** For each state the numbers of the states that follow it, one for each step. */
+  /** For each state, the numbers of its successors, one per transition. */
   readonly next: readonly (readonly number[])[];
-  /** For each state the names of those steps, in the same order. */
+  /** For each state, the names of those transitions, in the same order. */
   readonly actions: readonly (readonly string[])[];
 }
 
-/** A broken invariant and the way to it: the shortest, when breadth first. */
+/** A counterexample to an invariant. */
 export interface FoundViolation<S> {
   readonly invariant: string;
   readonly detail: string;
-  /** The actions from an initial state on. */
+  /** The actions that lead from an initial state to `state`. */
   readonly path: readonly string[];
   readonly state: S;
 }
 
-/** Explores a system to its end, or to a limit. */
+/**
+ * Visits every reachable state of a system, until an invariant is violated or a limit is reached.
+ *
+ * @example
+ * ```ts
+ * import { explore } from '@dsys/check';
+ *
+ * const counter = { initial: () => [0], next: (n: number) => [{ action: 'add 2', state: (n + 2) % 10 }] };
+ * const { states, violation } = explore(counter, { invariants: { even: (n) => n % 2 === 0 } });
+ * console.log(states, violation); // → 5 null
+ * ```
+ */
 export function explore<S, N = S>(system: TransitionSystem<S>, options: ExploreOptions<S, N> = {}): Exploration<S, N> {
   const space = new StateSpace(system, options);
   while (!space.run(10_000)) {
@@ -112,16 +156,28 @@ export function explore<S, N = S>(system: TransitionSystem<S>, options: ExploreO
   return space.found();
 }
 
-/** The same, in slices, for whoever has other things to do meanwhile. */
+/**
+ * An incremental version of {@link explore}, for callers that must not block.
+ *
+ * @example
+ * ```ts
+ * import { StateSpace, type TransitionSystem } from '@dsys/check';
+ *
+ * declare const system: TransitionSystem<number>;
+ * const space = new StateSpace(system);
+ * while (!space.run(1_000)) console.log(space.states);
+ * console.log(space.found().isComplete);
+ * ```
+ */
 export class StateSpace<S, N = S> {
   private readonly system: TransitionSystem<S>;
   private readonly options: ExploreOptions<S, N>;
   private readonly fingerprint: (state: S) => string;
-  /** A state for people: as its fingerprint, without symmetry. */
+  /** Formats a state as its fingerprint, without symmetry reduction. */
   private readonly show: (state: S) => string;
   private readonly maxStates: number;
   private readonly known: Fingerprints;
-  private readonly ways = new Ways();
+  private readonly tree = new ParentTree();
   private readonly frontier: Frontier<S>;
   private readonly counts = new Map<string, number>();
   private readonly graph: { states: N[]; next: number[][]; actions: string[][] } | null;
@@ -148,8 +204,8 @@ export class StateSpace<S, N = S> {
     this.system = system;
     this.known = fingerprints === 'whole' ? new WholeFingerprints() : new HashedFingerprints();
     const initial: S[] = [];
-    const { ways } = this;
-    this.frontier = new Frontier({ ways, initial: (id) => initial[id]!, again: system.again?.bind(system), order });
+    const { tree } = this;
+    this.frontier = new Frontier({ tree, initial: (id) => initial[id]!, again: system.again?.bind(system), order });
     this.options = options;
     this.maxStates = maxStates;
     this.show = (state) => system.fingerprint?.(state) ?? textOf(state);
@@ -168,12 +224,12 @@ export class StateSpace<S, N = S> {
     return this.known.size;
   }
 
-  /** Those of them whose steps are still to be taken. */
+  /** Number of states that have not been expanded yet. */
   get waiting(): number {
     return this.frontier.size;
   }
 
-  /** Takes the steps of so many states. True at the end. */
+  /** Expands up to this many states. Returns true when the search has ended. */
   run(states: number): boolean {
     for (let i = 0; i < states; i++) {
       if (this.violation !== null || this.waiting === 0) return true;
@@ -186,13 +242,13 @@ export class StateSpace<S, N = S> {
     return this.violation !== null || this.waiting === 0;
   }
 
-  /** The findings up to now. */
+  /** Returns the result so far. */
   found(): Exploration<S, N> {
     const isBreadth = this.options.order !== 'depth';
     return {
       states: this.known.size,
       steps: this.steps,
-      levels: isBreadth ? this.known.size && this.ways.depthOf(this.known.size - 1) + 1 : null,
+      levels: isBreadth ? this.known.size && this.tree.depthOf(this.known.size - 1) + 1 : null,
       isComplete: this.violation === null && this.waiting === 0 && !this.isCut,
       terminal: this.terminal,
       violation: this.violation,
@@ -203,7 +259,7 @@ export class StateSpace<S, N = S> {
 
   private visit({ id, state }: { id: number; state: S }): void {
     const { depth = Number.POSITIVE_INFINITY } = this.options;
-    if (this.ways.depthOf(id) >= depth) {
+    if (this.tree.depthOf(id) >= depth) {
       this.isCut = true;
       return;
     }
@@ -214,14 +270,14 @@ export class StateSpace<S, N = S> {
       const to = this.meet(next, id, action);
       if (this.graph !== null) {
         this.graph.next[id]!.push(to);
-        this.graph.actions[id]!.push(this.ways.nameOf(action));
+        this.graph.actions[id]!.push(this.tree.nameOf(action));
       }
       if (this.violation !== null) return;
     }
     if (isTerminal) this.terminal++;
   }
 
-  /** Gives the number of a state, and queues it when it is new. */
+  /** Returns the state's number, and queues the state if it is new. */
   private meet(state: S, from: number, action: string): number {
     const { size } = this.known;
     const id = this.known.add(this.fingerprint(state));
@@ -229,7 +285,7 @@ export class StateSpace<S, N = S> {
       this.countMissed(state);
       return id;
     }
-    this.ways.push(from, action);
+    this.tree.push(from, action);
     if (this.graph !== null) {
       this.graph.states.push(this.note(state));
       this.graph.next.push([]);
@@ -246,12 +302,12 @@ export class StateSpace<S, N = S> {
     for (const [name, times] of Object.entries(this.system.sometimes?.(state) ?? {}))
       this.count(name, times > 0 ? 1 : 0);
     const own = this.system.violation?.(state) ?? null;
-    if (own !== null) this.violation ??= { ...own, path: this.ways.to(id), state };
+    if (own !== null) this.violation ??= { ...own, path: this.tree.to(id), state };
     for (const [invariant, holds] of Object.entries(invariants))
-      if (!holds(state)) this.violation ??= { invariant, detail: this.show(state), path: this.ways.to(id), state };
+      if (!holds(state)) this.violation ??= { invariant, detail: this.show(state), path: this.tree.to(id), state };
   }
 
-  /** The events on the way to a state are no part of it: another way, without them, may have come there first. */
+  /** Coverage counts are not part of a state, so a path without the event may have reached it first. */
   private countMissed(state: S): void {
     for (const [name, times] of Object.entries(this.system.sometimes?.(state) ?? {}))
       if (times > 0 && !this.counts.get(name)) this.count(name);

@@ -1,20 +1,20 @@
 /**
- * The fingerprints that have been met, each with a number: 0, 1, 2 … in the order of their coming.
+ * Sets of visited fingerprints, numbered in insertion order.
  *
- * Whole, each is kept as the text that it is. Hashed, as 128 bits of it (MurmurHash3), in one open table of words: 30 bytes
- * a state instead of thousands, and nothing for a collector of garbage to walk through. Two of ten million states are then
- * taken for one with a chance of about 10⁻²⁵ (n²/2¹²⁹).
+ * The hashed set stores 128 bits per fingerprint (MurmurHash3) in typed arrays. It uses 30 bytes per state instead of
+ * thousands, and adds no garbage collection work. Among ten million states, the probability of a collision is about
+ * 10⁻²⁵ (n²/2¹²⁹).
  */
 import { murmur3_x86_128Lanes } from '@dsys/hash';
 
 /** A set of fingerprints that numbers them. */
 export interface Fingerprints {
   readonly size: number;
-  /** The number of this text: that of its first coming, or `size` as it was before when it is new. */
+  /** Returns the fingerprint's number. A new fingerprint gets the previous `size`. */
   add(text: string): number;
 }
 
-/** Texts as they are. */
+/** Stores complete fingerprints. */
 export class WholeFingerprints implements Fingerprints {
   private readonly ids = new Map<string, number>();
 
@@ -31,7 +31,7 @@ export class WholeFingerprints implements Fingerprints {
   }
 }
 
-/** Linear probing; a slot has the number of a state plus one, or 0. */
+/** Stores hashes with linear probing. A slot contains a state's number plus one, or 0 if it is empty. */
 export class HashedFingerprints implements Fingerprints {
   size = 0;
   /** Four words for each state, by number. */

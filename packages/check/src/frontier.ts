@@ -1,15 +1,15 @@
 /**
- * States whose steps are still to be taken. A thousand are kept as they are; of the others only the number, for a
- * state of a world is kilobytes. One that is not kept is made again, step by step from the nearest state on its way that
- * is at hand; neighbours share most of their way, so this costs little more than one step each.
+ * The states that have not been expanded yet. A state can take kilobytes, so only about a thousand are kept in memory.
+ * The others are recomputed from their nearest cached ancestor. Neighbors share most of their path, so this costs
+ * little more than one step per state.
  */
-import type { Ways } from './parents.js';
+import type { ParentTree } from './parents.js';
 
-/** Makes the state that this action leads to, once more. */
+/** Recomputes the successor of a state for an action. */
 type Again<S> = (state: S, action: string) => S;
 
 interface FrontierOptions<S> {
-  readonly ways: Ways;
+  readonly tree: ParentTree;
   readonly initial: (id: number) => S;
   /** Without it all states are kept. */
   readonly again: Again<S> | undefined;
@@ -18,14 +18,14 @@ interface FrontierOptions<S> {
 
 const KEPT = 1_024;
 
-/** See the top of `frontier.ts`. */
+/** A queue (breadth-first) or stack (depth-first) of unexpanded states. */
 export class Frontier<S> {
   private readonly options: FrontierOptions<S>;
   private ids: number[] = [];
   private head = 0;
   private readonly kept = new Map<number, S>();
-  /** The way to the last state that was made again: by depth, its number and the state. */
-  private readonly lastWay: { id: number; state: S }[] = [];
+  /** The path to the most recently recomputed state, indexed by depth. */
+  private readonly cachedPath: { id: number; state: S }[] = [];
 
   constructor(options: FrontierOptions<S>) {
     this.options = options;
@@ -50,7 +50,7 @@ export class Frontier<S> {
   private first(): number {
     const id = this.ids[this.head]!;
     this.head++;
-    // The numbers of visited states are let go of, now and then.
+    // Periodically release the consumed part of the queue.
     if (this.head > 4096 && this.head * 2 > this.ids.length) {
       this.ids = this.ids.slice(this.head);
       this.head = 0;
@@ -58,22 +58,24 @@ export class Frontier<S> {
     return id;
   }
 
-  /** Back to the nearest state that is at hand, and on from there. No recursion: a way has more steps than a stack has room. */
+  /**
+   * Recomputes a state from its nearest cached ancestor. Iterative, because a long path would overflow the call stack.
+   */
   private make(id: number): S {
-    const { ways, again, initial } = this.options;
+    const { tree, again, initial } = this.options;
     const missing: number[] = [];
     let at = id;
-    for (; !this.isAtHand(at) && ways.parentOf(at) !== -1; at = ways.parentOf(at)) missing.push(at);
-    let state = this.isAtHand(at) ? this.lastWay[ways.depthOf(at)]!.state : initial(at);
-    this.lastWay[ways.depthOf(at)] = { id: at, state };
+    for (; !this.isCached(at) && tree.parentOf(at) !== -1; at = tree.parentOf(at)) missing.push(at);
+    let state = this.isCached(at) ? this.cachedPath[tree.depthOf(at)]!.state : initial(at);
+    this.cachedPath[tree.depthOf(at)] = { id: at, state };
     for (const next of missing.reverse()) {
-      state = again!(state, ways.actionOf(next));
-      this.lastWay[ways.depthOf(next)] = { id: next, state };
+      state = again!(state, tree.actionOf(next));
+      this.cachedPath[tree.depthOf(next)] = { id: next, state };
     }
     return state;
   }
 
-  private isAtHand(id: number): boolean {
-    return this.lastWay[this.options.ways.depthOf(id)]?.id === id;
+  private isCached(id: number): boolean {
+    return this.cachedPath[this.options.tree.depthOf(id)]?.id === id;
   }
 }

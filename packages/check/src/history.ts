@@ -1,53 +1,57 @@
 /**
- * A history: events as clients saw them, in the order in which they happened, and the operations that they make up:
+ * Client histories in Jepsen's format, and their conversion to operations:
  *
  *     {"process":1,"type":"invoke","f":"write","key":"x","value":3}     operation 0 ├──────┤
  *     {"process":2,"type":"invoke","f":"read","key":"x"}                operation 1    ├──────────┤
  *     {"process":1,"type":"ok","f":"write","key":"x","value":3}
  *     {"process":2,"type":"ok","f":"read","key":"x","value":3}
  *
- * `ok` has the result. `fail` says that it did not happen and never will. `info` says that nobody knows: the operation
- * stays open, and may take effect at any later time, or never. So does one without an answer. The shape is Jepsen's.
+ * An operation that ends with `info`, or has no response, is *open*: it may take effect at any later time, or never.
  */
 
 import { wrongType } from '@dsys/codec';
 
-/** One event. Others of its fields are ignored. */
+/** An event of a client history. Additional fields are ignored. */
 export interface HistoryEvent {
-  /** The process that asked. It has one operation at a time; after `info` it may begin another. */
+  /** ID of the client. A client has one pending operation at a time, and may start another after `info`. */
   readonly process: string | number;
+  /**
+   * `invoke` starts an operation. It completes with `ok`, `fail` (definitely no effect) or `info` (unknown outcome).
+   */
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
-  /** The function that was asked for: `read`, `write`, whatever the model understands. */
+  /** Name of the operation, such as `read` or `write`. The model defines the valid names. */
   readonly f: string;
-  /** Which of several independent objects. */
+  /** Identifies the object, if the history covers several independent objects. */
   readonly key?: string | number | null;
-  /** JSON: what was given with `invoke`, what came back with `ok`: nothing is `null`. */
+  /** The argument of an `invoke` or the result of an `ok`, as JSON. A missing result counts as `null`. */
   readonly value?: unknown;
-  /** The time by one clock, which never goes back. It is only shown. */
+  /** Timestamp from a single monotonic clock. It is only displayed: the order of events determines the verdict. */
   readonly time?: number;
 }
 
-/** A call and its answer. */
+/** An invocation and its response. */
 export interface Operation {
-  /** Its number, from 0, in the order of the calls. */
+  /** Zero-based index in invocation order. */
   readonly id: number;
   readonly process: string | number;
   readonly f: string;
-  /** Which object it was done to, as text; '' where there is only one. */
+  /** The key as a string, or `''` if the event has none. */
   readonly key: string;
-  /** The argument and the result; `undefined` when there is no answer. */
+  /** The argument. */
   readonly input: unknown;
+  /** The result, or `undefined` if the outcome is unknown. */
   readonly output: unknown;
-  /** Numbers of its events, from 0. `end` is `Infinity` when it is open. */
+  /** Index of the invocation event. */
   readonly start: number;
+  /** Index of the response event, or `Infinity` if the outcome is unknown. */
   readonly end: number;
 }
 
-/** A history that can't have happened, or isn't one. */
+/** A history is malformed or inconsistent. */
 export class HistoryError extends Error {
   override readonly name: string = 'HistoryError';
   readonly code = 'bad-history';
-  /** Number of the event, from 0; of a line of ndjson, from 1. */
+  /** Zero-based index of the event, or one-based line number in NDJSON. */
   readonly at: number;
 
   constructor(place: 'event' | 'line', at: number, message: string) {
@@ -56,7 +60,18 @@ export class HistoryError extends Error {
   }
 }
 
-/** The operations of a history, in the order of their calls, without those that failed. Throws `HistoryError`. */
+/**
+ * Pairs invocations with responses. Returns the operations in invocation order, without the failed ones.
+ *
+ * @throws HistoryError if an event is malformed or does not match an invocation.
+ * @example
+ * ```ts
+ * import { operationsOf } from '@dsys/check';
+ *
+ * const [write] = operationsOf([{ process: 1, type: 'invoke', f: 'write', value: 3 }]);
+ * console.log(write?.end); // → Infinity
+ * ```
+ */
 export function operationsOf(history: readonly HistoryEvent[]): Operation[] {
   if (typeof history?.entries !== 'function') throw wrongType('history', 'an array of events', history);
   const open = new Map<string | number, { call: HistoryEvent; start: number }>();
@@ -69,19 +84,19 @@ export function operationsOf(history: readonly HistoryEvent[]): Operation[] {
       if (event.time < time) throw refuse(`time goes back from ${time} to ${event.time}; events are in order of time`);
       time = event.time;
     }
-    const begun = open.get(event.process);
+    const pending = open.get(event.process);
     if (event.type === 'invoke') {
-      if (begun !== undefined)
-        throw refuse(`process ${event.process} calls, but its call of event ${begun.start} has no answer yet`);
+      if (pending !== undefined)
+        throw refuse(`process ${event.process} calls, but its call of event ${pending.start} has no answer yet`);
       open.set(event.process, { call: event, start: at });
       continue;
     }
-    if (begun === undefined) throw refuse(`an answer to process ${event.process} precedes its call, or comes twice`);
-    const { call, start } = begun;
+    if (pending === undefined) throw refuse(`an answer to process ${event.process} precedes its call, or comes twice`);
+    const { call, start } = pending;
     if (call.f !== event.f || keyText(call) !== keyText(event))
       throw refuse(`"${event.f}" on "${keyText(event)}" answers "${call.f}" on "${keyText(call)}" of event ${start}`);
     open.delete(event.process);
-    // An answer without a value is known to be empty: otherwise no read that finds nothing could be wrong.
+    // A missing result means null, not unknown. Otherwise a read that finds nothing could never be wrong.
     if (event.type === 'ok') found.push(begin(call, start, event.value ?? null, at));
     if (event.type === 'info') found.push(begin(call, start));
   }
@@ -91,16 +106,33 @@ export function operationsOf(history: readonly HistoryEvent[]): Operation[] {
   return found;
 }
 
-/** Events from lines of JSON, as `parseEvent` has them; empty lines are skipped. */
+/**
+ * Parses an NDJSON history with {@link parseEvent}. Empty lines are skipped.
+ *
+ * @example
+ * ```ts
+ * import { parseHistory } from '@dsys/check';
+ *
+ * console.log(parseHistory('{"process":1,"type":"invoke","f":"read"}\n').length); // → 1
+ * ```
+ */
 export function parseHistory(text: string): HistoryEvent[] {
   if (typeof text?.split !== 'function') throw wrongType('text', 'a string', text);
   return text.split('\n').flatMap((line, i) => (line.trim() === '' ? [] : [parseEvent(line, i + 1)]));
 }
 
 /**
- * The event on a line of JSON, for histories that are too large to be one string. Throws `HistoryError` with the `number` of the line,
- * also for values of more than 1,000 levels, and for whole numbers beyond 2^53 in process, key or value: they are
- * rounded when they are read, and two that differ may become one.
+ * Parses one line of NDJSON. Use it for histories that are too large for one string.
+ *
+ * @param number - Line number for error messages.
+ * @throws HistoryError if the line is malformed, is nested more than 1,000 levels deep, or has an integer beyond 2^53
+ * in `process`, `key` or `value`. Rounding could make two such integers equal.
+ * @example
+ * ```ts
+ * import { parseEvent } from '@dsys/check';
+ *
+ * console.log(parseEvent('{"process":1,"type":"invoke","f":"read"}', 1).f); // → read
+ * ```
  */
 export function parseEvent(line: string, number: number): HistoryEvent {
   const refuse = (why: string) => new HistoryError('line', number, why);
@@ -112,21 +144,21 @@ export function parseEvent(line: string, number: number): HistoryEvent {
   }
   checkShape(event, refuse);
   for (const field of ['process', 'key', 'value'] as const) {
-    if (isDeeper(event[field], MOST_LEVELS)) throw refuse(`"${field}" is nested deeper than ${MOST_LEVELS} levels`);
+    if (isDeeper(event[field], MAX_DEPTH)) throw refuse(`"${field}" is nested deeper than ${MAX_DEPTH} levels`);
     if (isRounded(event[field])) throw refuse(`"${field}" has a number beyond 2^53: write it as a string`);
   }
   return event;
 }
 
-/** Models and pictures walk through values level by level, and a call stack has an end. */
-const MOST_LEVELS = 1_000;
+/** Models and renderers traverse values recursively, so deeper nesting could overflow the call stack. */
+const MAX_DEPTH = 1_000;
 
 const isDeeper = (value: unknown, levels: number): boolean =>
   typeof value === 'object' &&
   value !== null &&
   (levels === 0 || Object.values(value).some((each) => isDeeper(each, levels - 1)));
 
-/** An operation whose number comes when all are known. Without an answer it stays open. */
+/** Creates an operation. Its ID is assigned after sorting. Without a response, it stays open. */
 const begin = (
   call: HistoryEvent,
   start: number,

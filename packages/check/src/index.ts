@@ -1,9 +1,8 @@
 /**
- * Verdicts. `linearizable` decides whether what clients saw could have come from one copy of an object; `explore` visits
- * every state that a system can reach. Both say *ok* only when they have looked at everything, and show why when they
- * say *illegal*.
+ * A linearizability checker ({@link linearizable}) and an explicit-state model checker ({@link explore}). Both return a
+ * counterexample when a check fails.
  *
- * Start reading at `history.ts`, then `search.ts`; `explore.ts` stands alone.
+ * @module
  */
 
 export { leastUnder } from './deprecated.js';

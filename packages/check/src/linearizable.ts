@@ -1,10 +1,9 @@
 /**
- * Is there one order of all operations, in which each takes effect between its call and its answer, and each has the
- * result that it would have if they came one after the other? Herlihy and Wing, *Linearizability* (1990).
+ * Linearizability (Herlihy and Wing, 1990): there is a sequential order of all operations that explains every result,
+ * in which each operation takes effect between its invocation and its response.
  *
- * Objects are independent (their Theorem 1: a history is linearizable if and only if each object's part of it is), so each
- * key is searched alone. The keys take turns, a slice of steps each: a key that is hard to decide doesn't keep another
- * from showing its contradiction.
+ * A history is linearizable if and only if each object's subhistory is (their Theorem 1), so each key is searched
+ * separately. The keys are searched round-robin, so that a hard key does not hide a violation on another.
  */
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import { type Contradiction, EXPLAIN_STEPS, explain, type Witness } from './explain.js';
@@ -15,28 +14,48 @@ import { orderOfUniqueWrites } from './unique-writes.js';
 
 const OPTION_NAMES: OptionNames<LinearizableOptions> = { steps: true, explainSteps: true, signal: true };
 
-/** Limits of a search. */
+/** Options of {@link linearizable} and {@link sequentiallyConsistent}. */
 export interface LinearizableOptions {
-  /** Most steps in all, each one operation tried in one state. Default 50 million. */
+  /**
+   * Maximum number of search steps. A step tries one operation in one state.
+   *
+   * @defaultValue 50,000,000 for `linearizable`; 5,000,000 for `sequentiallyConsistent`
+   */
   readonly steps?: number;
   /**
-   * Most steps that are spent on explaining a contradiction in few operations, once it is found. Default 2 million; with 0 the
-   * witness has all operations of the key.
+   * Maximum number of steps spent minimizing the witness. With 0, the witness contains all operations of the key.
+   *
+   * @defaultValue 2,000,000
    */
   readonly explainSteps?: number;
-  /** Looked at between slices. */
+  /** Stops the search with the verdict `unknown`. */
   readonly signal?: AbortSignal;
 }
 
-/** The verdict on a history. */
+/** The result of {@link linearizable}. */
 export type Verdict =
-  /** `order` has one order for each key that explains everything. */
+  /** `order` contains a linearization for each key. */
   | { readonly verdict: 'ok'; readonly steps: number; readonly order: ReadonlyMap<string, readonly Operation[]> }
   | { readonly verdict: 'illegal'; readonly steps: number; readonly witness: Witness }
-  /** The limit was reached, or the signal fired. */
+  /** The step limit was reached, or the search was aborted. */
   | { readonly verdict: 'unknown'; readonly steps: number; readonly undecided: readonly string[] };
 
-/** Decides a history against a model. Throws `HistoryError` and `ModelError`. */
+/**
+ * Checks whether a history is linearizable with respect to a model.
+ *
+ * @throws HistoryError if the history is malformed.
+ * @throws ModelError if the model throws.
+ * @example
+ * ```ts
+ * import { type HistoryEvent, linearizable, register } from '@dsys/check';
+ *
+ * const history: HistoryEvent[] = [
+ *   { process: 1, type: 'invoke', f: 'read' },
+ *   { process: 1, type: 'ok', f: 'read', value: 3 }, // No client wrote 3.
+ * ];
+ * console.log(linearizable(history, register).verdict); // → illegal
+ * ```
+ */
 export function linearizable<S>(
   history: readonly HistoryEvent[],
   model: Model<S>,
@@ -58,19 +77,31 @@ export function linearizable<S>(
 
 const SLICE = 100_000;
 
-/** One object's share of the history. Its search is there from its first turn until it is explained: it takes memory. */
+/** One key's subhistory. To save memory, its search is created on first use and released when it succeeds. */
 interface Part<S> {
   readonly key: string;
   readonly operations: readonly Operation[];
   search: Search<S> | null;
 }
 
-/** The same, in slices, for whoever has other things to do meanwhile. */
+/**
+ * An incremental version of {@link linearizable}, for callers that must not block.
+ *
+ * @example
+ * ```ts
+ * import { type HistoryEvent, LinearizabilitySearch, register } from '@dsys/check';
+ *
+ * declare const history: HistoryEvent[];
+ * const search = new LinearizabilitySearch(history, register);
+ * let result = search.run(100_000);
+ * while (result === null) result = search.run(100_000);
+ * ```
+ */
 export class LinearizabilitySearch<S> {
   private readonly model: Model<S>;
-  /** Keys that are undecided, or have been explained in this round. */
+  /** Keys that are undecided, or were decided in the current round. */
   private parts: Part<S>[] = [];
-  /** Whose turn it is, also when a slice ends in the middle of a round. */
+  /** Index of the next key. It persists across calls to `run`. */
   private at = 0;
   private readonly order = new Map<string, readonly Operation[]>();
   private turn = 256;
@@ -101,24 +132,24 @@ export class LinearizabilitySearch<S> {
     return this.spent;
   }
 
-  /** Keys that are neither explained nor contradicted yet. */
+  /** The keys that have no verdict yet. */
   get undecided(): string[] {
     return this.parts.map(({ key }) => key).filter((key) => !this.order.has(key));
   }
 
-  /** After the verdict `illegal`: the contradiction in as few operations as are found in about so many steps. */
+  /** Minimizes the witness in about this many steps. Call it only after the verdict `illegal`. */
   explain(steps: number): Witness {
     if (this.contradiction === null) throw new TypeError('nothing is contradicted: there is nothing to explain');
     return explain(this.model, this.contradiction, checkedSteps(steps));
   }
 
-  /** Goes on for about so many steps. Null when nothing is decided yet. */
+  /** Searches for about this many steps. Returns null if there is no verdict yet. */
   run(steps: number): Verdict | null {
     if (!(steps >= 1)) throw outOfRange('steps', '1 or more', steps);
     const stopAt = this.spent + steps;
     for (;;) {
       if (this.at === this.parts.length) {
-        // Each key had its turn; then turns get longer, so that a few hard keys aren't visited for ever.
+        // The round is complete. Double the steps per key, so that hard keys need few rounds.
         this.parts = this.parts.filter(({ key }) => !this.order.has(key));
         if (this.parts.length === 0) return { verdict: 'ok', steps: this.spent, order: this.order };
         this.at = 0;

@@ -1,41 +1,46 @@
 import { wrongType } from '@dsys/codec';
 import type { Operation } from './history.js';
 
-/** `step` gives it when an operation can't have had this result in this state. */
+/** The value that `Model.step` returns if an operation's result is impossible in the given state. */
 export const ILLEGAL: unique symbol = Symbol('illegal');
 
-/** An object whose operations happen one after the other: a pure function of plain data. */
+/** The sequential specification of an object, as a pure function over plain data. */
 export interface Model<State> {
+  /** Name of the model in error messages. */
   readonly name: string;
+  /** Initial state. */
   readonly init: State;
   /**
-   * The state after the operation, or `ILLEGAL` when it could not have given `operation.output` here. An output of
-   * `undefined` is not known: any is right. Changes nothing in place: states are frozen. Throws for what the model does
-   * not understand; that becomes a `ModelError`.
+   * Returns the state after the operation, or {@link ILLEGAL} if `operation.output` is impossible. An `undefined`
+   * output is unknown and matches any result. States are frozen and must not be modified. Throw for an unsupported
+   * operation; the checker wraps the error in a {@link ModelError}.
    */
   step(state: State, operation: Operation): State | typeof ILLEGAL;
-  /** True for operations that never change the state. They can be left out of an explanation. Default: none. */
+  /** Returns true for operations that never change the state. They can be omitted from a witness. */
   isRead?(operation: Operation): boolean;
   /**
-   * True for operations after which the state is the same whatever it was before, and which give nothing back: a plain
-   * write. One without an answer matters only to an operation that comes right behind it, which spares the search most
-   * of its work. Default: none.
+   * Returns true for blind writes: operations that return nothing and whose resulting state does not depend on the
+   * previous one. This greatly prunes the search, because an open write then matters only to the next operation.
    */
   isOverwrite?(operation: Operation): boolean;
   /**
-   * The state that a read has given back, for a model whose reads give back all of it. With it and `isOverwrite` a history
-   * whose writes all differ is decided without a search. Default: none.
+   * Returns the state that a read observed, for models whose reads return the whole state. Together with `isOverwrite`,
+   * it lets the checker decide histories with distinct writes without a search.
    */
   seen?(operation: Operation): State | undefined;
-  /** Equal for equal states only. Default: `textOf`. */
+  /**
+   * Returns a string that is equal only for equal states.
+   *
+   * @defaultValue {@link textOf}
+   */
   stateText?(state: State): string;
 }
 
-/** A model that threw, or changed a state in place. */
+/** A model threw an error or modified a frozen state. */
 export class ModelError extends Error {
   override readonly name: string = 'ModelError';
   readonly code = 'bad-model';
-  /** The operation that it was given. */
+  /** The operation that caused the error. */
   readonly operation: Operation;
 
   constructor(model: string, operation: Operation, cause: unknown) {
@@ -47,12 +52,12 @@ export class ModelError extends Error {
   }
 }
 
-/** Refuses what is no model, before a search begins. */
+/** Throws `TypeError` if the value is not a model. */
 export function checkModel<S>(model: Model<S>): void {
   if (typeof model?.step !== 'function') throw wrongType('model', 'a model with a `step`', model);
 }
 
-/** Steps a model; what it throws is a `ModelError`. */
+/** Calls `model.step` and wraps any error in a `ModelError`. */
 export function stepModel<S>(model: Model<S>, state: S, operation: Operation): S | typeof ILLEGAL {
   try {
     const next = model.step(state, operation);
@@ -62,7 +67,7 @@ export function stepModel<S>(model: Model<S>, state: S, operation: Operation): S
   }
 }
 
-/** Frozen as deep as it goes, so that a model that changes its state in place is found out at once. */
+/** Freezes a value deeply, so that a model that modifies its state fails immediately. */
 export function frozen<T>(value: T): T {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
   if (ArrayBuffer.isView(value)) return value; // Can't be frozen.
@@ -72,8 +77,9 @@ export function frozen<T>(value: T): T {
 }
 
 /**
- * JSON with the fields of each object in order: equal for equal plain data. Members of maps and sets come as they are
- * iterated. Throws `TypeError` for an object whose text would say nothing of it, such as a date.
+ * Returns a canonical string for plain data, with object keys sorted. Maps and sets keep their iteration order.
+ *
+ * @throws TypeError for a non-plain object without enumerable fields, such as a `Date`.
  */
 export function textOf(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
@@ -86,7 +92,7 @@ export function textOf(value: unknown): string {
   return `{${fields.map(([name, each]) => `${JSON.stringify(name)}:${textOf(each)}`).join()}}`;
 }
 
-/** Whether it has nothing but its fields, as far as can be seen. */
+/** Returns whether the object's fields appear to be its whole state. */
 function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null || ArrayBuffer.isView(value);

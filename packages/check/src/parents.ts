@@ -1,8 +1,8 @@
 /**
- * How each state was first reached: from which one, and by what. Twelve bytes a state; the names of actions are kept once
- * each, for in a large space the same ones come over and over.
+ * The search tree: each state's parent, action and depth, in twelve bytes per state. Action names are interned, because
+ * they repeat often.
  */
-export class Ways {
+export class ParentTree {
   private parents: Int32Array = new Int32Array(256);
   private actions: Int32Array = new Int32Array(256);
   private depths: Int32Array = new Int32Array(256);
@@ -10,7 +10,7 @@ export class Ways {
   private readonly numbers = new Map<string, number>();
   private length = 0;
 
-  /** The next state, reached from another (−1: it is an initial one). */
+  /** Adds the next state. `parent` is −1 for an initial state. */
   push(parent: number, action: string): void {
     const id = this.length++;
     if (id === this.parents.length) {
@@ -23,27 +23,27 @@ export class Ways {
     this.depths[id] = parent === -1 ? 0 : this.depths[parent]! + 1;
   }
 
-  /** How many steps away it is from where it began. */
+  /** Returns the number of steps from the initial state. */
   depthOf(id: number): number {
     return this.depths[id]!;
   }
 
-  /** The one that it was reached from; −1 for an initial one. */
+  /** Returns the parent, or −1 for an initial state. */
   parentOf(id: number): number {
     return this.parents[id]!;
   }
 
-  /** By what it was reached. */
+  /** Returns the action that first reached the state. */
   actionOf(id: number): string {
     return this.names[this.actions[id]!]!;
   }
 
-  /** The one copy that is kept of this action's name. */
+  /** Returns the interned copy of an action name. */
   nameOf(action: string): string {
     return this.names[this.numberOf(action)]!;
   }
 
-  /** The actions from an initial state on. */
+  /** Returns the actions that lead from an initial state to this state. */
   to(id: number): string[] {
     const path: string[] = [];
     for (let at = id; this.parents[at] !== -1; at = this.parents[at]!) path.push(this.actionOf(at));

@@ -1,33 +1,34 @@
 /**
- * The search for an order: Wing and Gong's, with Lowe's memory of where it has been.
+ * The linearizability search of Wing and Gong, with Lowe's memoization.
  *
- * Calls and answers stand in a list in the order in which they happened. From its head on, any call may be the next to
- * take effect that comes before the first answer: an operation whose answer has been seen can't be put off any longer.
+ * Invocations and responses form a list in chronological order. Any invocation before the first response may take
+ * effect next, because an operation cannot be delayed past its response.
  *
- *     call A   call B   answer A   call C   answer C   answer B
+ *     call A   call B   return A   call C   return C   return B
  *     └─ may be next ─┘  └ stop: A or B must come first
  *
- * A choice takes the operation out of the list and the search goes on from the head; when it meets an answer it undoes
- * its last choice and tries the one behind it. Two ways to the same set of done operations and the same state have the
- * same future, so the second is not followed. Open operations have no answer in the list: they need not be chosen, and
- * of two ways that differ only in them the one that has spent fewer can do all that the other can.
+ * Choosing an operation removes it from the list, and the search restarts at the head. At a response, the search
+ * backtracks and tries the next invocation. Two paths with the same set of linearized operations and the same state
+ * have the same future, so the second is pruned. Open operations have no response and are optional. If two paths differ
+ * only in these, the path that has used a subset dominates.
  *
- * Sources: Wing and Gong, *Testing and Verifying Concurrent Objects* (1993); Lowe, *Testing for Linearizability* (2017).
+ * Sources: Wing and Gong, *Testing and Verifying Concurrent Objects* (1993); Lowe, *Testing for Linearizability*
+ * (2017).
  */
 import { HashedFingerprints } from './fingerprints.js';
 import type { Operation } from './history.js';
 import { frozen, ILLEGAL, type Model, stepModel, textOf } from './model.js';
 
 interface Choice<S> {
-  /** The entry of its call, and the state before it. */
+  /** The list entry of the invocation. */
   readonly call: number;
   readonly before: S;
 }
 
-/** The same for most places: one for each would be most of the memory. */
+/** Shared by all cache entries that have used no open operation, to save memory. */
 const NOTHING: readonly bigint[] = [0n];
 
-/** One object's search, to be run in slices. */
+/** An incremental search over one key's operations. */
 export class Search<S> {
   /** Choices tried so far. */
   steps = 0;
@@ -36,25 +37,28 @@ export class Search<S> {
   private readonly isRead: readonly boolean[];
   private readonly isOverwrite: readonly boolean[];
   private readonly list: EntryList;
-  /** The same without open overwrites: right behind one of them no other is worth a look, and there may be hundreds. */
+  /** The list without open overwrites. Two of them never need to be adjacent, and there may be hundreds. */
   private readonly others: EntryList;
   private readonly choices: Choice<S>[] = [];
-  /** The number of each operation among the open ones, or among those that have an answer. */
+  /** Each operation's index among the open operations, or among the completed ones. */
   private readonly numbers: readonly number[];
-  /** Those that have an answer and are done: an open one among them would leave a gap for ever. */
+  /** The linearized completed operations. Open ones are tracked separately, because they would leave permanent gaps. */
   private readonly done: DoneSet;
   /** Bits of the open operations that have been chosen. */
   private spent = 0n;
-  /** Where it has been: answered operations that are done, and state. There may be tens of millions, so not as texts. */
+  /** Visited pairs of linearized set and state. They are hashed, because there may be tens of millions. */
   private readonly seen = new HashedFingerprints();
-  /** For each of them what had been spent there, none of them more than another. */
+  /** For each visited pair, the minimal sets of open operations with which it was reached. */
   private readonly spentAt: (readonly bigint[])[] = [];
   private state: S;
   private at: number;
   private answersLeft: number;
-  /** The last of all answers, in the list, at which it had to turn back. */
+  /** The latest response at which the search had to backtrack. */
   private furthest = 0;
-  /** The order so far that explains most answers, kept only where it is asked for: written down when it is left. */
+  /**
+   * With `keepDeepest`, the order that explains the most responses. It is copied only when the search backtracks from
+   * it.
+   */
   private deepest: { readonly length: number; readonly answersLeft: number; order: number[] | null } | null;
 
   constructor(
@@ -77,7 +81,10 @@ export class Search<S> {
     this.deepest = keepDeepest ? { length: 0, answersLeft: this.answersLeft, order: [] } : null;
   }
 
-  /** Goes on for so many steps: true when there is an order, false when there is none, null when it isn't known yet. */
+  /**
+   * Searches for up to `steps` steps. Returns true if a linearization exists, false if none does, and null if that is
+   * still unknown.
+   */
   run(steps: number): boolean | null {
     const { list, choices, operations } = this;
     const stopAt = this.steps + steps;
@@ -110,20 +117,20 @@ export class Search<S> {
     return true;
   }
 
-  /** The operations chosen, in order: a linearization when `run` gave true. */
+  /** Returns the chosen operations in order. This is a linearization if `run` returned true. */
   order(): Operation[] {
     return this.chosen().map((index) => this.operations[index]!);
   }
 
-  /** For a history without an order, the event of the first answer that no order gets past. Up to the answer before it there is one. */
+  /** After a failed search, returns the event index of the first response that no order gets past. */
   blockedAt(): number {
     return this.operations[this.list.answered(this.furthest)]!.end;
   }
 
-  /** The order that explained most answers, once `run` has given false, and how many it left unexplained. */
+  /** Returns the order that explained the most responses, and the number of unexplained responses. */
   longest(): { readonly order: Operation[]; readonly answersLeft: number } {
     const { length = 0, answersLeft = this.answersLeft, order } = this.deepest ?? {};
-    const chosen = order ?? this.chosen().slice(0, length); // Not left yet, when its time was up.
+    const chosen = order ?? this.chosen().slice(0, length); // The step limit was reached before backtracking.
     return { order: chosen.map((index) => this.operations[index]!), answersLeft };
   }
 
@@ -131,7 +138,7 @@ export class Search<S> {
     return this.choices.map(({ call }) => this.list.operationAt(call));
   }
 
-  /** Notes the order that explains most answers when it is about to be left. */
+  /** Copies the best order before the search backtracks from it. */
   private writeDown(): void {
     const { deepest, choices } = this;
     if (deepest?.order === null && choices.length === deepest.length) deepest.order = this.chosen();
@@ -180,17 +187,17 @@ export class Search<S> {
     return this.isOverwrite[index]! && this.isOpen(index);
   }
 
-  /** Whether choosing it now could help nobody: some other order does as well without it, or with it later. */
+  /** Returns whether the operation can be skipped here, because omitting or delaying it is at least as good. */
   private isIdle(index: number): boolean {
     if (this.isOpen(index) && this.isRead[index]!) return true;
     const last = this.choices.at(-1);
     if (last === undefined) return false;
-    // An open overwrite was chosen for the sake of whoever sees it, and that must be the next one.
+    // An open overwrite is useful only if the next operation observes it.
     const before = this.list.operationAt(last.call);
     return this.isOpenOverwrite(before) && this.isOverwrite[index]!;
   }
 
-  /** Whether the search has been where this choice leads, or somewhere better; if not, it has now. */
+  /** Returns whether this choice leads to a visited or dominated position. Otherwise records the position. */
   private wasSeen(index: number, next: S): boolean {
     this.mark(index);
     const owes = this.isOpenOverwrite(index) ? '!' : '';
@@ -205,15 +212,15 @@ export class Search<S> {
   }
 }
 
-/** Calls and answers as a doubly linked list in arrays: entry 0 is the head, the last one the end. */
+/** Invocations and responses as a doubly linked list in arrays. The first and last entries are sentinels. */
 class EntryList {
   private readonly nextOf: Int32Array;
   private readonly previousOf: Int32Array;
-  /** The operation of each call; −1 for an answer. */
+  /** The operation of each invocation, or −1 for a response. */
   private readonly operationOf: Int32Array;
   private readonly answerOf: Int32Array;
 
-  /** All entries have their numbers; only those of operations that are meant stand in the list. */
+  /** Numbers all entries, but links only the operations that `isMeant` selects. */
   constructor(operations: readonly Operation[], isMeant: (index: number) => boolean) {
     const events: { at: number; index: number; isAnswer: boolean }[] = [];
     for (const [index, { start, end }] of operations.entries()) {
@@ -245,7 +252,7 @@ class EntryList {
     return this.nextOf[entry]!;
   }
 
-  /** True of the end too: there is nothing behind it to choose. */
+  /** Also true for the end sentinel, which likewise forces backtracking. */
   isAnswer(entry: number): boolean {
     return this.operationOf[entry] === -1;
   }
@@ -254,7 +261,7 @@ class EntryList {
     return this.operationOf[call]!;
   }
 
-  /** Whose answer this is. */
+  /** Returns the operation that a response belongs to. */
   answered(entry: number): number {
     return this.answerOf.indexOf(entry);
   }
@@ -282,12 +289,12 @@ class EntryList {
   }
 }
 
-/** Which numbers are done. Most are those before some point, so that their text is short. */
+/** A bit set that mostly consists of a full prefix, which `text` encodes compactly. */
 class DoneSet {
   private readonly words: Uint32Array;
   /** All words before this one are full. */
   private full = 0;
-  /** No word from this one on has a bit. */
+  /** All words from this index on are empty. */
   private end = 0;
 
   constructor(count: number) {

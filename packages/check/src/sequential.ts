@@ -1,10 +1,9 @@
 /**
- * Sequential consistency (Lamport, *How to Make a Multiprocessor Computer*, 1979): one order of all operations, in which
- * those of each process keep theirs. Answers may be as stale as they like, as long as everybody could be stale alike.
+ * Sequential consistency (Lamport, *How to Make a Multiprocessor Computer*, 1979): there is one order of all operations
+ * that preserves each process's order. Real-time order is ignored, so reads may be stale.
  *
- * Objects are not independent here, so all keys are searched together: it is exponential in the number of processes, and
- * in that of operations without an answer. Such a one comes behind what its process did before it, and then at any time: as
- * if it had a process of its own.
+ * The property is not compositional, so all keys are searched together. The cost is exponential in the number of
+ * processes and open operations. An open operation may take effect at any time after its process's earlier operations.
  */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import type { HistoryEvent, Operation } from './history.js';
@@ -14,7 +13,10 @@ import { checkModel, frozen, ILLEGAL, type Model, stepModel, textOf } from './mo
 
 const OPTION_NAMES: OptionNames<LinearizableOptions> = { steps: true, explainSteps: true, signal: true };
 
-/** The verdict. `order` explains everything; `furthest` is the longest order that was found. */
+/**
+ * The result of {@link sequentiallyConsistent}. `order` is a valid order, and `furthest` is the longest partial order
+ * found.
+ */
 export type SequentialVerdict =
   | { readonly verdict: 'ok'; readonly steps: number; readonly order: readonly Operation[] }
   | { readonly verdict: 'illegal'; readonly steps: number; readonly furthest: readonly Operation[] }
@@ -23,7 +25,7 @@ export type SequentialVerdict =
 /** Operations that keep their order. */
 interface Queue {
   readonly operations: readonly Operation[];
-  /** For an operation without an answer: so many of its process come before it. */
+  /** For an open operation, the number of its process's operations that must precede it. */
   readonly after: { readonly process: Queue; readonly count: number } | null;
 }
 
@@ -31,11 +33,24 @@ interface Place<S> {
   /** How many operations of each queue have been passed. */
   readonly passed: ReadonlyMap<Queue, number>;
   readonly states: ReadonlyMap<string, S>;
-  /** Which operation led here, and from where. */
+  /** The operation that led here, and the previous position. */
   readonly last: { readonly operation: Operation; readonly from: Place<S> } | null;
 }
 
-/** Decides a history against a model. Throws `HistoryError` and `ModelError`. */
+/**
+ * Checks whether a history is sequentially consistent with respect to a model. The cost is exponential in the number of
+ * processes.
+ *
+ * @throws HistoryError if the history is malformed.
+ * @throws ModelError if the model throws.
+ * @example
+ * ```ts
+ * import { type HistoryEvent, register, sequentiallyConsistent } from '@dsys/check';
+ *
+ * declare const history: HistoryEvent[];
+ * console.log(sequentiallyConsistent(history, register).verdict);
+ * ```
+ */
 export function sequentiallyConsistent<S>(
   history: readonly HistoryEvent[],
   model: Model<S>,
@@ -66,7 +81,10 @@ export function sequentiallyConsistent<S>(
   return { verdict: 'illegal', steps, furthest: orderOf(furthest) };
 }
 
-/** Operations without an answer come first, and so are tried last. Nobody knows what they read. */
+/**
+ * Lists open operations first, so that the stack tries them last. Open reads are dropped, because their result is
+ * unknown.
+ */
 function queuesOf<S>(operations: readonly Operation[], model: Model<S>): Queue[] {
   const open: Queue[] = [];
   const byProcess = new Map<string | number, { readonly operations: Operation[]; readonly after: null }>();

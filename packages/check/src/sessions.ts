@@ -1,27 +1,40 @@
-/**
- * The guarantees that one session may rely on, whatever the others see (Terry et al., *Session Guarantees for Weakly Consistent
- * Replicated Data*, 1994). Versions must be comparable: writes of rising numbers, or a `version` that says which they are.
- */
+/** Session guarantees (Terry et al., *Session Guarantees for Weakly Consistent Replicated Data*, 1994). */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { type HistoryEvent, type Operation, operationsOf } from './history.js';
 
 const OPTION_NAMES: OptionNames<SessionOptions> = { version: true };
 
-/** How to read a history. */
+/** Options of {@link sessionGuarantees}. */
 export interface SessionOptions {
-  /** Which version a read gave, or a write made; null when it has none. Default: the number that was read or written. */
+  /**
+   * Returns the version that an operation read or wrote, or null if it has none.
+   *
+   * @defaultValue the number that was read or written
+   */
   readonly version?: (operation: Operation) => number | null;
 }
 
-/** A read that gave less than its session had seen. */
+/** A read that returned an older version than its session had already written or read. */
 export interface SessionBreach {
   readonly guarantee: 'read-your-writes' | 'monotonic-reads';
-  /** The write or read of that session whose version, or a later one, was due. */
+  /** The earlier write or read in the session. */
   readonly earlier: Operation;
+  /** The stale read. */
   readonly later: Operation;
 }
 
-/** Every breach, in the order of the calls; a process is a session. Linear in the number of operations. */
+/**
+ * Returns all violations of read-your-writes and monotonic reads, in invocation order. Each process is a session. The
+ * written values must be increasing numbers, unless you pass `version`.
+ *
+ * @example
+ * ```ts
+ * import { type HistoryEvent, sessionGuarantees } from '@dsys/check';
+ *
+ * declare const history: HistoryEvent[];
+ * for (const { guarantee, later } of sessionGuarantees(history)) console.log(guarantee, later.id);
+ * ```
+ */
 export function sessionGuarantees(history: readonly HistoryEvent[], options: SessionOptions = {}): SessionBreach[] {
   const { version = versionOf } = resolveOptions('sessionGuarantees', options, OPTION_NAMES);
   const breaches: SessionBreach[] = [];

@@ -4,45 +4,66 @@ import { textOf } from './model.js';
 
 const OPTION_NAMES: OptionNames<WorldSystemOptions<unknown, unknown>> = { actions: true, complete: true };
 
-/** Something that can happen, and what it leads to. */
+/** An action and the state that it leads to. */
 export interface Transition<S> {
-  /** The step's name, for people and for replaying: `deliver prepare to n2`. */
+  /** Name of the action in counterexamples and replays, such as `deliver prepare to n2`. */
   readonly action: string;
   readonly state: S;
 }
 
-/**
- * A system as a bare set of states and steps: a published specification can be written down as one in a page. States are
- * immutable values.
- */
+/** A system described by its initial states and transitions. States must be immutable. */
 export interface TransitionSystem<S> {
-  /** Where it can begin. The same state may come twice. */
+  /** Returns the initial states. Duplicates are allowed. */
   initial(): Iterable<S>;
-  /** All that can happen in this state, in a fixed order. A step that changes nothing may be left out. */
+  /** Returns all transitions from a state, in a fixed order. Transitions that change nothing may be omitted. */
   next(state: S): Iterable<Transition<S>>;
-  /** The state that an action of `next` leads to, once more. With it, states that wait need not be kept: large spaces fit. */
+  /**
+   * Recomputes the successor for an action of `next`. If it is defined, the search does not keep all queued states in
+   * memory.
+   */
   again?(state: S, action: string): S;
-  /** Equal for equal states only. Default: the state as text. */
+  /**
+   * Returns a string that is equal only for equal states.
+   *
+   * @defaultValue {@link textOf}
+   */
   fingerprint?(state: S): string;
-  /** An invariant of the system's own that this state breaks. */
+  /** Returns a violation of the system's built-in invariants, or null. */
   violation?(state: S): Violation | null;
-  /** How often each event that should happen in some state did on the way to this one. */
+  /** Returns how often each coverage assertion was hit on the path to this state. */
   sometimes?(state: S): Readonly<Record<string, number>>;
 }
 
-/** The making of a world's steps. Both functions decide by the world they are given and by nothing else. */
+/** Options of {@link worldSystem}. Both functions must depend only on their arguments. */
 export interface WorldSystemOptions<W, A> {
-  /** Gives the actions that can happen, in place of all that is enabled: leave out those that lead nowhere new, or add some. */
+  /**
+   * Returns the actions to explore. Use it to prune or add actions.
+   *
+   * @defaultValue `world.enabled()`
+   */
   readonly actions?: (world: W) => Iterable<A>;
   /**
-   * Does the rest of the step of `action`, which `world` has just performed. A node that crashed is started at once, or
-   * frames that can't matter any more are dropped: each of them would double the states. Which frames are dead is a rule of
-   * the protocol, so explore a protocol with a fault planted in it with all its frames.
+   * Runs after each action as part of the same transition. Use it to reduce states, for example by restarting a crashed
+   * node immediately or dropping obsolete frames. Whether a frame is obsolete depends on the protocol being correct, so
+   * keep all frames when you check a mutant.
+   *
+   * @defaultValue none
    */
   readonly complete?: (world: W, action: A) => void;
 }
 
-/** A world as a system to explore: its states are its forks. */
+/**
+ * Wraps a simulated cluster as a transition system whose states are its forks.
+ *
+ * @example
+ * ```ts
+ * import { explore, worldSystem } from '@dsys/check';
+ * import type { World } from '@dsys/core';
+ *
+ * declare const world: World;
+ * console.log(explore(worldSystem(world)).violation);
+ * ```
+ */
 export function worldSystem<W extends World<A>, A extends Action>(
   world: W,
   options: WorldSystemOptions<W, A> = {},
@@ -66,7 +87,7 @@ export function worldSystem<W extends World<A>, A extends Action>(
     },
     again(state, id) {
       const action = [...actions(state)].find((each) => each.id === id);
-      assert(action !== undefined, 'what could happen in a state can happen in it again');
+      assert(action !== undefined, 'an action that was enabled in a state is enabled when the state is recomputed');
       return step(state, action);
     },
     fingerprint: (state) => state.fingerprint(),
@@ -76,21 +97,49 @@ export function worldSystem<W extends World<A>, A extends Action>(
 }
 
 /**
- * The text of the least of all states that a set of renamings makes of this one. States whose texts are equal are taken
- * for one: sound when the system treats all names alike.
+ * Returns a `symmetry` function that picks the smallest fingerprint under the given node renamings. This is sound only
+ * if the system treats the renamed nodes identically.
+ *
+ * @example
+ * ```ts
+ * import { canonicalUnder } from '@dsys/check';
+ *
+ * const swap = (id: string) => (id === 'n1' ? 'n2' : id === 'n2' ? 'n1' : id);
+ * const symmetry = canonicalUnder([(id) => id, swap]);
+ * ```
  */
 export const canonicalUnder =
   (renames: readonly Rename[]) =>
   (world: World): string =>
     least(renames.map((rename) => world.fingerprint(rename)));
 
-/** The same for bare states, given the states that count as one with a state. */
+/**
+ * Like {@link canonicalUnder}, for plain states. `variants` returns all states that are equivalent to a state,
+ * including itself.
+ *
+ * @example
+ * ```ts
+ * import { leastOf, permutations } from '@dsys/check';
+ *
+ * const symmetry = leastOf((votes: number[]) => permutations(votes));
+ * console.log(symmetry([2, 1])); // → [1,2]
+ * ```
+ */
 export const leastOf =
   <S>(variants: (state: S) => Iterable<S>) =>
   (state: S): string =>
     least([...variants(state)].map(textOf));
 
-/** All orders of some items: n! of them. */
+/**
+ * Returns all n! permutations of the items.
+ *
+ * @example
+ * ```ts
+ * import { permutations } from '@dsys/check';
+ *
+ * console.log(permutations(['a', 'b', 'c']).length); // → 6
+ * ```
+ */
 export function permutations<T>(items: readonly T[]): T[][] {
   if (!Array.isArray(items)) throw wrongType('items', 'an array', items);
   if (items.length <= 1) return [[...items]];

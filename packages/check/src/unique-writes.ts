@@ -1,26 +1,26 @@
 /**
- * A register whose writes all differ: each read says which write it saw, so the order is found by sorting, without a search.
- * Gibbons and Korach, *Testing Shared Memories* (1997).
+ * Decides registers with distinct writes by sorting, because each read identifies its write. Gibbons and Korach,
+ * *Testing Shared Memories* (1997).
  *
- * A write and the reads that saw it are a group, and nothing of another group may take effect between them. Where one of
- * them had ended before another began, the group holds the register all that time; two groups that do so can't overlap.
- * Any other group fits into a single moment, which must lie outside of those times.
+ * A write and its reads form a group, and groups cannot interleave. If one operation of a group ended before another
+ * started, the group holds the register for that whole interval, and two such intervals must not overlap. Any other
+ * group fits into a single instant, which must lie outside these intervals.
  *
  *     write 1 ├──┤        read 1 ├──┤          write 2 ├─────────┤
  *                └─ held by 1 ─┘                 read 2  ├──┤
- *                                                        └──┘ any moment of these
+ *                                                        └──┘ any instant in here
  */
 import type { Operation } from './history.js';
 import { type Model, stepModel, textOf } from './model.js';
 
-/** An order of the operations, or a few of them that have none. */
+/** A linearization, or a few operations that have none. */
 export type Found = { readonly order: readonly Operation[] } | { readonly contradiction: readonly Operation[] };
 
 class Group {
-  /** Null for the first state, which nobody wrote. */
+  /** Null for the initial state. */
   readonly write: Operation | null;
   readonly reads: Operation[] = [];
-  /** The first to end and the last to begin; null stands for the making of the register, before all events. */
+  /** The first operation to end and the last to start. Null represents the initial state, which precedes all events. */
   private first: Operation | null;
   private last: Operation | null;
 
@@ -48,13 +48,16 @@ class Group {
     if (read.start > this.lastStart) this.last = read;
   }
 
-  /** Those of its operations that say when it is held. */
+  /** The operations that determine the group's interval. */
   get edges(): Operation[] {
     return [this.write, this.first, this.last].filter((each) => each !== null);
   }
 }
 
-/** Null when the model has other operations, or two writes are alike. `operations` are in the order of their calls. */
+/**
+ * Returns null if the method does not apply: there are other kinds of operation, or two writes are equal. `operations`
+ * must be in invocation order.
+ */
 export function orderOfUniqueWrites<S>(model: Model<S>, operations: readonly Operation[]): Found | null {
   const groups = groupsOf(model, operations);
   if (groups === null || !Array.isArray(groups)) return groups;
@@ -76,7 +79,7 @@ export function orderOfUniqueWrites<S>(model: Model<S>, operations: readonly Ope
   return { order: places.flatMap(({ group: { write, reads } }) => (write === null ? reads : [write, ...reads])) };
 }
 
-/** The groups of a register, but for writes that have no answer and that nobody saw. */
+/** Groups reads with their writes. Open writes that were never read are omitted. */
 function groupsOf<S>(model: Model<S>, operations: readonly Operation[]): Group[] | Found | null {
   const { seen, isOverwrite, stateText = textOf } = model;
   if (seen === undefined || isOverwrite === undefined) return null;

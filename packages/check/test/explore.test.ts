@@ -12,31 +12,31 @@ const grid = (size: number): TransitionSystem<readonly [number, number]> => ({
 });
 
 describe('exploration', () => {
-  test('visits each state once, however many ways lead there', () => {
+  test('visits each state once, even if several paths lead to it', () => {
     expect(explore(grid(9))).toMatchObject({ states: 100, steps: 180, levels: 19, terminal: 1, isComplete: true });
   });
 
-  test('breadth first finds the shortest way to a violation; depth first some way', () => {
+  test('breadth-first search finds a shortest counterexample, and depth-first search finds some counterexample', () => {
     const invariants = { 'not on the diagonal from 3 on': ([x, y]: readonly [number, number]) => x < 3 || x !== y };
     expect(explore(grid(9), { invariants }).violation?.path).toHaveLength(6);
     expect(explore(grid(9), { invariants, order: 'depth' }).violation).not.toBeNull();
     expect(explore(grid(9), { order: 'depth' })).toMatchObject({ states: 100, levels: null, isComplete: true });
   });
 
-  test('an initial state that breaks an invariant is found, by an empty way', () => {
+  test('a violation in an initial state is reported with an empty path', () => {
     expect(explore(grid(1), { invariants: { never: () => false } }).violation).toMatchObject({
       path: [],
       state: [0, 0],
     });
   });
 
-  test('a limit that is reached is no green light', () => {
+  test('a search that reaches a limit is reported as incomplete', () => {
     expect(explore(grid(9), { depth: 3 })).toMatchObject({ states: 10, isComplete: false, violation: null });
     expect(explore(grid(200), { maxStates: 50 }).isComplete).toBe(false);
     expect(explore(grid(9), { depth: 18 }).states).toBe(100);
   });
 
-  test('what should happen sometimes is counted, and what never did is zero', () => {
+  test('coverage assertions are counted, with zero for those never hit', () => {
     const sometimes = { corner: ([x, y]: readonly [number, number]) => x === 2 && y === 2, beyond: () => false };
     expect(explore(grid(2), { sometimes }).sometimes).toEqual({ corner: 1, beyond: 0 });
   });
@@ -55,12 +55,12 @@ describe('exploration', () => {
     });
   });
 
-  test('a graph can keep a note of each state in place of the state', () => {
+  test('the graph can store a note instead of each state', () => {
     const { graph } = explore(grid(2), { keepGraph: true, note: ([x, y]) => x + y });
     expect(graph!.states).toEqual([0, 1, 1, 2, 2, 2, 3, 3, 4]);
   });
 
-  test('states that wait are made again, and are the same', () => {
+  test('queued states are recomputed correctly', () => {
     let madeAgain = 0;
     const wide: TransitionSystem<readonly number[]> = {
       initial: () => [[0, 0, 0, 0, 0]],
@@ -84,7 +84,7 @@ describe('exploration', () => {
     expect(found.state).toEqual([5, 5, 5, 5, 5]);
   });
 
-  test('a state that waits may be more steps away than a stack is deep', () => {
+  test('recomputing a very deep state does not overflow the stack', () => {
     const steps = 20_000;
     const broom: TransitionSystem<readonly [down: number, across: number]> = {
       initial: () => [[0, 0]],
@@ -97,7 +97,7 @@ describe('exploration', () => {
     expect(explore(broom)).toMatchObject({ states: steps + 2_001, terminal: 2_000, isComplete: true });
   });
 
-  test('states that are sets are told apart', () => {
+  test('states that are sets are distinguished', () => {
     const subsets: TransitionSystem<ReadonlySet<number>> = {
       initial: () => [new Set()],
       *next(state) {
@@ -108,7 +108,7 @@ describe('exploration', () => {
     expect(explore(subsets).states).toBe(8);
   });
 
-  test('what happens on the way to a known state is counted too', () => {
+  test('coverage hits on a path to a known state are counted', () => {
     const system: TransitionSystem<{ readonly at: number; readonly refused: number }> = {
       initial: () => [{ at: 0, refused: 0 }],
       *next({ at, refused }) {
@@ -122,12 +122,12 @@ describe('exploration', () => {
     expect(explore(system)).toMatchObject({ states: 2, sometimes: { refused: 1 } });
   });
 
-  test('whole fingerprints give the same counts as 128 bits of them', () => {
+  test('whole and hashed fingerprints give the same counts', () => {
     expect(explore(grid(60), { fingerprints: 'whole' })).toEqual(explore(grid(60)));
     expect(explore(grid(60)).states).toBe(61 ** 2);
   });
 
-  test('slices, progress and a signal', () => {
+  test('supports incremental runs, progress callbacks and aborting', () => {
     const space = new StateSpace(grid(9));
     expect(space.run(10)).toBe(false);
     expect(space.found().isComplete).toBe(false);
@@ -144,7 +144,7 @@ describe('exploration', () => {
     [{ depth: -1 }, 'depth'],
     [{ depth: Number.NaN }, 'depth'],
     [{ fingerprints: 'half' as 'whole' }, 'fingerprints'],
-  ])('%j is refused', (options, name) => {
+  ])('%j is rejected', (options, name) => {
     expect(() => explore(grid(1), options)).toThrow(new RegExp(`^${name} must be`));
   });
 });
@@ -185,13 +185,13 @@ class Tokens implements World<Action> {
   }
 }
 
-describe('worlds', () => {
-  test('their forks are the states, their violation is found, what they count is counted', () => {
+describe('worldSystem', () => {
+  test('explores forks, and reports their violations and coverage', () => {
     expect(explore(worldSystem(new Tokens(1)))).toMatchObject({ states: 3, violation: null, sometimes: { taken: 2 } });
     expect(explore(worldSystem(new Tokens(2))).violation).toMatchObject({ invariant: 'one token', path: ['a', 'b'] });
   });
 
-  test('what belongs to a step is done in it, and what can happen may be chosen', () => {
+  test('honors the complete and actions options', () => {
     const system = worldSystem(new Tokens(2), {
       actions: (world) => world.enabled().filter(({ id }) => id === 'a'),
       complete: (world) => world.perform({ id: 'b' }),
@@ -202,7 +202,7 @@ describe('worlds', () => {
     expect(system.again!(system.initial()[Symbol.iterator]().next().value!, 'a').fingerprint()).toBe('a,b');
   });
 
-  test('nodes that are alike are one, when asked', () => {
+  test('symmetry reduction merges equivalent nodes', () => {
     const swap: Rename = (id) => ({ a: 'b', b: 'a' })[id]!;
     const symmetry = canonicalUnder([(id) => id, swap]);
     expect(explore(worldSystem(new Tokens(1)), { symmetry }).states).toBe(2);

@@ -19,7 +19,7 @@ const event = (process: number, type: HistoryEvent['type'], f: string, value?: u
 });
 
 describe('operations', () => {
-  test('a call and its answer are one, in the order of the calls', () => {
+  test('invocations are paired with responses, in invocation order', () => {
     const found = operationsOf([
       event(1, 'invoke', 'write', 3),
       event(2, 'invoke', 'read'),
@@ -32,7 +32,7 @@ describe('operations', () => {
     ]);
   });
 
-  test('what failed is left out; what nobody knows of stays open, and its process may go on', () => {
+  test('failed operations are dropped, and info leaves an operation open while its process continues', () => {
     const found = operationsOf([
       event(1, 'invoke', 'write', 1),
       event(1, 'fail', 'write'),
@@ -47,8 +47,8 @@ describe('operations', () => {
   });
 });
 
-describe('an answer that says nothing', () => {
-  test('is null: a read that finds nothing where something was written is wrong', () => {
+describe('a response without a value', () => {
+  test('counts as null, so an empty read after a write is illegal', () => {
     const store = new Map<string, number>();
     const history = [
       event(1, 'invoke', 'write', 3),
@@ -61,7 +61,7 @@ describe('an answer that says nothing', () => {
   });
 });
 
-describe('what is no history', () => {
+describe('malformed histories', () => {
   test.each<[string, HistoryEvent[], RegExp]>([
     ['an answer before its call', [event(1, 'ok', 'read', 1)], /event 0: an answer to process 1 precedes its call/],
     [
@@ -87,23 +87,23 @@ describe('what is no history', () => {
     ['a process that is none', [{ ...event(1, 'ok', 'read'), process: null as never }], /event 0: "process"/],
     ['a key that is none', [{ ...event(1, 'ok', 'read'), key: {} as never }], /event 0: "key"/],
     ['no event at all', [null as never], /event 0: an event is an object/],
-  ])('%s is told, with its place', (_what, events, message) => {
+  ])('%s is reported with its position', (_what, events, message) => {
     expect(() => operationsOf(events)).toThrow(HistoryError);
     expect(() => operationsOf(events)).toThrow(message);
   });
 
-  test('a line that is no JSON is told with its number', () => {
+  test('invalid JSON is reported with its line number', () => {
     expect(() => parseHistory('{"process":1,"type":"invoke","f":"read"}\n\nnonsense\n')).toThrow(/line 3: not JSON/);
   });
 
-  test('a number that JSON rounds is told with its line: two that differ would be one', () => {
+  test('an integer that JSON would round is reported with its line number', () => {
     const line = (fields: string) => `{"process":1,"type":"invoke","f":"write",${fields}}`;
     for (const fields of ['"value":9007199254740993', '"value":[{"id":-9007199254740993}]', '"key":9007199254740993'])
       expect(() => parseHistory(`${line('"value":1')}\n${line(fields)}`)).toThrow(/line 2: "(value|key)" has a number/);
     expect(parseHistory(line('"value":9007199254740991,"time":1734926400000000001'))).toHaveLength(1);
   });
 
-  test('a value may have 1,000 levels, and one more is refused with its line', () => {
+  test('a value may be nested 1,000 levels deep, but no deeper', () => {
     const nested = (levels: number) =>
       ['invoke', 'ok']
         .map((type) => `{"process":1,"type":"${type}","f":"write","value":${'['.repeat(levels)}${']'.repeat(levels)}}`)
@@ -113,23 +113,23 @@ describe('what is no history', () => {
     expect(() => parseHistory(nested(100_000))).toThrow(HistoryError);
   });
 
-  test('lines of ndjson are read, empty ones skipped', () => {
+  test('NDJSON is parsed and empty lines are skipped', () => {
     const text = '{"process":1,"type":"invoke","f":"read"}\n\n{"process":1,"type":"ok","f":"read","value":null}\n';
     expect(linearizable(parseHistory(text), register).verdict).toBe('ok');
   });
 });
 
-describe('models that misbehave', () => {
+describe('faulty models', () => {
   const history = [event(1, 'invoke', 'add', 1), event(1, 'ok', 'add')];
 
-  test('one that throws is named, with the operation', () => {
+  test('an error names the model and the operation', () => {
     expect(() => linearizable(history, register)).toThrow(ModelError);
     expect(() => linearizable(history, register)).toThrow(
       /model "register" at operation 0 \("add" by process 1\): a register has no "add"/,
     );
   });
 
-  test('one that changes its state in place is found out', () => {
+  test('a model that mutates its state is detected', () => {
     const model: Model<number[]> = {
       name: 'in place',
       init: [],
@@ -141,7 +141,7 @@ describe('models that misbehave', () => {
     expect(() => linearizable(history, model)).toThrow(/model "in place" at operation 0/);
   });
 
-  test('one whose states are maps has them told apart', () => {
+  test('states that are maps are distinguished', () => {
     const table: Model<ReadonlyMap<string, unknown>> = {
       name: 'table',
       init: new Map(),
@@ -156,12 +156,12 @@ describe('models that misbehave', () => {
     }
   });
 
-  test('one whose states can not be told apart is refused', () => {
+  test('states that cannot be distinguished are rejected', () => {
     const model: Model<Date> = { name: 'date', init: new Date(0), step: (_, { id }) => new Date(id) };
     expect(() => linearizable(history, model)).toThrow('value must be plain data');
   });
 
-  test('one that is never content makes every history illegal', () => {
+  test('a model that rejects every operation makes every history illegal', () => {
     const model: Model<null> = { name: 'never', init: null, step: () => ILLEGAL };
     expect(linearizable(history, model).verdict).toBe('illegal');
   });

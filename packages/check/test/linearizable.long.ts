@@ -33,8 +33,8 @@ describe('against the definition', () => {
   }, 600_000);
 });
 
-describe('a search that is given up', () => {
-  test('has not taken all memory: some tens of bytes for each place where it was', () => {
+describe('a search that reaches its limit', () => {
+  test('uses only tens of bytes per visited position', () => {
     const all = Array.from({ length: 12 }, (_, process) => process);
     const history: HistoryEvent[] = [
       ...all.map((process) => ({ process, type: 'invoke' as const, f: 'enqueue', value: `${process}`.repeat(20) })),

@@ -35,7 +35,7 @@ describe('a register', () => {
       ).toBe('ok');
   });
 
-  test('a read after a write is answered must see it', () => {
+  test('a read that starts after a write completes must see it', () => {
     const verdict = linearizable([call(1, 'write', 1), ok(1, 'write'), call(2, 'read'), ok(2, 'read', null)], register);
     expect(verdict).toMatchObject({
       verdict: 'illegal',
@@ -55,7 +55,7 @@ describe('a register', () => {
     expect(linearizable(history, register).verdict).toBe('illegal');
   });
 
-  test('a write without an answer may take effect long after, or never', () => {
+  test('a write without a response may take effect much later, or never', () => {
     const late = [call(1, 'write', 1), call(2, 'read'), ok(2, 'read', null), call(2, 'read'), ok(2, 'read', 1)];
     expect(linearizable(late, register).verdict).toBe('ok');
     expect(linearizable(late.slice(0, 3), register).verdict).toBe('ok');
@@ -71,7 +71,7 @@ describe('a register', () => {
     expect(linearizable(history, register).verdict).toBe('illegal');
   });
 
-  test('the explanation leaves out what plays no part', () => {
+  test('the witness omits irrelevant operations', () => {
     const noise = Array.from({ length: 50 }, (_, i) => [call(9, 'write', i), ok(9, 'write')]).flat();
     const history = [
       ...noise,
@@ -106,15 +106,15 @@ describe('long histories', () => {
     ]).flat();
   const sometimesLost = (i: number) => (i % 20 === 0 ? [call(100 + i, 'write', `lost ${i}`)] : []);
 
-  test('one call without an answer costs nothing in the ten thousands behind it', () => {
+  test('one open operation does not slow down the thousands after it', () => {
     expect(linearizable([call(3, 'write', 'lost'), ...counted(20_000)], register).verdict).toBe('ok');
   });
 
-  test('a hundred of them are no reason to give up', () => {
+  test('a hundred open operations still yield a verdict', () => {
     expect(linearizable(counted(2_000, sometimesLost), register, { steps: 1_000_000 }).verdict).toBe('ok');
   });
 
-  test('one wrong answer is shown alone', () => {
+  test('the witness isolates a single wrong response', () => {
     const history = [...counted(2_000, sometimesLost), call(2, 'read'), ok(2, 'read', 'never'), ...counted(10)];
     expect(linearizable(history, register)).toMatchObject({
       verdict: 'illegal',
@@ -124,7 +124,7 @@ describe('long histories', () => {
 });
 
 describe('keys', () => {
-  test('each is an object of its own, and the first contradiction ends it all', () => {
+  test('keys are independent, and the first violation ends the search', () => {
     const good = Array.from({ length: 100 }, (_, i) => [
       call(1, 'write', i, `k${i}`),
       ok(1, 'write', i, `k${i}`),
@@ -134,7 +134,7 @@ describe('keys', () => {
     expect(verdict).toMatchObject({ verdict: 'illegal', witness: { key: 'k7' } });
   });
 
-  test('one that is hard to decide takes no turn from another, however short the slices', () => {
+  test('a hard key does not starve the others, even with short slices', () => {
     const crowd = (key: string, size: number) => {
       const all = Array.from({ length: size }, (_, i) => i);
       return [
@@ -150,7 +150,7 @@ describe('keys', () => {
     expect(verdict).toMatchObject({ verdict: 'illegal', witness: { key: 'easy' } });
   });
 
-  test('a limit that is reached says unknown, and which keys', () => {
+  test('reaching the limit returns unknown with the undecided keys', () => {
     const history = [
       call(1, 'write', 1, 'x'),
       ok(1, 'write', 1, 'x'),
@@ -210,7 +210,7 @@ const KINDS: readonly {
   },
 ];
 
-describe('an explanation', () => {
+describe('witness minimization', () => {
   /** Six values are put in and taken out, all at once; then one comes out a second time. Nearly all orders are tried. */
   const twice = (): HistoryEvent[] => {
     const numbers = Array.from({ length: 6 }, (_, i) => i);
@@ -247,13 +247,13 @@ describe('an explanation', () => {
     return steps;
   };
 
-  test('takes no more steps than it is given, and none without any', () => {
+  test('stays within its step limit', () => {
     expect(spentOn(0)).toBe(0);
     for (const most of [100, 1000]) expect(spentOn(most)).toBeLessThanOrEqual(2 * most);
     expect(spentOn(100_000)).toBeGreaterThan(2000);
   });
 
-  test('that was given none has all operations of the key, and says so', () => {
+  test('with zero steps returns all operations of the key and is marked as not minimal', () => {
     const verdict = linearizable(twice(), queue, { explainSteps: 0 });
     expect(verdict).toMatchObject({ verdict: 'illegal', witness: { isMinimal: false, prefix: [], refused: [] } });
     expect(verdict.verdict === 'illegal' && verdict.witness.operations).toHaveLength(13);

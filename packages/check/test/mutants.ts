@@ -9,7 +9,7 @@ const EXPLORE = ['test/explore.test.ts'];
 export const mutants: readonly Mutant[] = [
   {
     id: 'K1',
-    sentence: 'Real time is ignored: an operation may take effect after its answer.',
+    sentence: 'Real time is ignored: an operation may take effect after its response.',
     file: 'src/search.ts',
     find: 'if (list.isAnswer(this.at)) {',
     replace: 'if (list.isAnswer(this.at) && list.next(this.at) < this.at) {',
@@ -17,7 +17,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'K2',
-    sentence: 'Places are remembered by their state alone, without what is done.',
+    sentence: 'The search cache is keyed by state only, without the linearized operations.',
     file: 'src/search.ts',
     find: '${owes}${this.done.text()}${this.model',
     replace: '${owes}${this.model',
@@ -33,7 +33,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'K4',
-    sentence: 'What failed is taken for something that nobody knows of.',
+    sentence: 'A failed operation is treated as having an unknown outcome.',
     file: 'src/history.ts',
     find: "if (event.type === 'info') found",
     replace: "if (event.type !== 'ok') found",
@@ -41,7 +41,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'K5',
-    sentence: 'A limit that is reached passes for a proof.',
+    sentence: 'A search that reaches its limit is reported as complete.',
     file: 'src/explore.ts',
     find: 'isComplete: this.violation === null && this.waiting === 0 && !this.isCut,',
     replace: 'isComplete: this.violation === null,',
@@ -49,7 +49,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'K6',
-    sentence: 'Initial states are not judged.',
+    sentence: 'Initial states are not checked.',
     file: 'src/explore.ts',
     find: '    this.judge(state, id);',
     replace: '    if (from !== -1) this.judge(state, id);',
@@ -57,7 +57,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'K7',
-    sentence: 'Symmetry is asked for and ignored.',
+    sentence: 'The symmetry option is ignored.',
     file: 'src/explore.ts',
     find: 'this.fingerprint = options.symmetry ?? this.show;',
     replace: 'this.fingerprint = this.show;',
@@ -73,7 +73,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'K9',
-    sentence: 'Of two ways to one place, the one that has spent more open operations is kept.',
+    sentence: 'The search cache keeps the path that has used more open operations.',
     file: 'src/search.ts',
     find: '(less & spent) === less',
     replace: '(less & spent) === spent',
@@ -81,7 +81,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'K10',
-    sentence: 'A state that is made again is made from the wrong way.',
+    sentence: 'A queued state is recomputed along the wrong path.',
     file: 'src/frontier.ts',
     find: '?.id === id;',
     replace: ' !== undefined;',
@@ -97,7 +97,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'K12',
-    sentence: 'A read sees what was written after its answer.',
+    sentence: 'A read may return a value that was written after its response.',
     file: 'src/unique-writes.ts',
     find: 'if (group.write !== null && read.end < group.write.start)',
     replace: 'if (group.write !== null && read.end < 0)',

@@ -13,14 +13,14 @@ export interface Shape {
 export function randomHistory(random: Random, { processes, operations, draw }: Shape): HistoryEvent[] {
   const events: HistoryEvent[] = [];
   const open = new Map<number, { f: string; input?: unknown; output: unknown }>();
-  let begun = 0;
-  while (begun < operations || open.size > 0) {
+  let pending = 0;
+  while (pending < operations || open.size > 0) {
     const idle = Array.from({ length: processes }, (_, i) => i).filter((i) => !open.has(i));
-    if (begun < operations && idle.length > 0 && (open.size === 0 || chance(random, 0.5))) {
+    if (pending < operations && idle.length > 0 && (open.size === 0 || chance(random, 0.5))) {
       const process = pick(random, idle);
       const call = draw(random);
       open.set(process, call);
-      begun++;
+      pending++;
       events.push({ process, type: 'invoke', f: call.f, value: call.input });
       continue;
     }

@@ -67,7 +67,7 @@ test('20 clients of one key are decided in as many steps as there are operations
   expect(linearizable(honest(20_000), register)).toMatchObject({ verdict: 'ok', steps: 20_000 });
 });
 
-test('one stale answer among 20,000 is found, and shown in a few operations', () => {
+test('one stale read among 20,000 operations is found, with a small witness', () => {
   const found = linearizable(honest(20_000, { stale: 10_000 }), register);
   expect(found).toMatchObject({ verdict: 'illegal', witness: { isMinimal: true } });
   expect(found.verdict === 'illegal' && found.witness.operations.length).toBeLessThanOrEqual(4);

@@ -29,7 +29,7 @@ describe('sequential consistency', () => {
     expect(sequentiallyConsistent(history, register)).toMatchObject({ verdict: 'illegal', furthest: [{ f: 'write' }] });
   });
 
-  test('it is not local: each key alone is in order, both together are not', () => {
+  test('is not compositional: each key can be consistent while both together are not', () => {
     const one = (process: number, mine: string, other: string) => [
       ...did(process, 'write', 1, mine),
       ...did(process, 'read', null, other),
@@ -45,13 +45,13 @@ describe('sequential consistency', () => {
     expect(sequentiallyConsistent(history, register).verdict).toBe('illegal');
   });
 
-  test('what had no answer may have happened, or not', () => {
+  test('an open operation may or may not take effect', () => {
     const open: HistoryEvent = { process: 1, type: 'invoke', f: 'write', key: 'x', value: 1 };
     for (const seen of [null, 1])
       expect(sequentiallyConsistent([open, ...did(2, 'read', seen)], register).verdict).toBe('ok');
   });
 
-  test('what had no answer may happen after what its process did next', () => {
+  test('an open operation may take effect after later operations of its process', () => {
     const before = did(1, 'write', 2);
     const late: HistoryEvent[] = [
       { process: 1, type: 'invoke', f: 'write', key: 'x', value: 1 },
@@ -82,7 +82,7 @@ describe('sequential consistency', () => {
     expect(Math.min(verdicts.ok, verdicts.illegal)).toBeGreaterThan(100);
   });
 
-  test('a limit that is reached says unknown', () => {
+  test('reaching the limit returns unknown', () => {
     const history = Array.from({ length: 6 }, (_, process) => [
       ...did(process, 'write', process),
       ...did(process, 'read', 99),
@@ -93,7 +93,7 @@ describe('sequential consistency', () => {
 });
 
 describe('sessions', () => {
-  test('a session that reads less than it wrote, or than it has read, is told', () => {
+  test('reading an older version than the session wrote or read is reported', () => {
     const history = [...did(1, 'write', 5), ...did(1, 'read', 4), ...did(2, 'read', 5), ...did(2, 'read', 4)];
     expect(
       sessionGuarantees(history).map(({ guarantee, earlier, later }) => [guarantee, earlier.id, later.id]),
@@ -103,12 +103,12 @@ describe('sessions', () => {
     ]);
   });
 
-  test('what another session has seen obliges nobody; nor does another key', () => {
+  test('sessions and keys are independent', () => {
     const history = [...did(1, 'write', 5), ...did(2, 'read', 4), ...did(1, 'read', 0, 'y')];
     expect(sessionGuarantees(history)).toEqual([]);
   });
 
-  test('versions may be told by the caller', () => {
+  test('the caller can supply versions', () => {
     const order = ['draft', 'final'];
     const history = [...did(1, 'write', 'final'), ...did(1, 'read', 'draft')];
     const version = ({ f, input, output }: { f: string; input: unknown; output: unknown }) =>

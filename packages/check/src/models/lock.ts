@@ -1,8 +1,8 @@
 import { ILLEGAL, type Model, textOf } from '../model.js';
 
 /**
- * Held by one process or by none: `acquire` and `release`. The result `false` says that it was not acquired; a release
- * by who doesn't hold it is illegal.
+ * A mutex with `acquire` and `release`. The result `false` means that `acquire` failed. A release by a process that
+ * does not hold the lock is illegal.
  */
 export const lock: Model<string | null> = {
   name: 'lock',

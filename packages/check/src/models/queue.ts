@@ -1,6 +1,6 @@
 import { ILLEGAL, type Model, same } from '../model.js';
 
-/** First in, first out: `enqueue` with a value; `dequeue` gives the oldest, or `null` when there is none. */
+/** A FIFO queue with `enqueue` and `dequeue`. `dequeue` returns `null` if the queue is empty. */
 export const queue: Model<readonly unknown[]> = {
   name: 'queue',
   init: [],

@@ -1,9 +1,7 @@
 import type { Operation } from '../history.js';
 import { ILLEGAL, type Model, same } from '../model.js';
 
-/**
- * One value, `null` at first: `write` with a value, `read` gives it. Also under the names `put` and `get`.
- */
+/** A register with `read` and `write`, or `get` and `put`. Its initial value is `null`. */
 export const register: Model<unknown> = {
   name: 'register',
   init: null,
@@ -14,8 +12,8 @@ export const register: Model<unknown> = {
 };
 
 /**
- * A register with `cas`, whose value is `[from, to]`: done when it holds `from`. An answer `ok` says that it was done, with
- * the result `false` that it wasn't; `fail` leaves it out.
+ * A {@link register} with `cas` (compare-and-set), whose argument is `[from, to]`. An `ok` response means that it
+ * succeeded, unless the result is `false`.
  */
 export const casRegister: Model<unknown> = {
   name: 'cas-register',
@@ -26,7 +24,10 @@ export const casRegister: Model<unknown> = {
   seen,
 };
 
-/** A map: each key is a register with `cas`, `delete` (makes it `null`) and `append` (to a string, or to an absent one). */
+/**
+ * A key-value store. Each key is a {@link casRegister} that also supports `delete` (sets it to `null`) and `append`
+ * (string concatenation).
+ */
 export const keyValue: Model<unknown> = {
   name: 'kv',
   init: null,
@@ -70,6 +71,6 @@ function stepCas(state: unknown, { input, output, end }: Operation): unknown {
   const matches = same(state, input[0]);
   if (output === false) return matches ? ILLEGAL : state;
   if (matches) return input[1];
-  // Without an answer it may have been tried, and found something else.
+  // An open operation may have failed its comparison.
   return end === Number.POSITIVE_INFINITY ? state : ILLEGAL;
 }

@@ -1,9 +1,9 @@
 import { ILLEGAL, type Model, same, textOf } from '../model.js';
 
-/** The members of a set, by their text, in order. */
+/** The state of the {@link set} model: its members as sorted canonical strings. */
 export type Members = readonly string[];
 
-/** `add` and `remove` with a value, `contains` with one gives a boolean, `read` gives all, in any order. */
+/** A set with `add`, `remove`, `contains` (returns a boolean) and `read` (returns all members in any order). */
 export const set: Model<Members> = {
   name: 'set',
   init: [],

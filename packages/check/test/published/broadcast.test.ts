@@ -57,7 +57,7 @@ test('4 processes, 1 faulty: 14,424 states, 64 of them initial, 7 levels', () =>
   expect(explore(broadcast(shape))).toMatchObject({ states: 14_424, levels: 7, isComplete: true });
 });
 
-test('10 processes, 2 faulty, nobody broadcasts: nothing is ever accepted, 45 states', () => {
+test('10 processes, 2 faulty, no broadcast: nothing is accepted, 45 states', () => {
   const found = explore(broadcast({ n: 10, t: 3, f: 2, begins: ['V0'] }), {
     invariants: { unforgeable: ({ pc }) => !pc.includes('AC') },
   });

@@ -86,7 +86,7 @@ test.each([
   expect(found).toMatchObject({ states, levels, isComplete: true, violation: null, sometimes: { decided } });
 });
 
-test('a proposer that does not mind what was voted for before chooses two values', () => {
+test('a proposer that ignores earlier votes lets two values be chosen', () => {
   const { violation } = explore(paxos([0, 1], { safe: false }), { invariants });
   expect(violation).toMatchObject({ invariant: 'one value is chosen' });
 });

@@ -115,7 +115,7 @@ test('a single-copy register, 2 clients, 1 server: 93 states, 8 deliveries deep'
   expect(found.sometimes.read).toBeGreaterThan(0);
 });
 
-test('two copies that know nothing of each other are not one register: 62 states, and a contradiction among them', () => {
+test('two independent copies are not linearizable: 62 states, including a violation', () => {
   const system = registerClients(singleCopy, { servers: 2, clients: 2 });
   expect(explore(system).states).toBe(62);
   expect(explore(system, { invariants }).violation).toMatchObject({ invariant: 'linearizable' });

@@ -67,7 +67,7 @@ test.each([
 test.each([
   [3, 80],
   [5, 314],
-])('%i resource managers that are all alike: %i classes', (count, classes) => {
+])('%i symmetric resource managers: %i classes', (count, classes) => {
   const orders = permutations(Array.from({ length: count }, (_, i) => i));
   const symmetry = leastOf<State>((s) =>
     orders.map((order) => ({
@@ -80,7 +80,7 @@ test.each([
   expect(explore(twoPhaseCommit(count), { symmetry }).states).toBe(classes);
 });
 
-test('a coordinator that commits without having heard everybody is found, by the shortest way', () => {
+test('a coordinator that commits without all votes yields a shortest counterexample', () => {
   const right = twoPhaseCommit(2);
   const wrong: TransitionSystem<State> = {
     ...right,

@@ -96,7 +96,7 @@ test.each([
   if (levels !== null) expect(found.levels).toBe(levels);
 });
 
-test('Voting, ballots 0 and 1, acceptors and values that are alike: 77 classes', () => {
+test('Voting, ballots 0 and 1, symmetric acceptors and values: 77 classes', () => {
   expect(explore(voting([0, 1], shown), { invariants, symmetry })).toMatchObject({ states: 77, violation: null });
 });
 
@@ -108,7 +108,7 @@ test.each([
   expect(explore(voting(ballots, safeAt), { invariants })).toMatchObject({ states, isComplete: true, violation: null });
 });
 
-test('votes that nobody has shown to be safe choose two values', () => {
+test('voting without the safety condition lets two values be chosen', () => {
   expect(
     explore(
       voting([0, 1], () => true),
