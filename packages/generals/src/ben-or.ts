@@ -1,17 +1,17 @@
 /**
- * Agreement by coin flips: Ben-Or, *Another Advantage of Free Choice* (1983). No protocol without chance can always end where
- * messages have no deadline (Fischer, Lynch and Paterson); this one ends with probability 1.
+ * Randomized consensus: Ben-Or, *Another Advantage of Free Choice* (1983). No deterministic asynchronous protocol
+ * always terminates (Fischer, Lynch and Paterson), but this one terminates with probability 1.
  *
- *     each round     report my bit; hear n − f reports
- *                    propose the bit that a great majority reports, or nothing; hear n − f proposals
- *                    many proposals of v: decide v.  Some: take v.  None: flip a coin.
+ *     each round     report the current bit; wait for n − f reports
+ *                    propose the bit that a supermajority reported, or nothing; wait for n − f proposals
+ *                    many proposals of v: decide v.  Some: adopt v.  None: flip a coin.
  *
- *     faults         great majority     some      many                 n
+ *     faults         supermajority      some      many                 n
  *     fail-stop      n / 2              1         f + 1                2f + 1    protocol A
  *     Byzantine      (n + f) / 2        f + 1     (n + f) / 2          5f + 1    protocol B
  *
- * Two great majorities share a loyal node, so in one round nobody proposes 0 while another proposes 1. And whoever decides has
- * heard so many proposals that everybody else hears some, and takes the same bit into the next round.
+ * Two supermajorities share a loyal node, so loyal nodes never propose different bits in one round. If a node decides,
+ * every other node receives enough of the same proposals to adopt that bit for the next round.
  */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { below, type Protocol, type Random, seededRandom, split } from '@dsys/core';
@@ -21,20 +21,24 @@ import { protocolOf } from './exchange/protocol-of.js';
 
 const OPTION_NAMES: OptionNames<BenOrOptions> = { faults: true, kind: true };
 
-/** A value of the protocols that agree on one of two. */
+/** A value in binary consensus. */
 export type Bit = 0 | 1;
 
-/** The faults that the protocol is made for. They settle how many nodes it needs. */
+/** Options of {@link benOr}. */
 export interface BenOrOptions {
-  /** The number of faulty nodes that it is to withstand, f: 0..12. */
+  /** Number of faulty nodes to tolerate (f), from 0 to 12. */
   readonly faults: number;
-  /** `fail-stop` for n > 2f, `byzantine` for n > 5f. Default `byzantine`. */
+  /**
+   * Fault model. `fail-stop` requires n > 2f, and `byzantine` requires n > 5f.
+   *
+   * @defaultValue `'byzantine'`
+   */
   readonly kind?: 'fail-stop' | 'byzantine';
 }
 
-/** The source of a node's coins. Nodes may share a seed; their coins differ all the same. */
+/** The additional node option of {@link benOr}. Nodes that share a seed still get different coins. */
 export interface CoinSeed {
-  /** An integer from 0. Against liars it must be a secret of the node. */
+  /** A non-negative integer. With Byzantine faults, it must be secret. */
   readonly seed: number;
 }
 
@@ -45,11 +49,11 @@ export interface BenOrMessage {
   readonly bit: Bit | null;
 }
 
-/** The numbers of votes that count for something. */
+/** Vote thresholds. */
 export interface Thresholds {
   /** More reports than this make a proposal. */
   readonly majority: number;
-  /** So many proposals are taken over. */
+  /** This many proposals make a node adopt the bit. */
   readonly some: number;
   /** More proposals than this decide. */
   readonly many: number;
@@ -67,7 +71,7 @@ export function proposalAfter(reports: readonly (Bit | null)[], { majority }: Th
   return ([0, 1] as const).find((bit) => countOf(reports, bit) > majority) ?? null;
 }
 
-/** The consequence of these proposals: the bit to go on with, null for a coin, and whether it is decided. */
+/** Returns the bit to adopt (null means flip a coin), and whether it is decided. */
 export function settle(
   proposals: readonly (Bit | null)[],
   { some, many }: Thresholds,
@@ -82,16 +86,26 @@ interface BenOrState {
   readonly nodes: number;
   readonly round: number;
   readonly step: BenOrMessage['step'];
-  /** By round and step, then by node: the first word of each. Absent where nothing was heard. */
+  /** The first vote of each node, by round and step. */
   readonly votes: Readonly<Record<string, Readonly<Record<number, Bit | null>>>>;
   readonly random: Random;
   readonly decided: Bit | null;
 }
 
-/** Votes of so many rounds ahead are kept. Later ones come again, since every node repeats what it said. */
+/** Number of future rounds whose votes are buffered. Later votes can be dropped, because nodes retransmit. */
 const ROUNDS_AHEAD = 8;
 
-/** Ben-Or's protocol for `Driver` and worlds. A node's options have a `seed`. Throws `RangeError` or `TypeError`. */
+/**
+ * Returns Ben-Or's randomized binary consensus protocol. Each node's options must include a `seed`.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { benOr } from '@dsys/generals';
+ *
+ * const protocol = benOr({ faults: 1, kind: 'fail-stop' }); // Needs at least 3 nodes.
+ * ```
+ */
 export function benOr(options: BenOrOptions): Protocol<ExchangeTypes<BenOrMessage, Bit, CoinSeed>> {
   const { faults, kind = 'byzantine' } = resolveOptions('benOr', options, OPTION_NAMES, {
     suggestions: { traitors: 'faults' },
@@ -135,7 +149,7 @@ export function benOrExchange(
       checkInteger('seed', seed, 0, Number.MAX_SAFE_INTEGER);
     },
     begin({ me, options: { agreement, nodes, input, seed } }) {
-      // Coins of their own for each agreement: the others have seen those of the last.
+      // Use new coins for each agreement, because other nodes have seen the previous ones.
       const random = split(seededRandom(seed), `coin ${me} ${agreement}`);
       const state: BenOrState = { nodes: nodes.length, round: 1, step: 'report', votes: {}, random, decided: null };
       return { state, say: [{ round: 1, step: 'report', bit: input }] };

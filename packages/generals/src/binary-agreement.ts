@@ -1,17 +1,16 @@
 /**
- * Agreement on a bit among n > 3f nodes, in four rounds or so however the messages are ordered: Mostéfaoui, Moumen and Raynal,
- * *Signature-Free Asynchronous Binary Byzantine Consensus* (2015), §4. Each round:
+ * Binary Byzantine consensus for n > 3f, in about four expected rounds under any message order: Mostéfaoui, Moumen and
+ * Raynal, *Signature-Free Asynchronous Binary Byzantine Consensus* (2015), §4. Each round has four steps:
  *
- *     value     my bit. f + 1 nodes say b: say it too. 2f + 1 do: b is possible, for no liar made it up alone
- *     aux       one bit that I found possible; hear n − f
- *     conf      all the bits that I heard so; hear n − f
- *     coin      my share of the round's coin; f + 1 shares open it
+ *     value     broadcast the current bit; echo b after f + 1 votes; b is possible after 2f + 1 votes
+ *     aux       broadcast one possible bit; wait for n − f
+ *     conf      broadcast the set of aux bits received; wait for n − f
+ *     coin      broadcast the share of this round's coin; f + 1 shares reveal it
  *
- *     only b was confirmed, and the coin is b: decide b.  Only b, and it isn't: go on with b.  Both: go on with the coin.
+ * If only b was confirmed, keep b, and decide it if the coin equals b. If both bits were confirmed, adopt the coin.
  *
- * Why conf: the paper opens the coin after aux. A scheduler that sees it then makes the nodes that are still waiting find the
- * other bit, again and again, and nobody ever decides. After n − f nodes have confirmed, it is too late for that (MacBrough,
- * *Cobalt*, 2018, §4.3.2).
+ * The paper reveals the coin right after aux. A scheduler that sees the coin can then steer the remaining nodes to the
+ * other bit in every round. The conf step prevents this (MacBrough, *Cobalt*, 2018, §4.3.2).
  */
 import { type OptionNames, outOfRange, resolveOptions, unreachable, wrongType } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
@@ -23,24 +22,28 @@ import { protocolOf } from './exchange/protocol-of.js';
 
 const OPTION_NAMES: OptionNames<BinaryAgreementOptions> = { traitors: true };
 
-/** The faults that the protocol is made for: it needs more than three times as many nodes. */
+/** Options of {@link binaryAgreement}. */
 export interface BinaryAgreementOptions {
-  /** The number of liars that it is to withstand, f: 0..20. */
+  /** Number of Byzantine nodes to tolerate (f), from 0 to 20. Requires n > 3f. */
   readonly traitors: number;
 }
 
-/** The node's coins, of `dealCoins`: used once, for one agreement. */
+/** The additional node option of {@link binaryAgreement}. */
 export interface Coins {
+  /** This node's shares from {@link dealCoins}. Use them for only one agreement. */
   readonly coins: CoinShares;
 }
 
-/** A word of one round. Only the first of each kind counts, but for `value`, which a node may say for both bits. */
+/**
+ * A message of one round. Only a node's first message of each type counts, except that it may send `value` for both
+ * bits.
+ */
 export type AgreementMessage =
   | { readonly type: 'value' | 'aux'; readonly round: number; readonly bit: Bit }
   | { readonly type: 'conf'; readonly round: number; readonly bits: readonly Bit[] }
   | ({ readonly type: 'coin'; readonly round: number } & CoinShare);
 
-/** By node: the first word of each kind. Objects, since a state is plain data. */
+/** Values by node number. An object instead of a `Map`, because states are JSON. */
 type ByNode<T> = Readonly<Record<number, T>>;
 
 interface Round {
@@ -48,7 +51,7 @@ interface Round {
   readonly aux: ByNode<Bit>;
   readonly conf: ByNode<readonly Bit[]>;
   readonly shares: ByNode<number>;
-  /** The bits that this node has said, and those that 2f + 1 nodes have, in the order in which it found them possible. */
+  /** The bits that this node has broadcast. `possible` lists the bits with 2f + 1 votes, in order of discovery. */
   readonly said: readonly Bit[];
   readonly possible: readonly Bit[];
   readonly step: 'value' | 'aux' | 'conf' | 'coin';
@@ -58,7 +61,7 @@ interface Round {
 
 interface AgreementState {
   readonly round: number;
-  /** Older rounds too: a slower node may need this one's word to find a bit possible. */
+  /** Includes past rounds, because a slower node may still need this node's echo. */
   readonly rounds: Readonly<Record<number, Round>>;
   readonly decided: Bit | null;
 }
@@ -67,7 +70,7 @@ const FRESH: Round = {
   ...{ values: [{}, {}], aux: {}, conf: {}, shares: {} },
   ...{ said: [], possible: [], step: 'value', confirmed: [] },
 };
-/** Words of so many rounds ahead are kept. Later ones come again, since every node repeats what it said. */
+/** Number of future rounds whose messages are buffered. Later ones can be dropped, because nodes retransmit. */
 const ROUNDS_AHEAD = 8;
 
 const countOf = (words: ByNode<unknown>): number => Object.keys(words).length;
@@ -75,7 +78,18 @@ const countOf = (words: ByNode<unknown>): number => Object.keys(words).length;
 type Step = Turn<AgreementState, AgreementMessage>;
 type AgreementSeat = Seat<Bit, Coins>;
 
-/** The protocol for `Driver` and worlds. A node's options have its `coins`. Throws `RangeError`. */
+/**
+ * Returns an asynchronous binary Byzantine consensus protocol that uses a common coin. Each node's options must include
+ * its `coins` from {@link dealCoins}.
+ *
+ * @throws RangeError if `traitors` is out of range.
+ * @example
+ * ```ts
+ * import { binaryAgreement } from '@dsys/generals';
+ *
+ * const protocol = binaryAgreement({ traitors: 1 }); // Needs at least 4 nodes.
+ * ```
+ */
 export function binaryAgreement(
   options: BinaryAgreementOptions,
 ): Protocol<ExchangeTypes<AgreementMessage, Bit, Coins>> {
@@ -89,7 +103,7 @@ export function binaryAgreement(
       if (!(Array.isArray(coins?.shares) && Array.isArray(coins.keys)))
         throw wrongType('coins', 'a hand of dealCoins', coins);
       if (coins.traitors !== f) throw outOfRange('coins', `dealt for ${f} traitors`, coins.traitors);
-      // With the hand of another node no share would ever be right, and the agreement never end.
+      // With another node's shares, no share would verify and the agreement would never terminate.
       const [own] = coins.shares;
       if (!(Array.isArray(own?.tags) && isDealt(coins, 1, me, me, own)))
         throw outOfRange('coins', `hand ${me} of dealCoins, as this is node ${me}`, 'another');
@@ -117,7 +131,7 @@ function enter(state: AgreementState, bit: Bit): Step {
   };
 }
 
-/** Notes the first word of each kind from each node. */
+/** Records each node's first message of each type. */
 function listen(round: Round, from: number, message: AgreementMessage, { me, options }: AgreementSeat): Round {
   switch (message.type) {
     case 'value':
@@ -137,7 +151,7 @@ function listen(round: Round, from: number, message: AgreementMessage, { me, opt
 const withAt = <T>([zero, one]: readonly [T, T], bit: Bit, value: T): readonly [T, T] =>
   bit === 0 ? [value, one] : [zero, value];
 
-/** Repeats bits that f + 1 nodes say, in old rounds too, and finds those possible that 2f + 1 do. */
+/** Echoes bits with f + 1 votes, also in past rounds, and marks bits with 2f + 1 votes as possible. */
 function echo(state: AgreementState, number: number, f: number, seat: AgreementSeat): Step {
   const round = state.rounds[number]!;
   const saidBy = (bit: Bit): number => countOf(round.values[bit]);
@@ -151,7 +165,10 @@ function echo(state: AgreementState, number: number, f: number, seat: AgreementS
   return { ...turn, say: [...more.map((bit) => ({ type: 'value', round: number, bit }) as const), ...turn.say] };
 }
 
-/** Takes the next step of the current round, if enough has been heard. Its own word comes back, and leads to the one after. */
+/**
+ * Advances the current round by one step if enough messages have arrived. Receiving its own message triggers the next
+ * step.
+ */
 function proceed(state: AgreementState, f: number, seat: AgreementSeat): Step {
   const { options } = seat;
   const { round: number } = state;
@@ -179,7 +196,7 @@ function proceed(state: AgreementState, f: number, seat: AgreementSeat): Step {
       const share = options.coins.shares[number - 1];
       const confirmed = distinct(heard.flat());
       if (share !== undefined) return to({ step: 'coin', confirmed }, [{ type: 'coin', round: number, ...share }]);
-      // Without a share there is no word of its own to come back.
+      // Without a share, the node sends no message that would trigger the next step.
       return proceed(to({ step: 'coin', confirmed }, []).state, f, seat);
     }
     case 'coin': {
@@ -196,7 +213,10 @@ function proceed(state: AgreementState, f: number, seat: AgreementSeat): Step {
 
 const distinct = (bits: readonly Bit[]): Bit[] => ([0, 1] as const).filter((bit) => bits.includes(bit));
 
-/** The coin of a round, or null while too few shares are known. When all dealt coins are spent, they take turns: safe, if slow. */
+/**
+ * Returns the round's coin, or null if too few shares are known. After the dealt coins run out, the coin alternates,
+ * which is safe but may be slow.
+ */
 function coinOf({ shares }: Round, number: number, f: number, { shares: dealt }: CoinShares): Bit | null {
   if (number > dealt.length) return (number % 2) as Bit;
   const known = Object.entries(shares).map(([node, share]) => [Number(node), share] as const);

@@ -1,5 +1,5 @@
 /**
- * How many nodes it takes to agree in spite of t faulty ones: Dwork, Lynch and Stockmeyer, *Consensus in the Presence of
+ * The number of nodes needed for consensus with t faults: Dwork, Lynch and Stockmeyer, *Consensus in the Presence of
  * Partial Synchrony* (1988), Table I.
  */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
@@ -12,7 +12,7 @@ import { signedMessages } from './signed-messages.js';
 
 const OPTION_NAMES: OptionNames<BoundsOptions> = { model: true, fault: true, faults: true };
 
-/** When messages arrive and nodes work. *Partially*: there are bounds, but they are unknown or hold only from some time on. */
+/** A timing model. Under partial synchrony, bounds exist but are unknown or hold only eventually. */
 export type Model =
   | 'synchronous'
   | 'asynchronous'
@@ -23,31 +23,40 @@ export type Model =
   /** Nodes are partially synchronous, messages synchronous. */
   | 'partially-synchronous-nodes';
 
-/** The worst that a faulty node does: stop for ever; lose messages; lie, but not forge signatures; lie. */
+/**
+ * A fault model: crashes, omitted messages, Byzantine faults with unforgeable signatures, or unrestricted Byzantine
+ * faults.
+ */
 export type Fault = 'fail-stop' | 'omission' | 'signed-byzantine' | 'byzantine';
 
-/** The cell of the table that is asked for. */
+/** Options of {@link bounds}. */
 export interface BoundsOptions {
+  /** The timing model. */
   readonly model: Model;
+  /** The fault model. */
   readonly fault: Fault;
-  /** The number of faulty nodes, the paper's t: 1..10. Default 1. */
+  /**
+   * Number of faulty nodes (the paper's t), from 1 to 10.
+   *
+   * @defaultValue 1
+   */
   readonly faults?: number;
 }
 
-/** A cell of the table, for a given number of faulty nodes. */
+/** The result of {@link bounds}. */
 export interface Bounds {
-  /** As in the table: `3t + 1`, or `none` where no number is enough for a protocol that must always end. */
+  /** The paper's formula, such as `3t + 1`, or `none` if no deterministic protocol exists. */
   readonly formula: string;
-  /** With so many nodes there is a protocol; null for none. */
+  /** A sufficient number of nodes, or null if there is none. */
   readonly enough: number | null;
-  /** With fewer there is none. One cell of the table is open, and has a lower number here than in `enough`. */
+  /** The necessary number of nodes. It is lower than `enough` in the one case that the paper leaves open. */
   readonly needed: number | null;
   /**
-   * Runs a protocol with `enough` nodes under colluding traitors; where they can't forge signatures with t + 2, so that two loyal
-   * nodes are left to agree. Null outside the synchronous Byzantine cells.
+   * Runs a protocol with `enough` nodes against colluding traitors. With signatures it uses t + 2 nodes, so that two
+   * are loyal. Null except for synchronous Byzantine faults.
    */
   readonly works: (() => Execution<unknown>) | null;
-  /** Runs it with a node less, and an attack that breaks it. Null where fewer nodes are enough too, or nothing was run. */
+  /** Runs a successful attack with one node fewer. Null except for synchronous Byzantine faults without signatures. */
   readonly fails: (() => Execution<unknown>) | null;
 }
 
@@ -75,7 +84,17 @@ function row(synchronous: Cell, messages: Cell, both: Cell, nodes: Cell): Record
   };
 }
 
-/** The cell of the table for this model and fault. Throws `TypeError` or `RangeError`. */
+/**
+ * Looks up how many nodes consensus needs in a timing and fault model.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { bounds } from '@dsys/generals';
+ *
+ * console.log(bounds({ model: 'synchronous', fault: 'byzantine', faults: 2 }).enough); // → 7
+ * ```
+ */
 export function bounds(options: BoundsOptions): Bounds {
   const {
     model,
@@ -99,7 +118,7 @@ const RUNS: Readonly<Partial<Record<Fault, (t: number) => Runs>>> = {
   byzantine(t) {
     const protocol: Rounds<PhaseKingState<0 | 1>, 0 | 1, 0 | 1> = phaseKing({ traitors: t });
     const nodes = 3 * t + 1;
-    // Loyal kings come last, and the others begin with both values: the hardest case.
+    // The hardest case: the loyal king comes last, and the inputs are split.
     const traitors = Array.from({ length: t }, (_, i) => i);
     const input = Array.from({ length: nodes }, (_, i): 0 | 1 => (i % 2 === 0 ? 0 : 1));
     return {
@@ -108,7 +127,7 @@ const RUNS: Readonly<Partial<Record<Fault, (t: number) => Runs>>> = {
     };
   },
   'signed-byzantine': (t) => ({
-    // With t nodes, or with one loyal one among them, there is nothing to agree on: two loyal ones make it a question.
+    // Agreement is trivial with fewer than two loyal nodes.
     works: () =>
       run(signedMessages({ traitors: t }), {
         ...{ nodes: t + 2, input: 'attack' },

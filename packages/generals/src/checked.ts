@@ -1,8 +1,8 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import type { Rounds, Value } from './rounds.js';
 
-/** Most generals that one execution may have. */
-export const MOST_NODES = 64;
+/** Maximum number of generals. */
+export const MAX_NODES = 64;
 
 /** Throws `RangeError` unless the value is an integer in this range, both ends included. */
 export function checkInteger(option: string, value: number, min: number, max: number): number {
@@ -11,14 +11,14 @@ export function checkInteger(option: string, value: number, min: number, max: nu
   return value;
 }
 
-export const checkNodes = (nodes: number): number => checkInteger('nodes', nodes, 2, MOST_NODES);
+export const checkNodes = (nodes: number): number => checkInteger('nodes', nodes, 2, MAX_NODES);
 
 export const isValue = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value));
 
 /**
- * The values to agree on; where none are given, the usual ones. Throws `TypeError` or `RangeError` unless there are two
- * different ones at least.
+ * Returns the given values or the defaults. Throws `TypeError` or `RangeError` unless there are at least two and all
+ * are distinct.
  */
 export function checkValues<V extends Value>(given: readonly V[] | undefined, usual: readonly Value[]): readonly V[] {
   const values = given === undefined ? usual : given;
@@ -29,11 +29,14 @@ export function checkValues<V extends Value>(given: readonly V[] | undefined, us
   return values as readonly V[];
 }
 
-/** Whether a message has a list of generals here. Nothing else may become text: `{ toString: 1 }` throws, and so do deep lists. */
+/**
+ * Validates an untrusted list of generals before it is converted to a string, which throws for `{ toString: 1 }` and
+ * for deeply nested lists.
+ */
 export const isListOfGenerals = (value: unknown): value is readonly number[] =>
-  Array.isArray(value) && value.length <= MOST_NODES && value.every(Number.isInteger);
+  Array.isArray(value) && value.length <= MAX_NODES && value.every(Number.isInteger);
 
-/** The values of a protocol. Throws `TypeError` or `RangeError` for what is no protocol. */
+/** Validates a protocol and returns its values. Throws `TypeError` or `RangeError`. */
 export function valuesOf<State, Message, V extends Value>(
   protocol: Rounds<State, Message, V>,
   nodes: number,
@@ -48,7 +51,7 @@ export function valuesOf<State, Message, V extends Value>(
   return checkValues(protocol.values, [0, 1]);
 }
 
-/** Traitors by number, in order. Throws for repeated ones and for those that aren't there. */
+/** Returns the traitors sorted. Throws for duplicates and unknown generals. */
 export function checkTraitors(traitors: readonly number[], nodes: number): readonly number[] {
   if (!Array.isArray(traitors)) throw wrongType('traitors', 'a list of generals', traitors);
   for (const traitor of traitors) checkInteger('traitors', traitor, 0, nodes - 1);

@@ -1,17 +1,15 @@
 /**
- * A coin that all nodes see alike and nobody sees early: Rabin, *Randomized Byzantine Generals* (1983), §3. A dealer flips the
- * coins beforehand and splits each into shares (Shamir, *How to Share a Secret*, 1979). A coin is the constant of a polynomial
- * of degree f over the integers modulo a prime; node i has its value at i + 1:
+ * A common coin with a trusted dealer: Rabin, *Randomized Byzantine Generals* (1983), §3. The dealer flips the coins in
+ * advance and splits each into shares (Shamir, *How to Share a Secret*, 1979). A coin is the constant term of a
+ * polynomial of degree f over a prime field, and node i holds its value at i + 1. Any f shares reveal nothing, and f +
+ * 1 shares determine the coin.
  *
- *     f shares        tell nothing: through them and either coin there is a polynomial
- *     f + 1 shares    give the polynomial, and so the coin
- *
- * A liar could open a coin wrongly with an invented share. So each share comes with a tag for every other node, a · share + b,
- * and each node has the a and b of the tags that it will be shown. A guess is right once in 67 million.
+ * To prevent forged shares, each share carries a tag a · share + b for every receiver, and only that receiver knows a
+ * and b. A forgery succeeds with a probability of 1 in 67 million.
  */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { Bit } from './ben-or.js';
-import { checkInteger, MOST_NODES } from './checked.js';
+import { checkInteger, MAX_NODES } from './checked.js';
 
 const OPTION_NAMES: OptionNames<DealOptions> = { nodes: true, traitors: true, rounds: true, random: true };
 
@@ -24,31 +22,50 @@ export interface CoinShare {
   readonly tags: readonly number[];
 }
 
-/** The part of one node: its shares, and the keys of the tags that others will show it. By round, from 1; plain data, and secret. */
+/** One node's secret coin shares and verification keys, as plain data. Index 0 is round 1. */
 export interface CoinShares {
-  /** The number of liars that the coins were dealt for. */
+  /** Number of Byzantine nodes that the coins were dealt for. */
   readonly traitors: number;
   readonly shares: readonly CoinShare[];
   readonly keys: readonly (readonly (readonly [a: number, b: number])[])[];
 }
 
-/** The coins of one agreement. They are used once. */
+/** Options of {@link dealCoins}. */
 export interface DealOptions {
+  /** Number of nodes, from 1 to 64. */
   readonly nodes: number;
-  /** The number of liars: one share more opens a coin. */
+  /** Number of Byzantine nodes (f). Any f + 1 shares reveal a coin. */
   readonly traitors: number;
-  /** The number of coins, 1..1,000. Default 64: a chance of 2^−64 that an agreement needs more. */
+  /**
+   * Number of coins, from 1 to 1,000. The probability that an agreement needs more falls exponentially.
+   *
+   * @defaultValue 64
+   */
   readonly rounds?: number;
-  /** An integer 0..limit−1, each as likely; `randomInt` of `node:crypto`. Coins that liars can guess protect nothing. */
+  /**
+   * Returns a uniformly random integer below `limit`. It must be unpredictable, like `randomInt` from `node:crypto`.
+   */
   readonly random: (limit: number) => number;
 }
 
 const modulo = (value: number): number => ((value % PRIME) + PRIME) % PRIME;
 
-/** Deals the coins of one agreement: a hand for each node, in order. Memory grows with nodes² · rounds. Throws `RangeError`. */
+/**
+ * Deals the common coins for one agreement, and returns each node's shares in node order. Memory use is O(nodes² ·
+ * rounds).
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { randomInt } from 'node:crypto';
+ * import { dealCoins } from '@dsys/generals';
+ *
+ * const shares = dealCoins({ nodes: 4, traitors: 1, random: (limit) => randomInt(limit) });
+ * ```
+ */
 export function dealCoins(options: DealOptions): CoinShares[] {
   const { nodes, traitors, rounds = 64, random } = resolveOptions('dealCoins', options, OPTION_NAMES);
-  checkInteger('nodes', nodes, 1, MOST_NODES);
+  checkInteger('nodes', nodes, 1, MAX_NODES);
   checkInteger('traitors', traitors, 0, nodes - 1);
   checkInteger('rounds', rounds, 1, 1000);
   if (typeof random !== 'function') throw wrongType('random', 'a function', random);
@@ -73,13 +90,13 @@ export function dealCoins(options: DealOptions): CoinShares[] {
 
 const tagOf = (share: number, [a, b]: readonly [number, number]): number => modulo(modulo(a * share) + b);
 
-/** Whether node `from` was really dealt this share of the coin of a round, as far as node `me` can tell. */
+/** Verifies, as node `me`, the share that node `from` sent for a round. */
 export function isDealt({ keys }: CoinShares, round: number, me: number, from: number, shown: CoinShare): boolean {
   const key = keys[round - 1]?.[from];
   return key !== undefined && tagOf(shown.share, key) === shown.tags[me];
 }
 
-/** The coin, from f + 1 shares by node: the polynomial's value at 0 (Lagrange). */
+/** Reconstructs the coin from f + 1 shares by Lagrange interpolation at 0. */
 export function openCoin(shares: ReadonlyMap<number, number>): Bit {
   let coin = 0;
   for (const [i, share] of shares) {

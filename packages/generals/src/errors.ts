@@ -1,15 +1,15 @@
-/** The reasons of a `GeneralsError`. Codes are stable: compare `error.code`. */
+/** The stable codes of a {@link GeneralsError}. */
 export type GeneralsErrorCode =
   /** An exploration needs more steps than its limit allows. */
   | 'too-many-executions'
-  /** All executions were asked for, and the protocol doesn't say how traitors may lie in it. */
+  /** {@link exploreAll} needs the protocol's `lies` function, which is missing. */
   | 'no-lies'
-  /** A state or message holds more than JSON can: a map, a function, `undefined`. */
+  /** A state or message contains a non-JSON value, such as a map, a function or `undefined`. */
   | 'not-plain'
-  /** A protocol said two things in the same situation: it keeps state outside of its states, or draws random numbers. */
+  /** The protocol is nondeterministic: it keeps hidden state or uses randomness. */
   | 'not-repeatable';
 
-/** A request that can't be served with this protocol. */
+/** The protocol cannot be analyzed. `code` gives the reason. */
 export class GeneralsError extends Error {
   override readonly name: string = 'GeneralsError';
   readonly code: GeneralsErrorCode;

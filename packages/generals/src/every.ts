@@ -1,13 +1,13 @@
 /**
- * All executions of a protocol. Two traitors among five generals can tell millions of stories, yet a general's state after
- * a round depends only on what *it* heard. So the lies to each general are tried apart, equal states are merged, and the number
- * of ways that lead there is kept beside them:
+ * Enumerates all executions of a protocol. Two traitors among five generals already have millions of strategies, but a
+ * general's next state depends only on the messages that it receives. So each receiver is enumerated separately, and
+ * equal states are merged with their multiplicities:
  *
- *     lies to general 1  ─► its states, with counts ─┐
- *     lies to general 2  ─► its states, with counts ─┼─► all combinations, with products of counts
- *     lies to general 3  ─► its states, with counts ─┘
+ *     messages to general 1  ─► its states, with counts ─┐
+ *     messages to general 2  ─► its states, with counts ─┼─► all combinations, with products of counts
+ *     messages to general 3  ─► its states, with counts ─┘
  *
- * The counts are those of single executions, as if each had been run on its own.
+ * The totals equal those of running every execution individually.
  */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger, checkNodes, valuesOf } from './checked.js';
@@ -20,58 +20,76 @@ import { dueValue, verdictOn } from './verdict.js';
 
 const OPTION_NAMES: OptionNames<ExploreAllOptions> = { nodes: true, traitors: true, silence: true, limit: true };
 
-/** The executions to be tried. */
+/** Options of {@link exploreAll}. */
 export interface ExploreAllOptions {
   /** The number of generals, 2..64. */
   readonly nodes: number;
-  /** The number of traitors. Every set of so many generals is tried. */
+  /** Number of traitors. Every subset of this size is tried. */
   readonly traitors: number;
-  /** Whether a traitor may also leave out each of its messages. Default false: it may where `lies` says so. */
+  /**
+   * Whether a traitor may omit any message, in addition to the omissions that `lies` lists.
+   *
+   * @defaultValue `false`
+   */
   readonly silence?: boolean;
-  /** Most steps: a step is what one general hears in one round, or one combination of states. Default 1 million, some seconds. */
+  /**
+   * Maximum number of steps. A step is one general's input in one round, or one combination of states. The default
+   * takes a few seconds.
+   *
+   * @defaultValue 1,000,000
+   */
   readonly limit?: number;
 }
 
-/** How all executions ended, in numbers. */
+/** The result of {@link exploreAll}. */
 export interface ExploreAllResult<Message, V extends Value = Value> {
-  /** How many executions there are: exact up to 2^53. */
+  /** Number of executions. It is exact up to 2^53. */
   readonly executions: number;
-  /** In how many of them two loyal generals decide differently (IC1). */
+  /** Number of executions in which two loyal generals decide differently (IC1). */
   readonly agreementViolations: number;
-  /** In how many of them validity is broken, such as by lieutenants who disobey a loyal commander (IC2). */
+  /** Number of executions that violate validity, for example by disobeying a loyal commander (IC2). */
   readonly validityViolations: number;
   /** @deprecated Use `agreementViolations`. */
   readonly disagreements: number;
   /** @deprecated Use `validityViolations`. */
   readonly disobediences: number;
-  /** One execution that breaks a promise, or null where none does. */
+  /** An execution that violates agreement or validity, or null. */
   readonly example: Execution<Message, V> | null;
 }
 
-/** A set of executions that nobody can tell apart any more. */
+/** A set of executions that have become indistinguishable. */
 interface Branch<State, Message, V> {
   readonly heard: readonly Outcome<State, Message>[];
   readonly keys: Keyring<Message>;
   readonly due: V | undefined;
   count: number;
-  /** How one of them came here. */
+  /** The inputs and predecessor of one representative execution. */
   readonly inputs: readonly V[];
   readonly before: Branch<State, Message, V> | null;
 }
 
-/** A state that lies can bring one general to. */
+/** A state that the traitors can put one general in. */
 interface Outcome<State, Message> {
   readonly state: State;
   /** A number that equal states share. */
   readonly id: number;
   count: number;
-  /** Messages that brought it there in one of the executions, by sender. */
+  /** The messages received in one representative execution, by sender. */
   readonly heard: readonly (readonly Message[])[];
 }
 
 /**
- * Tries all executions with so many traitors: every set of them, every input of the loyal, every combination of lies. Throws
- * `GeneralsError` too-many-executions beyond the limit, and no-lies for a protocol that has no `lies`.
+ * Runs all executions: every set of traitors, every input of the loyal generals, and every combination of the
+ * protocol's `lies`.
+ *
+ * @throws GeneralsError with the code `too-many-executions` if `limit` is exceeded, or `no-lies` if the protocol has no
+ * `lies`.
+ * @example
+ * ```ts
+ * import { exploreAll, oralMessages } from '@dsys/generals';
+ *
+ * console.log(exploreAll(oralMessages({ traitors: 1 }), { nodes: 3, traitors: 1 }).validityViolations); // → 2
+ * ```
  */
 export function exploreAll<State, Message, V extends Value = Value>(
   protocol: Rounds<State, Message, V>,
@@ -90,7 +108,10 @@ export function exploreAll<State, Message, V extends Value = Value>(
   checkInteger('limit', limit, 1, Number.MAX_SAFE_INTEGER);
   if (typeof silence !== 'boolean') throw wrongType('silence', 'a boolean', silence);
   if (watched.lies === undefined && f > 0)
-    throw new GeneralsError('no-lies', 'all executions can only be tried if the protocol has a function `lies`');
+    throw new GeneralsError(
+      'no-lies',
+      'exploreAll needs a protocol with a `lies` function that lists the messages of a traitor',
+    );
   const budget = new Budget(limit);
   budget.spend(countOfSubsets(nodes, f));
   const total = { executions: 0, agreementViolations: 0, validityViolations: 0 };
@@ -126,7 +147,7 @@ class Budget {
     this.limit = limit;
   }
 
-  /** Called before the work is done, so that a hopeless exploration is refused at once. */
+  /** Called before the work, so that an infeasible search fails early. */
   spend(steps: number): void {
     this.left -= steps;
     if (this.left < 0)
@@ -176,7 +197,7 @@ class Cast<State, Message, V extends Value> {
     });
   }
 
-  /** For each round, what the loyal generals heard on the way to this branch; of round 0 their first states. */
+  /** Returns the loyal generals' outcomes in each round up to this branch. Index 0 has the initial states. */
   wayTo(branch: Branch<State, Message, V>): (readonly Outcome<State, Message>[])[] {
     return branch.before === null ? [branch.heard] : [...this.wayTo(branch.before), branch.heard];
   }
@@ -184,7 +205,7 @@ class Cast<State, Message, V extends Value> {
   /** The branches after one more round, equal ones merged. */
   after(branches: readonly Branch<State, Message, V>[], round: number): Branch<State, Message, V>[] {
     const merged = new Map<string, Branch<State, Message, V>>();
-    // All branches hear before any is combined: combining is the greater part of the work, and may turn out to be hopeless.
+    // Charge the budget for all branches first, because combining is the expensive part.
     const hearings = branches.map((before) => {
       const outcomes = this.loyal.map((_, i) => this.hearing(before, round, i));
       this.given.budget.spend(waysOf(outcomes));
@@ -205,7 +226,7 @@ class Cast<State, Message, V extends Value> {
     return [...merged.values()];
   }
 
-  /** After the last round few states are left, in many combinations: each decides once. */
+  /** Caches decisions, because few final states occur in many combinations. */
   decisionOf({ id, state }: Outcome<State, Message>): V {
     const decision = this.decisions.get(id) ?? this.protocol.decide(state);
     this.decisions.set(id, decision);
@@ -236,7 +257,7 @@ class Cast<State, Message, V extends Value> {
       const place: Place<Message, V> = { round, from, to, nodes, traitors, values, canSay };
       return protocol.lies!(place).map((versions) => {
         const possible = versions.filter((message) => message === null || canSay(message));
-        // A forged version is dropped on its way, as in `run`. That leaves silence.
+        // As in `run`, a forged message is dropped, which is equivalent to silence.
         const isSilent = silence || possible.length < versions.length || versions.length === 0;
         const all = isSilent && !possible.includes(null) ? [...possible, null] : possible;
         return all.map((message) => ({ from, message }));
@@ -269,19 +290,19 @@ class Cast<State, Message, V extends Value> {
 const waysOf = (lists: readonly (readonly unknown[])[]): number =>
   lists.reduce((product, { length }) => product * length, 1);
 
-/** One of each list, in all ways. No lists have one combination, the empty one. */
+/** Returns the Cartesian product. */
 function combinations<T>(lists: readonly (readonly T[])[]): T[][] {
   return lists.reduce<T[][]>((all, list) => all.flatMap((chosen) => list.map((item) => [...chosen, item])), [[]]);
 }
 
-/** How many sets of `size` there are among `count`. */
+/** Returns the binomial coefficient. */
 function countOfSubsets(count: number, size: number): number {
   let sets = 1;
   for (let i = 1; i <= size; i++) sets = (sets * (count - size + i)) / i;
   return sets;
 }
 
-/** All sets of `size` of the numbers 0..count−1, each in order. */
+/** Returns all sorted subsets of 0..count−1 with this size. */
 export function subsets(count: number, size: number, from = 0): number[][] {
   if (size === 0) return [[]];
   const all: number[][] = [];

@@ -4,8 +4,8 @@ import { isRecord } from './plain.js';
 import type { Rounds, Value } from './rounds.js';
 
 /**
- * The protocol, with its promises watched. A state that `hear` changes in place would belong to other executions too, and
- * falsify their counts. So all states and messages are frozen, and such a change throws where it is made.
+ * Wraps a protocol so that its results are validated and frozen. States are shared between executions, so modifying one
+ * would corrupt the counts.
  */
 export function guarded<State, Message, V extends Value>(
   protocol: Rounds<State, Message, V>,
@@ -41,7 +41,7 @@ function checkList<T>(name: string, type: string, result: readonly T[]): readonl
   return result;
 }
 
-/** Freezes plain data in all its depth. Without recursion, since a traitor's message is nested as deep as it likes. */
+/** Freezes plain data deeply. Iterative, because a traitor's message can be nested arbitrarily deep. */
 function frozen<T>(value: T): T {
   const open: unknown[] = [value];
   while (open.length > 0) {

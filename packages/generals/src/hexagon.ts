@@ -1,16 +1,16 @@
 /**
- * The counter-example to any protocol for three generals: Fischer, Lynch and Merritt, *Easy Impossibility Proofs for
- * Distributed Consensus Problems* (1986), §3.
+ * The impossibility proof for three generals: Fischer, Lynch and Merritt, *Easy Impossibility Proofs for Distributed
+ * Consensus Problems* (1986), §3.
  *
- * Take two copies of each general and join them in a ring. All six are honest. Three begin with one value, three with another:
+ * Two loyal copies of each general form a ring. Three start with one value, and three with another:
  *
- *          A0 ── B0            Each has the neighbours that it expects, an A, a B and a C, so nobody notices the ring.
- *         /        \           And any two neighbours see what they would see among three generals, if the third were a
- *       C1          C0         traitor that talks to one of them as its left copy does, and to the other as its right one.
+ *          A0 ── B0            Each node has the neighbors that it expects, so it cannot detect the ring.
+ *         /        \           Any two neighbors see a valid three-node execution in which the third node
+ *       C1          C0         is a traitor that imitates one copy toward each of them.
  *         \        /
  *          B1 ── A1            So B0 and C0 must decide the first value, A1 and B1 the second, and C0 must agree with A1.
  *
- * One of these pairs is betrayed, whatever the protocol is. More generals are put into three groups of at most f.
+ * Every protocol fails for one of these pairs. Larger clusters are split into three groups of at most f.
  */
 import { assert, type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkInteger, checkNodes, valuesOf } from './checked.js';
@@ -21,33 +21,50 @@ import { type Execution, run, type Said } from './run.js';
 
 const OPTION_NAMES: OptionNames<HexagonOptions> = { nodes: true, traitors: true };
 
-/** The size of the protocol under attack. */
+/** Options of {@link hexagonAttack}. */
 export interface HexagonOptions {
-  /** The number of generals, 3..64. Default 3. */
+  /**
+   * Number of generals, from 3 to 64.
+   *
+   * @defaultValue 3
+   */
   readonly nodes?: number;
-  /** The number of traitors that the protocol should withstand. Default 1. */
+  /**
+   * Number of traitors that the protocol should tolerate.
+   *
+   * @defaultValue 1
+   */
   readonly traitors?: number;
 }
 
-/** Loyal generals that a protocol fails, and how. */
+/** An execution that violates agreement or validity. */
 export interface Counterexample<Message, V extends Value = Value> {
-  /** The loyal generals; with three generals they are two. */
+  /** The loyal generals. */
   readonly loyal: readonly number[];
+  /** The violated property. */
   readonly breaks: 'agreement' | 'validity';
-  /** The traitors' words, round by round. Another run with them gives the same. */
+  /** The traitors' messages in round order. Replaying them reproduces the execution. */
   readonly script: readonly Said<Message>[];
   readonly execution: Execution<Message, V>;
-  /** Where the pair stands on the ring: `[1, 2]` is B0 and C0. */
+  /** Positions of the loyal pair on the ring A0, B0, C0, A1, B1, C1. For example, `[1, 2]` is B0 and C0. */
   readonly ring: readonly [number, number];
 }
 
-/** Groups on the ring, A to C, and copies: place 4 is copy 1 of group 1, B1. */
+/** Number of ring positions: two copies of three groups. Position 4 is copy 1 of group 1 (B1). */
 const PLACES = 6;
 
 /**
- * Finds the loyal pairs that the protocol betrays. There is always one where nodes ≤ 3 · traitors; an empty list means that this
- * attack fails: since there are more nodes, or since the traitor would have to forge a signature. Takes two or three times
- * the time of a run with twice the nodes. Throws `GeneralsError` not-repeatable for a protocol that is no function.
+ * Applies the proof of Fischer, Lynch and Merritt to a protocol and returns the counterexamples. For an unsigned
+ * protocol with `nodes` ≤ 3 · `traitors`, there is always at least one. The list is empty if the attack needs too many
+ * traitors or a forged signature. It takes two or three times as long as a run with twice the nodes.
+ *
+ * @throws GeneralsError with the code `not-repeatable` if the protocol is nondeterministic.
+ * @example
+ * ```ts
+ * import { hexagonAttack, oralMessages } from '@dsys/generals';
+ *
+ * console.log(hexagonAttack(oralMessages({ traitors: 1 })).length > 0); // → true
+ * ```
  */
 export function hexagonAttack<State, Message, V extends Value = Value>(
   protocol: Rounds<State, Message, V>,
@@ -60,7 +77,7 @@ export function hexagonAttack<State, Message, V extends Value = Value>(
   const watched = guarded(protocol);
   const groups = Array.from({ length: nodes }, (_, general) => Math.floor((general * 3) / nodes));
   const ring = new Ring(watched, groups, values);
-  const betrayals: Counterexample<Message, V>[] = [];
+  const counterexamples: Counterexample<Message, V>[] = [];
   for (let place = 0; place < PLACES; place++) {
     const pair = [place, (place + 1) % PLACES] as const;
     const members = groups.map((group) => pair.find((each) => each % 3 === group));
@@ -75,12 +92,21 @@ export function hexagonAttack<State, Message, V extends Value = Value>(
     });
     const isSame = loyal.every((general) => execution.decisions[general] === ring.decision(copyOf(general), general));
     if (!isSame && watched.signatures === undefined)
-      throw new GeneralsError('not-repeatable', 'a protocol must say the same whenever it has heard the same');
+      throw new GeneralsError(
+        'not-repeatable',
+        'the protocol must be deterministic, but it decided differently after receiving the same messages',
+      );
     if (execution.agreement && execution.validity) continue;
     const script = execution.said.filter(({ from }) => traitors.includes(from));
-    betrayals.push({ loyal, breaks: execution.validity ? 'agreement' : 'validity', script, execution, ring: pair });
+    counterexamples.push({
+      loyal,
+      breaks: execution.validity ? 'agreement' : 'validity',
+      script,
+      execution,
+      ring: pair,
+    });
   }
-  return betrayals;
+  return counterexamples;
 }
 
 interface Copy {
@@ -88,10 +114,10 @@ interface Copy {
   readonly general: number;
 }
 
-/** The execution of twice as many generals, all honest, in which each talks to one copy of every other. */
+/** An execution with two loyal copies of each general. Each copy is connected to one copy of every other general. */
 class Ring<State, Message, V extends Value> {
   private readonly groups: readonly number[];
-  /** The messages by round, copy, hearer and speaker. */
+  /** The messages by round, copy, receiver and sender. */
   private readonly rounds: (readonly Message[])[][][][] = [];
   private readonly decisions: readonly (readonly V[])[];
 
@@ -122,7 +148,7 @@ class Ring<State, Message, V extends Value> {
 
   heard(round: number, from: number, to: Copy): readonly Message[] {
     const messages = this.rounds[round - 1]?.[to.copy]?.[to.general]?.[from];
-    assert(messages !== undefined, 'everybody hears everybody in each round');
+    assert(messages !== undefined, 'every general has an inbox for every sender in each round');
     return messages;
   }
 
@@ -130,7 +156,7 @@ class Ring<State, Message, V extends Value> {
     return this.decisions[copy]![general]!;
   }
 
-  /** Which copy of `other` this one talks to: the ring closes between the groups C and A, and crosses over there. */
+  /** Returns the copy of `other` that this copy is connected to. The copies cross over between groups C and A. */
   private neighbour({ copy, general }: Copy, other: number): number {
     return Math.abs(this.groups[general]! - this.groups[other]!) === 2 ? 1 - copy : copy;
   }

@@ -1,15 +1,15 @@
 /**
- * A protocol of `@dsys/core` in synchronous rounds, so that `run` and `hexagonAttack` can attack it as it is:
+ * Runs a `@dsys/core` protocol in synchronous rounds, so that `run` and `hexagonAttack` can attack it unmodified:
  *
- *     round 1: asked to propose ──► frames      round 2: all of them arrive, timers run out ──► frames      …
+ *     round 1: propose ──► frames      round 2: all frames arrive, timers fire ──► frames      …
  *
- * That is kinder than any network: no frame is late or lost, and disks take no time. A state is the list of all that a node has heard. The
- * core is made anew from it, and so states stay plain data.
+ * No frame is late or lost, and disks are instant. A state is the list of frames that a node has received. The core is
+ * rebuilt from that list, which keeps states plain data.
  */
 import { isDecodeError, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Protocol, Vocabulary } from '@dsys/core';
 import { type ApplyWork, type CoreOf, Executor, type Flush, type Host, type Input, type Ref } from '@dsys/core';
-import { checkInteger, checkValues, MOST_NODES } from './checked.js';
+import { checkInteger, checkValues, MAX_NODES } from './checked.js';
 import type { Rounds, Value } from './rounds.js';
 
 const OPTION_NAMES: OptionNames<InRoundsOptions<Vocabulary, Value>> = {
@@ -22,25 +22,37 @@ const OPTION_NAMES: OptionNames<InRoundsOptions<Vocabulary, Value>> = {
   roundMs: true,
 };
 
-/** How a core is played in rounds. */
+/** Options of {@link inRounds}. */
 export interface InRoundsOptions<V extends Vocabulary, D extends Value> {
-  /** The ids of the generals, in their order. */
+  /** IDs of the generals, in order. */
   readonly nodes: readonly string[];
-  /** The rounds after which each node should have decided, 1..64. */
+  /** Number of rounds after which every node should have decided, from 1 to 64. */
   readonly rounds: number;
   /** All values that can be agreed on, 2 or more. */
   readonly values: readonly D[];
-  /** Reads a core: its decision, or null while it has none. */
+  /** Returns a core's decision, or null. */
   readonly decided: (core: CoreOf<V>) => D | null;
-  /** The options of a node's core. Default: `{}`. */
+  /**
+   * Returns the protocol options for a node.
+   *
+   * @defaultValue `() => ({})`
+   */
   readonly options?: (id: string, value: D) => V['options'];
-  /** How a node is asked to propose its value. Default: with the value's text in UTF-8 as a command. */
+  /**
+   * Builds the input that proposes a value.
+   *
+   * @defaultValue a `propose` input with the value as UTF-8 text
+   */
   readonly ask?: (value: D, ref: Ref) => Input<V>;
-  /** The length of a round, for timers. Default 100. */
+  /**
+   * Duration of a round in milliseconds, which drives the core's timers.
+   *
+   * @defaultValue 100
+   */
   readonly roundMs?: number;
 }
 
-/** All that a node knows: its value, and for each round the frames of each general. */
+/** A node's state under {@link inRounds}: its input, and the frames that it received by round and sender. */
 export interface HeardSoFar<D extends Value> {
   readonly me: number;
   readonly value: D;
@@ -51,8 +63,20 @@ export interface HeardSoFar<D extends Value> {
 export type RoundBytes = readonly number[];
 
 /**
- * The protocol in rounds. A node that has not decided after the last one decides `undecided`. One whose core throws, since a traitor made it
- * contradict itself, says nothing more. Throws `TypeError` or `RangeError` that names the option.
+ * Adapts a `@dsys/core` protocol to synchronous rounds. A node without a decision after the last round decides
+ * `undecided`. A node whose core throws stops sending.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import type { CoreOf, Protocol, Vocabulary } from '@dsys/core';
+ * import { hexagonAttack, inRounds } from '@dsys/generals';
+ *
+ * declare const protocol: Protocol<Vocabulary>;
+ * declare const decided: (core: CoreOf<Vocabulary>) => string | null;
+ * const rounds = inRounds(protocol, { nodes: ['n1', 'n2', 'n3'], rounds: 12, values: ['a', 'b'], decided });
+ * console.log(hexagonAttack(rounds).length);
+ * ```
  */
 export function inRounds<V extends Vocabulary, D extends Value>(
   protocol: Protocol<V>,
@@ -69,8 +93,8 @@ export function inRounds<V extends Vocabulary, D extends Value>(
   } = resolveOptions('inRounds', options, OPTION_NAMES);
   if (!Array.isArray(nodes) || !nodes.every((id) => typeof id === 'string'))
     throw wrongType('nodes', 'a list of ids', nodes);
-  if (nodes.length < 2 || nodes.length > MOST_NODES || new Set(nodes).size < nodes.length)
-    throw outOfRange('nodes', `2..${MOST_NODES} different ids`, nodes.join());
+  if (nodes.length < 2 || nodes.length > MAX_NODES || new Set(nodes).size < nodes.length)
+    throw outOfRange('nodes', `2..${MAX_NODES} different ids`, nodes.join());
   checkInteger('rounds', rounds, 1, 64);
   checkInteger('roundMs', roundMs, 1, 86_400_000);
   for (const [name, value] of Object.entries({ decided, options: optionsFor, ask }))
@@ -106,10 +130,10 @@ const propose = (value: Value, ref: Ref) =>
 
 const ignore = (): void => undefined;
 
-/** Timers that may run out one after the other at one moment. */
-const MOST_TIMEOUTS = 100;
+/** Maximum number of consecutive timeouts at one instant. */
+const MAX_TIMEOUTS = 100;
 
-/** One node whose disk and state machine are done at once. */
+/** A node whose disk and state machine complete immediately. */
 class PlayedNode<V extends Vocabulary> implements Host<V> {
   readonly executor: Executor<V>;
   /** The frames of the latest round, by receiver. */
@@ -117,7 +141,7 @@ class PlayedNode<V extends Vocabulary> implements Host<V> {
   private readonly protocol: Protocol<V>;
   private readonly nodes: readonly string[];
   private readonly id: string;
-  // Nobody waits for an answer, and no snapshot is ever done.
+  // There are no clients, and snapshots never complete.
   readonly answer: () => void = ignore;
   readonly readSnapshot: () => void = ignore;
   readonly writeSnapshot: () => void = ignore;
@@ -140,7 +164,7 @@ class PlayedNode<V extends Vocabulary> implements Host<V> {
     this.settle(0);
   }
 
-  /** A round ends: all frames arrive, the node's own first. */
+  /** Delivers a round's frames, starting with the node's own. */
   hear(now: number, heard: readonly (readonly RoundBytes[])[]): void {
     const own = this.frames.get(this.id) ?? [];
     this.frames = new Map();
@@ -163,7 +187,7 @@ class PlayedNode<V extends Vocabulary> implements Host<V> {
         this.executor.step(input, now);
         this.settle(now);
       }
-      for (let i = 0; i < MOST_TIMEOUTS && this.executor.timeout(now); i++) this.settle(now);
+      for (let i = 0; i < MAX_TIMEOUTS && this.executor.timeout(now); i++) this.settle(now);
     } catch {
       this.isDown = true;
       this.frames = new Map();

@@ -1,11 +1,6 @@
 /**
- * Byzantine agreement that you can run.
- *
- *     const generals = oralMessages({ traitors: 1 });
- *     run(generals, { nodes: 4, input: 'attack', traitors: [2] }).decisions;      all loyal ones attack
- *     exploreAll(generals, { nodes: 3, traitors: 1 }).validityViolations;                   2 executions betray the commander
- *
- * Start reading at `rounds.ts`, then `oral-messages.ts`.
+ * Executable Byzantine agreement protocols. {@link run} executes a {@link Rounds} protocol once, {@link exploreAll}
+ * tries every adversary, and {@link hexagonAttack} constructs a counterexample below the bound n > 3f.
  *
  * @module
  */

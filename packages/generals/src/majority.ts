@@ -1,4 +1,4 @@
-/** The value that more than half of them are, or `otherwise`. O(n). */
+/** Returns the strict majority value, or `otherwise`. */
 export function majority<V>(votes: readonly V[], otherwise: V): V {
   for (const [value, count] of tally(votes)) if (2 * count > votes.length) return value;
   return otherwise;

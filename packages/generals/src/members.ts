@@ -1,17 +1,17 @@
 import { outOfRange, wrongType } from '@dsys/codec';
-import { checkInteger, MOST_NODES } from './checked.js';
+import { checkInteger, MAX_NODES } from './checked.js';
 
-/** Most bytes in the name of an agreement. */
+/** Maximum length of an agreement's name, in bytes. */
 export const AGREEMENT_BYTES = 200;
 
-/** Checks what all nodes of an agreement must have alike, and that this one is among them. Throws `TypeError` or `RangeError`. */
+/** Validates the agreement's name and membership. Throws `TypeError` or `RangeError`. */
 export function checkMembers(agreement: string, nodes: readonly string[], id: string): void {
   if (typeof agreement !== 'string') throw wrongType('agreement', 'a string', agreement);
   const { length } = new TextEncoder().encode(agreement);
   if (length < 1 || length > AGREEMENT_BYTES) throw outOfRange('agreement', `1..${AGREEMENT_BYTES} bytes`, length);
   if (!(Array.isArray(nodes) && nodes.every((node) => typeof node === 'string')))
     throw wrongType('nodes', 'a list of ids', nodes);
-  checkInteger('nodes.length', nodes.length, 1, MOST_NODES);
+  checkInteger('nodes.length', nodes.length, 1, MAX_NODES);
   if (new Set(nodes).size !== nodes.length) throw outOfRange('nodes', 'different ids', nodes.join());
   if (!nodes.includes(id)) throw outOfRange('id', `one of ${nodes.join(', ')}`, id);
 }

@@ -1,17 +1,17 @@
 /**
- * Oral messages, OM(m): Lamport, Shostak and Pease 1982, §3. It withstands m traitors among 3m + 1 generals or more.
+ * Oral messages, OM(m): Lamport, Shostak and Pease 1982, §3. It tolerates m traitors among at least 3m + 1 generals.
  *
- * The commander orders; then each lieutenant is the commander of a smaller round in which it repeats what it was told:
+ * The commander sends an order. Each lieutenant then relays it as the commander of a smaller instance:
  *
- *     round 1    0 says "attack"                    path 0
- *     round 2    2 says: "0 told me 'attack'"       path 0.2
- *     round 3    3 says: "2 said: 0 told it …"      path 0.2.3
+ *     round 1    0 sends "attack"                   path 0
+ *     round 2    2 relays what 0 sent               path 0.2
+ *     round 3    3 relays what 2 relayed            path 0.2.3
  *
- * A message is a path and the order that came along it. At the end a lieutenant settles the paths from the longest to the
- * shortest: the order of path 0.2 is the majority of that which 2 said itself and of that which the others say that 2 said.
+ * Finally, a lieutenant resolves the paths from longest to shortest. The order for path 0.2 is the majority of the
+ * order received from 2 and the other lieutenants' reports of it.
  */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import { checkInteger, checkValues, isListOfGenerals, isValue, MOST_NODES } from './checked.js';
+import { checkInteger, checkValues, isListOfGenerals, isValue, MAX_NODES } from './checked.js';
 import { majority } from './majority.js';
 import { COMMANDER, generalsOutside, pathsTo } from './paths.js';
 import type { Place, Rounds, Value } from './rounds.js';
@@ -24,31 +24,44 @@ export interface Report<V extends Value = Value> {
   readonly order: V;
 }
 
-/** All that one general has been told. */
+/** A general's state in {@link oralMessages}. */
 export interface Told<V extends Value = Value> {
   readonly me: number;
   readonly nodes: number;
-  /** The commander's own order; for all others the default. */
+  /** The commander's order. Lieutenants hold the default value here. */
   readonly order: V;
   /** Orders by path, `0.2.3`. */
   readonly told: Readonly<Record<string, V>>;
 }
 
-/** The size of OM(m), and its orders. */
+/** Options of {@link oralMessages}. */
 export interface OralOptions<V extends Value> {
-  /** The number of traitors that it is to withstand, the paper's m: 0..4. There are m + 1 rounds. */
+  /** Number of traitors to tolerate (the paper's m), from 0 to 4. The protocol takes m + 1 rounds. */
   readonly traitors: number;
-  /** The orders; the first stands for silence and for a tie. Default `['retreat', 'attack']`. */
+  /**
+   * The possible orders. The first is used for missing messages and ties.
+   *
+   * @defaultValue `['retreat', 'attack']`
+   */
   readonly values?: readonly V[];
 }
 
-/** Most messages in the last round. So many take some seconds, and a few hundred megabytes. */
-const MOST_MESSAGES = 500_000;
+/** Maximum number of messages in the last round. This many take a few seconds and a few hundred megabytes. */
+const MAX_MESSAGES = 500_000;
 
 /**
- * OM(m) with general 0 as the commander. Sends (n−1)(n−2)…(n−m−1) messages in the last round alone: 156 in all for 7 generals
- * and m = 2, 3,609 for 10 and m = 3. So it takes at most 29 generals for m = 3, and 16 for m = 4. Throws `RangeError` or
- * `TypeError`.
+ * Returns OM(m) with general 0 as the commander. It requires n > 3m.
+ *
+ * The last round has (n−1)(n−2)…(n−m−1) messages. The total is 156 for 7 generals and m = 2, and 3,609 for 10 generals
+ * and m = 3. The size is therefore limited to 29 generals for m = 3, and 16 for m = 4.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { oralMessages, run } from '@dsys/generals';
+ *
+ * console.log(run(oralMessages({ traitors: 2 }), { nodes: 7, input: 'attack' }).said.length); // → 156
+ * ```
  */
 export function oralMessages<V extends Value = 'retreat' | 'attack'>(
   options: OralOptions<V>,
@@ -57,10 +70,10 @@ export function oralMessages<V extends Value = 'retreat' | 'attack'>(
   const rounds = checkInteger('traitors', traitors, 0, 4) + 1;
   const values = checkValues(options.values, ['retreat', 'attack']);
   const otherwise = values[0]!;
-  let mostNodes = MOST_NODES;
-  while (messagesOf(mostNodes, rounds) > MOST_MESSAGES) mostNodes--;
+  let mostNodes = MAX_NODES;
+  while (messagesOf(mostNodes, rounds) > MAX_MESSAGES) mostNodes--;
 
-  /** The order that came along this path, as its last general is believed after all have been heard. */
+  /** Resolves the order for a path by recursive majority. */
   const settled = ({ me, nodes, told }: Told<V>, path: readonly number[]): V => {
     const own = told[path.join('.')] ?? otherwise;
     if (path.length === rounds) return own;
@@ -89,7 +102,7 @@ export function oralMessages<V extends Value = 'retreat' | 'attack'>(
         const expected = new Set(pathsTo(round, from, state.me, state.nodes).map((path) => path.join('.')));
         for (const message of messages) {
           const path = nameOf(message);
-          // A second version of the same report, an unknown order, a path that can't end here: a traitor, whom nobody hears.
+          // Ignore duplicate reports, unknown orders and invalid paths, which only a traitor sends.
           if (path !== null && expected.delete(path) && values.includes(message.order)) told[path] = message.order;
         }
       }
@@ -101,14 +114,14 @@ export function oralMessages<V extends Value = 'retreat' | 'attack'>(
   };
 }
 
-/** The messages of a round: one for each way through so many generals and to one more. */
+/** Returns the number of messages in a round. */
 function messagesOf(nodes: number, round: number): number {
   let messages = 1;
   for (let i = 1; i <= round; i++) messages *= nodes - i;
   return messages;
 }
 
-/** The path of a message as text; null for what is no report. */
+/** Returns a message's path as a string, or null if the message is malformed. */
 function nameOf(message: Report): string | null {
   return isListOfGenerals(message?.path) && isValue(message.order) ? message.path.join('.') : null;
 }

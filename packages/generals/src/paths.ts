@@ -1,12 +1,11 @@
-/** The general that orders in oral and signed messages. */
+/** The commander in OM(m) and SM(m). */
 export const COMMANDER = 0;
 
 /**
- * The ways of `length` generals that an order can go from the commander over `from` to `to`, no general twice. There are
- * (nodes−3)(nodes−4)… of them: of length 3 among 5 generals 2.
+ * Returns the relay paths with `length` distinct generals that start at the commander, end at `from` and exclude `to`.
  */
 export function pathsTo(length: number, from: number, to: number, nodes: number): number[][] {
-  // Only round 1 is the commander's, and nobody tells him his own order.
+  // The commander sends only in round 1, and receives nothing.
   if (from === to || to === COMMANDER || (length === 1) !== (from === COMMANDER)) return [];
   if (length === 1) return [[COMMANDER]];
   let paths = [[COMMANDER]];

@@ -1,13 +1,13 @@
 /**
- * Phase king: agreement in which every general has a value of its own, all messages are one value, and their number is a
- * power of n, not an exponential of it as in oral messages.
+ * Phase King: Byzantine agreement with single-value messages and polynomial message complexity. Every general has its
+ * own input.
  *
- * There are f + 1 phases, each with another king. Where almost all hold one value already, a general keeps it; otherwise it
- * takes the king's. So two things are enough: one of f + 1 kings is loyal, and after its phase all agree; and once all agree
- * no king, loyal or not, can change that.
+ * There are f + 1 phases, each with a different king. A general keeps its value if a supermajority holds it, and
+ * otherwise adopts the king's. At least one king is loyal, and all loyal generals agree after that phase. Once they
+ * agree, no later king can change the value.
  *
- *     two rounds a phase, n > 4f     values, king               Berman and Garay 1989
- *     three rounds a phase, n > 3f   values, proposals, king    Berman, Garay and Perry 1989
+ *     two rounds per phase, n > 4f     values, king               Berman and Garay 1989
+ *     three rounds per phase, n > 3f   values, proposals, king    Berman, Garay and Perry 1989
  */
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import { checkInteger, checkValues } from './checked.js';
@@ -16,30 +16,48 @@ import type { Rounds, Value } from './rounds.js';
 
 const OPTION_NAMES: OptionNames<PhaseKingOptions<Value>> = { traitors: true, roundsPerPhase: true, values: true };
 
-/** The size of phase king, and its values. */
+/** Options of {@link phaseKing}. */
 export interface PhaseKingOptions<V extends Value> {
-  /** The number of traitors that it is to withstand, f: 0..10. */
+  /** Number of traitors to tolerate (f), from 0 to 10. */
   readonly traitors: number;
-  /** 2 for n > 4f, 3 for n > 3f. Default 3. */
+  /**
+   * Rounds per phase. 2 requires n > 4f, and 3 requires n > 3f.
+   *
+   * @defaultValue 3
+   */
   readonly roundsPerPhase?: 2 | 3;
-  /** The values. Default `[0, 1]`. */
+  /**
+   * The possible values.
+   *
+   * @defaultValue `[0, 1]`
+   */
   readonly values?: readonly V[];
 }
 
-/** One general between two rounds. */
+/** A general's state in {@link phaseKing}. */
 export interface PhaseKingState<V extends Value = Value> {
   readonly me: number;
   readonly nodes: number;
   readonly value: V;
-  /** A value that almost all generals hold, as heard in this phase; null for none. */
+  /** The value that n − f generals reported in this phase, or null. */
   readonly proposal: V | null;
-  /** Whether so many hold `value` that the king need not be asked. */
+  /** Whether `value` has enough support to ignore the king. */
   readonly isSure: boolean;
 }
 
 type Step = 'values' | 'proposals' | 'king';
 
-/** Phase king with general p as the king of phase p. Throws `RangeError` or `TypeError`. */
+/**
+ * Returns the Phase King protocol, with general p as the king of phase p.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { phaseKing, run } from '@dsys/generals';
+ *
+ * console.log(run(phaseKing({ traitors: 1 }), { nodes: 4, input: [0, 1, 1, 0], traitors: [0] }).agreement); // → true
+ * ```
+ */
 export function phaseKing<V extends Value = 0 | 1>(options: PhaseKingOptions<V>): Rounds<PhaseKingState<V>, V, V> {
   const { traitors: f, roundsPerPhase = 3 } = resolveOptions('phaseKing', options, OPTION_NAMES);
   checkInteger('traitors', f, 0, 10);
@@ -50,7 +68,7 @@ export function phaseKing<V extends Value = 0 | 1>(options: PhaseKingOptions<V>)
   const stepOf = (round: number): Step => steps[(round - 1) % steps.length]!;
   const kingOf = (round: number): number => Math.floor((round - 1) / steps.length);
 
-  /** The votes of all generals for each value, the own one among them. A general has one vote, whatever it says. */
+  /** Counts the votes per value, including the general's own. Only each sender's first message counts. */
   const votesOf = (own: V | null, heard: readonly (readonly V[])[]): Map<V, number> => {
     const votes = heard.flatMap((messages) => (values.includes(messages[0]!) ? [messages[0]!] : []));
     return tally(own === null ? votes : [...votes, own]);

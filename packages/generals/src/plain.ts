@@ -2,8 +2,8 @@ import { type ByteReader, readString } from '@dsys/codec';
 import { GeneralsError } from './errors.js';
 
 /**
- * The JSON of a value, as a key: equal keys are equal values. Throws `GeneralsError` not-plain for what JSON would drop or
- * change, since two different states would then count as one.
+ * Encodes a value as a JSON key. Throws a `GeneralsError` with the code `not-plain` for values that JSON would drop or
+ * change, because different states would then be merged.
  */
 export function keyOf(value: unknown): string {
   try {
@@ -18,7 +18,7 @@ export function keyOf(value: unknown): string {
 }
 
 function refuseOthers(this: unknown, name: string, value: unknown): unknown {
-  // An object with `toJSON`, such as a date, comes here as another value.
+  // An object with `toJSON`, such as a date, has already been converted here.
   const given = (this as Readonly<Record<string, unknown>>)[name];
   if (given !== value) throw notPlain(name, given);
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
@@ -39,7 +39,7 @@ export function isRecord(value: object): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** A value as JSON in a string, spelled as `JSON.stringify` does. Takes memory for a few times the bytes that are there. */
+/** Reads a string of canonical JSON, exactly as `JSON.stringify` writes it. Memory use is proportional to the input. */
 export function readJson<T>(reader: ByteReader, field: string, isRight: (value: unknown) => value is T): T {
   const text = readString(reader, field, reader.remaining);
   let value: unknown;
@@ -51,7 +51,8 @@ export function readJson<T>(reader: ByteReader, field: string, isRight: (value: 
   } catch {
     throw reader.invalid(field, 'JSON', 'other text');
   }
-  if (again !== text) throw reader.invalid(field, 'JSON as stringify spells it', text, 'decode-not-canonical');
-  if (!isRight(value)) throw reader.invalid(field, 'what this protocol says', text);
+  if (again !== text)
+    throw reader.invalid(field, 'canonical JSON, as JSON.stringify writes it', text, 'decode-not-canonical');
+  if (!isRight(value)) throw reader.invalid(field, 'a valid value for this protocol', text);
   return value;
 }

@@ -1,11 +1,9 @@
 /**
- * Questioning: the generals tell each other what they were told, and look for the liar. Two orders with one signature convict
- * their signer. Without signatures the same two stories have two explanations:
+ * Fault attribution from the generals' reports. Two different signed orders prove that their signer equivocated.
+ * Without signatures, the same conflict has several explanations:
  *
- *     1 says: "0 told me to attack"      either 0 told two stories,
- *     2 says: "0 told me to retreat"     or 1 or 2 invents what it says.
- *
- * So a conflict shows that there is a traitor, and not who it is.
+ *     1 reports: "0 ordered attack"       Either 0 equivocated,
+ *     2 reports: "0 ordered retreat"      or 1 or 2 is lying.
  */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger, isValue } from './checked.js';
@@ -14,36 +12,57 @@ import type { Value } from './rounds.js';
 
 const OPTION_NAMES: OptionNames<FindSuspectsOptions<Value>> = { nodes: true, traitors: true, testimony: true };
 
-/** General `by` says that general `of` told it this. */
+/** General `by` reports the order that it received from general `of`. */
 export interface Testimony<V extends Value = Value> {
   readonly by: number;
   readonly of: number;
-  /** The order that it claims to have heard; null for silence. */
+  /** The reported order, or null if none was received. */
   readonly order: V | null;
-  /** Whether it shows the order with the signature of `of`. Default false. */
+  /**
+   * Whether the report includes the signature of `of`.
+   *
+   * @defaultValue `false`
+   */
   readonly signed?: boolean;
 }
 
-/** The generals, and all that they say of each other. */
+/** Options of {@link findSuspects}. */
 export interface FindSuspectsOptions<V extends Value> {
   /** The number of generals, 2..16. */
   readonly nodes: number;
-  /** Most traitors among them. Default nodes − 1. */
+  /**
+   * Maximum number of traitors.
+   *
+   * @defaultValue `nodes - 1`
+   */
   readonly traitors?: number;
+  /** The generals' reports. */
   readonly testimony: readonly Testimony<V>[];
 }
 
-/** The result of questioning. */
+/** The result of {@link findSuspects}. */
 export interface Findings {
-  /** The smallest sets of traitors that explain all that was said. More than one: nobody can tell which is true. None: there are more traitors. */
+  /** The minimal sets of traitors that explain all reports. Empty if more than `traitors` would be needed. */
   readonly explanations: readonly (readonly number[])[];
   /** Generals that are traitors in every explanation. */
   readonly convicted: readonly number[];
 }
 
 /**
- * Finds who can have lied. A loyal general repeats what it heard, and tells all the same; a signed order was really given.
- * Tries all 2^nodes sets. Throws `TypeError` or `RangeError`.
+ * Finds the sets of traitors that can explain the reports. A loyal general reports truthfully and sends all generals
+ * the same order. Signatures cannot be forged. The search tries up to 2^nodes sets.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { findSuspects } from '@dsys/generals';
+ *
+ * const testimony = [
+ *   { by: 1, of: 0, order: 'attack', signed: true },
+ *   { by: 2, of: 0, order: 'retreat', signed: true },
+ * ];
+ * console.log(findSuspects({ nodes: 3, testimony }).convicted); // → [ 0 ]
+ * ```
  */
 export function findSuspects<V extends Value = Value>(options: FindSuspectsOptions<V>): Findings {
   const { nodes, testimony, traitors = nodes - 1 } = resolveOptions('findSuspects', options, OPTION_NAMES);
@@ -67,10 +86,14 @@ function checkTestimony({ by, of, order, signed = false }: Testimony, nodes: num
   if (order !== null && !isValue(order)) throw wrongType('testimony.order', 'a value or null', order);
   if (typeof signed !== 'boolean') throw wrongType('testimony.signed', 'a boolean', signed);
   if (signed && order === null)
-    throw outOfRange('testimony.signed', 'false for silence, which nobody can sign', signed);
+    throw outOfRange(
+      'testimony.signed',
+      'false when order is null, because a missing message has no signature',
+      signed,
+    );
 }
 
-/** Whether all this can have been said if these are the traitors, and all others loyal. */
+/** Returns whether the reports are consistent with exactly these traitors. */
 function explains(traitors: readonly number[], testimony: readonly Testimony[]): boolean {
   const given = new Map<number, Value | null>();
   for (const { by, of, order, signed } of testimony) {

@@ -1,12 +1,13 @@
 /**
- * A register on servers of which some lie: Malkhi and Reiter, *Byzantine Quorum Systems* (1998). A client writes to a quorum
- * and reads from a quorum. Two quorums must share so many servers that the truth gets through:
+ * A register with Byzantine servers: Malkhi and Reiter, *Byzantine Quorum Systems* (1998). Read and write quorums must
+ * intersect in enough servers to outweigh the faulty ones:
  *
- *     kind            n         quorum            two quorums share   a reader believes
- *     masking         4f + 1    ⌈(n+2f+1)/2⌉      2f + 1              the newest version that f + 1 servers report (§3)
- *     dissemination   3f + 1    ⌈(n+f+1)/2⌉       f + 1               the newest version that is signed (§4)
+ *     kind            n         quorum            intersection   a reader accepts
+ *     masking         4f + 1    ⌈(n+2f+1)/2⌉      2f + 1         the newest version that f + 1 servers report (§3)
+ *     dissemination   3f + 1    ⌈(n+f+1)/2⌉       f + 1          the newest signed version (§4)
  *
- * A quorum must also be found when f servers are silent, so it has n − f members at most. That is why n can't be smaller.
+ * A quorum must be reachable when f servers are silent, so it has at most n − f members. This gives the lower bound on
+ * n.
  */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger, isValue } from './checked.js';
@@ -15,59 +16,76 @@ import type { Value } from './rounds.js';
 
 const OPTION_NAMES: OptionNames<QuorumRegisterOptions> = { kind: true, nodes: true, traitors: true, quorum: true };
 
-/** The two ways to hide lies: by numbers, or by signatures. */
+/**
+ * The kind of Byzantine quorum system: `masking` outvotes faulty servers, and `dissemination` relies on signed values.
+ */
 export type QuorumKind = 'masking' | 'dissemination';
 
-/** The servers, and how many of them may lie. */
+/** Options of {@link quorumRegister}. */
 export interface QuorumRegisterOptions {
   /** `masking` for plain values, `dissemination` for values that their writer signs. */
   readonly kind: QuorumKind;
   /** The number of servers, 1..12. */
   readonly nodes: number;
-  /** The number of lying servers that it is to withstand, the paper's f. */
+  /** Number of Byzantine servers to tolerate (f). */
   readonly traitors: number;
   /**
-   * The size of a quorum. Default: the table's, but never more than nodes − traitors. A larger one deceives nobody, and can't be
-   * reached while the traitors are silent.
+   * Quorum size. A size above `nodes - traitors` is safe, but unreachable if the traitors are silent.
+   *
+   * @defaultValue ⌈(n + 2f + 1) / 2⌉ for `masking` and ⌈(n + f + 1) / 2⌉ for `dissemination`, but at most n − f
    */
   readonly quorum?: number;
 }
 
-/** A value with its place in the order of writes. */
+/** A value and its write timestamp. */
 export interface Version<V extends Value = Value> {
   readonly timestamp: number;
   readonly value: V;
 }
 
-/** An execution in which a reader is deceived: the servers that a write reached, those that were read, and their answers. */
+/**
+ * An execution in which a read misses the latest write: the write quorum, the read quorum, the traitors and the
+ * responses.
+ */
 export interface Attack {
   readonly wrote: readonly number[];
   readonly read: readonly number[];
   readonly traitors: readonly number[];
-  /** By server, in the order of `read`. Version 1 was overwritten by version 2, and nobody ever wrote version 3. */
+  /** The responses, in the order of `read`. Version 2 overwrote version 1, and version 3 was never written. */
   readonly answers: readonly (Version | null)[];
-  /** The version that the reader believes; null where it believes none. */
+  /** The version that the reader accepts, or null. */
   readonly believed: Version | null;
 }
 
-/** The rules of a register. It holds no state: the servers do. */
+/** The stateless client-side rules of a Byzantine quorum register. */
 export interface QuorumRegister {
   readonly quorum: number;
   /**
-   * The newest version to believe among the answers of a quorum, null for none. For `dissemination` leave out first what
-   * isn't signed by the writer.
+   * Returns the newest trustworthy version among a quorum's responses, or null. For `dissemination`, first discard the
+   * responses without a valid signature.
    */
   read<V extends Value>(answers: readonly (Version<V> | null)[]): Version<V> | null;
   /**
-   * The version to send to a quorum, newer than any that this quorum answered (§3.2). One writer at a time. Differs from the paper:
-   * a timestamp more than a million ahead of the believed one is a lie, and left out, or one server could use up all numbers.
+   * Returns the version to write, newer than those in a quorum's responses (§3.2). It supports one writer at a time.
+   * Unlike the paper, it ignores timestamps more than a million ahead of the accepted one, so that a faulty server
+   * cannot exhaust the range.
    */
   write<V extends Value>(value: V, answers: readonly (Version<V> | null)[]): Version<V>;
-  /** Tries all quorums, traitors and lies. Null where no reader can be deceived. */
+  /** Searches all quorums, traitors and responses for a wrong read. Returns null if there is none. */
   attack(): Attack | null;
 }
 
-/** The rules of a register for these servers. Throws `TypeError` or `RangeError`. */
+/**
+ * Returns the read and write rules of a Byzantine quorum register.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { quorumRegister } from '@dsys/generals';
+ *
+ * console.log(quorumRegister({ kind: 'masking', nodes: 5, traitors: 1 }).attack()); // → null
+ * ```
+ */
 export function quorumRegister(options: QuorumRegisterOptions): QuorumRegister {
   const { kind, nodes, traitors: f } = resolveOptions('quorumRegister', options, OPTION_NAMES);
   if (kind !== 'masking' && kind !== 'dissemination') throw wrongType('kind', 'masking or dissemination', kind);
@@ -92,15 +110,15 @@ export function quorumRegister(options: QuorumRegisterOptions): QuorumRegister {
   const write = <V extends Value>(value: V, answers: readonly (Version<V> | null)[]): Version<V> => {
     if (!isValue(value)) throw wrongType('value', 'a string, number or boolean', value);
     const believed = read(answers)?.timestamp ?? 0;
-    // Versions that nobody vouches for count too: a write that was broken off leaves one, and its server keeps the newest.
-    const known = answers.map((each) => each?.timestamp ?? 0).filter((each) => each <= believed + MOST_AHEAD);
+    // Unconfirmed versions count too: an interrupted write leaves one, and its server keeps only the newest.
+    const known = answers.map((each) => each?.timestamp ?? 0).filter((each) => each <= believed + MAX_AHEAD);
     return { value, timestamp: Math.max(believed, ...known) + 1 };
   };
   return { quorum, read, write, attack: () => deceive({ kind, nodes, f, quorum }, read) };
 }
 
-/** More writes than will ever be broken off in a row. */
-const MOST_AHEAD = 1_000_000;
+/** More than any realistic number of consecutive interrupted writes. */
+const MAX_AHEAD = 1_000_000;
 
 function checkAnswers(answers: readonly (Version | null)[], quorum: number): void {
   if (!Array.isArray(answers)) throw wrongType('answers', 'a list', answers);
@@ -121,13 +139,13 @@ interface System {
   readonly quorum: number;
 }
 
-/** All servers have the old version, the first quorum has the new one: any other is that one with the names changed. */
+/** Searches for an attack. By symmetry, it is sufficient to consider a write to the first quorum. */
 function deceive(
   { kind, nodes, f, quorum }: System,
   read: (answers: readonly (Version | null)[]) => Version | null,
 ): Attack | null {
   const wrote = Array.from({ length: quorum }, (_, server) => server);
-  // All traitors tell one story: any other gives each version fewer vouchers.
+  // All traitors return the same version, because splitting their votes only weakens the attack.
   const stories = kind === 'masking' ? [OLD, INVENTED, null] : [OLD, null];
   for (const traitors of subsets(nodes, f))
     for (const servers of subsets(nodes, quorum))

@@ -1,13 +1,14 @@
 /**
- * Reliable broadcast: Bracha, *Asynchronous Byzantine Agreement Protocols* (1987), §2. If one loyal node accepts a value, all
- * do, even if the sender tells each another one. n > 3f.
+ * Reliable broadcast for n > 3f: Bracha, *Asynchronous Byzantine Agreement Protocols* (1987), §2. If one loyal node
+ * accepts a value, all do, even if the sender equivocates.
  *
  *     sender     initial v
- *     all        echo v       after the sender's word, or more than (n + f) / 2 echoes, or f + 1 readies
+ *     all        echo v       after the initial message, more than (n + f) / 2 echoes, or f + 1 readies
  *     all        ready v      after more than (n + f) / 2 echoes, or f + 1 readies
  *     all        accept v     after 2f + 1 readies
  *
- * Two sets of more than (n + f) / 2 nodes share a loyal one, which echoes once. So no two loyal nodes are ready for two values.
+ * Two sets of more than (n + f) / 2 nodes share a loyal node, which echoes only once. So loyal nodes are never ready
+ * for different values.
  */
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
@@ -18,21 +19,25 @@ import type { Value } from './rounds.js';
 
 const OPTION_NAMES: OptionNames<BroadcastOptions> = { traitors: true, sender: true };
 
-/** The faults that the broadcast is made for, and its sender. */
+/** Options of {@link reliableBroadcast}. */
 export interface BroadcastOptions {
-  /** The number of liars that it is to withstand, f: 0..20. */
+  /** Number of Byzantine nodes to tolerate (f), from 0 to 20. Requires n > 3f. */
   readonly traitors: number;
-  /** The node that has something to say, by its place in the list of nodes. Default 0. */
+  /**
+   * Index of the sender in the list of nodes.
+   *
+   * @defaultValue 0
+   */
   readonly sender?: number;
 }
 
-/** A word of the broadcast. The first of each kind from a node counts. */
+/** A broadcast message. Only a node's first message of each type counts. */
 export interface BroadcastMessage<V extends Value = Value> {
   readonly type: 'initial' | 'echo' | 'ready';
   readonly value: V;
 }
 
-/** The first word of each kind that was heard from each node; null for none. */
+/** A node's state: the first `echo` and `ready` from each node, or null. */
 interface Heard<V> {
   readonly nodes: number;
   readonly echo: readonly (V | null)[];
@@ -41,7 +46,17 @@ interface Heard<V> {
   readonly accepted: V | null;
 }
 
-/** The broadcast as a protocol for `Driver` and worlds. `input` counts at the sender alone. Throws `RangeError`. */
+/**
+ * Returns Bracha's reliable broadcast protocol. Only the sender's `input` is used.
+ *
+ * @throws RangeError if an option is out of range.
+ * @example
+ * ```ts
+ * import { reliableBroadcast } from '@dsys/generals';
+ *
+ * const protocol = reliableBroadcast<string>({ traitors: 1, sender: 0 }); // Needs at least 4 nodes.
+ * ```
+ */
 export function reliableBroadcast<V extends Value = Value>(
   options: BroadcastOptions,
 ): Protocol<ExchangeTypes<BroadcastMessage<V>, V>> {

@@ -1,46 +1,63 @@
 /**
- * A protocol in synchronous rounds, as five functions of plain data:
+ * The synchronous round model:
  *
  *     begin ──► say ──► hear ──► say ──► hear ──► … ──► decide
  *               └─ round 1 ─┘    └─ round 2 ─┘
  *
- * In each round every general says something to every other, all at once, and then hears what was said to it. Nothing is
- * lost or late: silence is noticed. Generals have the numbers 0..nodes−1, and each knows for certain whom it hears. These
- * are the assumptions A1 to A3 of Lamport, Shostak and Pease, *The Byzantine Generals Problem* (1982), §1.
+ * In each round, all generals send simultaneously and then receive. No message is lost or late, a missing message is
+ * detected, and senders are authenticated. These are assumptions A1 to A3 of Lamport, Shostak and Pease, *The Byzantine
+ * Generals Problem* (1982). Generals are numbered 0..nodes−1.
  *
- * Traitors speak at once with the others too. Over a network a traitor can wait, and repeat a signature in the round in which
- * it heard it: a protocol that signs has to withstand that as well.
+ * Traitors also send simultaneously here. On a real network, a traitor can wait and relay a signature within the same
+ * round (a rushing adversary), which a signing protocol must tolerate too.
  */
 
 /** An order, or any other value that can be agreed on. */
 export type Value = string | number | boolean;
 
 /**
- * A protocol for any number of generals. States and messages are JSON, and no function changes its arguments or draws random
- * numbers: that is why all executions can be tried. States and messages are frozen, so a change of them throws `TypeError`.
+ * A synchronous protocol for any number of generals: `begin` initializes a node, `say` sends, `hear` receives, and
+ * `decide` returns the result.
+ *
+ * The functions must be pure, and states and messages must be JSON. They are frozen, so modifying one throws
+ * `TypeError`.
  */
 export interface Rounds<State, Message, V extends Value = Value> {
   /** The number of rounds, 1..64. */
   readonly rounds: number;
-  /** All values that can be agreed on, 2 or more. Default `[0, 1]`. */
+  /**
+   * The possible values. There must be at least two.
+   *
+   * @defaultValue `[0, 1]`
+   */
   readonly values?: readonly V[];
-  /** The general whose order the others are to obey. Without one each general begins with a value of its own. */
+  /**
+   * The general whose order the others must obey.
+   *
+   * @defaultValue none: every general has its own input
+   */
   readonly commander?: number;
-  /** The state of general `me` before round 1. Where there is a commander, the others are given `values[0]`, whatever he orders. */
+  /** Returns the initial state of general `me`. If there is a commander, the other generals get `values[0]`. */
   begin(me: number, value: V, nodes: number): State;
-  /** The messages to general `to` in this round, which counts from 1. */
+  /** Returns the messages to send to general `to`. Rounds are numbered from 1. */
   say(state: State, round: number, to: number): readonly Message[];
-  /** The state after this round. `heard[i]` came from general i, who may be a traitor: it can be anything. */
+  /**
+   * Returns the state after a round. `heard[i]` contains the messages from general i, and is arbitrary if that general
+   * is a traitor.
+   */
   hear(state: State, round: number, heard: readonly (readonly Message[])[]): State;
-  /** The value that is settled on after the last round. */
+  /** Returns the decision after the last round. */
   decide(state: State): V;
   /**
-   * The lies that are worth telling in a place: a list of messages that could be sent, and for each its versions; `null` is
-   * silence. `exploreAll` tries all combinations, and no other lies: where `hear` takes several messages of one general, such as
-   * two votes, the second must be named too.
+   * Lists the messages that a traitor may send, each as a list of alternatives in which `null` means omission.
+   * {@link exploreAll} tries all combinations and nothing else. If `hear` accepts several messages from one general,
+   * list each of them.
    */
   lies?(place: Place<Message, V>): readonly (readonly (Message | null)[])[];
-  /** The signatures in a message. A traitor can repeat one that a traitor has heard, and invent none of a loyal general. */
+  /**
+   * Returns the signatures in a message. A traitor can reuse signatures that any traitor has received, but cannot forge
+   * a loyal general's.
+   */
   signatures?(message: Message): readonly Signature[];
 }
 
@@ -50,11 +67,12 @@ export interface Signature {
   readonly text: string;
 }
 
-/** A traitor that is about to speak. */
+/** The context in which a traitor sends to a loyal general. */
 export interface Place<Message, V extends Value = Value> {
   readonly round: number;
+  /** The traitor. */
   readonly from: number;
-  /** A loyal general. */
+  /** The loyal receiver. */
   readonly to: number;
   readonly nodes: number;
   readonly traitors: readonly number[];
@@ -63,7 +81,7 @@ export interface Place<Message, V extends Value = Value> {
   canSay(message: Message): boolean;
 }
 
-/** The signatures that a set of traitors has: their own, and those of loyal generals that one of them has heard. */
+/** The signatures available to the traitors: their own, and those that any of them has received. */
 export class Keyring<Message> {
   readonly heard: ReadonlySet<string>;
   private readonly protocol: Pick<Rounds<never, Message>, 'signatures'>;
@@ -84,7 +102,7 @@ export class Keyring<Message> {
     return signatures.every((signature) => this.traitors.includes(signature.by) || this.heard.has(named(signature)));
   }
 
-  /** The keyring after a traitor has heard these messages. */
+  /** Returns the keyring after a traitor has received these messages. */
   with(messages: readonly Message[]): Keyring<Message> {
     if (this.protocol.signatures === undefined || messages.length === 0) return this;
     const more = messages.flatMap((message) => this.protocol.signatures!(message)).map(named);

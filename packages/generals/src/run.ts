@@ -14,17 +14,32 @@ const OPTION_NAMES: OptionNames<RunOptions<unknown>> = {
   seed: true,
 };
 
-/** One execution to be run. */
+/** Options of {@link run}. */
 export interface RunOptions<Message, V extends Value = Value> {
   /** The number of generals, 2..64. */
   readonly nodes: number;
-  /** The value that every general begins with, or a list with one for each. With a commander only his matters. */
+  /**
+   * The initial value of all generals, or one value per general. If there is a commander, only the commander's value is
+   * used.
+   */
   readonly input: V | readonly V[];
-  /** The traitors, by number. Default none. */
+  /**
+   * The numbers of the traitors.
+   *
+   * @defaultValue none
+   */
   readonly traitors?: readonly number[];
-  /** How they lie. Default `lying`. */
+  /**
+   * The traitors' behavior.
+   *
+   * @defaultValue `'lying'`
+   */
   readonly strategy?: StrategyName | Strategy<Message, V>;
-  /** The seed of `lying`, an integer from 0. Default 1. */
+  /**
+   * Seed for the strategy's random choices, a non-negative integer.
+   *
+   * @defaultValue 1
+   */
   readonly seed?: number;
 }
 
@@ -41,17 +56,26 @@ export interface Execution<Message, V extends Value = Value> extends Verdict {
   readonly nodes: number;
   readonly traitors: readonly number[];
   readonly inputs: readonly V[];
-  /** All messages, in the order of rounds. Traitors know each other's minds and send each other none. */
+  /** All messages in round order, except messages between traitors. */
   readonly said: readonly Said<Message>[];
-  /** By general; `null` for traitors. */
+  /** The decision of each general, or `null` for a traitor. */
   readonly decisions: readonly (V | null)[];
-  /** The number of messages that were dropped since they carried a signature that no traitor could have. */
+  /** Number of messages that were dropped because of a forged signature. */
   readonly forged: number;
 }
 
 /**
- * Runs the protocol once. Throws `TypeError` or `RangeError` for bad options. Time and memory grow with the messages, which
- * for oral messages are about nodes^rounds.
+ * Runs one execution of a protocol. Time and memory grow with the number of messages, which is about nodes^rounds for
+ * oral messages.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { oralMessages, run } from '@dsys/generals';
+ *
+ * const { agreement } = run(oralMessages({ traitors: 1 }), { nodes: 4, input: 'attack', traitors: [2] });
+ * console.log(agreement); // → true
+ * ```
  */
 export function run<State, Message, V extends Value = Value>(
   protocol: Rounds<State, Message, V>,
@@ -116,13 +140,13 @@ interface Plan<Message, V extends Value> {
   readonly strategy: Strategy<Message, V>;
 }
 
-/** The traitors of one execution, who share all that they hear. */
+/** The traitors of one execution, who share all received messages. */
 class Traitors<State, Message, V extends Value> {
   forged = 0;
   private readonly protocol: Rounds<State, Message, V>;
   private readonly plan: Plan<Message, V>;
   private keys: Keyring<Message>;
-  /** For each value, the states of loyal generals in the traitors' places that had begun with it. */
+  /** For each input value, the states that the traitors would have if they were loyal. */
   private selves: State[][];
 
   constructor(protocol: Rounds<State, Message, V>, plan: Plan<Message, V>) {
@@ -155,7 +179,7 @@ class Traitors<State, Message, V extends Value> {
     );
   }
 
-  /** For protocols without `lies`: each message as it would be if the traitor had begun with another value. */
+  /** For protocols without `lies`: the messages that the traitor would send for each possible input. */
   private versions({ round, from, to }: { round: number; from: number; to: number }): (Message | null)[][] {
     const self = this.plan.traitors.indexOf(from);
     const said = this.selves.map((those) => this.protocol.say(those[self]!, round, to));

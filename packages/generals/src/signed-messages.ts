@@ -1,15 +1,15 @@
 /**
- * Signed messages, SM(m): Lamport, Shostak and Pease 1982, §4. It withstands m traitors among any number of generals, since
- * a signed order can't be changed on its way:
+ * Signed messages, SM(m): Lamport, Shostak and Pease 1982, §4. It tolerates m traitors among any number of generals,
+ * because a signed order cannot be altered:
  *
  *     round 1    0 signs "attack"                       attack:0
- *     round 2    2 signs that and passes it on          attack:0:2
- *     round 3    3 signs that and passes it on          attack:0:2:3
+ *     round 2    2 countersigns and relays it           attack:0:2
+ *     round 3    3 countersigns and relays it           attack:0:2:3
  *
- * A general believes in round r only an order with r signatures. With m traitors and m + 1 signatures one of them is loyal, and
- * has passed the order on to everybody: so all loyal generals end with the same set of orders, and choose alike from it.
+ * In round r, a general accepts only orders with r signatures. Among m + 1 signers, one is loyal and has relayed the
+ * order to all others. So all loyal generals end with the same set of orders and make the same choice.
  *
- * Two orders are enough to show that the commander is a traitor. So nobody relays a third (Dolev and Strong 1983, §3).
+ * Two orders prove that the commander is a traitor, so a third is never relayed (Dolev and Strong 1983, §3).
  */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkInteger, checkValues, isListOfGenerals, isValue } from './checked.js';
@@ -24,31 +24,43 @@ export interface SignedOrder<V extends Value = Value> {
   readonly signers: readonly number[];
 }
 
-/** The orders that one general has seen, and those that it will pass on in the next round. */
+/** A general's state in {@link signedMessages}: the orders that it has accepted, and the orders to relay next. */
 export interface Seen<V extends Value = Value> {
   readonly me: number;
   readonly nodes: number;
-  /** The commander's own order; for all others the default. */
+  /** The commander's order. Lieutenants hold the default value here. */
   readonly order: V;
   readonly orders: readonly V[];
   readonly relay: readonly SignedOrder<V>[];
 }
 
-/** The size of SM(m), and its orders. */
+/** Options of {@link signedMessages}. */
 export interface SignedOptions<V extends Value> {
-  /** The number of traitors that it is to withstand, the paper's m: 0..16. There are m + 1 rounds. */
+  /** Number of traitors to tolerate (the paper's m), from 0 to 16. The protocol takes m + 1 rounds. */
   readonly traitors: number;
-  /** The orders; the first stands for silence and for two orders. Default `['retreat', 'attack']`. */
+  /**
+   * The possible orders. The first is used if a general receives no order or conflicting orders.
+   *
+   * @defaultValue `['retreat', 'attack']`
+   */
   readonly values?: readonly V[];
 }
 
-const MOST_ORDERS = 2;
+const MAX_ORDERS = 2;
 /** 2^64 combinations are more steps than `exploreAll` can be allowed. */
-const MOST_CHAINS = 64;
+const MAX_CHAINS = 64;
 
 /**
- * SM(m) with general 0 as the commander. A loyal one costs (n−1) + (n−1)(n−2) messages, for every m from 1 on. Signatures
- * are symbols here: the harness sees to it that nobody forges one. Throws `RangeError` or `TypeError`.
+ * Returns SM(m) with general 0 as the commander. With a loyal commander and m ≥ 1, it sends (n−1) + (n−1)(n−2)
+ * messages. Signatures are symbolic: {@link run} and {@link exploreAll} drop forged ones.
+ *
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import { run, signedMessages } from '@dsys/generals';
+ *
+ * console.log(run(signedMessages({ traitors: 1 }), { nodes: 3, input: 'attack', traitors: [2] }).validity); // → true
+ * ```
  */
 export function signedMessages<V extends Value = 'retreat' | 'attack'>(
   options: SignedOptions<V>,
@@ -77,7 +89,7 @@ export function signedMessages<V extends Value = 'retreat' | 'attack'>(
         for (const message of messages) {
           if (!isSound(message, { round, from, to: state.me })) continue;
           const { order, signers } = message;
-          if (!values.includes(order) || orders.includes(order) || orders.length === MOST_ORDERS) continue;
+          if (!values.includes(order) || orders.includes(order) || orders.length === MAX_ORDERS) continue;
           orders.push(order);
           relay.push({ order, signers });
         }
@@ -97,9 +109,9 @@ export function signedMessages<V extends Value = 'retreat' | 'attack'>(
 }
 
 /**
- * The signers of all orders that a traitor can pass on in this round. There may be millions, so each length stops at
- * `MOST_CHAINS`. `exploreAll` misses none by that: a chain that can be signed could be sent a round after its last signature, and
- * so many choices in one place are more than any limit.
+ * Returns the signature chains that a traitor can relay in this round. There may be millions, so each length is capped
+ * at `MAX_CHAINS`. This does not make `exploreAll` incomplete, because that many choices already exceed any step
+ * limit.
  */
 function chainsOf<V extends Value>({ round, from, to, nodes, values, canSay }: Place<SignedOrder<V>, V>): number[][] {
   if (from === COMMANDER || to === COMMANDER || round === 1) return pathsTo(round, from, to, nodes);
@@ -109,7 +121,7 @@ function chainsOf<V extends Value>({ round, from, to, nodes, values, canSay }: P
     const longer: number[][] = [];
     for (const chain of chains)
       for (const next of generalsOutside([...chain, from, to], nodes))
-        if (longer.length < MOST_CHAINS && canSign([...chain, next])) longer.push([...chain, next]);
+        if (longer.length < MAX_CHAINS && canSign([...chain, next])) longer.push([...chain, next]);
     chains = longer;
   }
   return chains.map((chain) => [...chain, from]);
@@ -121,7 +133,7 @@ interface Link {
   readonly to: number;
 }
 
-/** Whether this chain can have come in this round from this general: one signature a round, none twice, none of mine. */
+/** Validates a chain: one distinct signer per round, from the commander to the sender, excluding the receiver. */
 function isSound<V extends Value>(message: SignedOrder<V>, { round, from, to }: Link): boolean {
   const signers = signersOf(message);
   return (
@@ -143,6 +155,9 @@ function signaturesOf<V extends Value>(message: SignedOrder<V>): Signature[] {
   });
 }
 
-/** The signers, or none for what is no chain. The text of all signatures grows with the square of a chain's length. */
+/**
+ * Returns the signers, or an empty list for a malformed chain. The length is bounded, because the signed text grows
+ * quadratically.
+ */
 const signersOf = (message: SignedOrder): readonly number[] =>
   isListOfGenerals(message?.signers) && isValue(message.order) ? message.signers : [];

@@ -2,29 +2,31 @@ import { wrongType } from '@dsys/codec';
 import { below, type Random } from '@dsys/core';
 import type { Place, Value } from './rounds.js';
 
-/** All that a traitor knows when it speaks to a loyal general. */
+/** The information available to a traitor when it sends to a loyal general. */
 export interface AdversaryView<Message, V extends Value = Value> extends Place<Message, V> {
   /** The messages that a loyal general in its place would send. */
   readonly honest: readonly Message[];
-  /** The messages that it could send, each in all its versions; `null` is silence. */
+  /** The messages that it could send, each as a list of alternatives in which `null` means omission. */
   readonly choices: readonly (readonly (Message | null)[])[];
-  /** A generator of its own for this place, from the seed of the run. */
+  /** A generator for this round, sender and receiver, derived from the run's seed. */
   readonly random: Random;
 }
 
-/** Gives the messages that the traitor sends instead. Must be a function of its argument. */
+/** Returns the messages that a traitor sends. It must be a pure function. */
 export type Strategy<Message, V extends Value = Value> = (treason: AdversaryView<Message, V>) => readonly Message[];
 
 const isSaid = <Message>(message: Message | null | undefined): message is Message =>
   message !== null && message !== undefined;
 
-/** The strategies that have names. */
+/** The built-in strategies. */
 export type StrategyName =
-  /** Says nothing. */
+  /** Sends nothing. */
   | 'silent'
-  /** Draws a version of each message. */
+  /** Picks a random alternative for each message. */
   | 'lying'
-  /** All traitors tell the even generals one story and the odd ones another. */
+  /**
+   * All traitors equivocate consistently, with one value for even-numbered generals and another for odd-numbered ones.
+   */
   | 'colluding';
 
 const STRATEGIES: Readonly<Record<StrategyName, Strategy<unknown>>> = {

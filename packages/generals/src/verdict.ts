@@ -1,16 +1,17 @@
 import type { Value } from './rounds.js';
 
-/** The two promises of every agreement, and whether an execution kept them. */
+/** Whether an execution satisfied agreement and validity. */
 export interface Verdict {
   /** All loyal generals decide the same. With a commander: all loyal lieutenants, the paper's IC1. */
   readonly agreement: boolean;
-  /** Loyal generals that all begin with one value decide it. With a commander: a loyal one is obeyed, the paper's IC2. */
+  /**
+   * If all loyal generals have the same input, they decide it. With a commander: a loyal commander is obeyed, the
+   * paper's IC2.
+   */
   readonly validity: boolean;
 }
 
-/**
- * The value that validity asks for, or `undefined` where it asks for none. `inputs` has what the generals begin with.
- */
+/** Returns the value that validity requires, or `undefined` if any value is allowed. */
 export function dueValue<V extends Value>(
   inputs: readonly V[],
   loyal: readonly number[],
@@ -21,7 +22,7 @@ export function dueValue<V extends Value>(
   return loyal.every((general) => inputs[general] === first) ? first : undefined;
 }
 
-/** The verdict on these decisions of loyal generals, the commander's left out. */
+/** Checks the decisions of the loyal generals, excluding the commander. */
 export function verdictOn<V extends Value>(decisions: readonly V[], due: V | undefined): Verdict {
   return {
     agreement: decisions.every((value) => value === decisions[0]),

@@ -9,20 +9,20 @@ test.each([
   [3, 5],
   [5, 17],
   [7, 65],
-])('against the worst scheduler %i nodes with coins of their own take %i rounds on average', (nodes, rounds) => {
+])('against the worst scheduler, %i nodes with local coins take %i rounds on average', (nodes, rounds) => {
   const [first, ...rest] = longest(nodes);
   expect([first, rest.pop()]).toEqual([1, 1]);
   expect(new Set(rest)).toEqual(new Set([rounds]));
 });
 
-test('with a common coin they take 3, however many they are', () => {
+test('with a common coin, any number of nodes takes 3 rounds on average', () => {
   for (const nodes of [3, 5, 7]) expect(new Set(longest(nodes, { isCommon: true }).slice(1, -1))).toEqual(new Set([3]));
 });
 
 test.each([
   ['fail-stop', 5, 2],
   ['byzantine', 6, 1],
-] as const)('%s: %i nodes decide alike in any order of messages, in spite of %i faulty ones', (kind, count, faults) => {
+] as const)('%s: %i nodes agree in any message order despite %i faults', (kind, count, faults) => {
   const protocol = benOr({ faults, kind });
   const nodes = named(count);
   const lie = ({ said, ...frame }, _to, random) => {
@@ -44,7 +44,7 @@ test.each([
   expect(seen.size).toBe(2);
 });
 
-test('a sender that tells each node another value makes all accept one of them, or none', () => {
+test('with an equivocating sender, all nodes accept the same value or none does', () => {
   const nodes = named(4);
   const protocol = reliableBroadcast({ traitors: 1 });
   const lie = ({ said, ...frame }, _to, random) => ({
@@ -63,7 +63,7 @@ test('a sender that tells each node another value makes all accept one of them, 
   expect(outcomes).toContain('a');
 });
 
-test('too few nodes are refused at the start of a node', () => {
+test('a node rejects a cluster that is too small at startup', () => {
   const start = (protocol, count, more = {}) =>
     protocol.recover({ agreement: 'a', nodes: named(count), input: 1, seed: 1, ...more }, { id: 'n1', boot: 1 }, [], 0);
   expect(() => start(benOr({ faults: 1 }), 5)).toThrow(/^nodes must be 6 or more, got 5/);
@@ -73,7 +73,7 @@ test('too few nodes are refused at the start of a node', () => {
   expect(() => benOr({ faults: 1, kind: 'lazy' as never })).toThrow(expect.objectContaining({ code: 'bad-option' }));
 });
 
-test('a liar that saw the coins of one agreement does not know those of the next', () => {
+test('the coins of one agreement do not predict the next', () => {
   const flips = (agreement) => {
     const { begin, hear } = benOrExchange(1, 'fail-stop');
     const seat = { me: 0, options: { agreement, nodes: ['a', 'b', 'c'], input: 0, seed: 7 } } as const;

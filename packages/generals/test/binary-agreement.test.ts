@@ -4,7 +4,7 @@ import { binaryAgreement } from '../src/index.js';
 import { agreedValue, dealt } from './agreeing.js';
 import { inAnyOrder, named } from './any-order.js';
 
-test('any f + 1 shares open a coin, and all nodes see the same; both sides come up', () => {
+test('any f + 1 shares reveal the same coin, and both outcomes occur', () => {
   const hands = dealt(7, 2, 5, 100);
   const seen = [0, 0];
   for (let round = 0; round < 100; round++) {
@@ -20,7 +20,7 @@ test('any f + 1 shares open a coin, and all nodes see the same; both sides come 
   expect(Math.min(...seen)).toBeGreaterThan(30);
 });
 
-test('a share that was not dealt is noticed by every other node', () => {
+test('every other node detects a forged share', () => {
   const hands = dealt(4, 1);
   const { share, tags } = hands[2].shares[0];
   for (const me of [0, 1, 3]) {
@@ -33,7 +33,7 @@ test('a share that was not dealt is noticed by every other node', () => {
 test.each([
   [4, 1],
   [7, 2],
-])('%i nodes decide alike in any order of messages, in spite of %i liars', (count, traitors) => {
+])('%i nodes agree in any message order despite %i traitors', (count, traitors) => {
   const seen = new Set();
   for (let seed = 1; seed <= 8; seed++) seen.add(agreedValue(count, traitors, seed));
   expect(seen).toEqual(new Set([0, 1]));
@@ -61,7 +61,7 @@ test('B15: a node shows its share of the coin only after n − f nodes have conf
   expect(showsCoin('n2', conf)).toBe(true);
 });
 
-test('when all dealt coins are spent, the nodes still agree', () => {
+test('the nodes still agree after the dealt coins run out', () => {
   const nodes = named(4);
   const hands = dealt(4, 1, 3, 1);
   const protocol = binaryAgreement({ traitors: 1 });
@@ -74,7 +74,7 @@ test('when all dealt coins are spent, the nodes still agree', () => {
 });
 
 test.each(['{"toString":1}', '[0,0]', '[1,0]', '["0"]', '[]', '[0,1,0]', '"0"'])(
-  'bits that no loyal node confirms are refused as such: %s',
+  'an invalid set of confirmed bits is rejected: %s',
   (bits) => {
     const protocol = binaryAgreement({ traitors: 1 });
     const frameOf = (said) => protocol.encodeMessage({ agreement: 'a', said, decided: null, repeats: false });
@@ -84,7 +84,7 @@ test.each(['{"toString":1}', '[0,0]', '[1,0]', '["0"]', '[]', '[0,1,0]', '"0"'])
   },
 );
 
-test('coins that can not work are refused at the start: of another node, for other traitors, or none', () => {
+test('missing coins, or coins for another node or fault count, are rejected at startup', () => {
   const hands = dealt(4, 1);
   const begin = (id, coins) => {
     const options = { agreement: 'a', nodes: named(4), input: 1, coins } as const;

@@ -25,7 +25,7 @@ test('the one open cell needs 2t nodes, and 2t + 1 are enough', () => {
   expect(cell).toMatchObject({ needed: 8, enough: 9 });
 });
 
-test.each([1, 2, 3])('%i liars: a run that works at the bound, and an attack one node below it', (faults) => {
+test.each([1, 2, 3])('%i traitors: a run succeeds at the bound, and an attack succeeds one node below it', (faults) => {
   const { enough, works, fails } = bounds({ model: 'synchronous', fault: 'byzantine', faults });
   expect(works()).toMatchObject({ nodes: enough, agreement: true, validity: true });
   const attack = fails();
@@ -34,14 +34,14 @@ test.each([1, 2, 3])('%i liars: a run that works at the bound, and an attack one
   expect(attack.agreement && attack.validity).toBe(false);
 });
 
-test('signed, any number of liars is withstood, if there is a round more than liars', () => {
+test('signed messages tolerate any number of traitors, given one more round than traitors', () => {
   const { works, fails } = bounds({ model: 'synchronous', fault: 'signed-byzantine', faults: 3 });
   expect(works()).toMatchObject({ nodes: 5, agreement: true, validity: true });
   expect(fails).toBeNull();
   expect(exploreAll(signedMessages({ traitors: 1 }), { nodes: 4, traitors: 2 }).agreementViolations).toBe(90);
 });
 
-test('two signed orders convict their signer; two that were only told do not', () => {
+test('two signed orders identify their signer as a traitor, but two unsigned ones do not', () => {
   const told = [
     { by: 1, of: 0, order: 'attack' },
     { by: 2, of: 0, order: 'retreat' },
@@ -54,7 +54,7 @@ test('two signed orders convict their signer; two that were only told do not', (
   expect(findSuspects({ nodes: 3, traitors: 1, testimony: signed })).toEqual({ explanations: [[0]], convicted: [0] });
 });
 
-test('silence convicts nobody: the silent general or the one who says so is a traitor', () => {
+test('a missing message implicates either the sender or the reporter', () => {
   const testimony = [
     { by: 1, of: 0, order: null },
     { by: 2, of: 0, order: 'attack' },
@@ -62,13 +62,13 @@ test('silence convicts nobody: the silent general or the one who says so is a tr
   expect(findSuspects({ nodes: 4, traitors: 1, testimony }).explanations).toEqual([[0], [1]]);
 });
 
-test('with few traitors, many who say the same convict a liar', () => {
+test('with few traitors, enough matching reports identify one', () => {
   const testimony = [1, 2, 3].map((by) => ({ by, of: 0, order: null }));
   expect(findSuspects({ nodes: 4, traitors: 1, testimony })).toEqual({ explanations: [[0]], convicted: [0] });
   expect(findSuspects({ nodes: 4, traitors: 1, testimony: [] })).toEqual({ explanations: [[]], convicted: [] });
 });
 
-test('what is in no table, or no testimony, is refused by name', () => {
+test('invalid options of bounds and findSuspects are rejected by name', () => {
   expect(() => bounds({ model: 'slow' as never, fault: 'byzantine' })).toThrow(/^model must be one of synchronous/);
   expect(() => bounds({ model: 'synchronous', fault: 'toString' as never })).toThrow(/^fault must be one of fail-stop/);
   const testimony = [{ by: 1, of: 0, order: null, signed: true }];

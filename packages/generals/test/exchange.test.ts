@@ -17,7 +17,7 @@ test.each([
     (id) => ({ input: bitOf(id), coins: hands[nodes.indexOf(id)] }),
   ],
   ['Ben-Or', benOr({ faults: 1, kind: 'fail-stop' }), (id) => ({ input: bitOf(id), seed: 3 })],
-])('%s ends in rough worlds that lose messages, cut links and stop clocks', (_name, protocol, own) => {
+])('%s terminates under message loss, partitions and pauses', (_name, protocol, own) => {
   const system = worldOf(protocol, { nodes, optionsOf: (id) => ({ ...own(id), resendMs: 20 }) });
   const options = {
     scaleUs: 20_000,
@@ -33,7 +33,7 @@ test.each([
   }
 });
 
-test('a node that comes late is told the decision by those that have stopped, and then all are quiet', () => {
+test('a late node learns the decision from stopped nodes, and then all traffic ends', () => {
   const protocol = reliableBroadcast({ traitors: 1 });
   const cores = new Map(
     nodes.map((id) => [
@@ -68,7 +68,7 @@ test.each([
   ['reliable broadcast', reliableBroadcast({ traitors: 0 }), {}],
   ['binary agreement', binaryAgreement({ traitors: 0 }), { coins: dealt(1, 0)[0] }],
   ['Ben-Or', benOr({ faults: 0 }), { seed: 3 }],
-])('%s ends at once where there is one node', (_name, protocol, own) => {
+])('%s terminates immediately with a single node', (_name, protocol, own) => {
   const options = { agreement: 'a', nodes: ['n1'], input: 1, ...own };
   const { core } = protocol.recover(options as never, { id: 'n1', boot: 1 } as never, [], 0);
   const outputs = core.step({ type: 'begin', ref: 1 }, 0);

@@ -18,13 +18,13 @@ test('a protocol of five functions runs, and a colluding traitor splits one roun
   expect(agreement).toBe(false);
 });
 
-test('the same options give the same execution, and another seed other lies', () => {
+test('the same options give the same execution, and another seed changes the lies', () => {
   const told = (seed) => run(oralMessages({ traitors: 2 }), { nodes: 7, input: 'attack', traitors: [2, 5], seed }).said;
   expect(told(3)).toEqual(told(3));
   expect(told(3)).not.toEqual(told(4));
 });
 
-test('an order that a loyal commander never signed is dropped at both receivers, and counted', () => {
+test('a forged order is dropped at both receivers and counted', () => {
   const forge = ({ round, from }) => (round === 2 ? [{ order: 'retreat', signers: [0, from] }] : []);
   const options = { nodes: 3, input: 'attack', traitors: [2], strategy: forge } as const;
   expect(run(signedMessages({ traitors: 1 }), options)).toMatchObject({
@@ -33,7 +33,7 @@ test('an order that a loyal commander never signed is dropped at both receivers,
   });
 });
 
-test('whatever a traitor sends, a loyal general hears it without failing', () => {
+test('a loyal general handles arbitrary messages without throwing', () => {
   const rubbish = [
     null,
     7,
@@ -58,7 +58,7 @@ test('whatever a traitor sends, a loyal general hears it without failing', () =>
   expect(kings.decisions).toEqual([null, 1, 1, 1]);
 });
 
-test('an exploration without an end in sight is refused before it begins', () => {
+test('an infeasible exploration is rejected before it starts', () => {
   expect(() => exploreAll(oralMessages({ traitors: 3 }), { nodes: 10, traitors: 3 })).toThrow(
     expect.objectContaining({
       code: 'too-many-executions',
@@ -70,7 +70,7 @@ test('an exploration without an end in sight is refused before it begins', () =>
   );
 });
 
-test('a protocol that keeps lies to itself, or more than plain data, is refused by name', () => {
+test('a protocol without lies, or with non-JSON state, is rejected with a code', () => {
   expect(() => exploreAll(vote, { nodes: 4, traitors: 1 })).toThrow(expect.objectContaining({ code: 'no-lies' }));
   const secret = { ...vote, lies: () => [[0, 1]], begin: () => new Map() };
   expect(() => exploreAll({ ...secret, hear: (state) => state }, { nodes: 3, traitors: 1 })).toThrow(
@@ -78,7 +78,7 @@ test('a protocol that keeps lies to itself, or more than plain data, is refused 
   );
 });
 
-test('bad options are refused by name', () => {
+test('invalid options are rejected by name', () => {
   const oral = oralMessages({ traitors: 1 });
   const refused = (options, pattern) =>
     expect(() => run(oral, options)).toThrow(
@@ -97,7 +97,7 @@ test('bad options are refused by name', () => {
   );
 });
 
-test('an order that comes late with too few signatures is not believed: the others would never hear of it', () => {
+test('a late order with too few signatures is ignored', () => {
   const late = ({ round, to }) => (round === 2 && to === 1 ? [{ order: 'attack', signers: [0] }] : []);
   const options = { nodes: 4, input: 'attack', traitors: [0], strategy: late } as const;
   expect(run(signedMessages({ traitors: 1 }), options).decisions).toEqual([null, 'retreat', 'retreat', 'retreat']);

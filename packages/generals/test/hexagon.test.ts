@@ -33,7 +33,7 @@ test.each([
   ['phase king', phaseKing({ traitors: 1 }), 3, 1],
   ['OM(2)', oralMessages({ traitors: 2 }), 6, 2],
   ['phase king for three', phaseKing({ traitors: 3 }), 9, 3],
-])('%s betrays a loyal pair, and its script gives the same again', (_name, protocol, nodes, traitors) => {
+])('%s fails for a loyal pair, and the script reproduces the failure', (_name, protocol, nodes, traitors) => {
   const [betrayal] = hexagonAttack(protocol, { nodes, traitors });
   const { execution, script, loyal } = betrayal;
   expect(execution.traitors.length).toBeLessThanOrEqual(traitors);
@@ -54,7 +54,7 @@ test.each([
   expect(hexagonAttack(protocol, { nodes, traitors })).toEqual([]);
 });
 
-test('a protocol that draws random numbers is no function, and is told so', () => {
+test('a nondeterministic protocol is rejected', () => {
   let calls = 0;
   const moody = { ...ruleOf(0b1110_1000), say: () => [calls++ % 2] };
   expect(() => hexagonAttack(moody)).toThrow(expect.objectContaining({ code: 'not-repeatable' }));

@@ -18,10 +18,10 @@ test('the core of Paxos decides in rounds, also when one node is silent', () => 
   }
 });
 
-test('the core of Paxos is refuted as it is, since it withstands no liar', () => {
-  const betrayals = hexagonAttack(inTwelve);
-  expect(betrayals.length).toBeGreaterThan(0);
-  for (const { loyal, execution, script } of betrayals) {
+test('the unmodified Paxos core is refuted, because it tolerates no Byzantine node', () => {
+  const counterexamples = hexagonAttack(inTwelve);
+  expect(counterexamples.length).toBeGreaterThan(0);
+  for (const { loyal, execution, script } of counterexamples) {
     expect(loyal).toHaveLength(2);
     const strategy = (at) =>
       script
@@ -32,13 +32,13 @@ test('the core of Paxos is refuted as it is, since it withstands no liar', () =>
   }
 });
 
-test('frames that are no frames are dropped', () => {
+test('malformed frames are dropped', () => {
   const strategy = () => [null, 7, [300, 'x'], [], [1, 2, 3]];
   const { agreement } = run(inTwelve, { nodes: 3, input: 'attack', traitors: [2], strategy });
   expect(agreement).toBe(true);
 });
 
-test('other options are refused, and so is another number of nodes', () => {
+test('invalid options and a mismatched node count are rejected', () => {
   for (const wrong of [
     { nodes: ['n1'] },
     { nodes: ['n1', 'n1'] },

@@ -13,7 +13,7 @@ const AGREEMENT = ['test/binary-agreement.test.ts'];
 export const mutants: readonly Mutant[] = [
   {
     id: 'A1',
-    sentence: 'A lieutenant leaves out of the majority what the commander told it.',
+    sentence: "A lieutenant omits the commander's own message from the majority.",
     file: 'src/oral-messages.ts',
     find: '[own, ...others.map(',
     replace: '[...others.map(',
@@ -21,7 +21,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A2',
-    sentence: 'An order is believed with fewer signatures than rounds have passed.',
+    sentence: 'An order is accepted with fewer signatures than rounds.',
     file: 'src/signed-messages.ts',
     find: 'signers.length === round &&',
     replace: 'signers.length <= round &&',
@@ -29,7 +29,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A3',
-    sentence: 'Traitors have the signatures of all.',
+    sentence: 'Traitors can forge every signature.',
     file: 'src/rounds.ts',
     find: 'this.traitors.includes(signature.by) || this.heard.has(named(signature))',
     replace: 'signature.by >= 0',
@@ -37,7 +37,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A4',
-    sentence: 'Equal states are merged, and the executions that lead there forgotten.',
+    sentence: 'Merging equal states loses their execution counts.',
     file: 'src/every.ts',
     find: 'else known.count += count;',
     replace: 'else known.count = count;',
@@ -45,7 +45,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A5',
-    sentence: 'A simple majority is enough not to ask the king.',
+    sentence: 'A simple majority is enough to ignore the king.',
     file: 'src/phase-king.ts',
     find: 'isSure: count > nodes / 2 + f',
     replace: 'isSure: count > nodes / 2',
@@ -53,7 +53,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A6',
-    sentence: 'A few proposals are enough not to ask the king.',
+    sentence: 'A few proposals are enough to ignore the king.',
     file: 'src/phase-king.ts',
     find: 'isSure: count >= state.nodes - f',
     replace: 'isSure: count > f',
@@ -69,7 +69,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A8',
-    sentence: 'A reader believes what f servers say.',
+    sentence: 'A reader accepts a version that only f servers report.',
     file: 'src/quorum-register.ts',
     find: "kind === 'masking' ? f + 1 : 1",
     replace: "kind === 'masking' ? f : 1",
@@ -77,7 +77,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A9',
-    sentence: 'A signature of one agreement is good in another.',
+    sentence: 'A signature from one agreement is valid in another.',
     file: 'src/over-a-network/rounds-core.ts',
     find: 'JSON.stringify([this.part.options.agreement, text])',
     replace: 'JSON.stringify([text])',
@@ -85,7 +85,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A10',
-    sentence: 'What was said early, for a later round, is lost.',
+    sentence: 'A message for a later round is dropped.',
     file: 'src/over-a-network/rounds-core.ts',
     find: 'if (round < this.state.round)',
     replace: 'if (round !== this.state.round)',
@@ -93,7 +93,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'B11',
-    sentence: 'The quorum is that of nodes that only stop, though some lie.',
+    sentence: 'The crash-fault quorum is used for Byzantine faults.',
     file: 'src/ben-or.ts',
     find: 'return { majority: (nodes + f) / 2, some: f + 1, many: (nodes + f) / 2 };',
     replace: 'return { majority: nodes / 2, some: 1, many: f };',
@@ -109,7 +109,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A12',
-    sentence: 'A node that has decided says no more, and answers nobody.',
+    sentence: 'A node that has decided stops sending and responding.',
     file: 'src/exchange/exchange-core.ts',
     find: 'return repeats ? [this.frameTo(sender, [])] : [];',
     replace: 'return [];',
@@ -125,7 +125,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A13',
-    sentence: 'A share of the coin is taken from whoever shows one.',
+    sentence: 'Coin shares are accepted without verification.',
     file: 'src/common-coin.ts',
     find: 'tagOf(shown.share, key) === shown.tags[me]',
     replace: 'shown.tags.length > me',
@@ -133,7 +133,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A14',
-    sentence: 'A signer that writes its number as text signs twice.',
+    sentence: 'A signer counts twice if it writes its number as a string.',
     file: 'src/over-a-network/rounds-core.ts',
     find: "typeof signature.by === 'number' ? options.nodes[signature.by] : undefined",
     replace: 'options.nodes[signature.by]',
@@ -141,7 +141,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A15',
-    sentence: 'A write has the timestamp of one that was broken off.',
+    sentence: 'A write reuses the timestamp of an interrupted write.',
     file: 'src/quorum-register.ts',
     find: 'Math.max(believed, ...known) + 1',
     replace: 'believed + 1',
@@ -149,7 +149,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'A16',
-    sentence: 'A state that its protocol changes belongs to other executions too.',
+    sentence: 'A protocol can mutate a state that other executions share.',
     file: 'src/guarded.ts',
     find: 'frozen(protocol.hear(state, round, frozen(heard)))',
     replace: 'protocol.hear(state, round, heard)',

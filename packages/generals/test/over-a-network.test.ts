@@ -11,7 +11,7 @@ const NODES = ['n1', 'n2', 'n3', 'n4'];
 const profile = { ...GENTLE, latencyUs: [1000, 40_000], slowOneIn: 0, lossOneIn: 0, repeatOneIn: 20 } as const;
 const calm = { profile, giveUpUs: 2_000_000, thinkUs: 500_000, tailUs: 1_000_000, clients: 4, operations: 4 };
 
-test('in simulated worlds a liar among four splits nobody, and among three it does', () => {
+test('in simulation, one traitor breaks agreement among three nodes but not among four', () => {
   const lie = ({ said, ...frame }, to) => ({ ...frame, said: said.map(() => (to === 'n1' ? 0 : 1)) });
   const run = (nodes, traitor, seed) => {
     const optionsOf = (id) => ({ input: nodes.indexOf(id) % 2, roundMs: 100 });
@@ -52,7 +52,7 @@ test('over a transport four nodes obey their commander', async () => {
   for (const driver of drivers) await driver.close();
 });
 
-test('an order that was signed in one agreement can not be given again in another', () => {
+test('a signed order cannot be replayed in another agreement', () => {
   const protocol = toProtocol(signedMessages({ traitors: 1 }), { keys });
   const nodes = NODES.slice(0, 3);
   const coreOf = (id, agreement, input) =>
@@ -86,7 +86,7 @@ const decisionAfter = (signers) => {
   return core.step({ type: 'timeout' }, 30);
 };
 
-test('two traitors can not make three signatures of theirs by writing a number as text', () => {
+test('two traitors cannot produce three signatures by writing a number as a string', () => {
   expect(decisionAfter([0, 3, 1])).toEqual([{ type: 'event', event: { type: 'decided', value: 'attack' } }]);
   expect(decisionAfter([0, '0', 1])).toEqual([{ type: 'event', event: { type: 'decided', value: 'retreat' } }]);
 });
@@ -96,7 +96,7 @@ const DEEP = JSON.parse('['.repeat(3500) + ']'.repeat(3500));
 test.each([
   ['oral', oralMessages({ traitors: 1 })],
   ['signed', signedMessages({ traitors: 1 })],
-])('no %s message of a traitor stops a node, not even one that has no text', (_name, rounds) => {
+])('no %s message from a traitor crashes a node, even one that cannot be converted to a string', (_name, rounds) => {
   const odd = [null, 'x', [], {}, { toString: 1 }, DEEP];
   const messages = odd.flatMap((part) => [
     part,
@@ -117,7 +117,7 @@ test.each([
   }
 });
 
-test('nor does a number as text count as a second signer in a protocol of your own', () => {
+test('a number written as a string is not a second signer in a custom protocol', () => {
   const twoSigners = {
     rounds: 1,
     begin: () => 0,
@@ -143,7 +143,7 @@ test('a chain of a hundred thousand signers costs no more than its bytes', () =>
   expect(protocol.signatures({ order: 'attack', signers })).toEqual([]);
 });
 
-test('what is said early waits for its round, and what is late is reported', () => {
+test('early messages are buffered, and late ones are reported', () => {
   const protocol = toProtocol(oralMessages({ traitors: 1 }));
   const options = { agreement: 'a', nodes: NODES, input: 'retreat', roundMs: 10 } as const;
   const { core } = protocol.recover(options, { id: 'n2', boot: 1 } as never, [], 0);
@@ -158,7 +158,7 @@ test('what is said early waits for its round, and what is late is reported', () 
   expect(core.step({ type: 'timeout' }, 20)).toEqual([{ type: 'event', event: { type: 'decided', value: 'attack' } }]);
 });
 
-test('a restarted node has forgotten what it said, and takes no part', () => {
+test('a restarted node no longer participates', () => {
   const protocol = toProtocol(phaseKing({ traitors: 1 }));
   const options = { agreement: 'a', nodes: NODES, input: 1, roundMs: 10 } as const;
   const { core } = protocol.recover(options, { id: 'n1', boot: 2 } as never, [], 0);
@@ -167,7 +167,7 @@ test('a restarted node has forgotten what it said, and takes no part', () => {
   expect(core.deadline()).toBeNull();
 });
 
-test('signatures without keys, and options that can not work, are refused by name', () => {
+test('missing keys and invalid options are rejected by name', () => {
   expect(() => toProtocol(signedMessages({ traitors: 1 }))).toThrow(/^keys must be an object with sign and verify/);
   const protocol = toProtocol(phaseKing({ traitors: 1 }));
   const good = { agreement: 'a', nodes: NODES, input: 1, roundMs: 10 };

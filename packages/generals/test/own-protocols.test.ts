@@ -4,13 +4,13 @@ import { exploreAll, hexagonAttack, run, signedMessages } from '../src/index.js'
 
 const signed = signedMessages({ traitors: 1 });
 
-test('lies with signatures that no traitor has are dropped in all executions, as they are in one', () => {
+test('exploreAll drops forged messages, as run does', () => {
   const naive = { ...signed, lies: (place) => signed.lies({ ...place, canSay: () => true }) };
   const wars = { nodes: 3, traitors: 1 };
   expect(exploreAll(naive, wars)).toEqual(exploreAll(signed, wars));
 });
 
-test('a place where the protocol names no version of a message leaves silence, and not no executions at all', () => {
+test('an empty list of alternatives means omission, not zero executions', () => {
   const obeying = {
     rounds: 1,
     commander: 0,
@@ -48,7 +48,7 @@ const listening = ({ me, votes }, _round, heard) => {
 test.each([
   ['its state', { hear: pushing }],
   ['the messages that it hears', { hear: listening }],
-])('a protocol that changes %s in place is stopped there, and not counted wrongly', (_what, change) => {
+])('a protocol that mutates %s throws', (_what, change) => {
   const careless = { ...least, ...change };
   const input = [1, 1, 0, 1];
   expect(run(least as never, { nodes: 4, input }).decisions).toEqual([0, 0, 0, 0]);
@@ -67,7 +67,7 @@ test.each([
   ['lies', { lies: null }],
   ['signatures', { signatures: () => 7 }],
   ['signatures', { signatures: 7 }],
-])('a function %s that gives another thing than it should is named', (name, change) => {
+])('an invalid result from %s is reported by name', (name, change) => {
   const refused = expect.objectContaining({ code: 'bad-option', message: expect.stringContaining(`protocol.${name}`) });
   const other = { ...least, ...change };
   expect(() => exploreAll(other as never, { nodes: 3, traitors: 1 })).toThrow(refused);
@@ -81,7 +81,7 @@ test.each([
   ['hides behind another text', { votes: [1], toJSON: () => 'x' }],
   ['is a date', { votes: [1], at: new Date(0) }],
   ['holds itself', circle],
-])('a state that %s is refused, or two different ones would count as one', (_what, state) => {
+])('a state that %s is rejected, because different states would be merged', (_what, state) => {
   const odd = { ...least, begin: () => state, hear: (before) => before };
   expect(() => exploreAll(odd as never, { nodes: 3, traitors: 1 })).toThrow(
     expect.objectContaining({ code: 'not-plain' }),

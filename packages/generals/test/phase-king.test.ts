@@ -4,21 +4,18 @@ import { exploreAll, phaseKing, run } from '../src/index.js';
 test.each([
   [2, 5, 4],
   [3, 4, 3],
-])(
-  'with %i rounds a phase, one traitor among %i breaks nothing in any execution, and among %i it does',
-  (rounds, n, fewer) => {
-    const protocol = phaseKing({ traitors: 1, roundsPerPhase: rounds });
-    const enough = exploreAll(protocol, { nodes: n, traitors: 1 });
-    expect(enough).toMatchObject({ agreementViolations: 0, validityViolations: 0, example: null });
-    expect(enough.executions).toBeGreaterThan(100_000);
-    const short = exploreAll(protocol, { nodes: fewer, traitors: 1 });
-    expect(short.agreementViolations + short.validityViolations).toBeGreaterThan(0);
-    expect(short.example).toMatchObject({ nodes: fewer });
-    expect(short.example.agreement && short.example.validity).toBe(false);
-  },
-);
+])('with %i rounds per phase, one traitor is tolerated among %i nodes but not among %i', (rounds, n, fewer) => {
+  const protocol = phaseKing({ traitors: 1, roundsPerPhase: rounds });
+  const enough = exploreAll(protocol, { nodes: n, traitors: 1 });
+  expect(enough).toMatchObject({ agreementViolations: 0, validityViolations: 0, example: null });
+  expect(enough.executions).toBeGreaterThan(100_000);
+  const short = exploreAll(protocol, { nodes: fewer, traitors: 1 });
+  expect(short.agreementViolations + short.validityViolations).toBeGreaterThan(0);
+  expect(short.example).toMatchObject({ nodes: fewer });
+  expect(short.example.agreement && short.example.validity).toBe(false);
+});
 
-test('merged states stand for as many executions as lead to them', () => {
+test('merged states keep their execution counts', () => {
   // Three loyal generals begin with a bit each. To each of them the traitor says 0, 1 or nothing: in four rounds, and in a
   // fifth one if it is a king, which two of the four generals are.
   const { executions } = exploreAll(phaseKing({ traitors: 1 }), { nodes: 4, traitors: 1 });

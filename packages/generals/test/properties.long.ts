@@ -5,7 +5,7 @@ import { benOr, binaryAgreement, signedMessages, toProtocol } from '../src/index
 import { dealt } from './agreeing.js';
 import { keys } from './keys.js';
 
-describe('signed messages over a network keep this law', () => {
+describe('signed messages over a network pass the conformance test', () => {
   const subject = {
     protocol: toProtocol(signedMessages({ traitors: 1 }), { keys }),
     options: (nodes) => ({ agreement: 'a', nodes, input: 'attack', roundMs: 20 }),
@@ -16,7 +16,7 @@ describe('signed messages over a network keep this law', () => {
   for (const { name, run } of protocolCases(subject as never, { seeds: 1 })) test(name, run);
 });
 
-describe('an exchange keeps this law', () => {
+describe('an asynchronous protocol passes the conformance test', () => {
   const subject = {
     protocol: benOr({ faults: 1, kind: 'fail-stop' }),
     options: (nodes, id) => ({ agreement: 'a', nodes, input: nodes.indexOf(id) % 2, seed: 1, resendMs: 20 }),
@@ -26,7 +26,7 @@ describe('an exchange keeps this law', () => {
   for (const { name, run } of protocolCases(subject as never, { seeds: 1 })) test(name, run);
 });
 
-describe('binary agreement keeps this law', () => {
+describe('binary agreement passes the conformance test', () => {
   const hands = dealt(4, 1);
   const subject = {
     protocol: binaryAgreement({ traitors: 1 }),

@@ -8,7 +8,7 @@ test.each([
   ['dissemination', 2, 7, 5],
   ['dissemination', 3, 10, 7],
 ] as const)(
-  '%s quorums withstand %i liars among %i servers, and with one server less a reader is deceived',
+  '%s quorums tolerate %i traitors among %i servers, but not with one server fewer',
   (kind, traitors, nodes, quorum) => {
     const register = quorumRegister({ kind, nodes, traitors });
     expect(register.quorum).toBe(quorum);
@@ -23,14 +23,14 @@ test.each([
   },
 );
 
-test('with quorums that overlap enough, one server less can never be read while the liars are silent', () => {
+test('with one server fewer, a safe quorum is unreachable if the traitors are silent', () => {
   const { quorum, attack } = quorumRegister({ kind: 'masking', nodes: 4, traitors: 1, quorum: 4 });
   expect(attack()).toBeNull();
   expect(quorum).toBeGreaterThan(4 - 1);
 });
 
 test.each([99, Number.MAX_SAFE_INTEGER])(
-  'writes and reads through five servers, one of which names timestamp %i each time',
+  'five servers serve reads and writes although one always reports timestamp %i',
   (timestamp) => {
     const register = quorumRegister({ kind: 'masking', nodes: 5, traitors: 1 });
     const servers = Array.from({ length: 5 }, () => null);
@@ -45,14 +45,14 @@ test.each([99, Number.MAX_SAFE_INTEGER])(
   },
 );
 
-test('fewer answers than a quorum are refused', () => {
+test('fewer responses than a quorum are rejected', () => {
   const register = quorumRegister({ kind: 'masking', nodes: 5, traitors: 1 });
   expect(() => register.read([null, null, null])).toThrow(/^answers must be those of 4 servers, got 3/);
   expect(() => register.read([1, 2, 3, 4] as never)).toThrow(expect.objectContaining({ code: 'bad-option' }));
   expect(() => quorumRegister({ kind: 'majority' as never, nodes: 5, traitors: 1 })).toThrow(/^kind must be masking/);
 });
 
-test('a write that was broken off after one server does not hide the next one', () => {
+test('an interrupted write does not hide the next one', () => {
   const register = quorumRegister({ kind: 'masking', nodes: 5, traitors: 1 });
   // Servers keep the newest version that they were sent.
   const servers = Array.from({ length: 5 }, () => ({ timestamp: 1, value: 'old' }));

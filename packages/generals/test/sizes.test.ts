@@ -2,13 +2,13 @@
 import { expect, test } from 'vitest';
 import { bounds, exploreAll, oralMessages, phaseKing, run } from '../src/index.js';
 
-test('more sets of traitors than steps are refused before one is made', () => {
+test('too many sets of traitors are rejected before they are enumerated', () => {
   expect(() => exploreAll(phaseKing({ traitors: 1 }), { nodes: 64, traitors: 32 })).toThrow(
     expect.objectContaining({ code: 'too-many-executions' }),
   );
 });
 
-test('oral messages that would fill the memory are refused with the number of generals that is possible', () => {
+test('an oversized OM(m) is rejected with the maximum number of generals', () => {
   expect(() => run(oralMessages({ traitors: 4 }), { nodes: 64, input: 'attack' })).toThrow(
     expect.objectContaining({
       code: 'bad-option',
@@ -17,7 +17,7 @@ test('oral messages that would fill the memory are refused with the number of ge
   );
 });
 
-test('ten traitors who could sign millions of chains choose among some of them', () => {
+test('the signature chains of ten traitors are capped', () => {
   const { works } = bounds({ model: 'synchronous', fault: 'signed-byzantine', faults: 10 });
   const { agreement, validity, said } = works();
   expect([agreement, validity]).toEqual([true, true]);

@@ -49,7 +49,7 @@ const TAKES = {
 
 const typeOf = (value) => (value === null ? 'null' : Array.isArray(value) ? 'list' : typeof value);
 
-test.each(Object.entries(CALLS))('%s refuses an option of another type, with a code', (name, [call, good]) => {
+test.each(Object.entries(CALLS))('%s rejects an option of the wrong type with an error code', (name, [call, good]) => {
   expect(() => call(good)).not.toThrow();
   const faults = [];
   for (const [option, right] of Object.entries(good)) {

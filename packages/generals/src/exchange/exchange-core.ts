@@ -1,11 +1,11 @@
 /**
- * Runs an `Exchange` as a core, and lets it end. A node that has decided can't simply stop, since others may still need its
- * messages. So it says what it has decided, and:
+ * Runs an `Exchange` as a protocol core and adds termination. A node that has decided cannot simply stop, because
+ * others may still need its messages. Instead, it announces its decision:
  *
- *     f + 1 nodes have decided v     one of them is loyal: decide v as well
- *     2f + 1 nodes have decided      f + 1 of them are loyal, and will convince everybody: stop
+ *     f + 1 nodes have decided v     at least one is loyal, so decide v too
+ *     2f + 1 nodes have decided      f + 1 are loyal and will convince all others, so stop
  *
- * A node that has not stopped repeats itself from time to time, and one that has answers with its decision.
+ * A running node retransmits periodically. A stopped node responds to retransmissions with its decision.
  */
 import type { CoreOf, Input, Output, Ref, Rename } from '@dsys/core';
 import { keyOf } from '../plain.js';
@@ -14,9 +14,9 @@ import type { Exchange, ExchangeFrame, ExchangeTypes, Seat, Turn } from './excha
 
 const RESEND_MS = 1000;
 
-/** Plain data, replaced and never changed. */
+/** Immutable plain data. */
 interface NodeState<State, Message, V> {
-  /** Null until the node has begun. */
+  /** Null until the node has started the agreement. */
   readonly own: State | null;
   readonly said: readonly Message[];
   /** Decisions by node, this one included. */
@@ -104,7 +104,7 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
     if (this.hasStopped) return repeats ? [this.frameTo(sender, [])] : [];
     return this.news(() => {
       if (this.state.own === null) this.begin(now);
-      // The first word on a decision counts: a loyal node has only one.
+      // Only the first announcement counts, because a loyal node decides once.
       if (decided !== null && this.state.decided[from] === null) this.decide(from, decided);
       for (const message of said) this.hear(from, message);
     });
@@ -121,13 +121,13 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
     this.take(this.part.exchange.hear(this.state.own!, from, message, this.part));
   }
 
-  /** Takes over a new state, and hears at once what the node says to itself. */
+  /** Adopts a new state and immediately delivers the node's messages to itself. */
   private take({ state, say }: Turn<State, Message>): void {
     const { exchange, me } = this.part;
     this.state = { ...this.state, own: state, said: say.length === 0 ? this.state.said : [...this.state.said, ...say] };
     const decision = exchange.decision(state);
     if (decision !== null && this.decision === null) this.decide(me, decision);
-    // A node that is alone hears enough from itself for round after round, until it stops.
+    // A single node would otherwise advance through rounds forever.
     for (const message of say) if (!this.hasStopped) this.hear(me, message);
   }
 
@@ -137,7 +137,7 @@ export class ExchangeCore<State, Message, V extends Value, Own extends object>
     if (this.decision === null && this.countOf(value) > exchange.liars) this.decide(me, value);
   }
 
-  /** Does this, and tells the world what is new by it. */
+  /** Runs `act` and returns the outputs for any new messages or decision. */
   private news(act: () => void): Outputs<Message, V, Own> {
     const { said: before, waiting } = this.state;
     const wasDecided = this.decision !== null;

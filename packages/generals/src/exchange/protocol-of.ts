@@ -21,7 +21,7 @@ import { ExchangeCore } from './exchange-core.js';
 
 const VERSION = 1;
 
-/** An exchange as a protocol that `@dsys/core/driver` runs over a transport, and `@dsys/sim` in a simulated world. */
+/** Wraps an `Exchange` as a `Protocol` for the driver and the simulator. */
 export function protocolOf<State, Message, V extends Value, Own extends object = object>(
   exchange: Exchange<State, Message, V, Own>,
 ): Protocol<ExchangeTypes<Message, V, Own>> {
@@ -47,7 +47,7 @@ function checkOptions<V extends Value>(options: ExchangeOptions<V>, id: string):
   return nodes.indexOf(id);
 }
 
-/** version u8 (1) ‖ agreement ‖ messages as JSON ‖ the decision as JSON, or none ‖ whether it repeats. */
+/** version u8 (1) ‖ agreement ‖ messages as JSON ‖ optional decision as JSON ‖ retransmission flag. */
 function encodeMessage({ agreement, said, decided, repeats }: ExchangeFrame): Uint8Array {
   const writer = new ByteWriter();
   writeU8(writer, VERSION);

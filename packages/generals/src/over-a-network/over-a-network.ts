@@ -11,15 +11,23 @@ import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './types.js';
 
 const OPTION_NAMES: OptionNames<ToProtocolOptions> = { keys: true };
 
-/** The part of a network that a harness does without. */
+/** Options of {@link toProtocol}. */
 export interface ToProtocolOptions {
-  /** Makes and checks signatures. A protocol that signs needs it. */
+  /** Signs and verifies messages. Required if the protocol defines `signatures`. */
   readonly keys?: Keys;
 }
 
 /**
- * Makes a protocol in rounds one that `@dsys/core/driver` runs over a transport, and `@dsys/sim` in a simulated world. Each
- * core takes part in one agreement. Throws `TypeError` for what is no protocol, and for signatures without keys.
+ * Wraps a synchronous protocol as a `Protocol` for the driver and the simulator. Each core takes part in one agreement.
+ * The result is correct only if `roundMs` exceeds twice the maximum message delay.
+ *
+ * @throws TypeError if the protocol is malformed, or needs `keys` and has none.
+ * @example
+ * ```ts
+ * import { phaseKing, toProtocol } from '@dsys/generals';
+ *
+ * const protocol = toProtocol(phaseKing({ traitors: 1 }));
+ * ```
  */
 export function toProtocol<State, Message, V extends Value = Value>(
   protocol: Rounds<State, Message, V>,
@@ -48,7 +56,7 @@ export function toProtocol<State, Message, V extends Value = Value>(
   };
 }
 
-/** The node's number. Throws `TypeError` or `RangeError` naming the option. */
+/** Validates the options and returns the node's number. */
 function checkOptions<State, Message, V extends Value>(
   protocol: Rounds<State, Message, V>,
   options: RoundsOptions<V>,

@@ -1,27 +1,27 @@
 /**
- * A protocol in rounds as a core. Rounds are time: the first begins when a node is asked to, or hears another begin, and each
- * lasts `roundMs`.
+ * Runs a synchronous protocol as a core. Round 1 starts on a `begin` input or on the first received frame, and each
+ * round lasts `roundMs`.
  *
- *     node 0   ├─ round 1 ─┼─ round 2 ─┼─ …        All begin within one message delay of each other. So a round that is
- *     node 1     ├─ round 1 ─┼─ round 2 ─┼─ …      longer than two delays has room for all that was said in it.
+ *     node 0   ├─ round 1 ─┼─ round 2 ─┼─ …        All nodes start within one message delay of each other, so
+ *     node 1     ├─ round 1 ─┼─ round 2 ─┼─ …      messages arrive in time if a round exceeds two delays.
  *
- * A message of a later round waits, one of an earlier round is late and counts as never said. A node that is late too
- * often is a traitor to the others, however loyal: that is why real systems don't agree like this across a network.
+ * A message for a later round is buffered, and one for an earlier round is ignored. A loyal node whose messages are
+ * late is therefore indistinguishable from a traitor, which is why real systems avoid synchronous protocols.
  */
 import type { CoreOf, Input, Output, Ref, Rename } from '@dsys/core';
 import { keyOf } from '../plain.js';
 import type { Rounds, Signature, Value } from '../rounds.js';
 import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './types.js';
 
-/** Plain data, replaced and never changed. */
+/** Immutable plain data. */
 interface NodeState<State, Message, V> {
   readonly general: State;
-  /** 0 before the first, one more than there are after the last. */
+  /** 0 before the start, and `rounds + 1` after the end. */
   readonly round: number;
   readonly beganAt: number;
   /** Frames of this round and later ones, by round and sender: one of each. */
   readonly frames: Readonly<Record<string, readonly Message[]>>;
-  /** Signatures that were heard and are right, by signer and text: they are sent on with the messages that carry them. */
+  /** Verified signatures by signer and text, kept so that they can be relayed. */
   readonly signatures: Readonly<Record<string, string>>;
   readonly waiting: readonly Ref[];
   readonly decision: V | null;
@@ -75,7 +75,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
   fingerprint(now: number, rename: Rename = (id) => id): string {
     const { options, me, isRestarted } = this.part;
     const nodes = options.nodes.map(rename);
-    // Signatures hold the names of nodes, and follow from what was signed.
+    // Signature bytes depend on node names and follow from what was signed, so only their keys are included.
     const { beganAt, signatures, ...state } = this.state;
     const signed = Object.keys(signatures).sort();
     const since = state.round === 0 || this.isOver ? 0 : beganAt - now;
@@ -112,7 +112,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     const outputs = this.state.round === 0 ? this.begin(now) : [];
     if (round < this.state.round) return [...outputs, { type: 'event', event: { type: 'late', from: sender, round } }];
     const place = `${round} ${from}`;
-    // The first frame counts: a second one of the same round is a traitor's.
+    // Only the first frame of a round counts. A loyal node sends no second one.
     if (Object.hasOwn(this.state.frames, place)) return outputs;
     const { said, signatures } = this.verified(frame);
     this.state = { ...this.state, signatures, frames: { ...this.state.frames, [place]: said } };
@@ -155,7 +155,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     });
   }
 
-  /** The messages whose signatures are all right, and these signatures beside those that are known. */
+  /** Returns the messages whose signatures all verify, and the updated set of known signatures. */
   private verified({
     said,
     signatures,
@@ -167,7 +167,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     const sound = said.filter((message) => {
       const named = protocol.signatures!(message).map((signature) => ({ signature, bytes: signatures[next++] ?? '' }));
       const isRight = named.every(({ signature, bytes }) => {
-        // `nodes['0']` is there too: then one signer would count as two, 0 and '0'.
+        // Require a number. Otherwise 0 and '0' would count as two different signers.
         const by = typeof signature.by === 'number' ? options.nodes[signature.by] : undefined;
         return (
           by !== undefined && (known[nameOf(signature)] === bytes || keys!.verify(by, this.textOf(signature), bytes))
@@ -179,7 +179,7 @@ export class RoundsCore<State, Message, V extends Value> implements CoreOf<Round
     return { said: sound, signatures: known };
   }
 
-  /** A signature belongs to one agreement, or an order of yesterday could be given again. */
+  /** Binds a signature to the agreement, to prevent replay in another agreement. */
   private textOf({ text }: Signature): string {
     return JSON.stringify([this.part.options.agreement, text]);
   }

@@ -1,19 +1,19 @@
 import type { Ref } from '@dsys/core';
 import type { Value } from '../rounds.js';
 
-/** One node's part in one agreement: plain data. */
+/** A node's options for one agreement under {@link toProtocol}. */
 export interface RoundsOptions<V extends Value = Value> {
-  /** The name of this agreement, 1..200 bytes, the same on all nodes and never used again: older messages then count for nothing. */
+  /** Name of the agreement, 1 to 200 bytes. It must be the same on all nodes and must never be reused. */
   readonly agreement: string;
-  /** All nodes, 2..64, in the same order everywhere. The place in this list is the general's number. */
+  /** IDs of all nodes (2 to 64), in the same order on every node. The index is the general's number. */
   readonly nodes: readonly string[];
-  /** The value that this node begins with. Where there is a commander, only his counts. */
+  /** The node's initial value. If the protocol has a commander, only the commander's value is used. */
   readonly input: V;
-  /** The length of a round, 1..3,600,000. Must be more than twice the time in which a message certainly arrives. */
+  /** Duration of a round in milliseconds, from 1 to 3,600,000. It must exceed twice the maximum message delay. */
   readonly roundMs: number;
 }
 
-/** All that one node says to another in a round. It is sent even if there is nothing to say, since it also starts the others. */
+/** One node's messages to another in a round. It is sent even if it is empty, because it also starts the receiver. */
 export interface RoundFrame<Message = unknown> {
   readonly agreement: string;
   readonly round: number;
@@ -22,7 +22,7 @@ export interface RoundFrame<Message = unknown> {
   readonly signatures: readonly string[];
 }
 
-/** Begins the agreement, if no other node has. Answered with the decision. */
+/** The input that starts the agreement, unless it is already running. It is answered with the decision. */
 export interface Begin {
   readonly type: 'begin';
   readonly ref: Ref;
@@ -34,12 +34,15 @@ export interface Decided<V extends Value = Value> {
   readonly value: V;
 }
 
-/** Nothing was begun: a command was proposed, which nobody takes here, or the node was restarted and has forgotten what it said. */
+/**
+ * A rejection: the protocol accepts no commands (`no-commands`), or the node has restarted and lost its state
+ * (`restarted`).
+ */
 export interface NotTaken {
   readonly outcome: 'no-commands' | 'restarted';
 }
 
-/** The vocabulary of a protocol in rounds over a network. */
+/** The protocol types of {@link toProtocol}. */
 export type RoundsTypes<Message = unknown, V extends Value = Value> = {
   options: RoundsOptions<V>;
   message: RoundFrame<Message>;
@@ -51,10 +54,10 @@ export type RoundsTypes<Message = unknown, V extends Value = Value> = {
   input: Begin;
 };
 
-/** Signs for the node that runs here, and checks the signatures of all. Both must be functions of their arguments, as Ed25519 is. */
+/** Signs for the local node and verifies all nodes' signatures. Both functions must be deterministic, as Ed25519 is. */
 export interface Keys {
-  /** The signature of this node, `by`, under a text. */
+  /** Signs a text as the local node `by`. */
   sign(by: string, text: string): string;
-  /** Whether this is the signature of that node under the text. Must not throw, whatever the signature is. */
+  /** Returns whether the signature is valid. It must not throw for any input. */
   verify(by: string, text: string, signature: string): boolean;
 }
