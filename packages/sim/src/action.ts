@@ -2,23 +2,37 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import type { Action } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 
-/** Something that can happen in a world. JSON; `id` says it all, for people and for replays. */
+/**
+ * An event that a scheduler can perform in a {@link World}. Actions are JSON, and `id` is a complete, readable encoding
+ * such as `crash n1 0`.
+ *
+ * | Type | Effect |
+ * | --- | --- |
+ * | `deliver`, `drop`, `repeat`, `garble` | Delivers, loses, duplicates or corrupts a frame. |
+ * | `flushed`, `applied`, `snapshot` | Completes a pending flush, state machine task or snapshot task. |
+ * | `timeout`, `jump` | Fires a node's timer, or moves its clock forward. |
+ * | `crash`, `restart`, `wipe` | Crashes a node, restarts it, or restarts it with an empty disk. |
+ * | `pause`, `resume`, `wake` | Pauses a node, resumes it, or resumes it from a system suspend. |
+ * | `full`, `roomy`, `ioError`, `rot` | Fills the disk, frees it, fails the next flush, or corrupts a record. |
+ * | `cut`, `heal` | Blocks or restores one direction of a link. |
+ * | `ask` | Sends a client request to a node. |
+ */
 export type SimAction = Action &
   (
     | { readonly type: 'deliver' | 'drop' | 'repeat'; readonly frame: string }
-    /** The frame arrives with its bytes spoiled, in one of many ways. */
+    /** Delivers the frame with corrupted bytes. `variant` selects the corruption. */
     | { readonly type: 'garble'; readonly frame: string; readonly variant: number }
-    /** The flush in flight completes; the state machine does its work; something about a snapshot is done. */
+    /** Completes the pending flush, state machine task or snapshot task. */
     | { readonly type: 'flushed' | 'applied' | 'snapshot'; readonly node: NodeId }
-    /** The node's clock reaches its deadline, if it had not, and it is stepped. */
+    /** Advances the node's clock to its deadline, if necessary, and fires the timer. */
     | { readonly type: 'timeout'; readonly node: NodeId }
-    /** So many records of the flush in flight survive; `snapshots` says whether those being finished do. */
+    /** Crashes the node. `survivors` records of the pending flush reach the disk. */
     | { readonly type: 'crash'; readonly node: NodeId; readonly survivors: number }
-    /** `as`: what it is to be this time, for `software` and `options` of the system. A word. */
+    /** Restarts the node. `as` is a single word that is passed to the system's `software` and `options`. */
     | { readonly type: 'restart'; readonly node: NodeId; readonly as?: string }
     | { readonly type: 'wipe'; readonly node: NodeId }
     | { readonly type: 'pause' | 'resume'; readonly node: NodeId }
-    /** A node that is paused goes on, and its clock has stood still meanwhile: its machine was suspended. */
+    /** Resumes a paused node as after a system suspend: its clock did not advance during the pause. */
     | { readonly type: 'wake'; readonly node: NodeId }
     | { readonly type: 'jump'; readonly node: NodeId; readonly ms: number }
     | { readonly type: 'full' | 'roomy' | 'ioError'; readonly node: NodeId }
@@ -29,7 +43,7 @@ export type SimAction = Action &
 
 type Bare = SimAction extends infer A ? (A extends SimAction ? Omit<A, 'id'> : never) : never;
 
-/** Names an action: `crash n1 0`. */
+/** Adds the `id` to an action, such as `crash n1 0`. */
 export function named(action: Bare): SimAction {
   return { ...action, id: idOf(action) } as SimAction;
 }
@@ -60,7 +74,11 @@ function idOf(action: Bare): string {
   }
 }
 
-/** Reads a name back. Throws `RangeError` for what names nothing, or is spelled otherwise than `named` does. */
+/**
+ * Parses an action's `id`.
+ *
+ * @throws RangeError if `id` is not exactly what {@link named} produces for some action.
+ */
 export function parseAction(id: string): SimAction {
   if (typeof id !== 'string') throw wrongType('action', 'the name of an action', id);
   const action = actionOf(id);
@@ -124,6 +142,6 @@ function jsonAfter(text: string, words: number): unknown {
   try {
     return JSON.parse(text.split(' ').slice(words).join(' '));
   } catch {
-    return null; // It will not be spelled the same.
+    return null; // The caller rejects the action, because its ID will differ from the input.
   }
 }

@@ -2,21 +2,50 @@ import type { Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { named, type SimAction } from './action.js';
 
-/** The actions that `enabled` offers beside deliveries and completions. `perform` takes any that make sense, budget or not. */
+/**
+ * Limits on the actions that `World.enabled` offers in addition to deliveries and completions. `World.perform` ignores
+ * the budget.
+ */
 export interface Budget<Op = unknown> {
-  /** Timeouts a node. Default: no limit. */
+  /**
+   * Maximum number of timeouts per node.
+   *
+   * @defaultValue unlimited
+   */
   readonly timeouts?: number;
-  /** Crashes in all, and restarts that find an empty disk. Default 0. */
+  /**
+   * Maximum total number of crashes.
+   *
+   * @defaultValue 0
+   */
   readonly crashes?: number;
+  /**
+   * Maximum number of restarts with an empty disk.
+   *
+   * @defaultValue 0
+   */
   readonly wipes?: number;
-  /** Frames of a bag that may be lost, or delivered twice. Default 0. */
+  /**
+   * Maximum number of lost frames in a `bag` network.
+   *
+   * @defaultValue 0
+   */
   readonly drops?: number;
+  /**
+   * Maximum number of duplicate deliveries in a `bag` network.
+   *
+   * @defaultValue 0
+   */
   readonly repeats?: number;
-  /** The operations that clients ask for, each once, in any order. */
+  /**
+   * Client requests. Each is sent at most once, in any order.
+   *
+   * @defaultValue none
+   */
   readonly asks?: readonly { readonly node: NodeId; readonly client: number; readonly op: Op }[];
 }
 
-/** How much of it is spent. */
+/** Tracks how much of a budget has been used. */
 export class Spending<Op = unknown> {
   private readonly budget: Required<Budget<Op>>;
   private readonly isGiven: boolean;
@@ -53,7 +82,7 @@ export class Spending<Op = unknown> {
     this.timeouts.set(node, (this.timeouts.get(node) ?? 0) + 1);
   }
 
-  /** The operations that clients have still to ask for. */
+  /** The client requests that have not been sent yet. */
   get asks(): readonly (SimAction & { readonly type: 'ask' })[] {
     return this.asksLeft;
   }
@@ -70,11 +99,11 @@ export class Spending<Op = unknown> {
     return copy;
   }
 
-  /** The rest of the budget decides what can happen; without a budget none of this does. */
+  /** The remaining budget determines the enabled actions, so it is part of the state. Empty if there is no budget. */
   fingerprint(rename: Rename): string {
     if (!this.isGiven) return '';
     const { crashes, wipes, drops, repeats } = this.spent;
-    // Where there is no limit it doesn't matter how often.
+    // Without a limit, the count does not affect the future.
     const limited = this.budget.timeouts === Number.POSITIVE_INFINITY ? [] : [...this.timeouts];
     const timeouts = limited.map(([id, count]) => `${rename(id)}${count}`).sort();
     const asks = this.asksLeft.map(({ node, client, op }) => `${rename(node)} ${client} ${JSON.stringify(op)}`).sort();

@@ -1,6 +1,7 @@
 /**
- * Clients, each with one operation at a time. A client that hears `info`, or nothing for too long, doesn't know the end of its
- * operation: it goes on under another name, and the old name's operation stays open in the history.
+ * Simulated clients, each with at most one pending operation. After an `info` outcome or a timeout, the result of the
+ * operation is unknown. The client then continues under a new process ID, and the old operation stays open in the
+ * history.
  */
 import { between, type Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -10,22 +11,22 @@ interface Client {
   name: number;
   asked: number;
   waits: boolean;
-  /** The node that answered it last, unless it failed it since. */
+  /** The node that last responded successfully, or null after a failure. */
   at: NodeId | null;
 }
 
 interface ClientPoolOptions {
   readonly clients: number;
   readonly random: Random;
-  /** Most that a client thinks between an answer and its next operation, µs. */
+  /** Maximum delay between a response and the next request, in microseconds. */
   readonly thinkUs: number;
-  /** The same in peace. */
+  /** Maximum think time in the recovery phase. */
   readonly recoveryThinkUs: number;
-  /** Let the client in this place ask after so many microseconds. */
+  /** Schedules the next request of the client in this slot. */
   readonly askIn: (inUs: number, place: number) => void;
 }
 
-/** See the top of `client-pool.ts`. */
+/** Tracks the simulated clients and schedules their requests. */
 export class ClientPool {
   acknowledged = 0;
   asked = 0;
@@ -41,7 +42,7 @@ export class ClientPool {
     for (const { name } of this.places) this.placeOf.set(name, name);
   }
 
-  /** Lets each ask within so many microseconds. */
+  /** Schedules each client's first request within `withinUs`. */
   begin(withinUs: number): void {
     for (const place of this.places.keys()) this.options.askIn(between(this.options.random, 0, withinUs), place);
   }
@@ -54,12 +55,12 @@ export class ClientPool {
     return this.places[place]!.waits;
   }
 
-  /** The node that answered the client in this place last; null where it failed it since. */
+  /** Returns the node that last responded to this client, or null after a failure. */
   at(place: number): NodeId | null {
     return this.places[place]!.at;
   }
 
-  /** The client in this place asks: its name, and how many operations it has asked before. */
+  /** Starts a request. Returns the client's process ID and the number of its earlier requests. */
   ask(place: number): { readonly name: number; readonly count: number } {
     const client = this.places[place]!;
     client.waits = true;
@@ -82,7 +83,7 @@ export class ClientPool {
     this.askSoon(place);
   }
 
-  /** Whether the operation that is this client's `count`-th is still open: then it waits no longer. */
+  /** Times out the client's `count`-th operation. Returns false if that operation has already completed. */
   givesUp(place: number, name: number, count: number): boolean {
     const client = this.places[place]!;
     if (!client.waits || client.name !== name || client.asked !== count + 1) return false;

@@ -1,12 +1,12 @@
 /**
- * A running 64-bit digest of numbers, strings and bytes, for trace hashes and for naming messages: two lanes of
- * multiply-and-shift over 32-bit words. Integers only, so that it is the same in every engine. Not for secrets.
+ * An incremental 64-bit hash of numbers, strings and bytes, used for trace hashes and frame IDs. It uses only 32-bit
+ * integer arithmetic, so the result is the same in every JavaScript engine. It is not cryptographic.
  */
 export class Digest {
   private low = 0x9e3779b9;
   private high = 0x7f4a7c15;
 
-  /** An integer: one word where it fits into 32 bits, else two. */
+  /** Adds an integer, as one 32-bit word if it fits and otherwise as two. */
   number(value: number): void {
     const low = value | 0;
     this.word(low);
@@ -14,13 +14,13 @@ export class Digest {
     this.word(Math.floor(value / 4_294_967_296) | 0);
   }
 
-  /** Its UTF-16 units, and how many. */
+  /** Adds a string's UTF-16 code units and its length. */
   string(text: string): void {
     for (let i = 0; i < text.length; i++) this.word(text.charCodeAt(i));
     this.word(text.length);
   }
 
-  /** The bytes, and how many. */
+  /** Adds the bytes and their length. */
   bytes(bytes: Uint8Array): void {
     let i = 0;
     for (; i + 4 <= bytes.length; i += 4)
@@ -29,12 +29,12 @@ export class Digest {
     this.word(bytes.length);
   }
 
-  /** 16 hexadecimal digits. */
+  /** Returns the hash as 16 hexadecimal digits. */
   text(): string {
     return hex(this.high) + hex(this.low);
   }
 
-  /** The same digest so far, to go on apart. */
+  /** Returns an independent copy. */
   clone(): Digest {
     const copy = new Digest();
     copy.low = this.low;
@@ -50,7 +50,7 @@ export class Digest {
   }
 }
 
-/** The digest of some bytes, 8 hexadecimal digits: enough to tell the messages of one run apart. */
+/** Hashes bytes to 8 hexadecimal digits, which is enough to distinguish the messages of one run. */
 export function digestOf(bytes: Uint8Array): string {
   const digest = new Digest();
   digest.bytes(bytes);

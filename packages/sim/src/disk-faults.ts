@@ -1,11 +1,14 @@
 import type { MemoryDisk } from '@dsys/wal';
 
-/** Harm that comes to a disk from outside. */
+/**
+ * A disk fault: the disk fills up (`full`) or has space again (`roomy`), the next flush fails (`ioError`), or a record
+ * is corrupted (`rot`).
+ */
 export type DiskHarm =
   | { readonly type: 'full' | 'roomy' | 'ioError' }
   | { readonly type: 'rot'; readonly position: number };
 
-/** Does it. False when it can't be: a record rots only where there is one. */
+/** Applies a disk fault. Returns false if `rot` names a position without a durable record. */
 export function harmDisk(disk: MemoryDisk, harm: DiskHarm): boolean {
   switch (harm.type) {
     case 'full':

@@ -4,7 +4,7 @@ import type { Spending } from './budget.js';
 import type { Frame } from './network.js';
 import type { ScheduledNode } from './scheduled.js';
 
-/** The parts of a world that decide which actions can happen. */
+/** The parts of a `World` that determine which actions are enabled. */
 interface Choices {
   readonly nodes: ReadonlyMap<NodeId, ScheduledNode>;
   readonly network: { inOrder(): readonly Frame[] };
@@ -12,7 +12,7 @@ interface Choices {
   canAsk(id: NodeId): boolean;
 }
 
-/** All that can happen within a budget, in a fixed order: node by node, then frames by id, then clients. */
+/** Lists the actions that the budget allows, in a fixed order: by node, then frames by ID, then client requests. */
 export function enabledIn(world: Choices, spending: Spending): SimAction[] {
   const found: SimAction[] = [];
   for (const node of world.nodes.values()) {

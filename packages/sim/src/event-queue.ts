@@ -1,7 +1,7 @@
 /**
- * Items by the time at which they are due, at equal times in the order in which they were entered. A binary heap.
+ * A priority queue ordered by time, implemented as a binary heap. Items with equal times keep their insertion order.
  */
-export class Agenda<T> {
+export class EventQueue<T> {
   private readonly times: number[] = [];
   private readonly orders: number[] = [];
   private readonly items: T[] = [];
@@ -11,12 +11,12 @@ export class Agenda<T> {
     return this.items.length;
   }
 
-  /** When the next item is due; `Infinity` when there is none. */
+  /** The time of the next item, or `Infinity` if the queue is empty. */
   get nextAt(): number {
     return this.times[0] ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The next item; undefined when there is none. */
+  /** The next item, or undefined if the queue is empty. */
   get next(): T | undefined {
     return this.items[0];
   }
@@ -30,7 +30,7 @@ export class Agenda<T> {
     items.push(item);
     while (i > 0) {
       const parent = (i - 1) >> 1;
-      // The new one has the highest order, so that equal times don't rise.
+      // The new item was inserted last, so it must not move above an item with the same time.
       if (times[parent]! <= at) break;
       times[i] = times[parent]!;
       orders[i] = orders[parent]!;
@@ -42,7 +42,7 @@ export class Agenda<T> {
     items[i] = item;
   }
 
-  /** Takes the next one out. */
+  /** Removes and returns the next item. */
   take(): T {
     const { times, orders, items } = this;
     const first = items[0]!;

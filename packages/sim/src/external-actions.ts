@@ -2,7 +2,7 @@ import type { SimAction } from './action.js';
 import type { Frame } from './network.js';
 import type { TraceEvent } from './trace.js';
 
-/** Actions that the events of nodes tell of. */
+/** Actions that already appear in the trace through the nodes' own events. */
 const BY_NODES: ReadonlySet<string> = /* @__PURE__ */ new Set([
   'deliver',
   'repeat',
@@ -14,7 +14,7 @@ const BY_NODES: ReadonlySet<string> = /* @__PURE__ */ new Set([
   'ask',
 ]);
 
-/** The event for an action on a node or a link from outside; null where the nodes' own events tell of it. */
+/** Returns the trace event for an injected fault, or null if the nodes' own events already show the action. */
 export function fromOutside(
   action: SimAction,
   at: number,

@@ -1,6 +1,6 @@
 /**
- * Faults on a time line: each kind comes again and again, from a stream of its own, hits a node or a link and is undone
- * after a while. In the end there is peace, in which everything must come right again.
+ * Fault injection. Each kind of fault recurs on its own random stream, affects a node or a link, and is reverted after
+ * a random duration. The run ends with a fault-free recovery phase, in which the system must converge.
  */
 import { below, between, pick, type Random, shuffle, split } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -14,27 +14,27 @@ interface FaultPlanOptions<N extends ScheduledNode> {
   readonly links: Links<unknown>;
   readonly profile: Profile;
   readonly random: Random;
-  /** Do this in so many microseconds, unless there is peace by then. */
+  /** Schedules a callback, which is skipped if the recovery phase has started by then. */
   readonly later: (inUs: number, run: () => void) => void;
-  /** The same, in peace too. */
+  /** Schedules a callback that also runs in the recovery phase. */
   readonly repair: (inUs: number, run: () => void) => void;
   readonly perform: (action: SimAction) => boolean;
-  /** Lets frames go on that a link has held. */
+  /** Releases the frames that a stalled link has buffered. */
   readonly goOn: (held: readonly unknown[]) => void;
 }
 
 const AFTER_FLUSH = 'crash after a flush';
 
-/** See the top of `faults.ts`. */
+/** Schedules and applies the faults of one profile. */
 export class FaultPlan<N extends ScheduledNode> {
   private readonly options: FaultPlanOptions<N>;
   private readonly happened = new Map<string, number>();
   private readonly hungUntil = new Map<N, number>();
   private victims: readonly NodeId[] = [];
-  /** Those that stay down in peace. */
+  /** Nodes that stay down in the recovery phase. */
   private away: readonly NodeId[] = [];
   private readonly leftByFailure: Random;
-  /** After so many flushes whoever has completed one crashes. */
+  /** A pending crash, which hits the node that completes the `left`-th flush from now. */
   private afterFlush: { left: number; readonly forUs: number } | null = null;
 
   constructor(options: FaultPlanOptions<N>) {
@@ -43,7 +43,7 @@ export class FaultPlan<N extends ScheduledNode> {
     this.victims = shuffle(split(options.random, 'victims'), [...options.world.nodes.keys()]);
   }
 
-  /** Gives each node a clock that is a little off. */
+  /** Gives each node's clock a random drift and offset. */
   setClocks(random: Random): void {
     const { world, profile } = this.options;
     if (profile.driftPpm === 0) return;
@@ -54,7 +54,7 @@ export class FaultPlan<N extends ScheduledNode> {
     this.count('clocks that differ');
   }
 
-  /** Enters the first fault of each kind. */
+  /** Schedules the first fault of each kind. */
   begin(): void {
     const { profile } = this.options;
     this.recur('crash', profile.crash, (random, forUs) => this.crash(random, forUs));
@@ -74,7 +74,7 @@ export class FaultPlan<N extends ScheduledNode> {
     this.recur('rot', profile.rot, (random) => this.rot(random));
   }
 
-  /** All is undone: links healed, disks roomy, every node up but for those that stay away. */
+  /** Starts the recovery phase: heals links, frees disks, and restarts all nodes except the `away` nodes. */
   makePeace(): void {
     const { world, perform, repair, links, goOn, random, profile } = this.options;
     this.away = shuffle(split(random, 'away'), [...world.nodes.keys()]).slice(0, profile.away);
@@ -94,22 +94,22 @@ export class FaultPlan<N extends ScheduledNode> {
       perform(named({ type: 'roomy', node: node.id }));
       if (node.state === 'paused') perform(named({ type: 'resume', node: node.id }));
       if (node.state === 'failed') perform(named({ type: 'crash', node: node.id, survivors: 0 }));
-      // Each an event of its own: what one start sets off is done before the next.
+      // Each restart is a separate event, so that its effects finish before the next one.
       if (node.state === 'down') repair(0, () => perform(named({ type: 'restart', node: node.id })));
     }
   }
 
-  /** How long its disk still hangs, µs. */
+  /** Returns how much longer the node's disk hangs, in microseconds. */
   hangOf(node: N): number {
     return Math.max(0, (this.hungUntil.get(node) ?? 0) - this.options.world.now);
   }
 
-  /** A node has completed a flush, and said what it may say now. */
+  /** Called after a node has completed a flush and sent the messages that depended on it. */
   flushed(node: N): void {
     const { afterFlush } = this;
     if (afterFlush === null || !node.isUp || --afterFlush.left > 0) return;
     this.afterFlush = null;
-    // An event of its own: what the flush set off in promises is done before it.
+    // A separate event, so that promises resolved by the flush run before the crash.
     this.options.later(0, () => {
       if (!node.isUp) return;
       this.crashFor(node, 0, afterFlush.forUs, 'restart');
@@ -117,7 +117,7 @@ export class FaultPlan<N extends ScheduledNode> {
     });
   }
 
-  /** A node whose disk has failed stops, and somebody starts it again. Records that it could not write may be there all the same. */
+  /** Crashes and restarts a node whose disk has failed. Records of the failed write may survive. */
   restartSoon(node: N): void {
     const { perform, repair } = this.options;
     const survivors = below(this.leftByFailure, node.disk.inFlight + 1);
@@ -147,13 +147,13 @@ export class FaultPlan<N extends ScheduledNode> {
     again();
   }
 
-  /** One that is paused may crash too, and never finishes what it was about to do. */
+  /** A paused node can crash too, and then never finishes its pending work. */
   private crash(random: Random, forUs: number): boolean {
     const node = this.some(random, ({ isUp, state }) => isUp || state === 'paused');
     return node !== null && this.crashFor(node, below(random, node.disk.inFlight + 1), forUs, 'restart');
   }
 
-  /** Counted when it comes to pass. */
+  /** Returns false because the fault is counted only when the crash happens. */
   private crashAfterFlush(random: Random, forUs: number): boolean {
     this.afterFlush = { left: between(random, 1, 4), forUs };
     return false;
@@ -167,7 +167,7 @@ export class FaultPlan<N extends ScheduledNode> {
     return true;
   }
 
-  /** One of: a node alone; two halves; one way only; two sides with a bridge between them. */
+  /** Isolates one node, splits the cluster in half, cuts one direction only, or leaves one node as a bridge. */
   private partition(random: Random, forUs: number): boolean {
     const { world, perform, later } = this.options;
     const ids = shuffle(random, [...world.nodes.keys()]);
@@ -249,7 +249,10 @@ export class FaultPlan<N extends ScheduledNode> {
     return node !== null && this.crashFor(node, 0, forUs, 'wipe');
   }
 
-  /** Spoils a record that the log has marked as durable: nobody can tell rot above the mark from a torn tail. */
+  /**
+   * Corrupts a record that the log has marked as durable. Corruption after the marker is indistinguishable from a torn
+   * write.
+   */
   private rot(random: Random): boolean {
     const node = this.someVictim(random, this.options.profile.rot);
     if (node === null) return false;
@@ -263,7 +266,7 @@ export class FaultPlan<N extends ScheduledNode> {
     return this.some(random, ({ isUp }) => isUp);
   }
 
-  /** Disks are lost at the same few nodes over and over, so that all others keep theirs. */
+  /** Disk loss always affects the same few nodes, so that the other nodes keep their data. */
   private someVictim(random: Random, damage: Profile['wipe']): N | null {
     const ids = this.victims.slice(0, damage?.nodes ?? 0);
     return this.some(random, ({ id, isUp, state }) => ids.includes(id) && (isUp || state === 'paused'));
@@ -274,7 +277,7 @@ export class FaultPlan<N extends ScheduledNode> {
     return meant.length === 0 ? null : pick(random, meant);
   }
 
-  /** To a node and from it. */
+  /** Returns all links to and from a random running node. */
   private linksOfSome(random: Random): (readonly [from: NodeId, to: NodeId])[] {
     const node = this.someUp(random);
     const others = [...this.options.world.nodes.keys()].filter((id) => node !== null && id !== node.id);

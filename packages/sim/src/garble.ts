@@ -2,7 +2,7 @@ import { wrongType } from '@dsys/codec';
 import { below, nextUint32, pick, seededRandom } from '@dsys/core';
 
 /**
- * Bytes that a line has spoiled: the same for the same variant, and never the same as before.
+ * Returns a corrupted copy of the bytes. The result depends only on the arguments and always differs from the input.
  *
  * @internal
  */

@@ -1,8 +1,8 @@
 /**
- * A world in a seed. A `System` says who takes part and what must hold; a `World` is one as a value: nodes, network and
- * disks, in which nothing happens until somebody chooses it.
+ * Deterministic simulation testing. A {@link System} describes the nodes, the workload and the invariants.
+ * {@link simulate} runs it with seeded fault injection, and {@link shrink} minimizes a failing run.
  *
- * Start reading at `system.ts`, then `world.ts`.
+ * @module
  */
 export { named, parseAction, type SimAction } from './action.js';
 export { type ReproducedSeed, type ReproduceOptions, reproduceSeed, reproduceServiceSeed } from './batch/catch-seed.js';

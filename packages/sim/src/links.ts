@@ -1,15 +1,15 @@
 /**
- * Links that are narrow, slow, or stand still for a while. A narrow one sends one frame after the other, and has a queue
- * of so many bytes; what finds no room is lost. One that stands still holds what it has until it goes on.
+ * Models links with limited bandwidth, extra latency or temporary stalls. A bandwidth-limited link sends one frame at a
+ * time, and drops frames when its queue is full. A stalled link buffers frames until it resumes.
  *
- *     sent ──► queue (bandwidth) ──► latency ──► held, while it stands still ──► arrives
+ *     sent ──► queue (bandwidth) ──► latency ──► buffered while stalled ──► arrives
  */
 import type { NodeId } from '@dsys/transport';
 
-/** How much a link carries. */
+/** The capacity of a link. */
 export interface Bandwidth {
   readonly bytesPerSecond: number;
-  /** Most bytes that wait for their turn on one link; a frame alone may be larger. */
+  /** Maximum number of queued bytes per link. A single frame may exceed it. */
   readonly queueBytes: number;
 }
 
@@ -19,13 +19,13 @@ interface Slowness {
 }
 
 /**
- * See the top of `links.ts`. `T` is what is held.
+ * The bandwidth, slowdown and stall state of all links. `T` is the type of a buffered item.
  *
  * @internal
  */
 export class Links<T> {
   private bandwidth: Bandwidth | null;
-  /** By link: when all that was sent is through. */
+  /** The time at which each link's queue becomes empty. */
   private readonly freeAt = new Map<string, number>();
   private readonly slow = new Map<string, Slowness>();
   private readonly held = new Map<string, T[]>();
@@ -34,7 +34,7 @@ export class Links<T> {
     this.bandwidth = bandwidth;
   }
 
-  /** How many µs more a frame takes that is sent now: null when it finds no room. */
+  /** Returns the extra delay for a frame sent now, in microseconds, or null if the queue is full. */
   delayUs(from: NodeId, to: NodeId, byteCount: number, nowUs: number): number | null {
     if (this.bandwidth === null && this.slow.size === 0) return 0;
     const link = `${from}>${to}`;
@@ -57,24 +57,24 @@ export class Links<T> {
     return waitUs + takesUs + slowUs;
   }
 
-  /** Whether a frame that is sent now must wait for others. */
+  /** Returns whether a frame sent now must wait for earlier frames. */
   isBusy(from: NodeId, to: NodeId, nowUs: number): boolean {
     return this.bandwidth !== null && (this.freeAt.get(`${from}>${to}`) ?? 0) > nowUs;
   }
 
-  /** Frames that are sent on it until then take so much longer. */
+  /** Adds `byUs` to the latency of frames sent before `untilUs`. */
   slowDown(from: NodeId, to: NodeId, byUs: number, untilUs: number): void {
     this.slow.set(`${from}>${to}`, { byUs, untilUs });
   }
 
-  /** From now on what comes is held. False when it stands still already. */
+  /** Starts buffering arrivals. Returns false if the link is already stalled. */
   stall(from: NodeId, to: NodeId): boolean {
     if (this.held.has(`${from}>${to}`)) return false;
     this.held.set(`${from}>${to}`, []);
     return true;
   }
 
-  /** Holds it, if the link stands still. */
+  /** Buffers the item and returns true if the link is stalled. */
   holds(from: NodeId, to: NodeId, item: T): boolean {
     if (this.held.size === 0) return false;
     const held = this.held.get(`${from}>${to}`);
@@ -82,14 +82,14 @@ export class Links<T> {
     return held !== undefined;
   }
 
-  /** It goes on: what was held, in order. */
+  /** Ends a stall and returns the buffered items in order. */
   release(from: NodeId, to: NodeId): readonly T[] {
     const held = this.held.get(`${from}>${to}`) ?? [];
     this.held.delete(`${from}>${to}`);
     return held;
   }
 
-  /** All links are wide and quick again, and go on: what was held. */
+  /** Removes all limits, slowdowns and stalls, and returns the buffered items. */
   makePeace(): readonly T[] {
     this.bandwidth = null;
     this.slow.clear();

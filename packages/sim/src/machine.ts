@@ -1,20 +1,23 @@
 import type { Entry } from '@dsys/core';
 
-/** A state machine in a world: synchronous plain data. A node that crashes loses it, and has it again from snapshot and log, unless the system says that it is durable. */
+/**
+ * A synchronous state machine for simulation. A crash discards it, and the node rebuilds it from its snapshot and log,
+ * unless the system sets `isMachineDurable`.
+ */
 export interface Machine {
-  /** One result for each entry. */
+  /** Applies the entries and returns one result per entry. */
   apply(entries: readonly Entry[]): Uint8Array[];
-  /** All of its state. */
+  /** Serializes the complete state. */
   snapshot(): Uint8Array;
-  /** Takes that state in place of its own. */
+  /** Replaces the state with a snapshot. */
   restore(bytes: Uint8Array): void;
-  /** The same state, to be changed apart. */
+  /** Returns an independent copy. */
   clone(): Machine;
-  /** Equal for equal states only. */
+  /** Returns a string that is equal only for equal states. */
   fingerprint(): string;
 }
 
-/** Keeps nothing and answers nothing: for protocols that don't apply. */
+/** Returns a stateless machine with empty results, for protocols that apply no entries. */
 export const noMachine = (): Machine => ({
   apply: (entries) => entries.map(() => new Uint8Array(0)),
   snapshot: () => new Uint8Array(0),

@@ -2,9 +2,12 @@ import type { Answer, CoreOf, Input, Output, Rename, Vocabulary } from '@dsys/co
 import type { NodeId } from '@dsys/transport';
 import type { HistoryEvent } from './history.js';
 
-/** The events that a monitor is told of. Cores are to be read, never kept or changed. */
+/**
+ * An event that monitors observe. `asked` and `heard` are a client's invocation and completion. A monitor may read
+ * `core`, but must not retain or modify it.
+ */
 export type WorldEvent<V extends Vocabulary> =
-  /** `input` is null for what `recover` gave; `now` is what the node's clock shows, ms. */
+  /** `input` is null for the outputs of `recover`. `now` is the node's local time in milliseconds. */
   | {
       readonly type: 'stepped';
       readonly node: NodeId;
@@ -17,34 +20,40 @@ export type WorldEvent<V extends Vocabulary> =
   | { readonly type: 'answered'; readonly node: NodeId; readonly answer: Answer<V> }
   | { readonly type: 'asked' | 'heard'; readonly event: HistoryEvent };
 
-/** How a monitor says what it has seen. */
+/** The interface through which a monitor reports its findings. */
 export interface Report {
-  /** An invariant is broken. The first one stays, and ends the run. */
+  /** Reports an invariant violation. The first violation ends the run. */
   broken(detail: string): void;
-  /** Something happened that should happen sometimes. */
+  /** Counts a hit of a coverage assertion. */
   sometimes(what: string): void;
 }
 
 /**
- * An invariant that watches a world. Its state is an immutable value, which is forked with the world and belongs to its
- * fingerprint: so keep in it what the verdict needs, and no more.
+ * An invariant, written as a fold over events. Its state must be immutable. The state is part of the simulation's
+ * fingerprint, so it should contain only what the invariant needs.
  */
 export interface Observer<E, S = unknown> {
+  /** Name of the invariant, used in violations. */
   readonly name: string;
+  /** Initial state. */
   readonly init: S;
-  /** The state after this event. Called for each, in order, unless `only` names some. */
+  /** Returns the state after this event. Called for every event in order, unless `only` is set. */
   observe(state: S, event: E, report: Report): S;
-  /** Default: the state as JSON, with the members of maps and sets. */
+  /**
+   * Returns a string that identifies the state. By default, the state is encoded as JSON, including the contents of
+   * maps and sets.
+   */
   fingerprint?(state: S, rename: Rename): string;
   /**
-   * Spares the monitor events that mean nothing to it. `observe` is called only for events of these types, and for steps
-   * with an input or an output of one of them; the step that begins a boot counts as an input `recover`. Default: called for
-   * each event.
+   * Event filter. `observe` is called only for events of these types, and for steps with an input or output of one of
+   * these types. The first step after a start has the input type `recover`.
+   *
+   * @defaultValue all events
    */
   readonly only?: readonly string[];
-  /** All names that `sometimes` may be told, so that an event which never happened is counted as zero. */
+  /** Names of all coverage assertions, so that one that is never hit is reported with a count of zero. */
   readonly sometimes?: readonly string[];
 }
 
-/** An observer of a world of cores. */
+/** An {@link Observer} for a {@link System}. */
 export interface Monitor<V extends Vocabulary, S = unknown> extends Observer<WorldEvent<V>, S> {}

@@ -1,56 +1,60 @@
-/**
- * Frames on their way. Nothing is promised: any of them may be delivered next, or never.
- *
- * As a *bag* each frame that is sent is there once, and delivery takes it out. As a *set* it only grows: a frame that was
- * sent can be delivered at any time and again, which covers loss, repetition and reordering, and has by far the fewest
- * states (7,587 against 457,722 in one measured case).
- */
+/** The simulated network. */
 import type { Lane, NodeId } from '@dsys/transport';
 import { digestOf } from './digest.js';
 
-/** One frame. */
+/** An encoded message in flight. */
 export interface Frame {
-  /** `n1>n2:5f3a90c1`, and `.2` for the third frame with the same bytes. Empty in a network that doesn't name. */
+  /**
+   * An ID such as `n1>n2:5f3a90c1`, with the suffix `.2` for the third identical frame. Empty in an `unnamed` network.
+   */
   readonly id: string;
   readonly from: NodeId;
   readonly to: NodeId;
   readonly bytes: Uint8Array;
   readonly lane: Lane;
-  /** How many were sent before it in this network. */
+  /** Number of frames that were sent earlier in this network. */
   readonly number: number;
 }
 
-/** How frames are kept. `unnamed` is a bag without ids, for schedulers that hold on to the frames themselves. */
+/**
+ * How a {@link Network} stores frames. `unnamed` is a bag without IDs, for schedulers that keep the frames themselves.
+ */
 export type NetworkKind = 'bag' | 'set' | 'unnamed';
 
-/** See the top of `network.ts`. */
+/**
+ * The frames in flight. Any of them may be delivered next, or never.
+ *
+ * A *bag* contains each sent frame once, and delivery removes it. A *set* only grows: a sent frame can be delivered at
+ * any time and repeatedly. This covers loss, duplication and reordering with far fewer states (7,587 instead of 457,722
+ * in one measured case).
+ */
 export class Network {
   readonly kind: NetworkKind;
   private frames: Map<string, Frame> = new Map();
-  /** How often the same bytes have been sent on a link before: ids must not depend on what happened elsewhere. */
+  /** Counts identical frames per link, so that IDs do not depend on unrelated traffic. */
   private repeats: Map<string, number> = new Map();
   private sentCount = 0;
-  /** Told of each frame that is there no more. */
+  /** Called when a frame is removed. */
   onGone: ((frame: Frame) => void) | null = null;
-  /** Links that let nothing through, as `n1>n2`. */
+  /** Blocked links, as `n1>n2`. */
   private cuts: Set<string> = new Set();
-  /** Whether a copy of this network has the same set, which is then copied before it changes. */
+  /** Whether a clone shares `cuts`, which must then be copied before a change. */
   private areCutsShared = false;
-  /** The frames in order, until the next change. */
+  /** Cache of the sorted frames. */
   private ordered: readonly Frame[] | null = null;
 
   constructor(kind: NetworkKind) {
     this.kind = kind;
   }
 
-  /** Gives the frame, or null when a set has it already. */
+  /** Adds and returns a frame. Returns null if a set already contains it. */
   send(from: NodeId, to: NodeId, bytes: Uint8Array, lane: Lane): Frame | null {
     const number = this.sentCount++;
     if (this.kind === 'unnamed') return { id: '', from, to, bytes, lane, number };
     const name = `${from}>${to}:${digestOf(bytes)}`;
     let id = name;
     if (this.kind === 'set') {
-      // Other bytes may have the same digest: they are another frame.
+      // A digest collision is a different frame and needs its own ID.
       for (let other = 1; this.frames.has(id); other++) {
         if (isEqual(this.frames.get(id)!.bytes, bytes)) return null;
         id = `${name}.${other}`;
@@ -66,14 +70,14 @@ export class Network {
     return frame;
   }
 
-  /** Takes a frame out, unless this is a set. */
+  /** Returns a frame, and removes it if this is a bag. */
   take(id: string): Frame | undefined {
     const frame = this.frames.get(id);
     if (this.kind === 'bag') this.drop(id);
     return frame;
   }
 
-  /** Takes it out for good. */
+  /** Removes a frame, even from a set. */
   drop(id: string): void {
     const frame = this.frames.get(id);
     if (frame === undefined) return;
@@ -82,12 +86,12 @@ export class Network {
     this.onGone?.(frame);
   }
 
-  /** Takes out all that is on its way to a node. */
+  /** Removes all frames addressed to a node. */
   dropAllTo(to: NodeId): void {
     for (const frame of [...this.frames.values()]) if (frame.to === to) this.drop(frame.id);
   }
 
-  /** Keeps a frame that was not: an action is about to name it. */
+  /** Stores an unnamed frame under an ID, so that an action can refer to it. */
   keep(frame: Frame): Frame {
     const kept = { ...frame, id: `${frame.from}>${frame.to}:${digestOf(frame.bytes)}` };
     this.frames.set(kept.id, kept);
@@ -95,30 +99,30 @@ export class Network {
     return kept;
   }
 
-  /** The frame of this id, if it is on its way. */
+  /** Returns the frame with this ID if it is in flight. */
   get(id: string): Frame | undefined {
     return this.frames.get(id);
   }
 
-  /** The frame that was sent last on a link, of those on their way. */
+  /** Returns the most recently sent frame that is in flight on a link. */
   lastOn(from: NodeId, to: NodeId): Frame | undefined {
     let last: Frame | undefined;
     for (const frame of this.frames.values()) if (frame.from === from && frame.to === to) last = frame;
     return last;
   }
 
-  /** All frames on their way, in the order of their ids. */
+  /** Returns all frames in flight, sorted by ID. */
   inOrder(): readonly Frame[] {
     this.ordered ??= [...this.frames.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
     return this.ordered;
   }
 
-  /** Nothing gets from one to the other any more. */
+  /** Blocks one direction of a link. */
   cut(from: NodeId, to: NodeId): void {
     this.ownCuts().add(`${from}>${to}`);
   }
 
-  /** The link lets frames through again. */
+  /** Restores one direction of a link. */
   heal(from: NodeId, to: NodeId): void {
     this.ownCuts().delete(`${from}>${to}`);
   }
@@ -134,12 +138,12 @@ export class Network {
     return this.cuts.size > 0 && this.cuts.has(`${from}>${to}`);
   }
 
-  /** The links that are cut, in order. */
+  /** Returns the blocked links, sorted. */
   cutLinks(): string[] {
     return [...this.cuts].sort();
   }
 
-  /** The same frames and cuts, to be changed apart. */
+  /** Returns an independent copy. */
   clone(): Network {
     const copy = new Network(this.kind);
     copy.frames = new Map(this.frames);

@@ -4,7 +4,7 @@ import type { Spending } from './budget.js';
 import type { DiskHarm } from './disk-faults.js';
 import type { Owed, ScheduledNode } from './scheduled.js';
 
-/** Actions that concern a node alone, without a frame or a client. */
+/** Actions that involve only a node, and no frame, link or client. */
 export type NodeAction = Exclude<
   SimAction,
   { readonly frame: string } | { readonly from: NodeId } | { readonly type: 'ask' }
@@ -13,25 +13,25 @@ export type NodeAction = Exclude<
 /** The parts of a node that such actions change. */
 interface ActingNode extends ScheduledNode {
   state: ScheduledNode['state'];
-  /** The node's clock at the moment of its pause. */
+  /** The node's local time when it was paused. */
   pausedAtMs: number;
   wipe(): void;
   changed(): void;
   harmDisk(harm: DiskHarm): boolean;
 }
 
-/** The parts of a world that they need. */
+/** The parts of a `World` that these actions need. */
 interface HappensIn<N extends ActingNode> {
   readonly now: number;
   complete(what: Owed, node: N): void;
   maybeTimeout(node: N): void;
-  /** The node's clock has stood still for so many milliseconds. */
+  /** Called when the node resumes from a system suspend of `ms` milliseconds. */
   stoodStill(node: N, ms: number): void;
   crash(node: N, survivors: number): void;
   restart(node: N, as: string | null): void;
 }
 
-/** Lets it happen to a node that is the world's own to change. False when it can't. */
+/** Performs the action on a node that no fork shares. Returns false if the action is not enabled. */
 export function happenTo<N extends ActingNode>(
   world: HappensIn<N>,
   spending: Spending,

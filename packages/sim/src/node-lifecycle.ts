@@ -1,27 +1,27 @@
 import type { Skew } from './skew.js';
 
-/** A schedule's knowledge of one node's life. */
+/** The scheduler's state for one node. */
 interface Life<D> {
   crashes: number;
-  /** When it is to be woken; NaN when it is not. */
+  /** Time of the scheduled wake-up, or NaN if there is none. */
   wakeAt: number;
-  /** The deadline for which that was planned, and the clock by which. */
+  /** The deadline and clock settings from which `wakeAt` was computed. */
   deadline: number;
   ppm: number;
   offsetUs: number;
   parked: D[];
 }
 
-/** A schedule's knowledge of each node's life: how often it has crashed, when it is to be woken, and what waits for it while it is paused. */
-export class Lives<N extends Skew, D> {
+/** Tracks each node's crash count, its next wake-up, and the events that are deferred while it is paused. */
+export class NodeLifecycles<N extends Skew, D> {
   private readonly byNode = new Map<N, Life<D>>();
 
-  /** Which life this is, so that what a dead one had begun is let be. */
+  /** Returns the node's crash count, which is used to discard events from before a crash. */
   of(node: N): number {
     return this.lifeOf(node).crashes;
   }
 
-  /** It crashed: nothing wakes it. */
+  /** Records a crash and cancels the wake-up. */
   ended(node: N): void {
     const life = this.lifeOf(node);
     life.crashes++;
@@ -29,8 +29,8 @@ export class Lives<N extends Skew, D> {
   }
 
   /**
-   * Whether a wake that is planned comes in time for this deadline, by the clock as it was then: that of an earlier one does.
-   * It saves the way from the node's time to the world's, which is most of what looking at a clock costs.
+   * Returns whether the scheduled wake-up is early enough for this deadline and the clock is unchanged. This avoids
+   * converting local time to virtual time, which is the main cost of checking a timer.
    */
   isWokenFor(node: N, deadline: number): boolean {
     const life = this.lifeOf(node);
@@ -42,7 +42,10 @@ export class Lives<N extends Skew, D> {
     );
   }
 
-  /** Whether a wake is to be entered for then: only one that is earlier than the one that is. One too early looks again. */
+  /**
+   * Records a wake-up and returns true if it is earlier than the scheduled one. A wake-up that is too early reschedules
+   * itself.
+   */
   plansWake(node: N, deadline: number, at: number): boolean {
     const life = this.lifeOf(node);
     if (life.wakeAt <= at) return false;
@@ -53,7 +56,7 @@ export class Lives<N extends Skew, D> {
     return true;
   }
 
-  /** Whether this is the wake that was planned: then there is none any more. */
+  /** Consumes the scheduled wake-up. Returns false if `at` belongs to a superseded one. */
   wakes(node: N, at: number): boolean {
     const life = this.lifeOf(node);
     if (life.wakeAt !== at) return false;
@@ -61,12 +64,12 @@ export class Lives<N extends Skew, D> {
     return true;
   }
 
-  /** Holds on to what comes for a node that is paused. */
+  /** Defers an event for a paused node. */
   park(node: N, due: D): void {
     this.lifeOf(node).parked.push(due);
   }
 
-  /** It goes on, or is gone: what has come meanwhile. */
+  /** Removes and returns the deferred events when the node resumes or crashes. */
   unpark(node: N): readonly D[] {
     const life = this.lifeOf(node);
     const { parked } = life;

@@ -1,12 +1,12 @@
 /**
- * The clients' questions and their answers. An operation is open until its node answers or crashes; each event of it is a line
- * of the history. Forks share the lines that they have in common.
+ * Pending client operations and the history. An operation is pending until its node responds or crashes. The history is
+ * a linked list, so forks share their common prefix.
  */
 import type { Ref, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { HistoryEvent } from './history.js';
 
-/** An operation that waits for its answer. */
+/** A pending client operation. */
 export interface Asked {
   readonly node: NodeId;
   readonly client: number;
@@ -18,7 +18,7 @@ interface Line {
   readonly before: Line | null;
 }
 
-/** A line of the history, of an operation that is described so. */
+/** Builds a history event from an operation's description. */
 export function lineOf(
   { f, key }: { readonly f: string; readonly key?: string },
   { process, type, value, time }: Pick<HistoryEvent, 'process' | 'type' | 'value' | 'time'>,
@@ -26,8 +26,8 @@ export function lineOf(
   return key === undefined ? { process, type, f, value, time: time! } : { process, type, f, key, value, time: time! };
 }
 
-/** See the top of `operations.ts`. */
-export class Ledger {
+/** Tracks pending operations and records the history. */
+export class OperationLog {
   private readonly keepsHistory: boolean;
   private last: Line | null = null;
   /** By `node/ref`. */
@@ -41,7 +41,7 @@ export class Ledger {
     this.open.set(`${asked.node}/${ref}`, asked);
   }
 
-  /** Ends a client's wait, and returns the client; undefined when no client waited. */
+  /** Removes and returns a pending operation, or returns undefined if there is none. */
   answer(node: NodeId, ref: Ref): Asked | undefined {
     const name = `${node}/${ref}`;
     const asked = this.open.get(name);
@@ -49,7 +49,7 @@ export class Ledger {
     return asked;
   }
 
-  /** All that waited for a node that is gone: nobody knows what became of it. */
+  /** Removes and returns all pending operations of a crashed node. Their outcome is unknown. */
   giveUp(node: NodeId): Asked[] {
     const lost: Asked[] = [];
     for (const [name, asked] of this.open) {
@@ -64,21 +64,21 @@ export class Ledger {
     if (this.keepsHistory) this.last = { event, before: this.last };
   }
 
-  /** In the order in which it happened. */
+  /** Returns the events in chronological order. */
   history(): HistoryEvent[] {
     const events: HistoryEvent[] = [];
     for (let line = this.last; line !== null; line = line.before) events.push(line.event);
     return events.reverse();
   }
 
-  clone(): Ledger {
-    const copy = new Ledger(this.keepsHistory);
+  clone(): OperationLog {
+    const copy = new OperationLog(this.keepsHistory);
     copy.last = this.last;
     copy.open = new Map(this.open);
     return copy;
   }
 
-  /** The open questions. The past is no part of it. */
+  /** Covers only the pending operations, because the past history does not affect the future. */
   fingerprint(rename: Rename): string {
     const waiting = [...this.open].map(([name, { node, client, op }]) => {
       const ref = name.slice(node.length);

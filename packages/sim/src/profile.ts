@@ -1,93 +1,149 @@
 /**
- * How rough a world is. Each seed draws a mix of its own (*swarm testing*: Groce et al., ISSTA 2012), since faults that
- * come together hide one another, and a gentle mix finds nothing: what kills is that timeouts, the disk's latency and the
- * spacing of faults are of one magnitude.
+ * Fault profiles. Each seed generates its own mix of faults (*swarm testing*: Groce et al., ISSTA 2012), because faults
+ * that always occur together mask each other. Bugs appear most often when timeouts, disk latency and fault intervals
+ * have the same order of magnitude.
  */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { below, between, chance, pick, type Random, split } from '@dsys/core';
 import { checkHas, checkObject } from './checked.js';
 import type { Bandwidth } from './links.js';
 
-/** `min..max`, both included. */
+/** An inclusive range. */
 export type Range = readonly [min: number, max: number];
 
-/** A fault that comes again and again. */
+/** A recurring fault. */
 export interface Recurring {
-  /** Between one and the next, microseconds. */
+  /** Interval between occurrences, in microseconds. */
   readonly everyUs: Range;
-  /** How long it lasts. */
+  /** Duration of each occurrence, in microseconds. */
   readonly forUs: Range;
 }
 
-/** Rates and times; what is null doesn't happen. All times are microseconds. */
+/** The fault rates and latencies of a run. A fault that is null is disabled. Times are in microseconds. */
 export interface Profile {
+  /** Name of the profile in reports. */
   readonly name: string;
+  /** Network latency. */
   readonly latencyUs: Range;
-  /** One frame in so many takes up to ten times as long. 0: none. */
+  /** One in this many frames takes up to ten times as long. 0 disables the fault. */
   readonly slowOneIn: number;
-  /** One frame in so many is lost, or comes twice. 0: none. */
+  /** One in this many frames is lost. 0 disables the fault. */
   readonly lossOneIn: number;
+  /** One in this many frames is duplicated. 0 disables the fault. */
   readonly repeatOneIn: number;
+  /** Latency of a disk flush. */
   readonly flushUs: Range;
+  /** Latency of the state machine. */
   readonly applyUs: Range;
+  /** Crash and restart of a node. */
   readonly crash: Recurring | null;
-  /** A node crashes as soon as it has spoken of what it wrote, and is back before anybody has missed it. */
+  /** Crash immediately after a node has flushed and sent the dependent messages, followed by a fast restart. */
   readonly crashAfterFlush: Recurring | null;
+  /** Network partition. */
   readonly partition: Recurring | null;
+  /** Process pause. The node's clock keeps running. */
   readonly pause: Recurring | null;
-  /** The machine of a node is suspended, and its clock stands still meanwhile. Never drawn, but for `mixes`. Default: null. */
+  /**
+   * System suspend, during which the node's clock stops. A generated profile contains it only through `mixes`.
+   *
+   * @defaultValue `null`
+   */
   readonly suspension?: Recurring | null;
+  /** Full disk, which rejects writes. */
   readonly fullDisk: Recurring | null;
+  /** Hung disk, which delays flushes. */
   readonly hungDisk: Recurring | null;
-  /** A flush fails: the node stops, and is started again as after a crash. */
+  /** Failed flush. The node stops and restarts as after a crash. */
   readonly ioError: Recurring | null;
-  /** Clocks run up to so many parts in a million fast or slow, and jump forward now and then by up to so many ms. */
+  /** Maximum clock drift in either direction, in parts per million. */
   readonly driftPpm: number;
+  /** Forward clock jump by `ms` milliseconds. */
   readonly jump: (Recurring & { readonly ms: Range }) | null;
-  /** The bandwidth of each link; null: any amount at once. */
+  /** Bandwidth of each link, or null for unlimited. */
   readonly bandwidth: Bandwidth | null;
   /**
-   * A link, one way, holds all that comes until it goes on; or each of its frames takes so much longer. With `ofNode` all
-   * links of a node stand still at once: it is cut off, and what was said meanwhile comes late. Never drawn, but for `mixes`.
+   * Stall of one direction of a link, which buffers frames and delivers them late. With `ofNode`, all links of one node
+   * stall together. A generated profile sets `ofNode` only through `mixes`.
    */
   readonly stalledLink: (Recurring & { readonly ofNode?: boolean }) | null;
+  /** Extra latency of `byUs` on one direction of a link. */
   readonly slowLink: (Recurring & { readonly byUs: Range }) | null;
-  /** One frame in so many has its bytes spoiled, and its receiver must refuse them. 0: none. */
+  /** One in this many frames is corrupted. 0 disables the fault. */
   readonly garbleOneIn: number;
-  /** So many nodes, always the same, come back from a crash with an empty disk; or find that a record has rotted. */
+  /** Restart with an empty disk. Affects a fixed set of `nodes` nodes. */
   readonly wipe: (Recurring & { readonly nodes: number }) | null;
+  /** Corruption of a durable record. Affects a fixed set of `nodes` nodes. */
   readonly rot: (Recurring & { readonly nodes: number }) | null;
-  /** When all others are left in peace, so many nodes stay down for good. 0 but for `mixes`. */
+  /** Number of nodes that stay down in the recovery phase. A generated profile sets it only through `mixes`. */
   readonly away: number;
 }
 
-/** Which faults a protocol promises to survive, beside a network that loses, repeats and delays. */
+/** The faults that a protocol must survive, in addition to message loss, duplication and delay. */
 export interface Tolerated {
-  /** Default true, as the next three. */
+  /**
+   * Whether nodes may crash.
+   *
+   * @defaultValue `true`
+   */
   readonly crash?: boolean;
+  /**
+   * Whether disks may fill up.
+   *
+   * @defaultValue `true`
+   */
   readonly fullDisk?: boolean;
+  /**
+   * Whether flushes may fail.
+   *
+   * @defaultValue `true`
+   */
   readonly ioError?: boolean;
+  /**
+   * Whether clocks may drift and jump.
+   *
+   * @defaultValue `true`
+   */
   readonly clocks?: boolean;
-  /** Where `clocks` is false: by how many parts in a million each may still run fast or slow; none jumps. Default 0. */
+  /**
+   * Maximum drift, in parts per million, that still applies when `clocks` is false.
+   *
+   * @defaultValue 0
+   */
   readonly driftPpm?: number;
-  /** Decoders refuse spoiled frames. Default true; for whole services false, since a transport sees to it. */
+  /**
+   * Whether frames may be corrupted.
+   *
+   * @defaultValue `true`, but `false` for services, whose transport guarantees integrity
+   */
   readonly garbled?: boolean;
-  /** At how many nodes at most disks may be wiped, or records rot. Default 0: few protocols take a member back that forgot. */
+  /**
+   * Maximum number of nodes whose disks may be wiped. Few protocols tolerate a member that has lost its state.
+   *
+   * @defaultValue 0
+   */
   readonly wipe?: number;
+  /**
+   * Maximum number of nodes whose records may be corrupted.
+   *
+   * @defaultValue 0
+   */
   readonly rot?: number;
   /**
-   * In harsh mixes, percents of `scaleUs` from one fault of a kind to the next; each seed has one of them. Default 20, 50, 100
-   * and 300. A protocol that takes a few times its magnitude to come back to work shows nothing when it is struck more often.
+   * Intervals between faults of one kind in harsh profiles, as percentages of `scaleUs`. Each seed picks one. Raise
+   * them if the protocol needs several timeouts to recover, because it would otherwise make no progress.
+   *
+   * @defaultValue `[20, 50, 100, 300]`
    */
   readonly spacing?: readonly number[];
   /**
-   * Each seed lays one of these over what it has drawn: how a system is run that is there to meet certain faults, and how harsh
-   * they are. Default: none.
+   * Profile overrides for targeting specific faults. Each seed applies one of them to its generated profile.
+   *
+   * @defaultValue none
    */
   readonly mixes?: readonly Partial<Profile>[];
 }
 
-/** Nothing goes wrong. */
+/** A profile with low latencies and no faults. */
 export const NO_FAULTS: Profile = {
   name: 'gentle',
   latencyUs: [500, 2_000],
@@ -128,8 +184,17 @@ const TOLERATED_NAMES: OptionNames<Tolerated> = {
 };
 
 /**
- * A mix for one seed. `scaleUs` is the protocol's own magnitude: its election timeout, or what it waits for an answer.
- * Two thirds of the mixes are harsh: faults every few of those.
+ * Generates a random fault profile. Two thirds of the profiles are harsh, with faults every few timeouts.
+ *
+ * @param scaleUs - Order of magnitude of the protocol's timeouts, such as its election timeout, in microseconds.
+ * @example
+ * ```ts
+ * import { seededRandom } from '@dsys/core';
+ * import { drawProfile } from '@dsys/sim';
+ *
+ * const profile = drawProfile(seededRandom(1), 150_000, { fullDisk: false });
+ * console.log(profile.fullDisk); // → null
+ * ```
  */
 export function drawProfile(random: Random, scaleUs: number, tolerated: Tolerated = {}): Profile {
   checkHas('random', random, 'counter');
@@ -143,14 +208,14 @@ export function drawProfile(random: Random, scaleUs: number, tolerated: Tolerate
   const spacing = isHarsh ? pick(random, spacings) : pick(random, [1_000, 3_000]);
   const recurring = (odds: number, longest: number): Recurring | null => {
     const everyUs: Range = [share(spacing / 2), share(spacing * 2)];
-    // A node that is back before anybody has missed it does the most harm with what it has forgotten.
+    // Short outages matter: lost state does the most harm if the node returns before its peers notice.
     const forUs: Range = [share(1), share(Math.max(1, pick(random, [longest, longest / 5, longest / 20])))];
     return chance(random, odds) ? { everyUs, forUs } : null;
   };
   const latency = isHarsh ? pick(random, [5, 20, 60, 120]) : pick(random, [1, 5]);
   const flush = isHarsh ? pick(random, [5, 30, 100]) : 2;
   const oneIn = (odds: number, min: number, max: number) => (chance(random, odds) ? between(random, min, max) : 0);
-  // Newer ones draw from streams of their own: what a seed has drawn before stays as it was.
+  // These faults use separate random streams, so that they do not affect the other values generated for a seed.
   const own = <T>(kind: string, draw: (random: Random) => T): T => draw(split(random, kind));
   const drawn = (draws: Random, odds: number, longest: number): Recurring | null => {
     const everyUs: Range = [share(spacing / 2), share(spacing * 2)];
@@ -168,7 +233,7 @@ export function drawProfile(random: Random, scaleUs: number, tolerated: Tolerate
       const queueBytes = pick(draws, [500, 2_000]);
       return chance(draws, 0.25) ? { bytesPerSecond: Math.ceil(100_000_000 / frameUs), queueBytes } : null;
     }),
-    // A forgotten promise hurts right after it was given: at any other time the others seldom ask again.
+    // Losing a promise or vote matters most right after it was sent, while peers still rely on it.
     crashAfterFlush: own('crash after a flush', (draws) => {
       const found = drawn(draws, 0.4, 100);
       return only(crash, found && { ...found, forUs: [share(0.1), share(pick(draws, [1, 10]))] });
@@ -187,7 +252,7 @@ export function drawProfile(random: Random, scaleUs: number, tolerated: Tolerate
     rot: damage('rot', rot, 0.5),
     away: 0,
   };
-  // Half of the seeds have it all: what is tolerated to the last part in a million is where a bound is put wrong.
+  // Half of the seeds use the full tolerated drift, because wrong bounds fail at the limit.
   const drift = () => (mostDrift > 0 && own('drift', (draws) => chance(draws, 0.5)) ? mostDrift : 0);
   return {
     ...newer,

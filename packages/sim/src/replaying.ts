@@ -1,4 +1,4 @@
-/** Runs actions again, in any world; and what becomes of it, whether or not promises must settle after each. */
+/** Replay of recorded actions, shared by synchronous cores and async services. */
 import type { Violation } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { named, type SimAction } from './action.js';
@@ -7,7 +7,7 @@ import type { RunOptions } from './run.js';
 import type { TimedAction } from './simulation-result.js';
 import type { Skew } from './skew.js';
 
-/** A world, as a replay needs it. */
+/** The parts of a `World` or `ServiceWorld` that a replay needs. */
 interface ReplayedWorld {
   readonly nodes: ReadonlyMap<NodeId, Skew>;
   readonly network: Network;
@@ -18,22 +18,24 @@ interface ReplayedWorld {
   violation(): Violation | null;
 }
 
-/** The end of a replay, in a world of this kind. */
+/** The result of a replay. */
 export interface ReplayedIn<W> {
+  /** The final state of the simulated cluster. */
   readonly world: W;
+  /** The first invariant violation, or null. */
   readonly violation: Violation | null;
-  /** The actions that happened, up to the violation if there was one. */
+  /** The actions that were performed, up to the violation. */
   readonly happened: readonly TimedAction[];
-  /** Names of actions that could not when it was their turn. None, for a run that was recorded. */
+  /** IDs of the actions that were not enabled when their turn came. Empty for an unmodified recording. */
   readonly skipped: readonly string[];
 }
 
-/** A replay that stops after each action. */
+/** A replay that yields after each action. */
 export type Replaying<W> = Generator<undefined, ReplayedIn<W>, undefined>;
 
 /**
- * Starts the world, which must be new, and lets the actions happen. With `guess`, where a frame is not there, what was
- * sent last on its link is taken for it: when earlier actions are left out, counters in later messages are others.
+ * Boots a new `world` and performs the actions. With `guess`, a missing frame is replaced by the latest frame on the
+ * same link, because removing earlier actions changes the counters in later messages.
  */
 export function* replaying<W extends ReplayedWorld>(
   world: W,
@@ -68,7 +70,7 @@ function guessed(network: Network, action: SimAction): SimAction {
   return frame === undefined ? action : named({ ...action, frame: frame.id });
 }
 
-/** To its end, where nothing need settle. */
+/** Runs a replay to completion synchronously. */
 export function atOnce<W>(steps: Replaying<W>): ReplayedIn<W> {
   for (;;) {
     const { done, value } = steps.next();
@@ -76,7 +78,7 @@ export function atOnce<W>(steps: Replaying<W>): ReplayedIn<W> {
   }
 }
 
-/** To its end, with something to wait for after each action. */
+/** Runs a replay to completion, awaiting `settle` after each action. */
 export async function oneByOne<W>(steps: Replaying<W>, settle: () => Promise<void>): Promise<ReplayedIn<W>> {
   for (;;) {
     const { done, value } = steps.next();

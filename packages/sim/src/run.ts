@@ -1,6 +1,4 @@
-/**
- * A run as a value: JSON that gives the same run again, in Node and in a browser, without the seed that found it.
- */
+/** Saved runs: JSON that reproduces a run in Node.js or a browser, without the random scheduler. */
 
 import { DecodeError, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Violation, Vocabulary } from '@dsys/core';
@@ -19,32 +17,47 @@ export interface Run {
   readonly version: typeof RUN_VERSION;
   /** Name of the system. */
   readonly system: string;
-  /** The seed that found it; null for one that was made by hand. */
+  /** The seed that produced the run, or null if the run was written manually. */
   readonly seed: number | null;
   readonly options: RunOptions;
-  /** `at` in µs, rising, and the action's name: `[1500, "timeout n1"]`. */
+  /** The actions in chronological order, each with its time in microseconds: `[1500, "timeout n1"]`. */
   readonly actions: readonly (readonly [at: number, action: string])[];
   readonly violation: Violation | null;
 }
 
-/** How the world is made in which it happens. */
+/** The settings that a replay needs. */
 export interface RunOptions {
-  /** Flushes and what state machines do complete at once. */
+  /** Whether flushes and state machine tasks complete immediately. */
   readonly fused: boolean;
-  /** By node: how fast its clock is, in parts in a million, and how far ahead, in µs. Nodes that are left out are exact. */
+  /** Clock drift (parts per million) and offset (microseconds) by node. Omitted nodes have exact clocks. */
   readonly clocks: Readonly<Record<string, { readonly ppm: number; readonly offsetUs: number }>>;
 }
 
-/** The end of a replay. */
+/** The result of {@link replay}. */
 export interface Replayed<V extends Vocabulary> extends ReplayedIn<World<V>> {}
 
-/** How to take what can't happen. */
+/** Options of {@link replay}. */
 export interface ReplayOptions {
-  /** Throw `RangeError` for the first action that can't happen, instead of skipping it. Default false. */
+  /**
+   * Whether to throw a `RangeError` if an action is not enabled, instead of skipping it.
+   *
+   * @defaultValue `false`
+   */
   readonly strict?: boolean;
 }
 
-/** A recorded simulation as a run. */
+/**
+ * Converts a result that was simulated with `record: true` to a {@link Run}.
+ *
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { runOf, simulate, type System } from '@dsys/sim';
+ *
+ * declare const system: System<Vocabulary>;
+ * const json = JSON.stringify(runOf(system, simulate(system, { seed: 7, record: true })));
+ * ```
+ */
 export function runOf(system: { readonly name: string }, result: SimulationResult): Run {
   checkHas('system', system, 'name');
   checkHas('result', result, 'actions');
@@ -52,12 +65,25 @@ export function runOf(system: { readonly name: string }, result: SimulationResul
   return { version: RUN_VERSION, system: system.name, seed, options, actions: written(actions), violation };
 }
 
-/** The parts of a run that make it happen again; the seed matters only where something draws from it. */
+/** The parts of a run that a replay needs. The seed matters only for `tamper` and for a service's `env.random`. */
 export type Replayable = Pick<Run, 'options' | 'actions'> & Partial<Pick<Run, 'seed'>>;
 
 export const REPLAY_OPTION_NAMES: OptionNames<ReplayOptions> = { strict: true };
 
-/** Runs it again. Throws `RangeError`, which names the place, for what is no action. */
+/**
+ * Replays a saved run.
+ *
+ * @throws RangeError if an action is malformed. The message contains its index.
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { replay, type Run, type System } from '@dsys/sim';
+ *
+ * declare const system: System<Vocabulary>;
+ * declare const run: Run;
+ * console.log(replay(system, run, { strict: true }).violation);
+ * ```
+ */
 export function replay<V extends Vocabulary>(
   system: System<V>,
   run: Replayable,
@@ -72,7 +98,7 @@ export function replay<V extends Vocabulary>(
   return replayed;
 }
 
-/** Names of actions as actions. Throws `RangeError`, which names the place. */
+/** Parses action IDs. Throws a `RangeError` with the index of a malformed one. */
 export function parsedActions(actions: Run['actions']): TimedAction[] {
   return actions.map(([at, id], i) => {
     try {
@@ -83,15 +109,15 @@ export function parsedActions(actions: Run['actions']): TimedAction[] {
   });
 }
 
-/** Throws `RangeError` for the first action that could not happen. */
+/** Throws `RangeError` for the first action that was skipped. */
 export function refuseSkipped({ skipped, happened }: ReplayedIn<unknown>, actions: readonly TimedAction[]): void {
   const [id] = skipped;
   if (id === undefined) return;
   const place = actions.findIndex((each) => each.action.id === id && !happened.includes(each));
-  throw outOfRange(`actions[${place}]`, 'one that can happen when it is its turn', id);
+  throw outOfRange(`actions[${place}]`, 'enabled at that point of the replay', id);
 }
 
-/** The same, of actions that are read already; `guess` as `replaying` has it. */
+/** Replays parsed actions. See `replaying` for `guess`. */
 export function replayActions<V extends Vocabulary>(
   system: System<V>,
   { fused, clocks }: RunOptions,
@@ -102,11 +128,22 @@ export function replayActions<V extends Vocabulary>(
   return atOnce(replaying(world, clocks, actions, guess));
 }
 
-/** Actions as a run has them. */
+/** Converts actions to the saved format. */
 export const written = (actions: readonly TimedAction[]): Run['actions'] =>
   actions.map(({ at, action }) => [at, action.id] as const);
 
-/** Reads a saved run. Throws `DecodeError`, which names the field, for anything else. */
+/**
+ * Parses and validates a saved run.
+ *
+ * @throws DecodeError if the text is not a valid run. The error names the field.
+ * @example
+ * ```ts
+ * import { parseRun } from '@dsys/sim';
+ *
+ * declare const json: string;
+ * console.log(parseRun(json).actions.length);
+ * ```
+ */
 export function parseRun(text: string): Run {
   let run: unknown;
   try {

@@ -1,21 +1,21 @@
 /**
- * A random schedule of one world, from one seed. It keeps an agenda of its own and never asks what is enabled: the world
- * tells it of each frame that is sent and of each flush and piece of work that begins, and it draws when that is done.
+ * The seeded random scheduler. It keeps its own event queue and never enumerates enabled actions. The `World` notifies
+ * it of each sent frame, flush and state machine task, and the scheduler picks a random completion time.
  *
- * Each concern draws from a generator of its own, so that one more fault leaves all the others as they were.
+ * Each concern has its own random generator, so that adding a fault does not change the other random choices.
  *
- *     begin() ──► step() ──► step() ──► … false ──► end()          what a step set off must be done before the next one
+ *     begin() ──► step() ──► step() ──► … false ──► end()          each step's effects must finish before the next step
  */
 
 import { below, between, nextUint32, type Random, seededRandom, split } from '@dsys/core';
 import { named, type SimAction } from './action.js';
 import { ClientPool } from './client-pool.js';
 import { Digest } from './digest.js';
-import { Agenda } from './event-queue.js';
+import { EventQueue } from './event-queue.js';
 import { FaultPlan } from './faults.js';
 import { Links } from './links.js';
 import type { Frame } from './network.js';
-import { Lives } from './node-lifecycle.js';
+import { NodeLifecycles } from './node-lifecycle.js';
 import type { Asked } from './operations.js';
 import { drawProfile, type Profile } from './profile.js';
 import { acceptsClients } from './renamed.js';
@@ -34,12 +34,12 @@ type Due<N> =
   | { readonly type: 'giveUp'; readonly place: number; readonly name: number; readonly count: number }
   | { readonly type: 'fault' | 'repair'; readonly run: () => void };
 
-/** See the top of `schedule.ts`. */
+/** A random scheduler for a `World` or a `ServiceWorld`. */
 export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   readonly world: W;
   readonly profile: Profile;
   protected readonly options: Settings;
-  private readonly agenda = new Agenda<Due<N>>();
+  private readonly agenda = new EventQueue<Due<N>>();
   private readonly digest = new Digest();
   private readonly actions: TimedAction[] = [];
   private readonly faults: FaultPlan<N>;
@@ -50,21 +50,21 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   private readonly applyRandom: Random;
   private readonly clientRandom: Random;
   private readonly garbleRandom: Random;
-  private readonly lives = new Lives<N, Due<N>>();
-  /** In an ordered world: when the last frame of a lane arrives. */
+  private readonly lives = new NodeLifecycles<N, Due<N>>();
+  /** Arrival time of the latest frame on each lane. Used only if delivery is ordered. */
   private readonly lastArrivals = new Map<string, number>();
   private clocks: RunOptions['clocks'] = {};
   private events = 0;
   private deliveries = 0;
   private isPeaceful = false;
-  private peaceUntil = Number.POSITIVE_INFINITY;
-  private readonly calmUs: number;
+  private recoveryEndUs = Number.POSITIVE_INFINITY;
+  private readonly maxLatencyUs: number;
   private acknowledgedBefore = 0;
 
   constructor(options: SimulateOptions, makeWorld: (settings: Settings) => W) {
     this.options = withDefaults(options);
     const { scaleUs } = this.options;
-    this.calmUs = Math.ceil(scaleUs / 50);
+    this.maxLatencyUs = Math.ceil(scaleUs / 50);
     const root = seededRandom(options.seed);
     const profile = options.profile ?? drawProfile(split(root, 'profile'), scaleUs, options.tolerated);
     this.world = makeWorld(this.options);
@@ -94,7 +94,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     });
   }
 
-  /** Starts every node. The world has its watcher by now. */
+  /** Starts every node. The watcher must already be set. */
   protected begin(): void {
     const { world } = this;
     this.faults.setClocks(split(seededRandom(this.options.seed), 'clocks'));
@@ -105,22 +105,25 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     if (world.system.workload !== undefined) this.clients.begin(this.options.scaleUs);
   }
 
-  /** Lets the next event happen. False at the end: a violation, the end of peace, or no more events. */
+  /**
+   * Processes the next event. Returns false after a violation, at the end of the recovery phase, or when no events
+   * remain.
+   */
   protected step(): boolean {
     const { world, agenda, options } = this;
     if (world.violation() !== null || this.events >= options.maxEvents) return false;
     const isTime = this.clients.acknowledged >= options.operations || agenda.nextAt > options.maxUs;
     if (!this.isPeaceful && isTime) {
       this.makePeace();
-      this.peaceUntil = world.now + options.recoveryUs;
+      this.recoveryEndUs = world.now + options.recoveryUs;
     }
-    if (agenda.nextAt > this.peaceUntil || agenda.size === 0) return false;
+    if (agenda.nextAt > this.recoveryEndUs || agenda.size === 0) return false;
     world.advance(Math.max(world.now, agenda.nextAt));
     this.happen(agenda.take());
     return true;
   }
 
-  /** The promises under way have settled: nodes may have failed meanwhile, or set timers. */
+  /** Called after pending promises have settled, because nodes may have failed or set timers. */
   protected settled(): void {
     for (const node of this.world.nodes.values()) {
       if (hasFailed(node) && node.diskFailed) this.faults.restartSoon(node);
@@ -128,7 +131,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     }
   }
 
-  /** Judges the system in peace, and sums all up. */
+  /** Runs the liveness check and returns the result. */
   protected end(): SimulationResult {
     const { world } = this;
     const isOver = this.isPeaceful && this.events < this.options.maxEvents;
@@ -136,12 +139,12 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     return this.result(world.violation() !== null ? 'violation' : isOver ? 'peace' : 'events');
   }
 
-  /** How far it is. */
+  /** Returns the progress of the run. */
   protected progress(): { readonly events: number; readonly acknowledged: number; readonly virtualUs: number } {
     return { events: this.events, acknowledged: this.clients.acknowledged, virtualUs: this.world.now };
   }
 
-  // ---- What the world tells ----
+  // ---- Watcher callbacks ----
 
   /** As `Watcher.sent`. */
   sent(frame: Frame): void {
@@ -171,20 +174,20 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   /** As `Watcher.flushing`. */
   flushing(node: N): void {
     const { flushUs } = this.profile;
-    const us = this.calmed(between(this.diskRandom, flushUs[0], flushUs[1])) + this.faults.hangOf(node);
+    const us = this.capLatency(between(this.diskRandom, flushUs[0], flushUs[1])) + this.faults.hangOf(node);
     this.agenda.add(this.world.now + us, { type: 'flushed', node, life: this.lives.of(node) });
   }
 
   /** As `Watcher.applying`. */
   applying(node: N): void {
     const { applyUs } = this.profile;
-    const us = this.calmed(between(this.applyRandom, applyUs[0], applyUs[1]));
+    const us = this.capLatency(between(this.applyRandom, applyUs[0], applyUs[1]));
     this.agenda.add(this.world.now + us, { type: 'applied', node, life: this.lives.of(node) });
   }
 
   /** As `Watcher.owing`. */
   owing(node: N): void {
-    const us = this.calmed(between(this.diskRandom, ...this.profile.flushUs));
+    const us = this.capLatency(between(this.diskRandom, ...this.profile.flushUs));
     this.agenda.add(this.world.now + us, { type: 'snapshot', node, life: this.lives.of(node) });
   }
 
@@ -199,7 +202,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     this.clients.heard(asked, type);
   }
 
-  // ---- What is due ----
+  // ---- Event handlers ----
 
   private happen(due: Due<N>): void {
     this.events++;
@@ -255,7 +258,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     this.deliveries++;
     this.digest.bytes(frame.bytes);
     if (this.options.record) this.note(named({ type: isLast ? 'deliver' : 'repeat', frame: frame.id }));
-    // Without names the network has kept nothing.
+    // An unnamed network does not store frames.
     if (isLast && world.network.kind === 'bag') world.network.drop(frame.id);
     world.deliver(frame);
     this.lookAtClock(node);
@@ -268,7 +271,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
 
   private garble(frame: Frame): void {
     const variant = nextUint32(this.garbleRandom);
-    // A network without names has not kept it, and is handed it back.
+    // An unnamed network must store the frame before an action can refer to it.
     const { id } = this.world.network.kind === 'bag' ? frame : this.world.network.keep(frame);
     if (this.perform(named({ type: 'garble', frame: id, variant }))) this.faults.count('frames garbled');
   }
@@ -281,7 +284,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
       this.lives.park(node, due);
       return;
     }
-    // A disk that hangs holds up what it had begun before; what is about snapshots waits for the flush in flight.
+    // A hung disk also delays flushes that started earlier. Snapshot tasks wait for the pending flush.
     const waitUs = type === 'flushed' ? this.faults.hangOf(node) : node.owes(type) ? 0 : 1_000;
     if (waitUs > 0) {
       this.agenda.add(world.now + waitUs, due);
@@ -295,7 +298,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   }
 
   private wake({ node, at }: Extract<Due<N>, { readonly type: 'wake' }>): void {
-    if (!this.lives.wakes(node, at) || !node.isUp) return; // One that was paused is looked at when it goes on.
+    if (!this.lives.wakes(node, at) || !node.isUp) return; // A paused node's timer is rescheduled on resume.
     const deadline = node.deadline();
     if (deadline !== null && node.nowMs(this.world.now) >= deadline) {
       if (this.options.record) this.note(named({ type: 'timeout', node: node.id }));
@@ -324,9 +327,9 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     this.lookAtClock(node);
   }
 
-  /** A fault, by name. Whether it could happen. */
+  /** Performs a fault action. Returns whether it was enabled. */
   private perform(action: SimAction): boolean {
-    // Before what it leads to; and not at all, if it can't happen.
+    // Record the action before its effects, and remove it again if it was not enabled.
     if (this.options.record) this.note(action);
     const happened = this.world.tryPerform(action);
     if (!happened) {
@@ -349,22 +352,22 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
 
   private makePeace(): void {
     this.isPeaceful = true;
-    this.wire.makePeace(this.calmUs);
+    this.wire.makePeace(this.maxLatencyUs);
     this.clients.makePeace();
     this.acknowledgedBefore = this.clients.acknowledged;
     this.faults.makePeace();
   }
 
-  /** In peace nothing takes longer than a small part of what the protocol waits for. */
-  private calmed(us: number): number {
-    return this.isPeaceful ? Math.min(us, this.calmUs) : us;
+  /** Caps a latency at a small fraction of the protocol's timeouts during the recovery phase. */
+  private capLatency(us: number): number {
+    return this.isPeaceful ? Math.min(us, this.maxLatencyUs) : us;
   }
 
   private note(action: SimAction): void {
     this.actions.push({ at: this.world.now, action });
   }
 
-  /** No earlier than what was sent before on its lane. */
+  /** Delays an arrival so that it does not overtake earlier frames on its lane. */
   private inOrder({ from, to, lane }: Frame, at: number): number {
     const name = `${from}>${to} ${lane}`;
     const inOrder = Math.max(at, this.lastArrivals.get(name) ?? 0);
@@ -372,13 +375,16 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     return inOrder;
   }
 
-  /** A frame that won't arrive. Where promises wait for room on a link, its going is an event of its own. */
+  /**
+   * Loses a frame. For services this is a separate event, because it can resolve a promise that waits for queue
+   * capacity.
+   */
   private vanish(frame: Frame): void {
     if (this.world.isOrdered) this.agenda.add(this.world.now, { type: 'vanish', frame });
     else this.lose(frame);
   }
 
-  /** The last copy of it is gone. */
+  /** Removes a frame whose last copy was lost. */
   private lose({ id }: Frame): void {
     const { network } = this.world;
     if (network.kind !== 'bag' || network.get(id) === undefined) return;
@@ -386,7 +392,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
     network.drop(id);
   }
 
-  /** Sees to it that the node is woken in time. A wake that is too early looks again; so only an earlier one is entered. */
+  /** Schedules a wake-up for the node's deadline, unless an earlier one exists. An early wake-up reschedules itself. */
   private lookAtClock(node: N): void {
     const deadline = node.isUp ? node.deadline() : null;
     if (deadline === null || this.lives.isWokenFor(node, deadline)) return;
@@ -420,7 +426,7 @@ export class Schedule<N extends ScheduledNode, W extends ScheduledWorld<N>> {
   }
 }
 
-/** For all frames that arrive once: nothing need be counted. */
+/** Shared by all frames that are not duplicated, to avoid an allocation. */
 const ONCE = { left: 1 };
 
 const hasFailed = ({ state }: { readonly state: string }): boolean => state === 'failed';

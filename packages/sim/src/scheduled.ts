@@ -1,6 +1,4 @@
-/**
- * The face that a random schedule needs of a world. Worlds of cores have it, and those of services written with promises.
- */
+/** The interface that the random scheduler needs. Both `World` and `ServiceWorld` implement it. */
 import type { Random, Violation } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { MemoryDisk } from '@dsys/wal';
@@ -9,38 +7,38 @@ import type { HistoryEvent } from './history.js';
 import type { Frame, Network } from './network.js';
 import type { Skew } from './skew.js';
 
-/** Something that a node has begun, and that completes when the world says so. */
+/** A kind of pending work that the scheduler completes: a flush, a state machine task or a snapshot task. */
 export type Owed = 'flushed' | 'applied' | 'snapshot';
 
-/** One node, as a schedule sees it. */
+/** The scheduler's view of a node. */
 export interface ScheduledNode extends Skew {
   readonly id: NodeId;
   readonly state: 'up' | 'down' | 'failed' | 'paused';
-  /** Whether it runs: it is neither down nor failed nor paused. */
+  /** Whether the node is running, and not down, failed or paused. */
   readonly isUp: boolean;
-  /** Whether clients can ask it. */
+  /** Whether the node can accept client requests. */
   readonly isReady: boolean;
-  /** It failed through no fault of its own: its disk did. */
+  /** Whether the node failed because of an injected disk error. */
   readonly diskFailed: boolean;
   readonly disk: MemoryDisk;
-  /** Whether it has begun this, and it can be completed. */
+  /** Returns whether work of this kind is pending and can be completed. */
   owes(what: Owed): boolean;
-  /** By its own clock, ms: when it is to be stepped at the latest. */
+  /** Returns the next timer deadline in local milliseconds, or null. */
   deadline(): number | null;
-  /** The time by its clock, in whole milliseconds. */
+  /** Converts virtual time to the node's local time, in whole milliseconds. */
   nowMs(nowUs: number): number;
-  /** The first microsecond of the world at which its clock shows so many milliseconds. */
+  /** Returns the earliest virtual time, in microseconds, at which the node's clock shows `ms`. */
   whenUs(ms: number): number;
 }
 
-/** A world, as a schedule sees it. */
+/** The scheduler's view of a simulated cluster. */
 export interface ScheduledWorld<N extends ScheduledNode> {
   readonly system: {
-    /** The clients' operations; without it there are none. */
+    /** The client workload. Without it, there are no clients. */
     readonly workload?: {
-      /** The next operation of a client. */
+      /** Generates a client's next operation. */
       next(random: Random, client: number, count: number, isPeaceful: boolean): unknown;
-      /** Whether clients may ask this node. Default: they may ask all. */
+      /** Returns whether clients may send requests to this node. By default, all nodes accept them. */
       acceptsClients?(id: NodeId): boolean;
       /** @deprecated Use `acceptsClients`. */
       takes?(id: NodeId): boolean;
@@ -49,33 +47,33 @@ export interface ScheduledWorld<N extends ScheduledNode> {
   readonly nodes: ReadonlyMap<NodeId, N>;
   readonly network: Network;
   readonly now: number;
-  /** Frames of a lane never overtake one another, and none comes twice. */
+  /** Whether frames on a lane arrive in order and at most once. */
   readonly isOrdered: boolean;
-  /** Frames that came out of tampering, and those that it held back. */
+  /** Number of frames that `tamper` changed or withheld. */
   readonly tampered: number;
-  /** Starts every node. Once, when the watcher is set. */
+  /** Starts every node. Call it once, after setting the watcher. */
   boot(): unknown;
-  /** Moves the time line forward. */
+  /** Advances virtual time. */
   advance(toUs: number): void;
-  /** Whether its receiver is up and its link is whole. */
+  /** Returns whether the receiver is up and the link is not cut. */
   canDeliver(frame: Frame): boolean;
-  /** Its receiver gets the frame, which is left where it is. */
+  /** Passes the frame to its receiver without removing it from the network. */
   deliver(frame: Frame): void;
-  /** Completes something that the node has begun. */
+  /** Completes pending work of the node. */
   complete(what: Owed, node: N): void;
-  /** Steps the node's timers, if its clock says that one is due. */
+  /** Fires the node's timer if it is due. */
   maybeTimeout(node: N): void;
-  /** A client asks this node. */
+  /** Sends a client request to the node. */
   ask(node: N, client: number, op: unknown): void;
-  /** Lets it happen; false when it can't happen now. */
+  /** Performs the action. Returns false if it is not enabled. */
   tryPerform(action: SimAction): boolean;
-  /** The first invariant that was broken. */
+  /** Returns the first invariant violation, or null. */
   violation(): Violation | null;
-  /** Nothing has gone wrong for a while: what must be true then, is. */
+  /** Runs the system's `checkAfterRecovery` and records any violation. */
   judgePeace(): void;
-  /** How often what should happen sometimes did. */
+  /** Returns the hit count of each coverage assertion. */
   sometimes(): Readonly<Record<string, number>>;
-  /** The history as clients saw it. */
+  /** Returns the client history. */
   history(): readonly HistoryEvent[];
   /** A digest of the whole state, 16 hexadecimal digits. */
   digest(): string;

@@ -1,10 +1,9 @@
 /**
- * Makes a failing run short. Whatever is left out simply doesn't happen: a frame that isn't delivered is lost, a timeout
- * that doesn't fire is late. Frames are named by what they say, so an action still means the same when others are gone;
- * and where a message says something else now (it carries a counter), the newest on its link is taken for it.
+ * Shrinks a failing run by delta debugging (Zeller and Hildebrandt, 2002). Removing an action leaves a valid run: an
+ * undelivered frame is lost, and an omitted timeout is late. Frame IDs are derived from content, so they stay
+ * meaningful. If a message's content changes, for example a counter, the latest frame on its link is used instead.
  *
- * Delta debugging (Zeller and Hildebrandt, 2002) over the actions, after simplifications that often succeed at once: disks
- * and state machines that take no time, and clocks that don't run but for timeouts.
+ * Cheap simplifications are tried first: instant disks and state machines, exact clocks, and no time between actions.
  */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
@@ -16,16 +15,21 @@ import type { TimedAction } from './simulation-result.js';
 import type { System } from './system.js';
 import { COMES_RIGHT } from './world.js';
 
-/** Limits. */
+/** Options of {@link shrink}. */
 export interface ShrinkOptions {
-  /** Replays at most. Default 20,000. The run that is left when they are used up fails, but is perhaps not the shortest. */
+  /**
+   * Maximum number of replays. If it is reached, the result still fails but may not be minimal.
+   *
+   * @defaultValue 20,000
+   */
   readonly replays?: number;
+  /** Stops shrinking. The shortest run found so far is returned. */
   readonly signal?: AbortSignal;
-  /** Called now and then with how far it is. */
+  /** Called whenever a simpler failing run is found. */
   readonly onProgress?: (progress: { readonly actions: number; readonly replays: number }) => void;
 }
 
-/** A run that can be shrunk: a recorded `SimulationResult` is one. */
+/** A run that can be shrunk, such as a {@link SimulationResult} with recorded actions. */
 export interface Shrinkable {
   readonly seed: number | null;
   readonly options: RunOptions;
@@ -34,8 +38,19 @@ export interface Shrinkable {
 }
 
 /**
- * A shorter run that breaks the same invariant, no action of which can be left out alone. Throws `RangeError` for a run
- * that breaks none when it is replayed: one that was not recorded, or that only did not come right again.
+ * Returns a shorter run that violates the same invariant. Unless shrinking stops early, no single action can be removed
+ * from it.
+ *
+ * @throws RangeError if the run was not recorded, does not fail on replay, or failed only `checkAfterRecovery`.
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { shrink, simulate, type System } from '@dsys/sim';
+ *
+ * declare const system: System<Vocabulary>;
+ * const result = simulate(system, { seed: 7, record: true });
+ * if (result.violation !== null) console.log(shrink(system, result).actions);
+ * ```
  */
 export function shrink<V extends Vocabulary>(system: System<V>, run: Shrinkable, options: ShrinkOptions = {}): Run {
   checkHas('system', system, 'protocol');
@@ -48,13 +63,13 @@ export function shrink<V extends Vocabulary>(system: System<V>, run: Shrinkable,
   return next.value;
 }
 
-/** A way to run that may be simpler. */
+/** A possibly simpler run. */
 interface Candidate {
   readonly options: RunOptions;
   readonly actions: readonly TimedAction[];
 }
 
-/** A candidate that shrinking wants to see replayed. */
+/** A candidate that the caller must replay. */
 export interface Trial extends Candidate {
   readonly guess: boolean;
 }
@@ -63,13 +78,13 @@ type Tried = Pick<ReplayedIn<unknown>, 'violation' | 'happened'>;
 
 const OPTION_NAMES: OptionNames<ShrinkOptions> = { replays: true, signal: true, onProgress: true };
 
-/** Shrinking that has its trials replayed by whoever runs it: at once, or while promises settle. */
+/** The shrinking algorithm as a generator, so that the caller can replay candidates synchronously or asynchronously. */
 export function shrinking(system: string, run: Shrinkable, options: ShrinkOptions): Generator<Trial, Run, Tried> {
   checkHas('run', run, 'actions');
   resolveOptions('shrink', options, OPTION_NAMES);
   if (run.violation?.invariant === COMES_RIGHT)
     throw new RangeError(
-      `a run that did not come right again can't be shrunk, since what is left out may be what was missing: simulate seed ${run.seed} again`,
+      `a run that failed checkAfterRecovery can't be shrunk, because removing actions can itself prevent recovery: simulate seed ${run.seed} again`,
     );
   return new Shrinking(system, run, options).shortest();
 }
@@ -82,7 +97,7 @@ class Shrinking {
   private readonly limits: ShrinkOptions;
   private invariant = '';
   private replays = 0;
-  /** The shortest that has been seen to fail. */
+  /** The simplest failing run so far. */
   private best: Candidate;
 
   constructor(system: string, { seed, options, actions }: Shrinkable, limits: ShrinkOptions) {
@@ -98,7 +113,7 @@ class Shrinking {
       throw new RangeError('the run to shrink must break an invariant when it is replayed: simulate it with `record`');
     this.invariant = violation.invariant;
     this.best = { options: this.best.options, actions: happened };
-    // Until nothing is taken any more: what is simpler may need fewer actions.
+    // Repeat until nothing changes, because a simplified run may need fewer actions.
     for (let before: Candidate | null = null; before !== this.best; ) {
       before = this.best;
       yield* this.simplify();
@@ -117,7 +132,7 @@ class Shrinking {
     };
   }
 
-  /** Takes the candidate if it breaks the same invariant; of its actions, those that happened. */
+  /** Accepts the candidate if it violates the same invariant, keeping only the actions that were performed. */
   private *takes({ options, actions }: Candidate): Step<boolean> {
     const { replays = 20_000, signal, onProgress } = this.limits;
     if (this.replays >= replays || signal?.aborted === true) return false;
@@ -138,7 +153,7 @@ class Shrinking {
       yield* this.takes({ ...this.best, actions: this.best.actions.map(({ action }) => ({ at: 0, action })) });
   }
 
-  /** A crash that loses all is the simplest one. */
+  /** Simplifies crashes so that no pending record survives. */
   private *loseMore(): Step<void> {
     for (const [i, { at, action }] of this.best.actions.entries()) {
       if (action.type !== 'crash' || action.survivors === 0 || this.best.actions[i]?.action !== action) continue;
@@ -147,12 +162,12 @@ class Shrinking {
     }
   }
 
-  /** Leaves out as much as it can: halves, quarters … single ones, until no single one can go. */
+  /** Removes ever smaller chunks of actions, until no single action can be removed. */
   private *leaveOut(): Step<void> {
     let size = Math.ceil(this.best.actions.length / 2);
     while (size >= 1 && this.best.actions.length > 0) {
       let isShorter = false;
-      // From the end: what happened last is needed least often.
+      // Start from the end, because later actions are needed less often.
       for (let end = this.best.actions.length; end > 0; end = Math.min(end - size, this.best.actions.length)) {
         const { options, actions } = this.best;
         const fewer = [...actions.slice(0, Math.max(0, end - size)), ...actions.slice(end)];

@@ -1,7 +1,4 @@
-/**
- * One node of a world: core's executor with a memory disk, a state machine and a clock of its own. The executor's
- * wishes are noted here, and come true when the world says so.
- */
+/** A simulated node that runs a protocol core. */
 
 import { isDecodeError } from '@dsys/codec';
 import {
@@ -30,59 +27,64 @@ import { firstUsAt, localMs } from './skew.js';
 import { doJob, jobText, type SnapshotJob } from './snapshot-jobs.js';
 import type { System } from './system.js';
 
-/** Callbacks through which a node tells its world at once what happens. */
+/** The synchronous callbacks through which a node reaches its {@link World}. */
 export interface Surroundings<V extends Vocabulary> {
-  /** A frame for each receiver, in order. */
+  /** Called once per receiver of a message, in order. */
   sent(node: SimNode<V>, to: NodeId, bytes: Uint8Array, lane: Lane): void;
-  /** The client that waits under this ref has an answer. */
+  /** Called when the request with this `ref` is answered. */
   answered(node: SimNode<V>, ref: Ref, answer: Answer<V>): void;
-  /** The core was stepped, at this time of its clock; `input` is null for what `recover` gave. */
+  /** Called after each step of the core. `now` is local time, and `input` is null for the outputs of `recover`. */
   stepped(node: SimNode<V>, input: Input<V> | null, outputs: readonly Output<V>[], now: number): void;
-  /** A flush has begun. */
+  /** Called when a flush starts. */
   flushing(node: SimNode<V>): void;
-  /** The state machine has something to do. */
+  /** Called when the state machine has pending work. */
   applying(node: SimNode<V>): void;
-  /** Something about a snapshot has begun. */
+  /** Called when a snapshot task starts. */
   owing(node: SimNode<V>): void;
 }
 
-/** See the top of `sim-node.ts`. */
+/**
+ * A node of a {@link World}: the `Executor` from `@dsys/core` with an in-memory disk, a state machine and a local
+ * clock. I/O that the executor requests stays pending until the scheduler completes it.
+ */
 export class SimNode<V extends Vocabulary> implements ScheduledNode {
   readonly id: NodeId;
   state: 'up' | 'down' | 'failed' | 'paused' = 'down';
-  /** Why it failed; and whether its disk did, which is no fault of its own. */
+  /** The reason why the node failed, or null. */
   failure: string | null = null;
+  /** Whether the failure was an injected disk error, which is not a violation. */
   diskFailed = false;
   executor: Executor<V> | null = null;
   disk: MemoryDisk;
   machine: Machine;
-  /** How far that is; a crash takes it back to 0, unless it is durable by itself. */
+  /** The state machine's last applied index. A crash resets it to 0, unless the machine is durable. */
   private appliedIndex = 0;
-  /** How far its clock is off: see `skew.ts`. */
+  /** Offset of the local clock, in microseconds. */
   offsetUs = 0;
+  /** Drift of the local clock, in parts per million. */
   ppm = 0;
   pausedAtMs = 0;
-  /** The flush in flight, and where its records went: null when there was no room. */
+  /** The pending flush. `appended` is null if the disk was full. */
   flush: { readonly flush: Flush; readonly appended: Appended | null } | null = null;
   work: ApplyWork | null = null;
   jobs: readonly SnapshotJob[] = [];
   nextRef: Ref = 1;
   private isFull = false;
   private willFail = false;
-  /** How many disks it has had. */
+  /** Number of disks that the node has had, including the current one. */
   disks = 1;
-  /** The software that it was last started with; where nodes run different releases, `startedAs` tells which. */
+  /** The protocol version that the node last started with. `startedAs` identifies it in fingerprints. */
   private protocol: Protocol<V>;
   private startedAs = '';
-  /** The input that tells its core of a clock that stood still; null if it never did. */
+  /** The input that notifies the core of a system suspend, or null if the protocol defines none. */
   private afterStandstill: V['input'] | null = null;
-  /** Its fingerprints, under its own names and others, until something happens to it. */
+  /** Cached fingerprints by renaming. Any change to the node clears them. */
   private known: { readonly nowUs: number; readonly texts: Map<Rename | undefined, string> } | null = null;
   private readonly system: System<V>;
   private readonly guard: WorldGuard | null;
   private readonly around: Surroundings<V>;
 
-  /** With an empty disk and machine, or those of another node. */
+  /** Creates a node with an empty disk and state machine, or with copies of those in `from`. */
   constructor(id: NodeId, system: System<V>, around: Surroundings<V>, from?: SimNode<V>) {
     this.id = id;
     this.system = system;
@@ -93,20 +95,20 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     this.machine = from?.machine.clone() ?? machineOf(system, id);
   }
 
-  /** The time by its clock, in whole milliseconds. */
+  /** Converts virtual time to the node's local time, in whole milliseconds. */
   nowMs(nowUs: number): number {
     return localMs(this, nowUs);
   }
 
-  /** The first microsecond of the world at which its clock shows so many milliseconds. */
+  /** Returns the earliest virtual time, in microseconds, at which the node's clock shows `ms`. */
   whenUs(ms: number): number {
     return firstUsAt(this, ms);
   }
 
-  /** Starts it from what its disk holds, as what it is asked to be. */
+  /** Starts the node from its disk. `as` is passed to the system's `software` and `options`. */
   start(nowUs: number, as: string | null = null): void {
     this.state = 'up';
-    this.nextRef = 1; // As a driver begins again: an answer from before is not to be taken for a new one's.
+    this.nextRef = 1; // A real driver also reuses refs, so the protocol must not answer old ones.
     this.changed();
     try {
       this.recover(this.nowMs(nowUs), as);
@@ -146,7 +148,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     this.executor.start(outputs, now);
   }
 
-  /** Its clock has stood still, and a driver finds that out before it steps anything else. */
+  /** Notifies the core of a system suspend before any other input, as a driver does. */
   stoodStill(nowUs: number): void {
     const { afterStandstill } = this;
     if (afterStandstill === null) return;
@@ -159,7 +161,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     }
   }
 
-  /** The process ends: all that is not on its disk is gone, and of the flush in flight all but `survivors` records. */
+  /** Crashes the node. Volatile state is lost, and only `survivors` records of the pending flush reach the disk. */
   crash(survivors: number, snapshotsSurvive: boolean): void {
     this.changed();
     this.disk.crash({ survivors, snapshotsSurvive });
@@ -174,7 +176,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     this.willFail = false;
   }
 
-  /** Its disk is lost. Only while it is down. */
+  /** Replaces the disk with an empty one. The node must be down. */
   wipe(): void {
     this.changed();
     this.disk = new MemoryDisk();
@@ -183,19 +185,19 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     this.isFull = false;
   }
 
-  /** The bytes that leave when this node sends these. */
+  /** Authenticates an outgoing frame. */
   seal(to: NodeId, bytes: Uint8Array): Uint8Array {
     return this.guard === null ? bytes : this.guard.seal(to, bytes);
   }
 
-  /** The bytes to decode of a frame; null when this node's guard refuses it. */
+  /** Returns the payload of an incoming frame, or null if authentication fails. */
   open(from: NodeId, frame: Uint8Array): Uint8Array | null {
     return this.guard === null ? frame : this.guard.open(from, frame);
   }
 
   /**
-   * A frame arrives. Whether it was taken: one that the guard refuses has no effect, nor where nodes lie one that can't be
-   * decoded. Between honest nodes bytes that can't be decoded end the receiver, as any fault of its own.
+   * Delivers a frame and returns whether it was accepted. A frame that fails authentication is ignored. An undecodable
+   * frame is ignored if the system defines `tamper`, and otherwise fails the node.
    */
   receive(from: NodeId, bytes: Uint8Array, nowUs: number): boolean {
     this.changed();
@@ -221,8 +223,8 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   }
 
   /**
-   * A frame arrives with its bytes spoiled. Guard and decoder must refuse it, or throw a `DecodeError`, else the node fails;
-   * what can be read all the same goes no further, since a transport hands over only what is unaltered. Whether it was refused.
+   * Delivers a corrupted frame and returns whether it was rejected. Any error other than a `DecodeError` fails the
+   * node. A frame that still decodes is not passed to the core, because a real transport guarantees integrity.
    */
   receiveGarbled(bytes: Uint8Array, variant: number, from: NodeId = this.id): boolean {
     this.changed();
@@ -237,7 +239,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     return false;
   }
 
-  /** One input, at this time of the world. A throw ends the node. */
+  /** Passes one input to the core. An exception fails the node. */
   step(input: Input<V>, nowUs: number): void {
     this.changed();
     try {
@@ -248,7 +250,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     }
   }
 
-  /** Steps `timeout` when its clock says that it is due. Whether it did. */
+  /** Steps the core with `timeout` if its deadline has passed. Returns whether it did. */
   timeout(nowUs: number): boolean {
     this.changed();
     let fired = false;
@@ -261,7 +263,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     return fired;
   }
 
-  /** The flush in flight completes. */
+  /** Completes the pending flush. */
   completeFlush(nowUs: number): void {
     const { appended } = this.flush!;
     this.flush = null;
@@ -279,7 +281,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     }
   }
 
-  /** The state machine does what it was given. */
+  /** Completes the state machine's pending work. */
   completeApply(nowUs: number): void {
     const work = this.work!;
     this.work = null;
@@ -310,7 +312,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     }
   }
 
-  /** The first thing that is under way about snapshots is done. Only while no flush is in flight. */
+  /** Completes the oldest snapshot task. No flush may be pending. */
   completeJob(nowUs: number): void {
     const [job, ...rest] = this.jobs;
     this.jobs = rest;
@@ -323,31 +325,31 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     }
   }
 
-  /** Whether it runs: it is neither down nor failed nor paused. */
+  /** Whether the node is running, and not down, failed or paused. */
   get isUp(): boolean {
     return this.state === 'up';
   }
 
-  /** As `isUp`: a core answers as soon as it runs. */
+  /** Equal to `isUp`, because a core accepts requests as soon as it runs. */
   get isReady(): boolean {
     return this.isUp;
   }
 
-  /** The core's own; one that is never reached is none. */
+  /** Returns the core's deadline, or null if it has none or it is infinite. */
   deadline(): number | null {
     const deadline = this.executor === null ? null : this.executor.deadline();
     return deadline === Number.POSITIVE_INFINITY ? null : deadline;
   }
 
-  /** As `ScheduledNode.owes`. */
+  /** Returns whether work of this kind is pending and can be completed. */
   owes(what: Owed): boolean {
     if (what === 'applied') return this.work !== null;
     return what === 'flushed' ? this.flush !== null : this.jobs.length > 0 && this.flush === null;
   }
 
-  /** The same node in other surroundings. Cheap: what is immutable is shared. */
+  /** Copies the node for another {@link World}. Immutable data is shared. */
   clone(around: Surroundings<V>): SimNode<V> {
-    // Field by field: an exploration forks nodes by the hundred thousand, and `Object.assign` takes six times as long.
+    // Copy field by field: model checking clones very many nodes, and `Object.assign` takes six times as long.
     const copy = new SimNode<V>(this.id, this.system, around, this);
     copy.state = this.state;
     copy.failure = this.failure;
@@ -370,7 +372,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     return copy;
   }
 
-  /** Something about its disk goes wrong, or right again. False when it can't: a record rots only where there is one. */
+  /** Applies a disk fault. Returns false if it is not applicable. */
   harmDisk(harm: DiskHarm): boolean {
     if (harm.type === 'ioError' && !this.isUp && this.state !== 'paused') return false;
     if (!harmDisk(this.disk, harm)) return false;
@@ -379,12 +381,14 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     return true;
   }
 
-  /** Something was changed from outside: its clock, its disk, its state. */
+  /** Invalidates the cached fingerprints after a change to the node's clock, disk or state. */
   changed(): void {
     this.known = null;
   }
 
-  /** All that can affect what it does, as text; kept until something happens to it. */
+  /**
+   * Returns a string that covers all state that can affect the node's behavior. It is cached until the node changes.
+   */
   fingerprint(nowUs: number, rename?: Rename): string {
     if (this.known === null || this.known.nowUs !== nowUs) this.known = { nowUs, texts: new Map() };
     const { texts } = this.known;
@@ -398,7 +402,8 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
 
   private describe(nowUs: number, rename?: Rename): string {
     const { protocol } = this.system;
-    // Not `load`, which finds damage, as a disk does only when it is opened. Records behind a rotten one are not read again.
+    // Avoid `load`, because a real disk detects corruption only when it is opened. Records after a corrupted one are
+    // never read.
     const { firstPosition, durablePosition } = this.disk.status();
     const records = this.disk.inspect();
     const rottenAt = records.findIndex(({ position }, i) => position !== firstPosition + i);
@@ -407,8 +412,8 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     const stored = `${protocol.fingerprintRecords(sound, rename)}${isRotten ? ' rotten' : ''}`;
     const snapshots = this.disk.snapshots.list().map(({ name, checksum }) => ` ${name}=${checksum}`);
     const disk = `${stored}${snapshots.join('')}${this.isFull ? ' full' : ''}${this.willFail ? ' failing' : ''}${this.disks === 1 ? '' : ` ${this.disks}`}`;
-    // A core that cares for its boot has it in its own text; of one that is down nobody else would tell. One that threw is
-    // not asked: it may throw again.
+    // A running core includes its boot count in its fingerprint if it matters, so add it only for stopped nodes. A
+    // failed core is not called, because it may throw again.
     const keepsMachine = this.system.isMachineDurable === true && this.appliedIndex > 0;
     const machine = keepsMachine ? `|${this.machine.fingerprint()}` : '';
     if (this.state === 'down') return `d|${disk}|${this.disk.boot}${machine}`;
@@ -420,7 +425,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
     return `${this.state[0]}${core}|${disk}|${flying}${work}${jobs}|${this.startedAs}${this.machine.fingerprint()}`;
   }
 
-  /** A throw ends the node as it would end a process. */
+  /** An exception stops the node, as it would stop a process. */
   private failed(error: unknown): void {
     this.state = 'failed';
     this.diskFailed = (error as { code?: unknown }).code === 'log-failed';
@@ -450,7 +455,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
       removeSnapshot: (name) => {
         if (this.disk.snapshots.list().some((each) => each.name === name)) this.disk.snapshots.remove(name);
       },
-      setPeers: (_peers: readonly Peer[]) => undefined, // Everyone reaches everyone; cuts are the world's.
+      setPeers: (_peers: readonly Peer[]) => undefined, // All nodes are reachable; the network models partitions.
       emit: () => undefined,
       stepped: (input, outputs, now) => around.stepped(this, input, outputs, now),
     };
@@ -474,7 +479,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   }
 }
 
-/** With the place where it was thrown, and not the way there: a replay has another. */
+/** Keeps only the top stack frame, because the rest of the stack differs in a replay. */
 function unreadable(error: unknown): Error {
   const place = error instanceof Error ? (/\n\s+(at .*)/.exec(error.stack ?? '')?.[1] ?? '') : '';
   const made = new Error(`decodeMessage must throw a DecodeError for bad bytes, and threw ${error} ${place}`);

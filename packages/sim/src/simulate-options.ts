@@ -1,46 +1,105 @@
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Profile, Tolerated } from './profile.js';
 
-/** The seed, its faults, and its length. */
+/** Options of {@link simulate}. Times are in microseconds of virtual time. */
 export interface SimulateOptions {
+  /** Seed for all random choices. */
   readonly seed: number;
-  /** Default: drawn from the seed. */
+  /**
+   * Fault rates and latencies.
+   *
+   * @defaultValue generated from the seed
+   */
   readonly profile?: Profile;
-  /** The magnitude of the protocol's own timeouts, µs. Default 200,000. */
+  /**
+   * Order of magnitude of the protocol's timeouts. Latencies and fault intervals scale with it.
+   *
+   * @defaultValue 200,000
+   */
   readonly scaleUs?: number;
+  /**
+   * Faults that a generated profile may contain.
+   *
+   * @defaultValue the defaults of {@link Tolerated}
+   */
   readonly tolerated?: Tolerated;
-  /** Default 8 clients. */
+  /**
+   * Number of concurrent clients.
+   *
+   * @defaultValue 8
+   */
   readonly clients?: number;
-  /** A client goes on with the node that answered it last, until that fails it. Default false: any node, each time. */
+  /**
+   * Whether a client keeps using the same node until a request fails. Otherwise it picks a random node for each
+   * request.
+   *
+   * @defaultValue `false`
+   */
   readonly stay?: boolean;
-  /** Most that a client thinks between an answer and what it asks next, µs. Default a tenth of `scaleUs`. */
+  /**
+   * Maximum delay between a response and the client's next request.
+   *
+   * @defaultValue `scaleUs / 10`
+   */
   readonly thinkUs?: number;
-  /** The same once faults have ended, when few operations are enough. Default `thinkUs`. */
+  /**
+   * Maximum think time in the recovery phase.
+   *
+   * @defaultValue `thinkUs`
+   */
   readonly recoveryThinkUs?: number;
   /** @deprecated Use `recoveryThinkUs`. */
   readonly peaceThinkUs?: number;
-  /** A client that has no answer for so long becomes another one. Default 10 × `scaleUs`. */
+  /**
+   * Request timeout. After it, the client continues under a new process ID.
+   *
+   * @defaultValue `10 * scaleUs`
+   */
   readonly clientTimeoutUs?: number;
   /** @deprecated Use `clientTimeoutUs`. */
   readonly giveUpUs?: number;
-  /** Faults end when so many operations are acknowledged, or at `maxUs`. Default 1,000 operations. */
+  /**
+   * Number of acknowledged operations after which faults stop.
+   *
+   * @defaultValue 1,000
+   */
   readonly operations?: number;
-  /** Virtual time after which faults end in any case. Default 2,000 × `scaleUs`. */
+  /**
+   * Time after which faults stop, even if `operations` has not been reached.
+   *
+   * @defaultValue `2000 * scaleUs`
+   */
   readonly maxUs?: number;
-  /** Then the world is left in peace, its links and disks quick, for so long, and must converge. Default 30 × `scaleUs`. */
+  /**
+   * Duration of the fault-free recovery phase at the end of a run, during which the system must converge.
+   *
+   * @defaultValue `30 * scaleUs`
+   */
   readonly recoveryUs?: number;
   /** @deprecated Use `recoveryUs`. */
   readonly tailUs?: number;
-  /** Most events. Default 2 million. */
+  /**
+   * Maximum number of events.
+   *
+   * @defaultValue 2,000,000
+   */
   readonly maxEvents?: number;
-  /** Keep what clients saw. Default true. */
+  /**
+   * Whether to record the client history.
+   *
+   * @defaultValue `true`
+   */
   readonly recordHistory?: boolean;
-  /** Keep every action, so that the run can be replayed without the seed and shrunk. Default false: the seed gives it again. */
+  /**
+   * Whether to record every action, which {@link shrink} and {@link runOf} need.
+   *
+   * @defaultValue `false`
+   */
   readonly record?: boolean;
 }
 
 /**
- * Options with their defaults; what is drawn from the seed is not among them.
+ * Options with defaults applied, except those that determine the profile.
  *
  * @internal
  */

@@ -7,33 +7,49 @@ import type { RunOptions } from './run.js';
 /** The result of one seed. */
 export interface SimulationResult {
   readonly seed: number;
+  /** The fault profile of the run. */
   readonly profile: Profile;
+  /** The first invariant violation, or null. */
   readonly violation: Violation | null;
-  /** Why it ended. After `events` there was no peace: nothing is known of what comes right. */
+  /**
+   * Why the run ended: a violation, the end of the recovery phase (`peace`), or `maxEvents` (`events`). After `events`,
+   * liveness was not checked.
+   */
   readonly end: 'violation' | 'peace' | 'events';
-  /** Two runs of one seed have the same, in every engine. */
+  /** Hash of the run's events. It is the same for every run of a seed, in every JavaScript engine. */
   readonly traceHash: string;
-  /** The digest of the world's last state. A replay of what was recorded ends in the same; without `record` frames are no part of it. */
+  /**
+   * Hash of the final state. A replay of a recorded run ends with the same hash. Without `record`, it excludes frames
+   * in flight.
+   */
   readonly finalDigest: string;
+  /** Number of events processed. */
   readonly events: number;
+  /** Number of frames delivered. */
   readonly deliveries: number;
+  /** Virtual time at the end of the run, in microseconds. */
   readonly virtualUs: number;
-  /** Operations that were answered `ok`, those of them after all faults had ended, and all that were asked. */
+  /** Number of operations that completed with `ok`. */
   readonly acknowledged: number;
+  /** Number of operations that completed with `ok` in the recovery phase. */
   readonly acknowledgedAfterRecovery: number;
   /** @deprecated Use `acknowledgedAfterRecovery`. */
   readonly acknowledgedInPeace: number;
+  /** Number of operations that clients invoked. */
   readonly asked: number;
   /** How often each kind of fault happened. */
   readonly faults: Readonly<Record<string, number>>;
+  /** Hit count of each coverage assertion. */
   readonly sometimes: Readonly<Record<string, number>>;
+  /** The client history. Empty if `recordHistory` is false. */
   readonly history: readonly HistoryEvent[];
-  /** With `record`: everything that happened, and when; `options` are those of the replay. */
+  /** All actions with their times. Empty unless `record` is set. */
   readonly actions: readonly TimedAction[];
+  /** The settings that a replay of `actions` needs. */
   readonly options: RunOptions;
 }
 
-/** An action at a time, µs. */
+/** An action and its virtual time in microseconds. */
 export interface TimedAction {
   readonly at: number;
   readonly action: SimAction;

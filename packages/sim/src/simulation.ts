@@ -1,4 +1,4 @@
-/** One seed of a system of cores: the random schedule, with nothing between two events. */
+/** Synchronous simulation of protocol cores. */
 import type { Vocabulary } from '@dsys/core';
 import { Schedule } from './schedule.js';
 import type { SimNode } from './sim-node.js';
@@ -7,12 +7,24 @@ import type { SimulationResult } from './simulation-result.js';
 import type { System } from './system.js';
 import { World } from './world.js';
 
-/** Runs one seed. Throws `RangeError` for bad options, never for what the run finds. */
+/**
+ * Simulates a system with one seed. An invariant violation is returned in the result and is not thrown.
+ *
+ * @throws RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { simulate, type System } from '@dsys/sim';
+ *
+ * declare const system: System<Vocabulary>;
+ * const { violation, acknowledged } = simulate(system, { seed: 1, scaleUs: 150_000 });
+ * ```
+ */
 export function simulate<V extends Vocabulary, Op>(system: System<V, Op>, options: SimulateOptions): SimulationResult {
   return new Simulation(system, options).run();
 }
 
-/** A schedule of a world of cores. */
+/** A seeded run of a {@link System}. Use it instead of {@link simulate} to inspect `world` after the run. */
 export class Simulation<V extends Vocabulary, Op> extends Schedule<SimNode<V>, World<V, Op>> {
   constructor(system: System<V, Op>, options: SimulateOptions) {
     super(
@@ -22,7 +34,7 @@ export class Simulation<V extends Vocabulary, Op> extends Schedule<SimNode<V>, W
     );
   }
 
-  /** To the end: a violation, or peace and what must be true in it. Once. */
+  /** Runs until a violation, the end of the recovery phase, or `maxEvents`. Call it only once. */
   run(): SimulationResult {
     this.world.watcher = this;
     this.begin();

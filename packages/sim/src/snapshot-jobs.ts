@@ -1,15 +1,15 @@
-/** A node's work on snapshots: bytes are read, written and taken beside its log, one thing at a time. */
+/** Snapshot I/O of a simulated node. Tasks complete one at a time. */
 import type { Executor, Vocabulary, WriteSnapshot } from '@dsys/core';
 import type { MemoryDisk } from '@dsys/wal';
 import { digestOf } from './digest.js';
 
-/** Something about a snapshot that is under way. */
+/** A pending snapshot task. */
 export type SnapshotJob =
   | { readonly type: 'read'; readonly name: string; readonly offset: number; readonly maxBytes: number }
   | { readonly type: 'write'; readonly chunk: WriteSnapshot }
   | { readonly type: 'take'; readonly name: string; readonly index: number; readonly bytes: Uint8Array };
 
-/** All that it will do, as text. */
+/** Returns the task's fingerprint. */
 export function jobText(job: SnapshotJob): string {
   switch (job.type) {
     case 'read':
@@ -23,7 +23,7 @@ export function jobText(job: SnapshotJob): string {
   }
 }
 
-/** Does it, and tells the executor. Only while no flush is in flight. */
+/** Executes the task and notifies the executor. No flush may be pending. */
 export function doJob<V extends Vocabulary>(
   job: SnapshotJob,
   disk: MemoryDisk,

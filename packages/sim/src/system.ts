@@ -7,62 +7,97 @@ import type { Monitor } from './monitor.js';
 import type { Tamper } from './tamper.js';
 import type { World } from './world.js';
 
-/** A protocol with all that it takes to be run in a world: who takes part, what clients ask, what must hold. */
+/** Describes how to simulate a protocol: its nodes, client workload and invariants. */
 export interface System<V extends Vocabulary, Op = unknown> {
+  /** Name of the system in saved runs. */
   readonly name: string;
+  /** The protocol under test. */
   readonly protocol: Protocol<V>;
+  /** IDs of the nodes. They must be unique and must not contain whitespace, `>` or `:`. */
   readonly nodes: readonly NodeId[];
-  /** The options with which the core of this node is started, this time. */
+  /** Returns the protocol options for this start of the node. */
   options(id: NodeId, start: NodeStart): V['options'];
-  /** The release that this node runs, this time. `protocol` reads the bytes of all releases, and is the default. */
+  /**
+   * Returns the protocol version for this start of the node, for upgrade tests. The default is `protocol`, which must
+   * be able to decode the formats of all versions.
+   */
   software?(id: NodeId, start: NodeStart): Protocol<V>;
-  /** Default: `noMachine`. */
+  /**
+   * Creates the node's state machine.
+   *
+   * @defaultValue {@link noMachine}
+   */
   machine?(id: NodeId): Machine;
-  /** State machines keep what they have applied over crashes, and cores are told how far they are. Default false: each start has a new one. */
+  /**
+   * Whether state machines survive crashes. If so, a restarted core receives the applied index.
+   *
+   * @defaultValue `false`
+   */
   readonly isMachineDurable?: boolean;
+  /** Client workload. Without it, there are no clients. */
   readonly workload?: Workload<V, Op>;
-  /** When faults have ended for a while: what is wrong with the system, or null. */
+  /** Liveness check at the end of the recovery phase. Returns a description of the problem, or null. */
   checkAfterRecovery?(world: World<V, Op>): string | null;
   /** @deprecated Use `checkAfterRecovery`. */
   atPeace?(world: World<V, Op>): string | null;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
+  /** Invariants that are checked during the run. */
   readonly monitors?: readonly Monitor<V, any>[];
-  /** Lets nodes lie: see `tamper.ts`. Default: all say what they mean. */
+  /**
+   * Rewrites outgoing frames to simulate Byzantine nodes.
+   *
+   * @defaultValue none
+   */
   readonly tamper?: Tamper;
-  /** The nodes that `tamper` is asked about. To name them saves time: what others say goes out as it is. Default: all. */
+  /**
+   * The nodes that `tamper` applies to. Listing them speeds up the simulation.
+   *
+   * @defaultValue all nodes
+   */
   readonly byzantineNodes?: readonly NodeId[];
   /** @deprecated Use `byzantineNodes`. */
   readonly liars?: readonly NodeId[];
-  /** For a protocol that signs: the guard of this node, with its keys. A liar's frames are sealed with the liar's own. Default: none. */
+  /**
+   * Returns the node's frame authenticator. A Byzantine node's frames are sealed with its own keys.
+   *
+   * @defaultValue none
+   */
   guard?(id: NodeId): WorldGuard;
 }
 
-/** The past that a node finds when it starts, so that it may come back as other software. All of it is in a run's replay. */
+/**
+ * The circumstances of a node's start, from which a system can choose a version or options. A replay reproduces them.
+ */
 export interface NodeStart {
-  /** How often this disk has been started, this time included. */
+  /** Number of starts on this disk, including this one. */
   readonly boot: number;
-  /** Which disk it is: 1, and one more for each that was lost. */
+  /** Number of the disk. It starts at 1 and increases with each wipe. */
   readonly disk: number;
+  /** The records on the disk. */
   readonly records: readonly StoredRecord[];
-  /** The word with which it was restarted: `next` of `restart n1 next`. Null without one. */
+  /** The argument of the restart action, such as `next` in `restart n1 next`, or null. */
   readonly as: string | null;
 }
 
-/** The clients' operations, which are JSON. */
+/** Generates client operations and interprets their responses. Operations must be JSON. */
 export interface Workload<V extends Vocabulary, Op> {
-  /** The next operation of a client, its `count`-th; `isPeaceful` when faults have ended, and all must come right. */
+  /** Generates a client's `count`-th operation. `isPeaceful` is true in the recovery phase. */
   next(random: Random, client: number, count: number, isPeaceful: boolean): Op;
-  /** Whether clients may ask this node. Default: they may ask all. */
+  /** Returns whether clients may send requests to this node. By default, all nodes accept them. */
   acceptsClients?(id: NodeId): boolean;
   /** @deprecated Use `acceptsClients`. */
   takes?(id: NodeId): boolean;
-  /** How the history shows it. */
+  /** Returns the operation's representation in the history. */
   describe(op: Op): { readonly f: string; readonly key?: string; readonly value?: unknown };
-  /** How a node is asked. `diskOf` says which disk a node has now, as `NodeStart.disk`: who replaced it knows. */
+  /**
+   * Converts an operation to a protocol input. `diskOf` returns a node's current `NodeStart.disk`, which an operator
+   * would know.
+   */
   input(op: Op, ref: Ref, diskOf: (id: NodeId) => number): Input<V>;
   /**
-   * Reads an answer: `ok` with a value, `fail` when it certainly did not happen, `info` when nobody knows. `machine` is
-   * the node's own, as it is when the answer comes: a protocol that answers when to read leaves the reading to that.
+   * Interprets a response: `ok` with a value, `fail` if the operation definitely had no effect, or `info` if the
+   * outcome is unknown. `machine` is the node's current state machine, for protocols that only signal when it is safe
+   * to read.
    */
   outcome(
     op: Op,

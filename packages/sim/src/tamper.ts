@@ -1,13 +1,12 @@
 /**
- * A seam for nodes that lie: what they say goes through a function, which may alter it, hold it back, say something else
- * beside it, tell each peer another story, or say again what was said before. It can't speak under another's name: who a
- * frame is from is the transport's to say.
+ * Simulates Byzantine nodes. A hook can alter, withhold, add or replay a node's frames, and equivocate. It cannot forge
+ * the sender, because the transport identifies senders.
  */
 import { type Random, seededRandom, split } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
 import { digestOf } from './digest.js';
 
-/** A frame that a node means to send. */
+/** An outgoing frame, before tampering. */
 export interface Said {
   readonly to: NodeId;
   readonly bytes: Uint8Array;
@@ -15,22 +14,23 @@ export interface Said {
 }
 
 /**
- * Gives the frames that go out in place of what `from` says; an empty list holds it back. Must be a function of its arguments.
+ * Returns the frames that node `from` sends instead of `said`. An empty list withholds the frame. The function must be
+ * pure.
  *
- * `random` is this frame's own generator, from the seed of the run, the link, the bytes and how often they were said: when
- * a run is shrunk, a frame is tampered with as before. `earlier` is all that this node meant to say before, oldest first.
+ * `random` is derived from the run's seed, the link, the bytes and their repetition count, so that shrinking does not
+ * change how a frame is tampered with. `earlier` contains the node's previous original frames, oldest first.
  */
 export type Tamper = (from: NodeId, said: Said, random: Random, earlier: readonly Said[]) => readonly Said[];
 
-/** All that one node meant to say. Forks share the list, and each knows how much of it is its own. */
+/** A node's original frames. Forks share the list, and each fork uses only its first `length` items. */
 interface Memory {
   readonly said: Said[];
   readonly length: number;
 }
 
-/** One world's tampering: it remembers what was said. */
+/** Applies a `Tamper` hook and remembers the original frames. */
 export class Tampering {
-  /** Frames that came out otherwise than they were meant. */
+  /** Number of frames that were changed or withheld. */
   count = 0;
   private readonly tamper: Tamper;
   private readonly seed: number;
@@ -45,7 +45,7 @@ export class Tampering {
     this.repeats = new Map(from?.repeats);
   }
 
-  /** The frames that go out in place of this one. */
+  /** Returns the frames to send instead of this one. */
   frames(from: NodeId, said: Said): readonly Said[] {
     const earlier = this.earlierOf(from);
     const name = `${from}>${said.to}:${digestOf(said.bytes)}`;
@@ -59,12 +59,12 @@ export class Tampering {
     return out;
   }
 
-  /** The same memory, to go on apart. */
+  /** Returns an independent copy. */
   clone(): Tampering {
     return new Tampering(this.tamper, this.seed, this);
   }
 
-  /** Old messages can be sent again, so the future depends on them. */
+  /** Old frames can be replayed, so they are part of the state. */
   fingerprint(rename: (id: NodeId) => NodeId): string {
     const memories = [...this.memories].map(([from, { said, length }]) => {
       const texts = said.slice(0, length).map(({ to, bytes }) => `${rename(to)}${digestOf(bytes)}`);
@@ -73,7 +73,7 @@ export class Tampering {
     return memories.sort().join(';');
   }
 
-  /** A list that ends where this world's memory does, and may be added to: one that a fork has gone on with is copied. */
+  /** Returns a list that is safe to append to. It is copied if another fork has already appended to it. */
   private earlierOf(from: NodeId): Said[] {
     const memory = this.memories.get(from);
     if (memory === undefined) return [];

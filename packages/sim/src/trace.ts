@@ -1,9 +1,8 @@
 /**
- * The events of a world, one by one: plain data for golden files, for `--trace` and for drawings. `transcript.ts`
- * has it as text, one line an event.
+ * Traces: the events of a run as plain data, for golden files, `--trace` and visualizations.
  *
- * Each event of a node carries its vector clock (Fidge 1988, Mattern 1989): one event came before another, so that it may
- * be its cause, exactly if its clock is nowhere higher and somewhere lower. A message brings the clock of its sending.
+ * Each event of a node has a vector clock (Fidge 1988, Mattern 1989). One event happened before another if and only if
+ * its clock is lower in some component and higher in none. A message carries the clock of its send event.
  */
 
 import { outOfRange } from '@dsys/codec';
@@ -21,68 +20,83 @@ import type { System } from './system.js';
 import { type VectorClock, VectorClocks } from './vector-clocks.js';
 import { World, type WorldOptions } from './world.js';
 
-/** How a protocol shows what it has, in few words. */
+/** Formatters for a protocol's trace. Each should return a short string. */
 export interface Show<V extends Vocabulary> {
-  /** Default: as in fingerprints. */
+  /** Formats a message. The default is the protocol's `fingerprintMessage`. */
   message?(message: V['message']): string;
-  /** The state of a node. Shown where it has changed. Default: nothing. */
+  /** Formats a node's state, which is shown whenever it changes. By default, no state is shown. */
   core?(core: CoreOf<V>): string;
-  /** The writes of a persist, for people. Default: nothing but its id. */
+  /** Formats the writes of a `persist` output. By default, only its ID is shown. */
   writes?(writes: V['writes']): string;
-  /** Default: the fields of the event, as JSON. */
+  /** Formats a protocol event. By default, its fields are shown as JSON. */
   event?(event: V['event']): string;
 }
 
-/** Something that happened. JSON. */
+/** An event of a trace, as JSON. */
 export interface TraceEvent {
   /** Virtual time, µs. */
   readonly at: number;
   readonly node: NodeId;
   /**
-   * The kind of event: what a node was given (`start`, `receive`, `timeout`, `ask`, `persisted` and the other inputs), what it did (`send`,
-   * `persist`, `apply`, `answer`, the other outputs, events of its own by their type), what was done to it or its links
-   * (`crash`, `cut`, `lost` and the other actions), and at the end perhaps `broken`.
+   * The kind of event: an input (`start`, `receive`, `timeout`, `ask`, `persisted`, …), an output (`send`, `persist`,
+   * `apply`, `answer`, or the type of a protocol event), a fault (`crash`, `cut`, `lost`, …), or `broken` for a final
+   * violation.
    */
   readonly type: string;
-  /** The others that take part: the sender, the receivers, the other end of a link, the client. */
+  /** The other participants: the sender, the receivers, the other end of a link, or the client. */
   readonly peers: readonly string[];
-  /** The rest, in few words. */
+  /** A short description. */
   readonly text: string;
-  /** The node's state after it, where that is another than before and the protocol shows it. */
+  /** The node's formatted state if the event changed it, and otherwise null. */
   readonly state: string | null;
-  /** The node's vector clock; null for what was done from outside. Nodes that are left out are at 0. */
+  /** The node's vector clock, or null for an injected fault. Omitted nodes are at 0. */
   readonly clock: VectorClock | null;
 }
 
-/** Follows one world, from the moment on at which it is made. */
+/**
+ * Records the events of a {@link World} that you step manually.
+ *
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { parseAction, type System, Tracer, transcript, World } from '@dsys/sim';
+ *
+ * declare const system: System<Vocabulary>;
+ * const tracer = new Tracer(new World(system));
+ * tracer.world.boot();
+ * tracer.perform(parseAction('crash n1 0'));
+ * console.log(transcript(tracer.events));
+ * ```
+ */
 export class Tracer<V extends Vocabulary, Op = unknown> {
   readonly world: World<V, Op>;
+  /** The events recorded so far. */
   readonly events: TraceEvent[] = [];
   private readonly show: Show<V>;
   private readonly clocks: VectorClocks;
   private readonly shownStates = new Map<NodeId, string>();
-  /** Sends of the step under way, whose frames are still to come. */
+  /** Send outputs of the current step whose frames have not been reported yet. */
   private announced: { readonly node: NodeId; readonly left: Set<NodeId>; readonly clock: Record<NodeId, number> }[] =
     [];
   /** The action that is being performed. */
   private action: SimAction | null = null;
   private isBroken = false;
 
-  /** Throws `RangeError` for a world that somebody else watches. */
+  /** Starts recording. Throws `RangeError` if `world` already has a watcher. */
   constructor(world: World<V, Op>, show: Show<V> = {}) {
-    if (world.watcher !== null) throw outOfRange('world', 'one that nobody watches', 'watched');
+    if (world.watcher !== null) throw outOfRange('world', 'a World without a watcher', 'watched');
     this.world = world;
     this.show = show;
     this.clocks = new VectorClocks(world.nodes.keys());
     world.watcher = this;
   }
 
-  /** As the world does, and notes what comes of it. Throws `RangeError` for what can't happen. */
+  /** Performs the action and records its events. Throws `RangeError` if it is not enabled. */
   perform(action: SimAction): void {
-    if (!this.tryPerform(action)) throw outOfRange('action', 'one that can happen now', action.id);
+    if (!this.tryPerform(action)) throw outOfRange('action', 'currently enabled', action.id);
   }
 
-  /** The same; false for what can't happen now. */
+  /** Like `perform`, but returns false if the action is not enabled. */
   tryPerform(action: SimAction): boolean {
     const { world } = this;
     const frame = 'frame' in action ? world.network.get(action.frame) : undefined;
@@ -93,14 +107,14 @@ export class Tracer<V extends Vocabulary, Op = unknown> {
     if (happened) {
       if (action.type === 'crash') this.shownStates.delete(action.node);
       const outside = fromOutside(action, world.now, frame, (one) => this.read(one));
-      // It was done before what it led to.
+      // Insert the action before its effects.
       if (outside !== null) this.events.splice(at, 0, outside);
     }
     this.lookForViolation();
     return happened;
   }
 
-  // ---- What the world tells ----
+  // ---- Watcher callbacks ----
 
   /** As `Watcher.stepped`. */
   stepped(node: SimNode<V>, input: Input<V> | null, outputs: readonly Output<V>[]): void {
@@ -125,7 +139,7 @@ export class Tracer<V extends Vocabulary, Op = unknown> {
     this.note(node, { type: 'answer', peers: [`c${client}`], text: `${this.described(op as Op)} ${text}` });
   }
 
-  // The outputs have told what begins: `persist`, `apply`, and those about snapshots.
+  // No events are needed here, because the `persist`, `apply` and snapshot outputs are already recorded.
 
   /** As `Watcher.flushing`. */
   readonly flushing = (): void => undefined;
@@ -134,7 +148,7 @@ export class Tracer<V extends Vocabulary, Op = unknown> {
   /** As `Watcher.owing`. */
   readonly owing = (): void => undefined;
 
-  // ---- Words for it ----
+  // ---- Formatting ----
 
   private given(input: Input<V> | null): Words {
     if (input === null) return { type: 'start' };
@@ -183,8 +197,8 @@ export class Tracer<V extends Vocabulary, Op = unknown> {
         this.note(node, { type, text });
         break;
       }
-      case 'answer': // The client hears it.
-      case 'peers': // It is the world's who reaches whom.
+      case 'answer': // Recorded by `answered`.
+      case 'peers': // Ignored by the simulated network.
         break;
       default:
         this.note(node, { type: output.type, text: output.name });
@@ -237,7 +251,7 @@ interface Words {
   readonly text?: string;
 }
 
-/** Inputs that come from the disk and the state machine, also within the step in which somebody asks. */
+/** Inputs from the disk and the state machine, which can also occur during an `ask` action. */
 const STEPS_OF_EXECUTOR: ReadonlySet<string> = /* @__PURE__ */ new Set(['persisted', 'refused', 'applied']);
 
 /** A run that was saved, or a `SimulationResult` that was recorded. */
@@ -246,8 +260,19 @@ export type Traceable = Omit<Replayable, 'actions'> & {
 };
 
 /**
- * The trace of a run: one that was saved, or a `SimulationResult` that was recorded. An action that can't happen when it is its
- * turn is left out, as `replay` does. Throws `RangeError`, which names the place, for what is no action.
+ * Replays a saved run or a recorded {@link SimulationResult} and returns its events. Actions that are not enabled are
+ * skipped.
+ *
+ * @throws RangeError if an action is malformed.
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { type Run, type System, traceOf } from '@dsys/sim';
+ *
+ * declare const system: System<Vocabulary>;
+ * declare const run: Run;
+ * const crashes = traceOf(system, run).filter(({ type }) => type === 'crash');
+ * ```
  */
 export function traceOf<V extends Vocabulary, Op>(
   system: System<V, Op>,
@@ -275,6 +300,6 @@ export function traceOf<V extends Vocabulary, Op>(
   return tracer.events;
 }
 
-/** The actions of a run or of a result, with their times. Throws `RangeError`, which names the place. */
+/** Parses the actions if they are in the saved format. Throws `RangeError` for a malformed one. */
 export const timed = (actions: Run['actions'] | readonly TimedAction[]): readonly TimedAction[] =>
   actions.every((each): each is TimedAction => 'action' in each) ? actions : parsedActions(actions as Run['actions']);

@@ -1,4 +1,4 @@
-/** A trace as text: one line an event for people and golden files, or what a drawing tool reads. */
+/** Text formats for traces. */
 
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { Vocabulary } from '@dsys/core';
@@ -6,25 +6,40 @@ import { knownOptions } from './simulate-options.js';
 import type { System } from './system.js';
 import { type Show, type Traceable, type TraceEvent, traceOf } from './trace.js';
 
-/** Columns of a line beside time, node, event, peers, text and state. */
+/** Options of {@link transcript}. */
 export interface TranscriptOptions {
-  /** The vector clock, at the end of the line. Default false. */
+  /**
+   * Whether to append the vector clock to each line.
+   *
+   * @defaultValue `false`
+   */
   readonly clocks?: boolean;
-  /** Columns for what an event says; what is longer is cut, with an ellipsis. Default 40. */
+  /**
+   * Width of the description column, in characters. Longer text is truncated.
+   *
+   * @defaultValue 40
+   */
   readonly textWidth?: number;
 }
 
 const OPTION_NAMES: OptionNames<TranscriptOptions> = { clocks: true, textWidth: true };
 
 /**
- * One line an event, in columns of one width:
+ * Formats a trace with one line per event. The columns are virtual time in milliseconds, node, event type, peers,
+ * description, and the node's state if it changed:
  *
- *      150.000  n1  timeout                                                       asking, term 1
+ *      150.000  n1  timeout                                                       candidate, term 1
  *      150.000  n1  persist           #1
- *      150.000  n1  send       n2 n3  ask 1 0
- *      152.310  n2  receive    n1     ask 1 0                                      waiting, term 1
+ *      150.000  n1  send       n2 n3  vote 1 0
+ *      152.310  n2  receive    n1     vote 1 0                                     follower, term 1
  *
- * Milliseconds of virtual time, node, what happened, with whom, what it said, and the node's state where it has changed.
+ * @example
+ * ```ts
+ * import { type TraceEvent, transcript } from '@dsys/sim';
+ *
+ * declare const events: TraceEvent[];
+ * console.log(transcript(events, { clocks: true }));
+ * ```
  */
 export function transcript(events: readonly TraceEvent[], options: TranscriptOptions = {}): string {
   const { clocks = false, textWidth = 40 } = resolveOptions('transcript', options, OPTION_NAMES);
@@ -34,7 +49,7 @@ export function transcript(events: readonly TraceEvent[], options: TranscriptOpt
   const typeWidth = Math.max(9, widest(events.map(({ type }) => type)));
   const stateWidth = clocks ? widest(events.map(({ state }) => state ?? '')) : 0;
   const lines = events.map(({ at, node, type, peers, text, state, clock }) => {
-    // An invariant is told in full: it is the last line.
+    // A violation is the last line, so it is never truncated.
     const said = type === 'broken' ? text : cut(text, textWidth);
     const columns = [
       millis(at).padStart(11),
@@ -50,7 +65,19 @@ export function transcript(events: readonly TraceEvent[], options: TranscriptOpt
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** The transcript of a run, or of a result that was recorded. */
+/**
+ * Replays a run and returns its {@link transcript}.
+ *
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { type Run, type System, transcriptOf } from '@dsys/sim';
+ *
+ * declare const system: System<Vocabulary>;
+ * declare const run: Run;
+ * console.log(transcriptOf(system, run));
+ * ```
+ */
 export function transcriptOf<V extends Vocabulary, Op>(
   system: System<V, Op>,
   run: Traceable,
@@ -61,8 +88,16 @@ export function transcriptOf<V extends Vocabulary, Op>(
 }
 
 /**
- * For ShiViz, which draws logs by their vector clocks: a line with node and clock, then one with the event. Its regular
- * expression is `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`. Actions from outside have no clock and are left out.
+ * Formats a trace for the ShiViz visualizer. Use the log parsing expression `(?<host>\S*)
+ * (?<clock>{.*})\n(?<event>.*)`. Injected faults have no vector clock and are omitted.
+ *
+ * @example
+ * ```ts
+ * import { shiviz, type TraceEvent } from '@dsys/sim';
+ *
+ * declare const events: TraceEvent[];
+ * console.log(shiviz(events));
+ * ```
  */
 export function shiviz(events: readonly TraceEvent[]): string {
   checkEvents(events);
@@ -79,7 +114,7 @@ function checkEvents(events: readonly TraceEvent[]): void {
   if (!Array.isArray(events)) throw wrongType('events', 'an array of events', events);
 }
 
-/** With all three digits: columns stay straight. */
+/** Always prints three decimals, to keep the column aligned. */
 function millis(us: number): string {
   const fraction = us % 1_000;
   return `${(us - fraction) / 1_000}.${String(fraction).padStart(3, '0')}`;

@@ -1,9 +1,9 @@
 import type { NodeId } from '@dsys/transport';
 
-/** How many events of each node came before, or are, this one. Nodes that are left out are at 0. */
+/** For each node, the number of its events up to and including this one in causal order. Omitted nodes are at 0. */
 export type VectorClock = Readonly<Record<NodeId, number>>;
 
-/** The vector clocks of all nodes (Fidge 1988, Mattern 1989), and those of frames, by id, at their sending. */
+/** Tracks the vector clocks (Fidge 1988, Mattern 1989) of all nodes and sent frames. */
 export class VectorClocks {
   private readonly nodes: Map<NodeId, VectorClock>;
   private readonly sendings = new Map<string, VectorClock>();
@@ -12,7 +12,7 @@ export class VectorClocks {
     this.nodes = new Map([...nodes].map((id) => [id, {}]));
   }
 
-  /** The clock of this node's next event. */
+  /** Increments and returns the node's clock. */
   tick(node: NodeId): VectorClock {
     const before = this.nodes.get(node)!;
     const clock = { ...before, [node]: (before[node] ?? 0) + 1 };
@@ -20,12 +20,12 @@ export class VectorClocks {
     return clock;
   }
 
-  /** The frame was sent when the clock was so; by default, as it is now. */
+  /** Records the clock of a frame's send event. The default is the sender's current clock. */
   sent(frame: string, from: NodeId, clock: VectorClock = this.nodes.get(from)!): void {
     this.sendings.set(frame, clock);
   }
 
-  /** The frame arrives: what came before its sending comes before the node's next event. */
+  /** Merges the frame's clock into the receiver's clock. */
   received(frame: string, to: NodeId): void {
     const clock = { ...this.nodes.get(to) };
     for (const [id, count] of Object.entries(this.sendings.get(frame) ?? {}))
@@ -33,12 +33,12 @@ export class VectorClocks {
     this.nodes.set(to, clock);
   }
 
-  /** Where the node’s clock is. */
+  /** Returns the node's current clock. */
   at(node: NodeId): VectorClock {
     return this.nodes.get(node)!;
   }
 
-  /** As if nothing had happened since. */
+  /** Restores an earlier clock. */
   putBack(node: NodeId, clock: VectorClock): void {
     this.nodes.set(node, clock);
   }

@@ -1,7 +1,7 @@
 import type { Rename, Violation } from '@dsys/core';
 import type { Observer, Report } from './monitor.js';
 
-/** The bit of every event, for monitors that want all. */
+/** A bit that every event has, for monitors without a filter. */
 const ANY = 1;
 
 interface Look<E> {
@@ -13,34 +13,34 @@ interface Look<E> {
   readonly observe: (state: unknown, event: E, report: Report) => unknown;
 }
 
-/** The monitors' findings up to now. */
+/** Runs the monitors and holds their states and findings. */
 export class Verdict<E extends { readonly type: string }> {
   /** The first invariant that was broken. */
   broken: Violation | null;
   // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   private readonly monitors: readonly Observer<E, any>[];
-  /** How each of them looks. */
+  /** Precomputed dispatch data for each monitor. */
   private readonly looks: readonly Look<E>[];
-  /** The bits of all of them. */
+  /** The union of all monitors' filter bits. */
   private readonly wanted: number;
   /** A bit for each name that some monitor has in `only`. */
   private readonly bits: Map<string, number>;
   private readonly states: unknown[];
   private readonly met: Map<string, number>;
-  /** One for all of them: it speaks for the monitor that is looking. */
+  /** Shared by all monitors. `looking` names the current one. */
   private readonly report: Report = {
     broken: (detail) => this.broke(this.looking, detail),
     sometimes: (what) => this.meet(what),
   };
   private looking = '';
-  /** The bit of each step, whatever it is. */
+  /** The bit of the `stepped` event type. */
   readonly steppedBit: number;
 
   // biome-ignore lint/suspicious/noExplicitAny: as above.
   constructor(monitors: readonly Observer<E, any>[], from?: Verdict<E>) {
     this.monitors = monitors;
     this.bits = from?.bits ?? new Map();
-    // All of one shape, whatever else monitors have, and not bound: some are called at each event.
+    // This is a hot path, so all entries have the same object shape and `observe` is not bound.
     this.looks =
       from?.looks ??
       monitors.map((monitor) => ({
@@ -58,12 +58,15 @@ export class Verdict<E extends { readonly type: string }> {
       for (const { sometimes = [] } of monitors) for (const what of sometimes) this.met.set(what, 0);
   }
 
-  /** Whether a monitor looks at an event with these bits: one that nobody sees need not be made. */
+  /** Returns whether any monitor observes an event with these bits. If none does, the event need not be allocated. */
   sees(about: number): boolean {
     return (this.wanted & (about | ANY)) !== 0;
   }
 
-  /** From the 32nd name on two names share a bit, and their monitors are called more often than they asked for. */
+  /**
+   * Assigns a bit to a name. After 31 names, bits are shared, and monitors receive some events that they did not
+   * request.
+   */
   private claim(name: string): number {
     const bit = this.bits.get(name) ?? 1 << (1 + (this.bits.size % 31));
     this.bits.set(name, bit);
@@ -90,7 +93,7 @@ export class Verdict<E extends { readonly type: string }> {
     this.broken ??= { invariant, detail };
   }
 
-  /** Something happened that should happen sometimes. */
+  /** Counts a hit of a coverage assertion. */
   meet(what: string): void {
     this.met.set(what, (this.met.get(what) ?? 0) + 1);
   }
@@ -99,7 +102,7 @@ export class Verdict<E extends { readonly type: string }> {
     return Object.fromEntries(this.met);
   }
 
-  /** The states are immutable, so that both go on from the same ones. */
+  /** Monitor states are immutable, so the copy shares them. */
   clone(): Verdict<E> {
     return new Verdict<E>(this.monitors, this);
   }
@@ -112,7 +115,7 @@ export class Verdict<E extends { readonly type: string }> {
   }
 }
 
-/** Spells out the values that JSON would show as nothing, or not at all. */
+/** Encodes values that JSON would otherwise drop or reject. */
 function asJson(_field: string, value: unknown): unknown {
   if (value instanceof Map || value instanceof Set) return [...value];
   if (typeof value === 'bigint') return `${value}n`;

@@ -3,18 +3,18 @@ import type { Frame } from './network.js';
 import type { Asked } from './operations.js';
 import type { SimNode } from './sim-node.js';
 
-/** Callbacks through which a scheduler learns what happens, so that it need not list the enabled actions. */
+/** Callbacks that notify a scheduler of events, so that it does not have to enumerate the enabled actions. */
 export interface Watcher<V extends Vocabulary> {
-  /** A frame is on its way. */
+  /** Called when a frame is sent. */
   sent(frame: Frame): void;
-  /** A flush of this node has begun, and completes when the scheduler says so. */
+  /** Called when a flush starts. The scheduler decides when it completes. */
   flushing(node: SimNode<V>): void;
-  /** Its state machine has something to do. */
+  /** Called when the node's state machine has pending work. */
   applying(node: SimNode<V>): void;
-  /** It has begun something about a snapshot. */
+  /** Called when a snapshot task starts. */
   owing(node: SimNode<V>): void;
-  /** The node was stepped: its deadline may be another. */
+  /** Called after each step of the node. Its deadline may have changed. */
   stepped(node: SimNode<V>, input: Input<V> | null, outputs: readonly Output<V>[]): void;
-  /** An operation has its answer. */
+  /** Called when an operation completes. */
   answered(asked: Asked, type: 'ok' | 'fail' | 'info', value: unknown): void;
 }

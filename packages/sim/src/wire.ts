@@ -1,18 +1,15 @@
-/**
- * The fate of each frame: how long it takes, whether it is lost, whether it comes twice. Frames overtake one another
- * as their latencies will have it.
- */
+/** Random latency, loss and duplication of frames. Reordering results from differing latencies. */
 import { nextUint32, type Random } from '@dsys/core';
 import type { Profile, Range } from './profile.js';
 
-/** See the top of `wire.ts`. */
+/** Samples the delivery of each frame. */
 export class Wire {
-  /** The fate of the last frame that was drawn for: how many copies arrive (0: it is lost), and after how many µs. */
+  /** Result of the last `draw`: the number of copies that arrive (0 if lost), and their delays in microseconds. */
   copies = 1;
   firstUs = 0;
   secondUs = 0;
-  /** In peace: no frame takes longer. */
-  private calmUs: number | null = null;
+  /** The latency cap in the recovery phase, or null before it. */
+  private maxLatencyUs: number | null = null;
   private readonly random: Random;
   private readonly profile: Profile;
 
@@ -21,12 +18,12 @@ export class Wire {
     this.profile = profile;
   }
 
-  /** From now on nothing is lost or repeated, or takes longer than so many µs. */
-  makePeace(calmUs: number): void {
-    this.calmUs = calmUs;
+  /** Stops loss and duplication, and caps the latency at `maxLatencyUs`. */
+  makePeace(maxLatencyUs: number): void {
+    this.maxLatencyUs = maxLatencyUs;
   }
 
-  /** Draws for the next frame. Every frame takes five words, so that a changed rate reshuffles nothing else. */
+  /** Samples the next frame. It always consumes five random words, so that changing one rate affects nothing else. */
   draw(): void {
     const { random, profile } = this;
     const loss = nextUint32(random);
@@ -35,8 +32,8 @@ export class Wire {
     this.firstUs = within(profile.latencyUs, nextUint32(random));
     const second = nextUint32(random);
     this.copies = 1;
-    if (this.calmUs !== null) {
-      if (this.firstUs > this.calmUs) this.firstUs = this.calmUs;
+    if (this.maxLatencyUs !== null) {
+      if (this.firstUs > this.maxLatencyUs) this.firstUs = this.maxLatencyUs;
       return;
     }
     if (isOneIn(profile.lossOneIn, loss)) this.copies = 0;
@@ -46,11 +43,11 @@ export class Wire {
   }
 }
 
-/** min..max by a word of 32 bits. A multiplication of integers below 2^53: the same in every engine, and no division. */
+/** Maps a 32-bit word to the range. The product is an integer below 2^53, so the result is exact in every engine. */
 const within = (range: Range, word: number): number =>
   range[0] + Math.floor((word * (range[1] - range[0] + 1)) / 4_294_967_296);
 
-/** By how much more a slow one takes. */
+/** Extra latency of a slow frame, as a multiple of its normal latency. */
 const SLOWER: Range = [1, 9];
 
 const isOneIn = (oneIn: number, word: number): boolean => oneIn > 0 && word % oneIn === 0;

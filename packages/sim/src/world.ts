@@ -1,12 +1,4 @@
-/**
- * A distributed system as a value: nodes, network and disks. Nothing in it happens by itself; whoever holds it chooses
- * what happens next. A random scheduler makes it a simulation, an exhaustive one a model check, a person's hand a demo.
- *
- *     enabled() ──► choose ──► perform(action) ──► monitors look ──► enabled() …          fork() at any point
- *
- * Time is an integer of microseconds. A scheduler that has a time line moves it with `advance`; without one each node's
- * clock jumps to its deadline when that is performed, as if it ran alone.
- */
+/** The simulated cluster for protocol cores. */
 
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Answer, Ref, Rename, Violation, Vocabulary, World as WorldFace } from '@dsys/core';
@@ -20,7 +12,7 @@ import type { HistoryEvent } from './history.js';
 import type { WorldEvent } from './monitor.js';
 import { type Frame, Network, type NetworkKind } from './network.js';
 import { happenTo } from './node-actions.js';
-import { type Asked, Ledger, lineOf } from './operations.js';
+import { type Asked, OperationLog, lineOf } from './operations.js';
 import { acceptsClients, checkAfterRecovery, checkRenamedMembers } from './renamed.js';
 import type { Owed, ScheduledWorld } from './scheduled.js';
 import { SimNode, type Surroundings } from './sim-node.js';
@@ -29,24 +21,42 @@ import { Tampering } from './tamper.js';
 import { Verdict } from './verdict.js';
 import type { Watcher } from './watcher.js';
 
-/** How a world is made. */
+/** Options of {@link World}. */
 export interface WorldOptions<Op = unknown> {
-  /** Default `bag`. Exploration wants `set`. */
+  /**
+   * How the network stores frames. Use `set` for model checking.
+   *
+   * @defaultValue `'bag'`
+   */
   readonly network?: NetworkKind;
   /**
-   * A flush, and what the state machine does, complete at once. Fewer states; a vote sent before it is durable isn't found.
-   * `machine`: only what the state machine does.
+   * Whether flushes and state machine tasks complete immediately. This reduces the number of states, but hides bugs
+   * such as sending a vote before it is durable. With `'machine'`, only state machine tasks complete immediately.
+   *
+   * @defaultValue `false`
    */
   readonly fused?: boolean | 'machine';
-  /** How much may happen when `enabled` is asked: what is not named may not. */
+  /**
+   * Limits on the actions that `enabled` offers.
+   *
+   * @defaultValue unlimited timeouts, no faults and no client requests
+   */
   readonly budget?: Budget<Op>;
-  /** Keep what clients saw. Default true. */
+  /**
+   * Whether to record the client history.
+   *
+   * @defaultValue `true`
+   */
   readonly recordHistory?: boolean;
-  /** `tamper` of the system draws from it. Default 0. */
+  /**
+   * Seed for the system's `tamper` hook.
+   *
+   * @defaultValue 0
+   */
   readonly seed?: number;
 }
 
-/** The texts of frames, by the names used in them. Frames of one broadcast, and of all forks, share their bytes. */
+/** Cache of frame fingerprints by renaming. It is keyed by the bytes, which broadcasts and forks share. */
 const DESCRIBED = /* @__PURE__ */ new WeakMap<object, Map<Rename, string>>();
 
 const asItIs: Rename = (id) => id;
@@ -59,26 +69,51 @@ const OPTION_NAMES: OptionNames<WorldOptions> = {
   seed: true,
 };
 
-/** See the top of `world.ts`. */
+/**
+ * A simulated cluster: nodes, network and disks. It changes only when the caller performs an action. A random scheduler
+ * turns it into a simulation, an exhaustive search into a model checker, and manual steps into a scripted test.
+ *
+ *     enabled() ──► choose ──► perform(action) ──► monitors run ──► enabled() …          fork() at any point
+ *
+ * Virtual time is an integer number of microseconds, and moves only with `advance`. A `timeout` action moves the node's
+ * own clock to its deadline if necessary.
+ *
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { type System, World } from '@dsys/sim';
+ *
+ * declare const system: System<Vocabulary>;
+ * const world = new World(system, { budget: { crashes: 1 } }).boot();
+ * for (const action of world.enabled()) {
+ *   const next = world.fork();
+ *   next.perform(action);
+ *   console.log(action.id, next.violation());
+ * }
+ * ```
+ */
 export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimAction>, ScheduledWorld<SimNode<V>> {
   readonly system: System<V, Op>;
   readonly options: WorldOptions<Op>;
   readonly nodes: ReadonlyMap<NodeId, SimNode<V>>;
-  /** Nodes that no fork shares: only those are changed in place. */
+  /** Nodes that no fork shares. Only these may be modified in place. */
   private readonly owned: Set<NodeId>;
   network: Network;
-  /** Microseconds. */
+  /** Virtual time in microseconds. */
   now = 0;
-  /** A core makes do with frames that overtake one another and come twice. */
+  /** Frames may be reordered and duplicated. */
   readonly isOrdered = false;
   watcher: Watcher<V> | null = null;
   private readonly around: Surroundings<V>;
-  private readonly ledger: Ledger;
+  private readonly ledger: OperationLog;
   private readonly verdict: Verdict<WorldEvent<V>>;
   private readonly tampering: Tampering | null;
   private readonly spending: Spending<Op>;
 
-  /** All nodes are down, their disks empty. Throws `RangeError` for nodes that can't be told apart in the names of actions. */
+  /**
+   * Creates a cluster whose nodes are down and have empty disks. Throws `RangeError` if the node IDs are not unique or
+   * contain whitespace, `>` or `:`.
+   */
   constructor(system: System<V, Op>, options: WorldOptions<Op> = {}, from?: World<V, Op>) {
     this.system = system;
     this.options = options;
@@ -98,7 +133,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     checkRenamedMembers(system);
     resolveOptions('World', options, OPTION_NAMES);
     this.network = new Network(options.network ?? 'bag');
-    this.ledger = new Ledger(options.recordHistory ?? true);
+    this.ledger = new OperationLog(options.recordHistory ?? true);
     this.verdict = new Verdict(system.monitors ?? []);
     this.tampering = system.tamper === undefined ? null : new Tampering(system.tamper, options.seed ?? 0);
     this.spending = new Spending(options.budget);
@@ -106,26 +141,29 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     this.owned = new Set(system.nodes);
   }
 
-  /** Starts every node. Once, when the watcher is set. */
+  /** Starts every node. Call it once, after setting any watcher. */
   boot(): this {
     for (const id of this.nodes.keys()) this.restart(this.own(id));
     return this;
   }
 
-  // ---- What can happen ----
+  // ---- Actions ----
 
-  /** In a fixed order: node by node, then frames by id, then clients. */
+  /** Returns the enabled actions in a fixed order: by node, then frames by ID, then client requests. */
   enabled(): readonly SimAction[] {
     return this.verdict.broken === null ? enabledIn(this, this.spending) : [];
   }
 
-  /** Lets it happen. Throws `RangeError` for what can't. */
+  /** Performs the action. Throws `RangeError` if it is not enabled. */
   perform(action: SimAction): void {
     checkHas('action', action, 'type');
-    if (!this.tryPerform(action)) throw outOfRange('action', 'one that can happen now', action.id);
+    if (!this.tryPerform(action)) throw outOfRange('action', 'currently enabled', action.id);
   }
 
-  /** The same; false when it can't happen now. A crash leaves at most the whole flush, also where more records are named. */
+  /**
+   * Performs the action, or returns false if it is not enabled. A crash's `survivors` is capped at the size of the
+   * pending flush.
+   */
   tryPerform(action: SimAction): boolean {
     if (this.verdict.broken !== null) return false;
     switch (action.type) {
@@ -165,40 +203,40 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     }
   }
 
-  // ---- For schedulers that hold on to frames and nodes themselves ----
+  // ---- For schedulers that keep references to frames and nodes ----
 
-  /** Moves the time line forward. */
+  /** Advances virtual time. */
   advance(toUs: number): void {
     if (!(toUs >= this.now)) throw outOfRange('toUs', `${this.now} or more`, toUs);
     this.now = toUs;
   }
 
-  /** Whether its receiver is up and its link is whole. */
+  /** Returns whether the receiver is up and the link is not cut. */
   canDeliver({ from, to }: Frame): boolean {
     return this.nodes.get(to)?.isUp === true && !this.network.isCut(from, to);
   }
 
-  /** Whether the node is up and takes questions of clients. */
+  /** Returns whether the node is up and accepts client requests. */
   canAsk(id: NodeId): boolean {
     const { workload } = this.system;
     return workload !== undefined && this.nodes.get(id)?.isUp === true && acceptsClients(workload, id);
   }
 
-  /** Steps the receiver with what the frame says. Leaves the frame where it is. */
+  /** Passes the frame to its receiver without removing it from the network. */
   deliver({ from, to, bytes }: Frame): void {
     const node = this.own(to);
     if (!node.receive(from, bytes, this.now)) this.verdict.meet('a frame is refused');
     this.settle(node);
   }
 
-  /** As `ScheduledWorld.complete`. */
+  /** Completes pending work of the node. */
   complete(what: Owed, node: SimNode<V>): void {
     if (what === 'flushed') this.completeFlush(node);
     else if (what === 'applied') this.completeApply(node);
     else this.completeJob(node);
   }
 
-  /** The same with its bytes spoiled. */
+  /** Delivers a corrupted copy of the frame. */
   private garble({ from, to, bytes }: Frame, variant: number): void {
     const node = this.own(to);
     const isRefused = node.receiveGarbled(bytes, variant, from);
@@ -207,46 +245,47 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     this.settle(node);
   }
 
-  /** The flush in flight of this node completes. */
+  /** Completes the node's pending flush. */
   completeFlush(node: SimNode<V>): void {
     const mine = this.own(node.id);
     mine.completeFlush(this.now);
     this.settle(mine);
   }
 
-  /** The state machine of this node does what it was given. */
+  /** Completes the pending work of the node's state machine. */
   completeApply(node: SimNode<V>): void {
     const mine = this.own(node.id);
     mine.completeApply(this.now);
     this.settle(mine);
   }
 
-  /** The oldest thing that this node does about snapshots is done. */
+  /** Completes the node's oldest snapshot task. */
   completeJob(node: SimNode<V>): void {
     const mine = this.own(node.id);
     mine.completeJob(this.now);
     this.settle(mine);
   }
 
-  /** Steps `timeout` if the node's clock says that it is due. */
+  /** Fires the node's timer if it is due. */
   maybeTimeout(node: SimNode<V>): void {
     const mine = this.own(node.id);
     mine.timeout(this.now);
     this.settle(mine);
   }
 
-  /** The node's machine was suspended, and wakes up. */
+  /** Notifies the node that it has resumed from a system suspend. */
   stoodStill(node: SimNode<V>): void {
     const mine = this.own(node.id);
     mine.stoodStill(this.now);
     this.settle(mine);
   }
 
-  /** Throws `RangeError` for a system without a workload. */
+  /** Sends a client request to the node. Throws `RangeError` if the system has no workload. */
   ask(node: SimNode<V>, client: number, op: Op): void {
     const mine = this.own(node.id);
     const { workload } = this.system;
-    if (workload === undefined) throw outOfRange('action', 'one that this system has: it has no workload', 'ask');
+    if (workload === undefined)
+      throw outOfRange('action', 'something other than a client request, because the system has no workload', 'ask');
     const ref = mine.nextRef++;
     this.ledger.ask(ref, { node: mine.id, client, op });
     this.record(client, 'invoke', op, workload.describe(op).value);
@@ -255,7 +294,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     this.settle(mine);
   }
 
-  /** The node goes down; of its flush in flight so many records survive. */
+  /** Crashes the node. `survivors` records of the pending flush reach the disk. */
   crash(node: SimNode<V>, survivors: number, snapshotsSurvive: boolean = survivors > 0): void {
     const mine = this.own(node.id);
     mine.crash(Math.min(survivors, mine.disk.inFlight), snapshotsSurvive);
@@ -263,56 +302,59 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     this.verdict.observe({ type: 'crashed', node: mine.id });
   }
 
-  /** The node starts from what its disk holds; `as` is for the system to read. */
+  /** Restarts the node from its disk. `as` is passed to the system's `software` and `options`. */
   restart(node: SimNode<V>, as: string | null = null): void {
     const mine = this.own(node.id);
     mine.start(this.now, as);
     this.settle(mine);
   }
 
-  // ---- What has been ----
+  // ---- Results ----
 
-  /** The first invariant that was broken, or node that failed of itself. */
+  /** Returns the first invariant violation or unexpected node failure, or null. */
   violation(): Violation | null {
     return this.verdict.broken;
   }
 
-  /** Nothing has gone wrong for a while: what must be true of the system then, is. */
+  /** Runs the system's `checkAfterRecovery` and records any violation. */
   judgePeace(): void {
     const wrong = checkAfterRecovery(this.system, this);
     if (wrong !== null) this.verdict.broke(COMES_RIGHT, wrong);
   }
 
-  /** As `ScheduledWorld.tampered`. */
+  /** Number of frames that `tamper` changed or withheld. */
   get tampered(): number {
     return this.tampering?.count ?? 0;
   }
 
+  /** Returns the hit count of each coverage assertion. */
   sometimes(): Readonly<Record<string, number>> {
     return this.verdict.sometimes();
   }
 
-  /** The clients' operations and answers, in the order in which they happened. */
+  /** Returns the client history in chronological order. */
   history(): readonly HistoryEvent[] {
     return this.ledger.history();
   }
 
-  /** Costs little: nodes are shared until something happens to them, here or there. */
+  /** Returns an independent copy. This is cheap, because nodes are copied on write. */
   fork(): this {
     const copy = new World<V, Op>(this.system, this.options, this) as this;
     copy.now = this.now;
-    // A scheduler holds on to its nodes, so they stay its own; else nobody owns what both have.
+    // A watcher keeps references to this instance's nodes, so the fork copies them now. Otherwise both sides copy on
+    // write.
     if (this.watcher !== null) for (const id of this.nodes.keys()) copy.own(id);
     else this.owned.clear();
     return copy;
   }
 
+  /** Returns a string that identifies the state. `rename` maps node IDs for symmetry reduction. */
   fingerprint(rename?: Rename): string {
     const name: Rename = rename ?? asItIs;
     const nodes = [...this.nodes.values()].map((node) => `${name(node.id)}=${node.fingerprint(this.now, rename)}`);
     const frames = this.network.inOrder().map((frame) => this.describe(frame, name));
     const cuts = this.network.cutLinks().map((link) => link.split('>').map(name).join('>'));
-    // Under other names they come in another order, and that must not show.
+    // Renaming changes the order, which must not affect the result.
     if (rename !== undefined) for (const list of [nodes, frames, cuts]) list.sort();
     return [
       ...nodes,
@@ -332,7 +374,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     return digest.text();
   }
 
-  /** A frame's message, for fingerprints. It is decoded once for each set of bytes and names, and once for each sealed frame. */
+  /** Returns a frame's fingerprint. It is cached per payload and renaming, or per frame if frames are sealed. */
   private describe(frame: Frame, rename: Rename): string {
     const { from, to, bytes } = frame;
     const said = this.system.guard === undefined ? bytes : frame;
@@ -349,7 +391,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     return this.system.protocol.fingerprintMessage(message.said, rename);
   }
 
-  /** A frame's message as its receiver reads it; null for a frame that can't be read. */
+  /** Authenticates and decodes a frame as its receiver would. Returns null if that fails. */
   read({ from, to, bytes }: Frame): { readonly said: V['message'] } | null {
     try {
       const opened = this.nodes.get(to)!.open(from, bytes);
@@ -359,7 +401,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     }
   }
 
-  /** The node as this world's own to change: whoever names it may hold one that a fork has, too. */
+  /** Returns the node for modification, after copying it if a fork shares it. */
   private own(id: NodeId): SimNode<V> {
     const node = this.nodes.get(id)!;
     if (this.owned.size === this.nodes.size || this.owned.has(id)) return node;
@@ -369,7 +411,7 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
     return mine;
   }
 
-  /** Something has happened to a node: in a fused world what it led to is completed at once. */
+  /** Completes pending work if `fused` is set, and reports an unexpected node failure. */
   private settle(node: SimNode<V>): void {
     const { fused = false } = this.options;
     while (fused !== false && node.isUp) {
@@ -433,10 +475,10 @@ export class World<V extends Vocabulary, Op = unknown> implements WorldFace<SimA
   }
 }
 
-/** The invariant that `checkAfterRecovery` speaks for. */
+/** The invariant name under which `checkAfterRecovery` failures are reported. */
 export const COMES_RIGHT = 'it comes right again when faults end';
 
-/** Throws `RangeError` for nodes that can't be told apart in the names of actions. */
+/** Throws `RangeError` if the node IDs would be ambiguous in action IDs. */
 export function checkNodes(nodes: readonly NodeId[]): void {
   if (nodes.length === 0) throw outOfRange('nodes', 'one or more', 0);
   if (new Set(nodes).size < nodes.length) throw outOfRange('nodes', 'all different', nodes.join(' '));

@@ -58,7 +58,7 @@ describe('a seed', () => {
     expect(reportOf({ ...FINE, end: 'events' }).discounted).toMatch(/too many events/);
   });
 
-  test('that breaks something counts in any case', () => {
+  test('always counts if it finds a violation', () => {
     const violation = { invariant: 'x', detail: 'y' };
     expect(reportOf({ ...FINE, acknowledged: 0, faults: {}, violation, end: 'violation' })).toMatchObject({
       violation,
@@ -66,7 +66,7 @@ describe('a seed', () => {
     });
   });
 
-  test('is judged by what clients saw: illegal is a violation, unknown proves nothing, ok is ok', () => {
+  test('has its history checked: illegal is a violation, and unknown does not count', () => {
     const seen: unknown[] = [];
     expect(reportOf(FINE, (history) => ({ verdict: seen.push(history) > 0 ? 'ok' : 'illegal' })).violation).toBeNull();
     expect(seen).toEqual([FINE.history]);
@@ -90,7 +90,7 @@ describe('a batch', () => {
   };
   const fine = reportOf(FINE);
 
-  test('adds up, in any order', () => {
+  test('has the same totals in any order', () => {
     const other = reportOf({ ...FINE, seed: 2, acknowledged: 5, faults: { crash: 3 } });
     const totals = summaryOf(fine, other).totals();
     expect(totals).toEqual(summaryOf(other, fine).totals());
@@ -106,25 +106,25 @@ describe('a batch', () => {
     });
   });
 
-  test('proves nothing when no seed counts, or something never happened that should', () => {
+  test('proves nothing if no seed counts or a coverage assertion is never hit', () => {
     expect(summaryOf().totals().outcome).toBe('nothing-proven');
     expect(summaryOf(reportOf({ ...FINE, acknowledged: 1 })).totals().outcome).toBe('nothing-proven');
     const without = reportOf({ ...FINE, sometimes: { 'a node is elected': 2, 'a vote is split': 0 } });
     const totals = summaryOf(without).totals();
     expect(totals).toMatchObject({ outcome: 'nothing-proven', never: ['a vote is split'] });
-    expect(summaryLines(totals).at(-1)).toMatch(/never was it so that a vote is split/);
+    expect(summaryLines(totals).at(-1)).toMatch(/the coverage assertion "a vote is split" was never hit/);
     const once = reportOf({ ...FINE, sometimes: { 'a vote is split': 1 } });
     expect(summaryOf(without, once).totals().outcome).toBe('held');
   });
 
-  test('is broken by one seed', () => {
+  test('fails if one seed fails', () => {
     const violation = { invariant: 'x', detail: 'y' };
     const totals = summaryOf(fine, reportOf({ ...FINE, seed: 9, violation })).totals();
     expect(totals).toMatchObject({ outcome: 'broken', violations: [{ seed: 9, invariant: 'x', detail: 'y' }] });
     expect(summaryLines(totals).at(-1)).toBe('violations    1: x (1)');
   });
 
-  test('is told in a line each: seeds, operations, faults by kind, what happens sometimes, virtual time, events', () => {
+  test('is summarized as lines for seeds, operations, faults, coverage, virtual time and events', () => {
     const lines = summaryLines(summaryOf({ ...fine, virtualUs: 90_000_000, events: 5_000 }).totals(), 2_000);
     expect(lines).toEqual([
       'seeds         1 (gentle 1), 1 of them count',
@@ -139,7 +139,7 @@ describe('a batch', () => {
 });
 
 describe('simulateSeeds', () => {
-  test('ends with the first seed that breaks something, which comes shrunk and with the call that shows it again', () => {
+  test('stops at the first failing seed, and returns the shrunk run and the call that reproduces it', () => {
     const { totals, failure } = simulateSeeds(lockByClock, { ...OPTIONS, seeds: 40 });
     expect(totals.outcome).toBe('broken');
     expect(totals.seeds).toBe(failure!.seed);
@@ -151,7 +151,7 @@ describe('simulateSeeds', () => {
     expect(again(simulate, lockByClock).violation).toEqual(failure!.violation);
   });
 
-  test('says how far it is, and stops between seeds when told to', () => {
+  test('reports progress, and stops between seeds when aborted', () => {
     const control = new AbortController();
     const seen: number[] = [];
     const { totals } = simulateSeeds(lock, {
@@ -168,7 +168,7 @@ describe('simulateSeeds', () => {
     expect({ seen, seeds: totals.seeds }).toEqual({ seen: [1, 2], seeds: 2 });
   });
 
-  test('takes a judge, whose verdict is shrunk too', () => {
+  test('shrinks a failure that the history checker finds', () => {
     const judge: Judge = (history) => {
       const writes = history.filter(({ type }) => type === 'ok').length;
       return writes < 2 ? { verdict: 'ok' } : { verdict: 'illegal', detail: `${writes} writes` };
@@ -180,22 +180,22 @@ describe('simulateSeeds', () => {
     expect(judge(replay(lock, failure!.run).world.history()).verdict).toBe('illegal');
   });
 
-  test('whose judge would see no history is refused', () => {
+  test('rejects a history checker if the history is not recorded', () => {
     const judge: Judge = () => ({ verdict: 'ok' });
     expect(() => simulateSeeds(lock, { ...OPTIONS, judge, recordHistory: false })).toThrow(
       /^recordHistory must be true/,
     );
   });
 
-  test('of a system that breaks something once and not again says so', () => {
+  test('throws if a failure is not reproducible', () => {
     let starts = 0;
     const system: typeof lock = { ...lock, checkAfterRecovery: () => (starts++ === 0 ? 'only once' : null) };
     expect(() => simulateSeeds(system, { ...OPTIONS, operations: 1 })).toThrow(
-      /^seed 1 broke .* not drawn from the seed/,
+      /^seed 1 violated .* is nondeterministic/,
     );
   });
 
-  test('of services is awaited, and says the same', async () => {
+  test('has an asynchronous equivalent for services', async () => {
     const brief = { operations: 40, maxUs: 8_000_000, seeds: 12, minimumActivity: { acknowledged: 5, faultKinds: 0 } };
     expect((await simulateServiceSeeds(counterSystem(), { ...brief, seeds: 2 })).totals.seeds).toBe(2);
     const { failure } = await simulateServiceSeeds(counterSystem(true), brief);
@@ -209,15 +209,15 @@ describe('simulateSeeds', () => {
     [{ seeds: 0 }, 'seeds'],
     [{ seeds: 1.5 }, 'seeds'],
     [{ from: -1 }, 'from'],
-  ])('refuses %j', (options, name) => {
+  ])('rejects %j', (options, name) => {
     expect(() => simulateSeeds(lock, options)).toThrow(new RegExp(`^${name} must be a whole number`));
   });
 });
 
-describe('profiles of one sort', () => {
+describe('selected profiles', () => {
   const draw = { seed: 7, scaleUs: 100_000, tolerated: { wipe: 1, rot: 1 } };
 
-  test('have the name that was asked for, and are the seed’s own where that fits', () => {
+  test("have the requested name, and match the seed's own profile if it qualifies", () => {
     for (let seed = 1; seed <= 30; seed++) {
       const own = simulate(lock, { ...OPTIONS, seed, operations: 1 }).profile;
       const { tolerated } = OPTIONS;
@@ -229,7 +229,7 @@ describe('profiles of one sort', () => {
     }
   });
 
-  test('have one kind of fault alone, for every kind that there is; or none', () => {
+  test('can contain any single kind of fault, or none', () => {
     expect(faultKinds().length).toBeGreaterThan(8);
     for (const kind of faultKinds()) {
       const found = profileAlone(draw, kind);
@@ -239,7 +239,7 @@ describe('profiles of one sort', () => {
     expect(faultKinds().filter((each) => hasKind(profileAlone(draw, null)!, each))).toEqual([]);
   });
 
-  test('are not there for what a protocol does not promise to survive', () => {
+  test('are null for a fault that is not tolerated', () => {
     expect(profileAlone({ ...draw, tolerated: { crash: false } }, 'crash')).toBeNull();
   });
 });
@@ -247,7 +247,7 @@ describe('profiles of one sort', () => {
 describe('a system module', () => {
   const module = { system: pingCounter, variants, options: pingOptions, show };
 
-  test('is what an example exports', () => {
+  test('accepts the exports of an example', () => {
     expect(readSystemModule(module)).toBe(module);
     expect(systemNamed(module, null)).toBe(pingCounter);
     expect(systemNamed(module, 'hasty')).toBe(variants['hasty']);
@@ -264,17 +264,17 @@ describe('a system module', () => {
     [{ ...module, judge: 'yes' }, /^judge must be a function/],
     [{ ...module, minimumActivity: 200 }, /^minimumActivity must be/],
     [{ ...module, show: null }, /^show must be/],
-  ])('that lacks something is refused with the name of the export: %#', (exported, message) => {
+  ])('names an invalid export: %#', (exported, message) => {
     expect(() => readSystemModule(exported)).toThrow(message);
   });
 
-  test('has no variant but its own', () => {
+  test('rejects an unknown variant', () => {
     expect(() => systemNamed(module, 'toString')).toThrow(/^variant must be one of forgetful, hasty/);
     expect(() => systemNamed({ system: lock }, 'x')).toThrow(/^variant must be none/);
   });
 });
 
-test('a run with a node that lies is the same as a trace, and as a test', () => {
+test('a run with a Byzantine node is reproduced by its trace and its generated test', () => {
   const gossip: Plain<null, number, string> = {
     name: 'gossip',
     nodes: ['a', 'b'],
@@ -310,7 +310,7 @@ test('a run with a node that lies is the same as a trace, and as a test', () => 
   expect(toTestSource(run, { from: './system.js' })).toContain(`    seed: ${seed},\n`);
 });
 
-test('a run as a test is a program that fails with the run’s own violation', async () => {
+test('a generated test fails with the violation of its run', async () => {
   const text = toTestSource(RUN, { from: './system.js', system: "variants['by-clock']" });
   await expect(text).toMatchFileSnapshot('golden/ready-test.txt');
   const body = text.replaceAll(/^import .*$/gm, '').replaceAll(/ as \[at: number, action: string\]\[\]/g, '');

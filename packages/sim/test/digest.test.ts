@@ -9,7 +9,7 @@ const digest = (feed: (digest: Digest) => void): string => {
 
 describe('a digest', () => {
   // Frozen: saved runs name their frames by it, so another value would make old runs unreadable.
-  test('is the same for ever', () => {
+  test('matches its fixed vectors', () => {
     expect(digest(() => undefined)).toBe('7f4a7c159e3779b9');
     expect(digestOf(new Uint8Array(0))).toBe('c10e8ce4');
     expect(digestOf(Uint8Array.of(1, 2, 3, 4, 5))).toBe('79f568ef');
@@ -17,7 +17,7 @@ describe('a digest', () => {
     expect(digest((made) => made.number(2 ** 40 + 1))).toBe('818a265d21eb7d71');
   });
 
-  test('tells apart what differs in length, order, sign or above 32 bits', () => {
+  test('distinguishes length, order, sign and the bits above 32', () => {
     const strings = ['', '\0', 'ab', 'ba'].map((text) => digest((made) => made.string(text)));
     const bytes = [[], [0], [0, 0], [0, 0, 0, 0]].map((each) => digest((made) => made.bytes(Uint8Array.from(each))));
     const values = [0, 1, -1, 2 ** 32 - 1, 2 ** 32, 2 ** 32 + 1, 2 ** 52, -(2 ** 40)];
@@ -25,13 +25,13 @@ describe('a digest', () => {
     for (const texts of [strings, bytes, numbers]) expect(new Set(texts).size).toBe(texts.length);
   });
 
-  test('of 20,000 short messages hardly two agree', () => {
+  test('rarely collides on 20,000 short messages', () => {
     const seen = new Set<string>();
     for (let i = 0; i < 20_000; i++) seen.add(digestOf(Uint8Array.of(1, i & 3, i >> 2, i >> 10, 0)));
     expect(seen.size).toBeGreaterThan(19_990);
   });
 
-  test('a clone goes on apart', () => {
+  test('is independent of its clone', () => {
     const first = new Digest();
     first.string('a');
     const second = first.clone();

@@ -5,7 +5,7 @@ import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
 import { paxos } from './systems/paxos.js';
 
-test('Paxos of the simulated worlds decides over the driver, with one of three nodes stopped', async () => {
+test('the simulated Paxos also decides on a real driver, with one of three nodes stopped', async () => {
   const network = memoryNetwork();
   const [n1, n2] = await Promise.all(
     ['n1', 'n2'].map((id) =>

@@ -1,10 +1,10 @@
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { Agenda } from '../src/event-queue.js';
+import { EventQueue } from '../src/event-queue.js';
 
-test('what is due comes in the order of a sorted list, equals in the order in which they were entered', () => {
+test('items come out in time order, with ties in insertion order', () => {
   const random = seededRandom(3);
-  const agenda = new Agenda<number>();
+  const agenda = new EventQueue<number>();
   const list: { at: number; item: number }[] = [];
   for (let item = 0; item < 3_000; item++) {
     if (list.length > 0 && below(random, 5) < 2) {

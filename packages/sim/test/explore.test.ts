@@ -14,23 +14,23 @@ describe('exploration', () => {
     [lockByClock.name, lockByClock, 12],
     [primaryBackupHasty.name, primaryBackupHasty, 3],
     [twoPhaseForgetful.name, twoPhaseForgetful, 14],
-  ])('refutes %s, by a shortest way', (_name, system, steps) => {
+  ])('refutes %s with a shortest counterexample', (_name, system, steps) => {
     const { violation } = exploreSystem(system, { maxStates: 20_000 });
     expect(violation?.path).toHaveLength(steps);
   });
 
-  test('refutes paxos-without-promise where flushes take no time, depth first: breadth first it is far', () => {
+  test('refutes paxos-without-promise by depth-first search with instant flushes', () => {
     const { violation } = exploreSystem(paxosWithoutPromise, { fused: true, order: 'depth', maxStates: 20_000 });
     expect(violation?.invariant).toBe('one value is chosen');
   });
 
-  more('refutes register-1-2, where flushes take no time: the read asks nobody but itself', () => {
+  more('refutes register-1-2 with instant flushes, because reads are local', () => {
     const { violation } = exploreSystem(registerWithoutOverlap, { fused: true, maxStates: 20_000 });
     expect(violation).toMatchObject({ invariant: 'who asks later sees no less' });
     expect(violation?.path).toHaveLength(10);
   });
 
-  test('finds nothing in all states of two-phase commit with one crash, nor of a primary and its backup', () => {
+  test('finds no violation in two-phase commit with one crash, or in primary-backup', () => {
     for (const system of [twoPhase, primaryBackup]) {
       const { violation, isComplete, sometimes } = exploreSystem(system, { maxStates: 20_000 });
       expect({ violation, isComplete }).toEqual({ violation: null, isComplete: true });
@@ -38,15 +38,12 @@ describe('exploration', () => {
     }
   });
 
-  more(
-    'finds nothing in all states of the lock, where flushes take no time; of Paxos and the register: `explore.long.ts`',
-    () => {
-      const { violation, isComplete, states } = exploreSystem(lock, { fused: true, maxStates: 20_000 });
-      expect({ violation, isComplete, states }).toEqual({ violation: null, isComplete: true, states: 1_649 });
-    },
-  );
+  more('finds no violation in the lock with instant flushes', () => {
+    const { violation, isComplete, states } = exploreSystem(lock, { fused: true, maxStates: 20_000 });
+    expect({ violation, isComplete, states }).toEqual({ violation: null, isComplete: true, states: 1_649 });
+  });
 
-  test('finds a way that a world without a budget replays', () => {
+  test('finds a counterexample that replays without a budget', () => {
     const path = exploreSystem(primaryBackupHasty, { maxStates: 20_000 }).violation!.path;
     const actions = path.map((id) => [0, id] as const);
     expect(replay(primaryBackupHasty, { options: { fused: false, clocks: {} }, actions }).violation).not.toBeNull();

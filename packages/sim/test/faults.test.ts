@@ -25,7 +25,7 @@ import { scriptedSystem } from './scripted.js';
 const often: Recurring = { everyUs: [50_000, 150_000], forUs: [20_000, 200_000] };
 const BRIEF = { operations: 1_000, maxUs: 3_000_000, recoveryUs: 2_000_000, clients: 4, seed: 5, record: true };
 
-describe('a fault alone', () => {
+describe('a single kind of fault', () => {
   test.each([
     ['stalled link', { stalledLink: often }, ['stalled link']],
     // All that is sent to a node and by it comes late, in peace at the latest.
@@ -45,7 +45,7 @@ describe('a fault alone', () => {
       ['pause', 'crash', 'crash of a paused node'],
     ],
   ] as [string, Partial<Profile>, string[]][])(
-    '%s: it comes, is counted, undone, and replays',
+    '%s occurs, is counted, is reverted and replays',
     (kind, rates, kinds) => {
       const simulation = new Simulation(randomPings, { ...BRIEF, profile: { ...NO_FAULTS, ...rates } });
       const result = simulation.run();
@@ -61,13 +61,13 @@ describe('a fault alone', () => {
     },
   );
 
-  test('is the same run whether or not it is recorded, frames that are garbled included', () => {
+  test('gives the same run with and without recording, including corrupted frames', () => {
     const profile = { ...NO_FAULTS, garbleOneIn: 10, stalledLink: often };
     const { traceHash, events } = simulate(randomPings, { ...BRIEF, profile });
     expect(simulate(randomPings, { ...BRIEF, profile, record: false })).toMatchObject({ traceHash, events });
   });
 
-  test('what a failed flush could not write is there after the restart in some cases', () => {
+  test('records of a failed flush sometimes survive the restart', () => {
     const profile = { ...NO_FAULTS, ioError: { everyUs: [5_000, 20_000], forUs: [1, 1] } as const };
     const { actions } = simulate(scriptedSystem([{ type: 'persist', id: 1, writes: ['x'] }]), { ...BRIEF, profile });
     const left = actions.flatMap(({ action }) => (action.type === 'crash' ? action.survivors : []));
@@ -75,7 +75,7 @@ describe('a fault alone', () => {
     expect(new Set(left.map((survivors) => survivors > 0)).size).toBe(2);
   });
 
-  test('who is away in peace stays away, also when its disk failed a moment before', () => {
+  test('a node marked `away` stays down in the recovery phase, even after an I/O error', () => {
     const profile = { ...NO_FAULTS, away: 1, ioError: { everyUs: [1_000, 20_000], forUs: [1, 1] } as const };
     const system = scriptedSystem([{ type: 'persist', id: 1, writes: ['x'] }]);
     for (let seed = 1; seed <= 40; seed++) {
@@ -86,7 +86,7 @@ describe('a fault alone', () => {
     }
   });
 
-  test('disks are lost at so many nodes and no others', () => {
+  test('disk loss affects only the configured number of nodes', () => {
     const profile = { ...NO_FAULTS, wipe: { ...often, nodes: 1 }, rot: { ...often, nodes: 1 } };
     const quiet = { ...randomPings, monitors: [] };
     const { actions } = simulate(quiet, { ...BRIEF, profile });
@@ -101,7 +101,7 @@ describe('a fault alone', () => {
 describe('profiles', () => {
   const draw = (seed: number, tolerated = {}): Profile => drawProfile(seededRandom(seed), 100_000, tolerated);
 
-  test('draw each of them in some seeds; wipes and rot only where they are survived', () => {
+  test('contain each fault in some seeds, and wipes and corruption only if tolerated', () => {
     const met: Record<string, number> = {};
     for (let seed = 0; seed < 200; seed++)
       for (const [name, value] of Object.entries(draw(seed, { wipe: 1, rot: 2 })))
@@ -112,7 +112,7 @@ describe('profiles', () => {
     for (let seed = 0; seed < 50; seed++) expect(draw(seed, { garbled: false }).garbleOneIn).toBe(0);
   });
 
-  test('draw each from a stream of its own: what is survived beside it changes nothing else', () => {
+  test('use a separate random stream per fault, so tolerating one does not change the others', () => {
     for (let seed = 0; seed < 50; seed++)
       expect({ ...draw(seed, { wipe: 1, rot: 1 }), wipe: null, rot: null }).toEqual(draw(seed));
   });
@@ -121,7 +121,7 @@ describe('profiles', () => {
 describe('mixes', () => {
   const mixes: readonly Partial<Profile>[] = [{ crash: often, latencyUs: [1, 2] }, { rot: { ...often, nodes: 1 } }];
 
-  test('of a system are laid over what a seed draws, each over some', () => {
+  test('override the generated profile, each in some seeds', () => {
     const met = new Set<number>();
     for (let seed = 0; seed < 20; seed++) {
       const drawn = drawProfile(seededRandom(seed), 100_000);
@@ -136,7 +136,7 @@ describe('mixes', () => {
   });
 });
 
-test('a node that stays away is down for good, while the others are left in peace', () => {
+test('can keep a node down during the recovery phase', () => {
   const simulation = new Simulation(randomPings, { ...BRIEF, profile: { ...NO_FAULTS, away: 1 } });
   const { end, faults, options, actions, finalDigest, virtualUs } = simulation.run();
   expect({ end, faults }).toEqual({ end: 'peace', faults: { 'away for good': 1 } });
@@ -166,7 +166,7 @@ test('clients know when faults have ended', () => {
 });
 
 describe('a link', () => {
-  test('that is narrow sends one frame after the other, and loses what its queue can’t hold', () => {
+  test('with limited bandwidth sends frames sequentially and drops them when its queue is full', () => {
     const links = new Links({ bytesPerSecond: 1_000, queueBytes: 250 });
     expect(links.delayUs('a', 'b', 100, 0)).toBe(100_000);
     expect(links.delayUs('a', 'b', 100, 0)).toBe(200_000);
@@ -179,7 +179,7 @@ describe('a link', () => {
     expect(links.delayUs('a', 'b', 100, 200_000)).toBe(0);
   });
 
-  test('that stands still holds what comes, in order, and no other does; one that is slow is so for a while', () => {
+  test('buffers frames in order while stalled, and is slow only temporarily', () => {
     const links = new Links<number>(null);
     expect([links.stall('a', 'b'), links.stall('a', 'b')]).toEqual([true, false]);
     expect([links.holds('a', 'b', 1), links.holds('b', 'a', 2), links.holds('a', 'b', 3)]).toEqual([true, false, true]);
@@ -193,10 +193,10 @@ describe('a link', () => {
   });
 });
 
-describe('a garbled frame', () => {
+describe('a corrupted frame', () => {
   const asked = () => play(world(), ...ELECT_N1.slice(0, 2));
 
-  test('is other bytes, in every way the same for the same variant', () => {
+  test('differs from the original, and is deterministic per variant', () => {
     for (const bytes of [new Uint8Array(0), Uint8Array.of(7), Uint8Array.from({ length: 40 }, (_, i) => i)])
       for (let variant = 0; variant < 500; variant++) {
         const spoiled = garbled(bytes, variant);
@@ -205,7 +205,7 @@ describe('a garbled frame', () => {
       }
   });
 
-  test('is refused by who decodes it, counted, and goes no further', () => {
+  test('is rejected by the decoder, counted and dropped', () => {
     const seen: Record<string, number> = {};
     for (let variant = 0; variant < 40; variant++) {
       const on = asked();
@@ -221,7 +221,7 @@ describe('a garbled frame', () => {
     expect(seen['a garbled frame is refused']).toBeGreaterThan(20);
   });
 
-  test('that a decoder takes with anything but a DecodeError is a fault of the decoder', () => {
+  test('fails the node if the decoder throws anything but a DecodeError', () => {
     const protocol = {
       ...pings.protocol,
       decodeMessage: (): never => {
@@ -235,10 +235,10 @@ describe('a garbled frame', () => {
   });
 });
 
-describe('a node that lies', () => {
+describe('a Byzantine node', () => {
   const lying = (tamper: Tamper): System<never> => ({ ...randomPings, tamper }) as never;
 
-  test('holds back, alters and says again, under its own name and to whom it likes', () => {
+  test('can withhold, alter, replay and redirect frames under its own name', () => {
     const on = play(
       world(
         {},
@@ -260,7 +260,7 @@ describe('a node that lies', () => {
     expect(world({}, pings).fingerprint()).not.toBe(world({}, lying((_, said) => [said]) as never).fingerprint());
   });
 
-  test('remembers what was said in its own world, and not what a fork said', () => {
+  test('remembers its own frames, but not those of a fork', () => {
     let heard: string[] = [];
     const remembering: Tamper = (from, said, _random, earlier) => {
       heard.push(`${from}>${said.to} after ${earlier.map(({ to }) => to).join()}`);
@@ -278,7 +278,7 @@ describe('a node that lies', () => {
     expect(goOn(second)).toEqual(story);
   });
 
-  test('is counted, lies alike in a replay, and is shrunk like any other', () => {
+  test('is counted, behaves identically in a replay, and can be shrunk', () => {
     const votesForAll: Tamper = (from, said, random, earlier) =>
       from === 'n2' && random.a % 4 === 0 ? [...earlier.slice(-3), said] : [said];
     const system = lying(votesForAll);

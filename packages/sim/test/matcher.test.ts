@@ -18,12 +18,12 @@ function messageOf(does: () => void): string {
 }
 
 describe('toHoldUp', () => {
-  test('passes for seeds that hold, and for one simulation that does', () => {
+  test('passes for a successful batch or simulation', () => {
     expect(simulateSeeds(lock, BRIEF)).toHoldUp();
     expect(simulate(lock, { ...OPTIONS, seed: 1 })).toHoldUp();
   });
 
-  test('fails with the seed, the call that shows it again, the shrunk test and the sums', () => {
+  test('fails with the seed, the reproducing call, the shrunk test and the totals', () => {
     const result = simulateSeeds(lockByClock, { ...OPTIONS, seeds: 40 });
     const message = messageOf(() => expect(result).toHoldUp());
     const seed = result.failure!.seed;
@@ -34,25 +34,25 @@ describe('toHoldUp', () => {
     expect(message).toMatch(/^operations {4}\d+ acknowledged/m);
   });
 
-  test('fails for seeds that prove nothing, and says what is missing', () => {
+  test('fails for a batch that proves nothing, and reports what is missing', () => {
     const few = simulateSeeds(lock, { ...OPTIONS, seeds: 1 });
     expect(messageOf(() => expect(few).toHoldUp())).toContain('Nothing is proven: no seed counts.');
     const never = { ...lock, monitors: [{ name: 'm', init: 0, sometimes: ['it snows'], observe: (n: number) => n }] };
     expect(messageOf(() => expect(simulateSeeds(never, BRIEF)).toHoldUp())).toContain('it snows');
   });
 
-  test('fails for a simulation that breaks something, or never comes to peace', () => {
+  test('fails for a simulation with a violation or without a completed recovery phase', () => {
     const dark = { ...lock, checkAfterRecovery: () => 'dark' };
     const message = messageOf(() => expect(simulate(dark, { ...OPTIONS, profile: NO_FAULTS, seed: 6 })).toHoldUp());
-    expect(message).toMatch(/^Seed 6: it comes right again when faults end\n {2}dark\nTo see it short: shrink\(/);
+    expect(message).toMatch(/^Seed 6: it comes right again when faults end\n {2}dark\nTo shrink the run: shrink\(/);
     const cut = simulate(lock, { ...OPTIONS, seed: 6, maxEvents: 50 });
-    expect(messageOf(() => expect(cut).toHoldUp())).toMatch(/never came to peace/);
+    expect(messageOf(() => expect(cut).toHoldUp())).toMatch(/before the recovery phase ended/);
   });
 
-  test('can be turned round, and is for nothing else', () => {
+  test('can be negated, and rejects other values', () => {
     expect(simulate(lock, { ...OPTIONS, seed: 6, maxEvents: 50 })).not.toHoldUp();
     expect(messageOf(() => expect(simulateSeeds(lock, BRIEF)).not.toHoldUp())).toMatch(/^seeds {9}3/);
     for (const other of [7, null, {}, 'x'])
-      expect(() => expect(other).toHoldUp()).toThrow(/^toHoldUp is for what simulate or simulateSeeds gives/);
+      expect(() => expect(other).toHoldUp()).toThrow(/^toHoldUp expects the result of simulate or simulateSeeds/);
   });
 });

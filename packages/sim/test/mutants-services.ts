@@ -8,7 +8,7 @@ const FAULTS = ['test/faults.test.ts'];
 export const mutants: readonly Mutant[] = [
   {
     id: 'S30',
-    sentence: 'Timers of a dead life still fire.',
+    sentence: 'Timers of a crashed process still fire.',
     file: 'src/service/clock.ts',
     find: 'if (this.endedAt === null) this.timers.add(timer.atMs, timer);',
     replace: 'this.timers.add(timer.atMs, timer);\n    if (this.endedAt !== null) run();',
@@ -16,7 +16,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S31',
-    sentence: 'A dead life writes on the disk of the next one.',
+    sentence: 'A crashed process writes to the disk of its successor.',
     file: 'src/service/node.ts',
     find: '    this.disk = this.disk.clone();\n',
     replace: '',
@@ -24,7 +24,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S32',
-    sentence: 'A dead life still sends.',
+    sentence: 'A crashed process still sends.',
     file: 'src/service/life.ts',
     find: '    this.transport.end();\n',
     replace: '',
@@ -32,7 +32,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S33',
-    sentence: 'A dead life still tells invariants.',
+    sentence: 'A crashed process still notifies invariants.',
     file: 'src/service/life.ts',
     find: 'if (!this.isOver) host.noted(what, value);',
     replace: 'host.noted(what, value);',
@@ -40,7 +40,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S34',
-    sentence: 'Each life draws the same random numbers.',
+    sentence: 'Each start gets the same random numbers.',
     file: 'src/service/life.ts',
     find: '`service ${id} ${life}`',
     replace: '`service ${id}`',
@@ -56,7 +56,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S36',
-    sentence: 'What was sent to a node reaches its next life.',
+    sentence: 'Frames sent before a crash reach the restarted node.',
     file: 'src/network.ts',
     find: 'if (frame.to === to) this.drop(frame.id);',
     replace: 'if (frame.to === "") this.drop(frame.id);',
@@ -64,7 +64,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S37',
-    sentence: 'A schedule delivers what is on its way no more.',
+    sentence: 'The scheduler delivers a frame that is no longer in flight.',
     file: 'src/service/world.ts',
     find: 'this.network.get(id)?.number !== number || ',
     replace: '',
@@ -72,7 +72,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S38',
-    sentence: 'A service that catches the error has called a real timer unseen.',
+    sentence: 'A call to a real timer goes undetected if the service catches the error.',
     file: 'src/service/sandbox.ts',
     find: '  inside.caught(error);\n',
     replace: '',
@@ -80,7 +80,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S39',
-    sentence: 'Other code of the process is taken for the service’s.',
+    sentence: 'Unrelated code in the process is attributed to the service.',
     file: 'src/service/sandbox.ts',
     find: 'function leave(): void {\n  inside = null;',
     replace: 'function leave(): void {',
@@ -88,7 +88,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S40',
-    sentence: 'A rejection that nobody handles goes unseen.',
+    sentence: 'An unhandled rejection goes undetected.',
     file: 'src/service/sandbox.ts',
     find: 'if (last !== null) last.rejected(thrown);',
     replace: 'if (last !== null) return;',
@@ -96,7 +96,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S41',
-    sentence: 'Whoever decodes may throw what it likes.',
+    sentence: 'A decoder may throw any error.',
     file: 'src/sim-node.ts',
     find: '      this.failed(unreadable(error));\n',
     replace: '',
@@ -104,7 +104,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S42',
-    sentence: 'The queue of a narrow link has no end.',
+    sentence: 'The queue of a bandwidth-limited link is unbounded.',
     file: 'src/links.ts',
     find: '+ byteCount > queueBytes) return null;',
     replace: '+ byteCount > 1e9) return null;',
@@ -120,7 +120,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S44',
-    sentence: 'One that is paused never crashes.',
+    sentence: 'A paused node never crashes.',
     file: 'src/faults.ts',
     find: "const node = this.some(random, ({ isUp, state }) => isUp || state === 'paused');\n    return node !== null && this.crashFor",
     replace: 'const node = this.someUp(random);\n    return node !== null && this.crashFor',
@@ -128,7 +128,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S45',
-    sentence: 'Frames are garbled where nobody has promised to notice.',
+    sentence: 'Frames are corrupted although corruption is not tolerated.',
     file: 'src/profile.ts',
     find: 'return chance(draws, 0.3) && garbled ? often : 0;',
     replace: 'return chance(draws, 0.3) ? often : 0;',
@@ -136,7 +136,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S46',
-    sentence: 'What a node lies is not counted.',
+    sentence: 'Tampered frames are not counted.',
     file: 'src/tamper.ts',
     find: 'if (out.length !== 1 || out[0] !== said) this.count++;',
     replace: '',

@@ -10,7 +10,7 @@ const SHRINK = ['test/shrink.test.ts'];
 export const mutants: readonly Mutant[] = [
   {
     id: 'S1',
-    sentence: 'What is in flight when a node crashes is on its disk all the same.',
+    sentence: 'A pending flush always survives a crash.',
     file: 'src/sim-node.ts',
     find: 'this.disk.crash({ survivors, snapshotsSurvive });',
     replace: 'this.disk.crash({ survivors: this.disk.inFlight, snapshotsSurvive });',
@@ -26,7 +26,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S3',
-    sentence: 'The origin of a fork still changes in place what both have.',
+    sentence: 'The origin of a fork modifies shared nodes in place.',
     file: 'src/world.ts',
     find: 'else this.owned.clear();',
     replace: '',
@@ -42,7 +42,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S5',
-    sentence: 'A fingerprint doesn’t say what is on the disk.',
+    sentence: 'The fingerprint omits the disk contents.',
     file: 'src/sim-node.ts',
     find: 'const disk = `${stored}${snapshots',
     replace: 'const disk = `${snapshots',
@@ -50,7 +50,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S6',
-    sentence: 'Fingerprints are kept although something happened.',
+    sentence: 'Cached fingerprints are not invalidated.',
     file: 'src/sim-node.ts',
     find: '  changed(): void {\n    this.known = null;',
     replace: '  changed(): void {',
@@ -58,7 +58,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S7',
-    sentence: 'Under other names frames stay in the order of the old ones.',
+    sentence: 'Frames are not re-sorted after renaming.',
     file: 'src/world.ts',
     find: 'for (const list of [nodes, frames, cuts]) list.sort();',
     replace: 'for (const list of [nodes, cuts]) list.sort();',
@@ -66,7 +66,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S8',
-    sentence: 'Two frames with one digest are taken for one.',
+    sentence: 'Two frames with the same digest are merged.',
     file: 'src/network.ts',
     find: 'if (isEqual(this.frames.get(id)!.bytes, bytes)) return null;',
     replace: 'return null;',
@@ -74,7 +74,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S9',
-    sentence: 'Of equal times the agenda takes any.',
+    sentence: 'The event queue breaks ties arbitrarily.',
     file: 'src/event-queue.ts',
     find: 'at < otherAt || (at === otherAt && order < otherOrder);',
     replace: 'at < otherAt || (at === otherAt && order > otherOrder);',
@@ -90,7 +90,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S11',
-    sentence: 'What a node began before it crashed completes in its next life.',
+    sentence: 'Work started before a crash completes after the restart.',
     file: 'src/node-lifecycle.ts',
     find: 'life.crashes++;',
     replace: '',
@@ -98,7 +98,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S12',
-    sentence: 'Faults go on in peace.',
+    sentence: 'Faults continue in the recovery phase.',
     file: 'src/schedule.ts',
     find: 'if (!this.isPeaceful) due.run();',
     replace: 'due.run();',
@@ -106,7 +106,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S13',
-    sentence: 'In peace a disk that fails keeps its node down for ever.',
+    sentence: 'A disk failure in the recovery phase keeps the node down.',
     file: 'src/faults.ts',
     find: 'repair(10_000,',
     replace: 'this.options.later(10_000,',
@@ -114,7 +114,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S14',
-    sentence: 'A client asks again under the name that still waits.',
+    sentence: 'A client that timed out reuses its process ID.',
     file: 'src/client-pool.ts',
     find: 'client.at = null;\n    this.rename(place);\n    return true;',
     replace: 'client.at = null;\n    return true;',
@@ -122,7 +122,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S15',
-    sentence: 'Shrinking takes a run that breaks another invariant.',
+    sentence: 'Shrinking accepts a run that violates a different invariant.',
     file: 'src/shrink.ts',
     find: 'if (violation?.invariant !== this.invariant) return false;',
     replace: 'if (violation === null) return false;',
@@ -146,7 +146,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S18',
-    sentence: 'Looking at a world finds the damage before the disk does.',
+    sentence: 'Computing a fingerprint detects corruption before the disk is opened.',
     file: 'src/sim-node.ts',
     find: 'this.disk.inspect()',
     replace: 'this.disk.load().records',
@@ -170,7 +170,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S21',
-    sentence: 'Who waits for an answer is no part of a fingerprint.',
+    sentence: 'The fingerprint omits pending operations.',
     file: 'src/world.ts',
     find: '      this.ledger.fingerprint(name),\n',
     replace: '',
@@ -178,7 +178,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S22',
-    sentence: 'A seed counts though hardly anything went wrong in it.',
+    sentence: 'A seed counts although too few kinds of fault occurred.',
     file: 'src/batch/seed-report.ts',
     find: 'return kinds < minimumActivity.faultKinds ?',
     replace: 'return kinds < 0 ?',
@@ -186,7 +186,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S23',
-    sentence: 'A batch holds though something never happened that should.',
+    sentence: 'A batch passes although a coverage assertion was never hit.',
     file: 'src/batch/summary.ts',
     find: 'counted === 0 || never.length > 0',
     replace: 'counted === 0',
@@ -194,7 +194,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S24',
-    sentence: 'A message brings no clock with it.',
+    sentence: 'A message does not carry its vector clock.',
     file: 'src/vector-clocks.ts',
     find: 'clock[id] = Math.max(count, clock[id] ?? 0);',
     replace: 'clock[id] = Math.max(0, clock[id] ?? 0);',
@@ -202,7 +202,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S25',
-    sentence: 'With one kind of fault alone the others come too.',
+    sentence: 'A single-fault profile also contains other faults.',
     file: 'src/batch/fault-kinds.ts',
     find: '{ ...found, ...off, name',
     replace: '{ ...found, name',
@@ -210,7 +210,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     id: 'S26',
-    sentence: 'The matcher takes a batch that proves nothing.',
+    sentence: 'The matcher accepts a batch that proves nothing.',
     file: 'src/vitest/matchers.ts',
     find: "pass: totals.outcome === 'held'",
     replace: "pass: totals.outcome !== 'broken'",

@@ -4,7 +4,7 @@ import { digestOf, Network } from '../src/index.js';
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 
 describe('frames in a bag', () => {
-  test('are there once each, under names that say link and bytes, and delivery takes them out', () => {
+  test('have IDs derived from link and bytes, and are removed on delivery', () => {
     const network = new Network('bag');
     const first = network.send('a', 'b', bytes(1), 'control')!;
     const second = network.send('a', 'b', bytes(1), 'control')!;
@@ -18,7 +18,7 @@ describe('frames in a bag', () => {
     expect(network.inOrder()).toEqual([second, other]);
   });
 
-  test('keep their names whatever happened to earlier ones', () => {
+  test('keep their IDs regardless of earlier frames', () => {
     const network = new Network('bag');
     const first = network.send('a', 'b', bytes(1), 'control')!;
     network.drop(first.id);
@@ -27,7 +27,7 @@ describe('frames in a bag', () => {
 });
 
 describe('frames in a set', () => {
-  test('are there for ever, and once', () => {
+  test('are stored once and survive delivery', () => {
     const network = new Network('set');
     const frame = network.send('a', 'b', bytes(1), 'control')!;
     expect(network.send('a', 'b', bytes(1), 'control')).toBeNull();
@@ -35,7 +35,7 @@ describe('frames in a set', () => {
     expect(network.get(frame.id)).toBe(frame);
   });
 
-  test('with one digest and other bytes are two', () => {
+  test('stay distinct if their digests collide', () => {
     // Found by trying.
     const [one, other] = [bytes(7, 225, 87, 1, 3, 1, 2), bytes(7, 119, 15, 1, 3, 1, 2)];
     expect(digestOf(one)).toBe(digestOf(other));
@@ -47,13 +47,13 @@ describe('frames in a set', () => {
   });
 });
 
-test('a frame without a name is its sender’s to hold', () => {
+test('an unnamed network does not store frames', () => {
   const network = new Network('unnamed');
   expect(network.send('a', 'b', bytes(1), 'control')).toMatchObject({ id: '', from: 'a', to: 'b' });
   expect(network.inOrder()).toEqual([]);
 });
 
-test('links are cut one way, and a copy of the network has its own', () => {
+test('cuts are directional, and independent in a clone', () => {
   const network = new Network('bag');
   network.cut('a', 'b');
   const copy = network.clone();

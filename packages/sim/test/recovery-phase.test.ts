@@ -4,14 +4,11 @@ import { allHold, seeds } from './seeds.js';
 import { OPTIONS, RIGHT } from './systems/all.js';
 import { comingRight } from './systems/convergence.js';
 
-describe('when faults have ended', () => {
-  test.each(RIGHT.map((system) => [system.name, comingRight(system)] as const))(
-    '%s comes right again',
-    (_name, system) => {
-      const options = { ...OPTIONS, operations: 100_000, maxUs: 800_000, clients: 4 };
-      for (const { end } of allHold(system, options, seeds(31, 34))) expect(end).toBe('peace');
-    },
-  );
+describe('after the recovery phase', () => {
+  test.each(RIGHT.map((system) => [system.name, comingRight(system)] as const))('%s has recovered', (_name, system) => {
+    const options = { ...OPTIONS, operations: 100_000, maxUs: 800_000, clients: 4 };
+    for (const { end } of allHold(system, options, seeds(31, 34))) expect(end).toBe('peace');
+  });
 
   // Of each law: a state that is far from right.
   test.each([
@@ -31,7 +28,7 @@ describe('when faults have ended', () => {
       'two-phase',
       Array.from({ length: 9 }, (_, i) => [`ask coordinator ${i} "t${i}"`, 'say coordinator>p1', 'flushed p1']).flat(),
     ],
-  ])('%s that has not come right is found out', (name, actions) => {
+  ])('%s is reported if it has not recovered', (name, actions) => {
     const world = new World(comingRight(RIGHT.find((system) => system.name === name)!)).boot();
     for (const action of actions) {
       const link = action.startsWith('say ') ? action.slice(4) : null;

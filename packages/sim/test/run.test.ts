@@ -26,14 +26,14 @@ describe('a run', () => {
     expect(parseRun(JSON.stringify(broken))).toEqual(broken);
   });
 
-  test('gives the same world again, at the same times', () => {
+  test('replays to the same state at the same times', () => {
     const { world: again, skipped, happened } = replay(pings, RUN);
     expect({ skipped, happened: happened.length, now: again.now }).toEqual({ skipped: [], happened: 4, now: 20 });
     expect(replay(pings, RUN).world.digest()).toBe(again.digest());
     expect(again.nodes.get('n1')!.ppm).toBe(-20);
   });
 
-  test('that holds what can’t happen goes on without it, and says so; when strict it names the place', () => {
+  test('skips and reports actions that are not enabled, or throws in strict mode', () => {
     const actions = [...RUN.actions, [20, 'flushed n3'], [30, `deliver ${toN3}`]] as Run['actions'];
     const { skipped, happened } = replay(pings, { ...RUN, actions });
     expect([skipped, happened.length]).toEqual([['flushed n3'], 5]);
@@ -57,7 +57,7 @@ describe('a run', () => {
   });
 });
 
-describe('what is no run is refused, with the field', () => {
+describe('a malformed run is rejected with the field name', () => {
   const with_ = (change: object): string => JSON.stringify({ ...RUN, ...change });
   test.each([
     ['', 'run'],

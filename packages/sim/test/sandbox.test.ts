@@ -13,8 +13,8 @@ const signing =
 
 const ALL = ['n1', 'n2', 'n3'];
 
-describe('a guard', () => {
-  test('seals what leaves and opens what comes, and the world goes on reading frames', () => {
+describe('a frame authenticator', () => {
+  test('seals outgoing frames and opens incoming ones, which remain readable in fingerprints', () => {
     const signed = { ...pings, guard: signing(ALL) };
     const plain = play(world({}, pings), ...ELECT_N1.slice(0, 2));
     const on = play(world({}, signed), ...ELECT_N1.slice(0, 2));
@@ -28,7 +28,7 @@ describe('a guard', () => {
     expect(tracer.events.at(-1)).toMatchObject({ type: 'lost', text: expect.stringMatching(/^[a-z]+$/i) });
   });
 
-  test('refuses a frame without effect, and that is counted', () => {
+  test('drops and counts a frame that fails authentication', () => {
     const on = play(world({}, { ...pings, guard: signing(['n2', 'n3']) }), ...ELECT_N1.slice(0, 2));
     const before = on.nodes.get('n2')!.fingerprint(on.now);
     play(on, 'say n1>n2');
@@ -37,7 +37,7 @@ describe('a guard', () => {
     expect(on.violation()).toBeNull();
   });
 
-  test('is in force in seeds and in their replays; what is garbled does not pass it', () => {
+  test('applies in simulations and replays, and rejects corrupted frames', () => {
     const system = { ...randomPings, guard: signing(ALL) };
     const result = simulate(system, {
       seed: 3,
@@ -51,7 +51,7 @@ describe('a guard', () => {
   });
 });
 
-test('bytes that can’t be decoded end nobody where nodes lie, and end their receiver where none does', () => {
+test('an undecodable frame fails its receiver only if the system has no tamper hook', () => {
   const nonsense = Uint8Array.of(255, 255, 255);
   const lying = { ...pings, tamper: (_from: string, said: { to: string }) => [{ ...said, bytes: nonsense }] as never };
   const on = play(world({}, lying), ...ELECT_N1.slice(0, 2), 'say n1>n2');
@@ -62,7 +62,7 @@ test('bytes that can’t be decoded end nobody where nodes lie, and end their re
   expect(fallen.violation()?.invariant).toBe('no node fails of itself');
 });
 
-test('clients ask those nodes alone that take them', () => {
+test('clients send requests only to nodes that accept them', () => {
   const { workload } = randomPings;
   const system = { ...randomPings, workload: { ...workload!, acceptsClients: (id: string) => id !== 'n2' } };
   const result = simulate(system, { seed: 1, operations: 200, record: true, profile: NO_FAULTS });
@@ -71,7 +71,7 @@ test('clients ask those nodes alone that take them', () => {
   expect(world({}, system).tryPerform(named({ type: 'ask', node: 'n2', client: 1, op: null }))).toBe(false);
 });
 
-test('an exploration is offered no question to a node that takes none', () => {
+test('no request is enabled for a node that does not accept clients', () => {
   const system = {
     ...randomPings,
     workload: { ...randomPings.workload!, acceptsClients: (id: string) => id !== 'n2' },

@@ -30,7 +30,7 @@ const alone = (start: (env: ServiceEnv) => unknown): ServiceSystem<unknown> => (
 });
 
 describe('a seed of a service', () => {
-  test('is a run: the same again, and its recording replays to the same end', async () => {
+  test('is deterministic, and its recording replays to the same state', async () => {
     for (const seed of [1, 2, 6]) {
       const result = await simulateService(counterSystem(), { ...BRIEF, seed, record: true });
       expect(result).toMatchObject({ violation: null, end: 'peace' });
@@ -48,13 +48,13 @@ describe('a seed of a service', () => {
     expect(await serviceHashes()).toEqual(frozen);
   });
 
-  test('runs beside another one in the same process, and neither notices', async () => {
+  test('is unaffected by a concurrent simulation in the same process', async () => {
     const alone = await simulateService(counterSystem(), { ...BRIEF, seed: 3 });
     const both = await Promise.all([3, 4].map((seed) => simulateService(counterSystem(), { ...BRIEF, seed })));
     expect(both[0]!.traceHash).toBe(alone.traceHash);
   });
 
-  test('that finds an answer which came too early is shrunk to a crash between two questions, and replays', async () => {
+  test('shrinks a premature acknowledgement to a crash between two requests', async () => {
     const hasty = counterSystem(true);
     let found = await simulateService(hasty, { ...BRIEF, seed: 1, record: true });
     for (let seed = 2; seed <= 40 && found.violation === null; seed++)
@@ -66,7 +66,7 @@ describe('a seed of a service', () => {
     expect((await replayService(hasty, run, { strict: true })).violation).toEqual(run.violation);
   });
 
-  test('can be stopped, and says how far it is', async () => {
+  test('can be aborted, and reports progress', async () => {
     const controller = new AbortController();
     const told: number[] = [];
     const onProgress = ({ events }: { events: number }) => {
@@ -79,14 +79,14 @@ describe('a seed of a service', () => {
   });
 });
 
-test('a world of services can’t be explored: it has no fork, and the compiler says so', () => {
+test('model checking a ServiceWorld is a type error, because it has no fork', () => {
   const world = new ServiceWorld(counterSystem());
   // @ts-expect-error: neither `fork` nor `fingerprint` nor `enabled`.
   const wrong = () => explore(worldSystem(world), {});
   expect(wrong).toThrow();
 });
 
-describe('what a service has of its world', () => {
+describe('the environment of a service', () => {
   test('a record is durable once append has resolved, and not before', async () => {
     const log: string[] = [];
     const on = byHand(
@@ -102,7 +102,7 @@ describe('what a service has of its world', () => {
     expect(log).toEqual(['1: ', '2: 1', 'one', 'two', '3: 1,1,2']);
   });
 
-  test('frames keep their order on a lane; what is overtaken is lost, and so is what was sent to one that crashed', async () => {
+  test('a lane is ordered, and overtaken frames and frames to a crashed node are lost', async () => {
     const got: number[] = [];
     const on = byHand({
       name: 'pair',
@@ -123,7 +123,7 @@ describe('what a service has of its world', () => {
     expect(on.can(`deliver ${four}`)).toBe(false);
   });
 
-  test('a full queue says so, and writable waits until frames have gone', async () => {
+  test('send reports a full queue, and writable waits for capacity', async () => {
     const log: string[] = [];
     const on = byHand({
       name: 'pair',
@@ -141,7 +141,7 @@ describe('what a service has of its world', () => {
     expect(log.at(-1)).toBe('writable');
   });
 
-  test('time is its clock’s: timers come in order, one that is cleared never, a jump brings them all', async () => {
+  test('timers fire in order, cleared timers never fire, and a clock jump fires all due timers', async () => {
     const log: string[] = [];
     const on = byHand(
       alone(({ clock, signal }) => {
@@ -160,7 +160,7 @@ describe('what a service has of its world', () => {
     expect(on.can('timeout n1')).toBe(false);
   });
 
-  test('the wall clock goes on while the machine is suspended, and the clock stands still', async () => {
+  test('only the wall clock advances during a system suspend', async () => {
     let shown = (): readonly number[] => [];
     const on = byHand(
       alone(({ clock }) => {
@@ -171,7 +171,7 @@ describe('what a service has of its world', () => {
     expect(shown()).toEqual([20, 520]);
   });
 
-  test('chance is its seed’s: the same in a replay, another one each boot', async () => {
+  test('random numbers are the same in a replay, and differ on each boot', async () => {
     const drawn: number[] = [];
     const system = alone(({ random }) => void drawn.push(random.a));
     await byHand(system).play('boot', 'crash n1 0', 'restart n1');
@@ -180,7 +180,7 @@ describe('what a service has of its world', () => {
     expect(drawn[2]).toBe(drawn[0]);
   });
 
-  test('chance is another one on another disk, whose boots are counted from 1', async () => {
+  test('random numbers differ on a new disk, whose boot count restarts at 1', async () => {
     const drawn: [boot: number, a: number][] = [];
     const system = alone(({ boot, random }) => void drawn.push([boot, random.a]));
     await byHand(system).play('boot', 'crash n1 0', 'wipe n1', 'crash n1 0', 'wipe n1');
@@ -188,7 +188,7 @@ describe('what a service has of its world', () => {
     expect(new Set(drawn.map(([, a]) => a)).size).toBe(3);
   });
 
-  test('a dead life touches nothing of the next one, whatever it still does', async () => {
+  test('a crashed process cannot affect its successor', async () => {
     const lives: ServiceEnv[] = [];
     const log: string[] = [];
     const on = byHand({
@@ -232,7 +232,7 @@ describe('what a service has of its world', () => {
   });
 });
 
-describe('a node ends', () => {
+describe('a node stops', () => {
   test.each([
     ['when start throws', () => Promise.reject(new RangeError('no such thing'))],
     [
@@ -251,13 +251,13 @@ describe('a node ends', () => {
         });
       },
     ],
-  ])('%s, and that is a violation with the place', async (_when, start) => {
+  ])('%s, which is a violation with a stack trace', async (_when, start) => {
     const { violation } = await simulateService(alone(start), { ...BRIEF, seed: 1, profile: NO_FAULTS });
     expect(violation?.invariant).toBe('no node fails of itself');
     expect(violation?.detail).toMatch(/n1: RangeError: no such thing\n\s+at .*service\.test\.ts/);
   });
 
-  test('for its own fault and no other node for it, also when all start at once', async () => {
+  test('only for its own error, even if all nodes start together', async () => {
     const on = byHand({
       name: 'three',
       nodes: ['n1', 'n2', 'n3'],
@@ -270,7 +270,7 @@ describe('a node ends', () => {
     expect(on.world.violation()?.detail).toMatch(/^n1: RangeError/);
   });
 
-  test('by its own wish, or with its disk, and is started again', async () => {
+  test('on exit or a disk failure, and is restarted', async () => {
     const boots: number[] = [];
     const system = alone(async ({ storage, boot, exit, clock }) => {
       boots.push(boot);
@@ -289,7 +289,7 @@ describe('a node ends', () => {
   });
 });
 
-describe('the real world is out of bounds', () => {
+describe('the sandbox', () => {
   const places: [string, () => unknown][] = [
     ['setTimeout', () => setTimeout(() => undefined, 1)],
     ['setInterval', () => setInterval(() => undefined, 1)],
@@ -308,7 +308,7 @@ describe('the real world is out of bounds', () => {
   ];
 
   test.each(places)(
-    '%s: the run is rejected with its name and place, also behind an await and a catch',
+    '%s rejects the run with its name and call site, even after an await and a catch',
     async (name, call) => {
       const system = alone(async ({ clock }) => {
         await clock.sleep(3);
@@ -327,11 +327,11 @@ describe('the real world is out of bounds', () => {
       expect(error).toBeInstanceOf(RealWorldError);
       expect(error).toMatchObject({ code: 'real-world', called: name });
       expect(error!.place).toMatch(/service\.test\.ts:\d+/);
-      expect(error!.message).toContain('the world that n1 runs in; use ');
+      expect(error!.message).toContain('the simulated node n1; use ');
     },
   );
 
-  test('for the service alone: who else is in the process keeps what it had, and gets it all back', async () => {
+  test('does not affect other code, and restores all globals', async () => {
     const before = [setTimeout, Date, Date.now, performance.now, Math.random];
     let ticks = 0;
     const ticking = setInterval(() => ticks++ + Date.now() + Math.random(), 0);
@@ -341,7 +341,7 @@ describe('the real world is out of bounds', () => {
     expect([setTimeout, Date, Date.now, performance.now, Math.random]).toEqual(before);
   });
 
-  test('and a date that is given its time is a value as any other', async () => {
+  test('allows a Date with an explicit time', async () => {
     const system = alone(() => void [new Date(0).toISOString(), Date.UTC(2020, 1)]);
     expect((await simulateService(system, { ...BRIEF, seed: 1, profile: NO_FAULTS })).violation).toBeNull();
   });

@@ -23,7 +23,7 @@ function failing(system: typeof paxosWithoutPromise): SimulationResult {
   }
 }
 
-describe('a failing run that is shrunk', () => {
+describe('a shrunk run', () => {
   const results = [paxosWithoutPromise, twoPhaseForgetful].map((system) => {
     const lengths: number[] = [];
     const found = failing(system);
@@ -31,7 +31,7 @@ describe('a failing run that is shrunk', () => {
     return { system, found, run, lengths };
   });
 
-  test('breaks the same invariant, and only gets shorter on the way', () => {
+  test('violates the same invariant, and never grows during shrinking', () => {
     for (const { found, run, lengths } of results) {
       expect(run.violation!.invariant).toBe(found.violation!.invariant);
       expect(run.seed).toBe(found.seed);
@@ -41,7 +41,7 @@ describe('a failing run that is shrunk', () => {
     }
   });
 
-  test('has no action that could be left out alone', () => {
+  test('has no single removable action', () => {
     for (const { system, run } of results)
       for (const i of run.actions.keys()) {
         const without = run.actions.filter((_, at) => at !== i);
@@ -51,7 +51,7 @@ describe('a failing run that is shrunk', () => {
       }
   });
 
-  test('is a fixed point, and its own last action breaks it', () => {
+  test('is a fixed point, and its last action causes the violation', () => {
     for (const { system, run } of results) {
       const actions = run.actions.map(([at, id]) => ({ at, action: parseAction(id) }));
       expect(shrink(system, { ...run, actions })).toEqual(run);
@@ -59,7 +59,7 @@ describe('a failing run that is shrunk', () => {
     }
   });
 
-  test('is a failing run also when it may not try much', () => {
+  test('still fails if the replay limit is low', () => {
     const { system, found } = results[0]!;
     for (const limits of [{ replays: 0 }, { replays: 5 }, { signal: AbortSignal.abort() }]) {
       const run = shrink(system, found, limits);
@@ -68,7 +68,7 @@ describe('a failing run that is shrunk', () => {
   });
 });
 
-test('a crash that may lose more may make an action needless that was needed before', () => {
+test('simplifying a crash can make another action removable', () => {
   const hasty: Plain<number, never, string> = {
     name: 'hasty',
     nodes: ['n1'],
@@ -102,7 +102,7 @@ test('a crash that may lose more may make an action needless that was needed bef
   expect(run.actions.map(([, id]) => id)).toEqual([ask, 'crash n1 0', 'restart n1', ask]);
 });
 
-test('of two invariants the one that was broken first is kept, though the other is broken sooner', () => {
+test('keeps the original invariant, even if another has a shorter run', () => {
   const found = failing(twoPhaseForgetful);
   const noCrashBefore = (steps: number): System<PlainWords> => ({
     ...twoPhaseForgetful,
@@ -129,15 +129,15 @@ const crashNoSooner = (least: number): Monitor<PlainWords, number> => ({
   },
 });
 
-describe('what can’t be shrunk says so', () => {
+describe('shrink rejects', () => {
   test('a run without a violation', () => {
     const fine = simulate(randomPings, { seed: 1, operations: 5, profile: NO_FAULTS, record: true });
     expect(() => shrink(randomPings, fine)).toThrow(/must break an invariant .* `record`/);
   });
 
-  test('a run that did not come right again', () => {
+  test('a run that failed only the liveness check', () => {
     const never = { ...randomPings, checkAfterRecovery: () => 'dark' };
     const result = simulate(never, { seed: 6, operations: 5, profile: NO_FAULTS, record: true });
-    expect(() => shrink(never, result)).toThrow(/did not come right .* seed 6/);
+    expect(() => shrink(never, result)).toThrow(/failed checkAfterRecovery .* seed 6/);
   });
 });

@@ -21,7 +21,7 @@ import { hashes, TRACE_SEEDS } from './traces.js';
 const BRIEF: Omit<SimulateOptions, 'seed'> = { operations: 40, maxUs: 6_000_000, recoveryUs: 2_000_000, clients: 4 };
 
 describe('a seed', () => {
-  test('is a run: the same again, in every engine', () => {
+  test('determines the run in every engine', () => {
     const frozen = JSON.parse(readFileSync(new URL('trace-hashes.json', import.meta.url), 'utf8')) as unknown;
     expect(hashes()).toEqual(frozen);
     expect(new Set(Object.values(hashes())).size).toBe(TRACE_SEEDS.length);
@@ -36,7 +36,7 @@ describe('a seed', () => {
     }
   });
 
-  test('that is recorded can be replayed without it: every action can happen again, and it ends alike', () => {
+  test('can be replayed from its recording, with no skipped action and the same final state', () => {
     for (const seed of seeds(11, 14)) {
       const result = simulate(randomPings, { ...BRIEF, seed, record: true });
       const { world, skipped, happened, violation } = replayActions(randomPings, result.options, result.actions);
@@ -52,7 +52,7 @@ describe('a seed', () => {
     }
   });
 
-  test('draws each concern from a stream of its own: one more fault leaves the latencies as they were', () => {
+  test('uses a separate random stream per concern, so adding a fault does not change latencies', () => {
     const latencies = (profile: Profile) => {
       const simulation = new Simulation(randomPings, { ...BRIEF, seed: 1, profile, record: true });
       const { actions } = simulation.run();
@@ -64,7 +64,7 @@ describe('a seed', () => {
 });
 
 describe('the ping counter', () => {
-  test('holds in every seed, is up again in peace, and each thing that should happen did', () => {
+  test('passes every seed, recovers, and hits every coverage assertion', () => {
     const results = allHold(randomPings, BRIEF, seeds(1, 12));
     const sums: Record<string, number> = {};
     for (const { sometimes, faults, end, acknowledgedAfterRecovery } of results) {
@@ -83,7 +83,7 @@ describe('the ping counter', () => {
       expect(sums[what], what).toBeGreaterThan(10);
   });
 
-  test('that speaks before it is durable is found out by one of a few seeds', () => {
+  test('fails within a few seeds if it sends before persisting', () => {
     const options = { operations: 100_000, maxUs: 30_000_000, recoveryUs: 0 };
     const results = [18, 19, 20, 21].map((seed) => simulate(hastyPings, { ...options, seed }));
     expect(results.filter(({ violation }) => violation !== null).length).toBeGreaterThan(0);
@@ -105,7 +105,7 @@ describe('faults', () => {
     ['clocks that differ', { driftPpm: 100_000 }],
     ['frames lost', { lossOneIn: 5 }],
     ['frames repeated', { repeatOneIn: 5 }],
-  ] as [string, Partial<Profile>][])('%s: it comes, alone, is counted, survived and undone', (kind, rates) => {
+  ] as [string, Partial<Profile>][])('%s occurs alone, is counted, tolerated and reverted', (kind, rates) => {
     const profile: Profile = { ...NO_FAULTS, ...rates };
     const options = { ...BRIEF, operations: 1_000, maxUs: 3_000_000, profile, record: true };
     const simulation = new Simulation(randomPings, { ...options, seed: 5 });
@@ -118,7 +118,7 @@ describe('faults', () => {
     expect(replayActions(randomPings, result.options, result.actions).skipped).toEqual([]);
   });
 
-  test('that hit the same node together are undone together, and what could not happen is not recorded', () => {
+  test('that overlap on one node are all reverted, and disabled actions are not recorded', () => {
     const profile: Profile = { ...NO_FAULTS, crash: often, pause: often, partition: often };
     for (const seed of [1, 2]) {
       const { options, actions } = simulate(randomPings, { ...BRIEF, operations: 1_000, seed, profile, record: true });
@@ -126,7 +126,7 @@ describe('faults', () => {
     }
   });
 
-  test('that were begun before peace and come out in it: a node whose disk fails then is started again', () => {
+  test('that surface in the recovery phase still lead to a restart', () => {
     const ioError: Recurring = { everyUs: [500, 1_000], forUs: [1, 1] };
     const options = { ...BRIEF, operations: 1_000, maxUs: 1_000_000, profile: { ...NO_FAULTS, ioError } };
     for (const seed of [1, 2, 3]) {
@@ -161,7 +161,7 @@ describe('faults', () => {
       expect(actions.filter(({ at, action }) => action.type === 'crash' && at > virtualUs - 1_900_000)).toEqual([]);
   });
 
-  test('what peace must bring and does not is a violation', () => {
+  test('a failed liveness check is a violation', () => {
     const never = { ...randomPings, checkAfterRecovery: () => 'still no light' };
     expect(simulate(never, { ...BRIEF, seed: 1, profile: NO_FAULTS })).toMatchObject({
       end: 'violation',
@@ -169,13 +169,13 @@ describe('faults', () => {
     });
   });
 
-  test('a run that is cut off has not come to peace', () => {
+  test('a run that reaches maxEvents has not completed its recovery phase', () => {
     expect(simulate(randomPings, { ...BRIEF, seed: 1, maxEvents: 100 })).toMatchObject({ end: 'events', events: 100 });
   });
 });
 
 describe('monitors', () => {
-  test('are told in order of what is asked, stepped, answered and heard, and their first verdict stays', () => {
+  test('observe invocations, steps, answers and completions in order, and the first violation is kept', () => {
     const told: string[] = [];
     const listener: Monitor<never, number> = {
       name: 'nothing is said twice',
@@ -198,7 +198,7 @@ describe('monitors', () => {
     expect(told.slice(0, 3)).toEqual(['asked', 'answered', 'heard']);
   });
 
-  test('that want some events only are told of those, and of every one that has a wanted input or output', () => {
+  test('with a filter observe only matching events, inputs and outputs', () => {
     type Told = Parameters<Monitor<PingWords>['observe']>[1];
     const namesIn = (event: Told): string[] =>
       event.type === 'stepped'
@@ -225,7 +225,7 @@ describe('monitors', () => {
   });
 });
 
-test('a client that has no answer goes on under another name, and its operation stays open', () => {
+test('a client that times out continues under a new process ID, and its operation stays open', () => {
   // No ping is counted as fast as that.
   const { history } = simulate(randomPings, { ...BRIEF, seed: 8, profile: NO_FAULTS, clientTimeoutUs: 500 });
   const open = new Set<unknown>();
@@ -241,7 +241,7 @@ test('a client that has no answer goes on under another name, and its operation 
 });
 
 describe('profiles', () => {
-  test('are harsh in at least half of the seeds, and leave out what is not promised', () => {
+  test('are harsh in at least half of the seeds, and omit faults that are not tolerated', () => {
     const names = { harsh: 0, mild: 0 };
     for (let seed = 0; seed < 300; seed++) {
       const some = drawProfile(seededRandom(seed), 100_000, {
@@ -272,11 +272,11 @@ test.each([
   [{ maxEvents: 0 }, 'maxEvents'],
   [{ recoveryUs: Number.POSITIVE_INFINITY }, 'recoveryUs'],
   [{ seed: -1 }, 'seed'],
-])('options %j are refused', (options, name) => {
+])('options %j are rejected', (options, name) => {
   expect(() => simulate(randomPings, { seed: 1, ...options })).toThrow(new RegExp(`^${name} must be`));
 });
 
-test('clients that think longer in peace change nothing before it', () => {
+test('recoveryThinkUs has no effect before the recovery phase', () => {
   const quick = simulate(randomPings, { ...BRIEF, seed: 1 });
   const slow = simulate(randomPings, { ...BRIEF, seed: 1, recoveryThinkUs: 1_000_000 });
   const before = ({ acknowledged, acknowledgedAfterRecovery }) => acknowledged - acknowledgedAfterRecovery;

@@ -7,13 +7,13 @@ import { BROKEN, OPTIONS, RIGHT } from './systems/all.js';
 
 const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 
-describe('small protocols that are right', () => {
+describe('small correct protocols', () => {
   test.each(RIGHT.map((system) => [system.name, system] as const))('%s holds in many seeds', (_name, system) => {
     allHold(system, { ...OPTIONS, operations: 200 }, seeds(1_000, 1_000 + 100 * SCALE));
   });
 });
 
-test('every fault is found out by blind seeds', () => {
+test('random simulation finds every injected bug', () => {
   const rows: Record<string, string> = {};
   const options = { operations: 100_000, maxUs: 30_000_000, recoveryUs: 0 };
   const all = [

@@ -41,16 +41,16 @@ function traced(): Tracer<PingWords> {
 }
 
 describe('a transcript', () => {
-  test('is one line an event, in columns: an election by hand, and what was done from outside', async () => {
+  test('shows a scripted election and injected faults with one line per event', async () => {
     await expect(transcript(traced().events)).toMatchFileSnapshot('golden/by-hand.txt');
   });
 
-  test('has vector clocks where they are wanted', async () => {
+  test('includes vector clocks on request', async () => {
     const text = transcript(traced().events, { clocks: true, textWidth: 24 });
     await expect(text).toMatchFileSnapshot('golden/by-hand-clocks.txt');
   });
 
-  test('cuts what is long, and keeps to one line whatever is in a message', () => {
+  test('truncates long text and never breaks a line', () => {
     const event: TraceEvent = {
       at: 1,
       node: 'n1',
@@ -63,7 +63,7 @@ describe('a transcript', () => {
     expect(transcript([event], { textWidth: 10 })).toBe('      0.001  n1  x            a ba ba b…\n');
   });
 
-  test('of a run ends with what is broken', () => {
+  test('ends with the violation', () => {
     const options = { fused: true, clocks: {} };
     const broken = { ...pings, monitors: [{ name: 'nobody asks', init: 0, observe: refuseAsks }] };
     const run: Pick<Run, 'options' | 'actions'> = {
@@ -93,14 +93,14 @@ describe('a trace', () => {
   });
   const events = traceOf(randomPings, result, show);
 
-  test('tells of each delivery, and is the same of a result and of the run that is saved', () => {
+  test('contains every delivery, and is the same for a result and its saved run', () => {
     expect(events.filter(({ type }) => type === 'receive')).toHaveLength(result.deliveries);
     const saved = JSON.parse(JSON.stringify(runOf(randomPings, result))) as Run;
     expect(traceOf(randomPings, saved, show)).toEqual(events);
     expect(JSON.parse(JSON.stringify(events))).toEqual(events);
   });
 
-  test('has answers with their values, and a state only where it is another than before', () => {
+  test('contains response values, and states only when they change', () => {
     const counted = events.filter(({ type, text }) => type === 'answer' && text.startsWith('ping ok '));
     expect(counted).toHaveLength(result.acknowledged);
     const last = new Map<string, string>();
@@ -112,7 +112,7 @@ describe('a trace', () => {
     expect([...last.keys()].sort()).toEqual(['n1', 'n2', 'n3']);
   });
 
-  test('has clocks that are ordered exactly as causes are', () => {
+  test('has vector clocks that match causal order exactly', () => {
     const run = runOf(randomPings, result);
     const known = withCauses(run.actions.slice(0, 300), run.options.clocks);
     expect(known.events).toEqual(events.slice(0, known.events.length));
@@ -127,7 +127,7 @@ describe('a trace', () => {
     expect(pairs).toBeGreaterThan(100_000);
   });
 
-  test('as text for ShiViz has the lines that its expression takes', () => {
+  test('matches the ShiViz parsing expression', () => {
     const text = shiviz(events);
     const taken = [...text.matchAll(/(\S*) (\{.*\})\n(.*)\n/g)];
     expect(taken).toHaveLength(events.filter(({ clock }) => clock !== null).length);
@@ -185,22 +185,22 @@ const isBefore = (a: Clock, b: Clock): boolean => isNowhereHigher(a, b) && !isNo
 const isNowhereHigher = (a: Clock, b: Clock): boolean =>
   Object.entries(a).every(([node, count]) => count <= (b[node] ?? 0));
 
-test('a world that somebody else watches is not traced', () => {
+test('a World that already has a watcher cannot be traced', () => {
   const world = new World(pings);
   new Tracer(world);
-  expect(() => new Tracer(world)).toThrow(/^world must be one that nobody watches/);
+  expect(() => new Tracer(world)).toThrow(/^world must be a World without a watcher/);
 });
 
-test('what can’t happen is refused, and leaves no event', () => {
+test('an action that is not enabled is rejected and leaves no event', () => {
   const tracer = new Tracer(new World(pings).boot());
   expect(() => tracer.perform(parseAction('restart n1'))).toThrow(
-    /^action must be one that can happen now, got "restart n1"/,
+    /^action must be currently enabled, got "restart n1"/,
   );
   expect(tracer.tryPerform(parseAction('flushed n1'))).toBe(false);
   expect(tracer.events).toEqual([]);
 });
 
-test('a run with what is no action says where', () => {
+test('a malformed action is reported with its index', () => {
   const options = { fused: false, clocks: {} };
   expect(() =>
     traceOf(pings, {

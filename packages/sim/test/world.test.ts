@@ -19,8 +19,8 @@ import { doing, QUIET, ScriptedCore, type ScriptWords, scripted, scriptedSystem,
 
 const ids = (on: PingWorld): string[] => on.enabled().map(({ id }) => id);
 
-describe('what can happen', () => {
-  test('is listed node by node, then frame by frame, then what clients ask', () => {
+describe('enabled actions', () => {
+  test('are listed by node, then by frame, then by client request', () => {
     const budget = { crashes: 1, drops: 1, repeats: 1, asks: [{ node: 'n2', client: 7, op: null }] };
     const on = play(world({ budget }), 'timeout n1');
     expect(ids(on)).toEqual([
@@ -41,13 +41,13 @@ describe('what can happen', () => {
     );
   });
 
-  test('is no more than the budget has', () => {
+  test('stay within the budget', () => {
     const on = play(world({ budget: { crashes: 1, wipes: 1, timeouts: 1 } }), 'timeout n1', 'crash n1 0');
     expect(ids(on)).toEqual(['restart n1', 'wipe n1', 'timeout n2', 'timeout n3']);
     expect(ids(play(on, 'wipe n1'))).toEqual(['timeout n2', 'timeout n3']);
   });
 
-  test('all that is listed can be performed, and nothing on a broken world', () => {
+  test('can all be performed, and there are none after a violation', () => {
     const on = play(world({ budget: { crashes: 2, drops: 2, repeats: 2 } }), ...ELECT_N1);
     for (const action of on.enabled()) expect(on.fork().tryPerform(action), action.id).toBe(true);
     const broken = world({}, { ...pings, checkAfterRecovery: () => 'nothing was elected' });
@@ -72,7 +72,7 @@ describe('what can happen', () => {
     'ask n9 1 null',
     'deliver n1>n2:00000000',
     'drop n1>n2:00000000',
-  ])('%s can’t happen at first, and is named', (id) => {
+  ])('%s is initially rejected by name', (id) => {
     const on = world();
     expect(on.tryPerform(parseAction(id))).toBe(false);
     expect(() => on.perform(parseAction(id))).toThrow(RangeError);
@@ -104,7 +104,7 @@ describe('each action', () => {
     ]);
   });
 
-  test('a crash keeps so many records of the flush in flight, and who waits hears that nobody knows', () => {
+  test('a crash keeps the given number of pending records, and pending operations end with info', () => {
     const stored = (on: PingWorld) => on.nodes.get('n1')!.disk.status().durablePosition;
     const lost = play(world(), 'timeout n1', 'crash n1 0');
     const kept = play(world(), 'timeout n1', 'crash n1 1');
@@ -114,21 +114,21 @@ describe('each action', () => {
     expect(waiting.history().map(({ type }) => type)).toEqual(['invoke', 'info']);
   });
 
-  test('what is cut is not delivered until it is healed', () => {
+  test('a cut link delivers nothing until it is healed', () => {
     const on = play(world(), 'timeout n1', 'flushed n1', 'cut n1>n2');
     expect(ids(on).some((id) => id.startsWith('deliver n1>n2'))).toBe(false);
     expect(ids(on).some((id) => id.startsWith('deliver n1>n3'))).toBe(true);
     play(on, 'heal n1>n2', 'say n1>n2');
   });
 
-  test('who is paused does nothing and gets nothing, and goes on where it was', () => {
+  test('a paused node neither runs nor receives, and resumes unchanged', () => {
     const on = play(world(), 'timeout n1', 'pause n1');
     expect(ids(on)).toEqual(['timeout n2', 'timeout n3']);
     expect(() => play(on, 'pause n1')).toThrow(RangeError);
     expect(ids(play(on, 'resume n1'))).toContain('flushed n1');
   });
 
-  test('a machine that was suspended wakes up with a clock that stood still, and its core is told', () => {
+  test('after a system suspend, the clock has not advanced and the core is notified', () => {
     const steps: string[] = [];
     class Told extends ScriptedCore {
       override step(input: Input<ScriptWords>, now?: number): Output<ScriptWords>[] {
@@ -147,7 +147,7 @@ describe('each action', () => {
     expect(steps).toHaveLength(1);
   });
 
-  test('a full disk refuses what is not essential; with a disk that fails the node fails, which is not its fault', () => {
+  test('a full disk rejects non-essential writes, and a disk error fails the node without a violation', () => {
     const failed = play(world(), 'timeout n1', 'ioError n1', 'flushed n1');
     const node = failed.nodes.get('n1')!;
     expect([node.state, node.diskFailed, failed.violation()]).toEqual(['failed', true, null]);
@@ -157,19 +157,19 @@ describe('each action', () => {
     expect(full.fingerprint()).not.toBe(play(full.fork(), 'roomy n1').fingerprint());
   });
 
-  test('a record that rots is found when the disk is opened, and looking at the world finds nothing', () => {
+  test('a corrupted record is detected when the disk is opened, not by a fingerprint', () => {
     const on = play(world(), 'timeout n1', 'flushed n1', 'rot n1 1');
     on.fingerprint();
     play(on, 'timeout n1', 'flushed n1');
     expect(on.nodes.get('n1')!.state).toBe('up');
   });
 
-  test('a flush of nothing completes as any other', () => {
+  test('an empty flush completes normally', () => {
     const on = worldOf(scriptedSystem(), doing({ type: 'persist', id: 1, writes: [] }), 'flushed n1');
     expect([on.violation(), on.nodes.get('n1')!.flush]).toEqual([null, null]);
   });
 
-  test('who asks after a restart may have the ref of who asked before it, as with a driver', () => {
+  test('refs are reused after a restart, as in a driver', () => {
     const refs: number[] = [];
     const system = scriptedSystem();
     const input: typeof system.workload = {
@@ -183,7 +183,7 @@ describe('each action', () => {
     expect(refs).toEqual([1, 2, 1]);
   });
 
-  test('a node that throws half way is told of, and not asked for its state', () => {
+  test('a node that throws is reported, and its core is not fingerprinted', () => {
     class HalfDead extends ScriptedCore {
       private parts: string[] | null = [];
       override step(input: Input<ScriptWords>): Output<ScriptWords>[] {
@@ -198,7 +198,7 @@ describe('each action', () => {
     expect(simulate(system, QUIET).violation?.invariant).toBe('no node fails of itself');
   });
 
-  test('a frame that nobody can read is told of, also while others like it are on their way', () => {
+  test('an undecodable frame is reported, even while similar frames are in flight', () => {
     const unreadable = {
       ...scripted(),
       decodeMessage(): never {
@@ -218,7 +218,7 @@ describe('each action', () => {
     expect(dropped.at(-1)).toMatchObject({ type: 'lost', text: 'unreadable: 1 bytes' });
   });
 
-  test('a node that throws has broken the invariant that none does', () => {
+  test('a node that throws violates the built-in invariant', () => {
     const unreadable: System<never> = {
       ...pings,
       protocol: {
@@ -241,7 +241,7 @@ describe('each action', () => {
     expect(world({}, unstartable).violation()?.detail).toContain('n2: RangeError');
   });
 
-  test('each start is told how often that disk was started, and which it is', () => {
+  test('each start receives its boot count and disk number', () => {
     const starts: string[] = [];
     const system: typeof pings = {
       ...pings,
@@ -261,7 +261,7 @@ describe('each action', () => {
     ]);
   });
 
-  test('a node may come back as other software, and is that in all forks until it starts again', () => {
+  test('a node can restart with another version, which forks keep until the next start', () => {
     const deaf = {
       ...pings.protocol,
       decodeMessage() {
@@ -276,14 +276,14 @@ describe('each action', () => {
     expect(heard(play(restarted, 'crash n2 0', 'restart n2'))).toBeUndefined();
   });
 
-  test('in a fused world flushes and what state machines do take no time', () => {
+  test('with fused, flushes and state machine work complete immediately', () => {
     const on = play(world({ fused: true }), 'timeout n1');
     expect(on.network.inOrder().map(({ id }) => id.split(':')[0])).toEqual(['n1>n2', 'n1>n3']);
   });
 });
 
 describe('a fork', () => {
-  test('and its origin change apart, whichever of them goes on', () => {
+  test('and its origin change independently', () => {
     const on = play(world(), 'timeout n1', 'flushed n1');
     const before = on.fingerprint();
     const copy = on.fork();
@@ -296,7 +296,7 @@ describe('a fork', () => {
     expect([copy.nodes.get('n3')!.state, on.nodes.get('n3')!.state]).toEqual(['down', 'paused']);
   });
 
-  test('does not see what its origin does with nodes that both have', () => {
+  test('is unaffected by changes to shared nodes in its origin', () => {
     const on = world();
     const copy = on.fork();
     const before = copy.fingerprint();
@@ -305,7 +305,7 @@ describe('a fork', () => {
     expect([copy.nodes.get('n1')!.flush, copy.nodes.get('n2')!.state]).toEqual([null, 'up']);
   });
 
-  test('does not see what a scheduler does with a node that it has held since before', () => {
+  test('is unaffected by a scheduler that holds an earlier node reference', () => {
     const on = worldOf(scriptedSystem());
     const held = on.nodes.get('n1')!;
     const copy = on.fork();
@@ -313,7 +313,7 @@ describe('a fork', () => {
     expect([on.nodes.get('n1')!.state, copy.nodes.get('n1')!.state]).toEqual(['down', 'up']);
   });
 
-  test('of a fork is a world too: after many, each has its own', () => {
+  test('can be forked again, and all copies are independent', () => {
     const worlds = [world()];
     for (const id of ['timeout n1', 'flushed n1', 'say n1>n2', 'flushed n2', 'say n2>n1'])
       worlds.push(play(worlds.at(-1)!.fork(), id));
@@ -324,7 +324,7 @@ describe('a fork', () => {
     expect([0, 1, 3, 4, 5].map((i) => worlds[i]!.fingerprint())).toEqual([0, 1, 3, 4, 5].map((i) => texts[i]));
   });
 
-  test('has monitors, counts, a budget and a history of its own', () => {
+  test('has separate monitors, counts, budget and history', () => {
     const budget = { timeouts: 1, crashes: 1 };
     const on = play(world({ budget }), ...ELECT_N1.slice(0, -1));
     const copy = on.fork();
@@ -335,7 +335,7 @@ describe('a fork', () => {
     expect([ids(on).includes('crash n1 0'), ids(copy).includes('crash n1 0')]).toEqual([true, false]);
   });
 
-  test('of a world with a watcher takes none of the nodes that the watcher holds', () => {
+  test('does not take over the nodes that a watcher holds', () => {
     const on = world();
     const held = [...on.nodes.values()];
     const nobody = () => undefined;
@@ -349,7 +349,7 @@ describe('a fork', () => {
 });
 
 describe('fingerprints', () => {
-  test('are equal where two ways lead to one state, and times alone make no other', () => {
+  test('are equal if two paths reach the same state, regardless of time', () => {
     const one = play(world(), 'timeout n1', 'timeout n2', 'flushed n1', 'flushed n2');
     const other = play(world(), 'timeout n2', 'flushed n2', 'timeout n1', 'flushed n1');
     expect(one.fingerprint()).toBe(other.fingerprint());
@@ -362,7 +362,7 @@ describe('fingerprints', () => {
     );
   });
 
-  test('are other ones after each delivery, flush, answer and ask, however often they are looked at', () => {
+  test('change after each delivery, flush, response and request, despite caching', () => {
     const on = world();
     const texts = [on.fingerprint()];
     for (const name of [...ELECT_N1, 'say n1>n2', 'ask n1 1 null', 'flushed n1'])
@@ -376,7 +376,7 @@ describe('fingerprints', () => {
     }
   });
 
-  test('differ by what is in flight, who waits, what is cut, what a monitor knows', () => {
+  test('cover frames in flight, pending operations, cuts and monitor state', () => {
     const texts = [
       world(),
       play(world(), 'timeout n1'),
@@ -393,7 +393,7 @@ describe('fingerprints', () => {
     expect(new Set(texts).size).toBe(texts.length);
   });
 
-  test('differ by what is read and written of snapshots, and by those that a crash leaves', () => {
+  test('cover snapshot reads and writes, and the snapshots that survive a crash', () => {
     const take = [doing({ type: 'snapshot', index: 0, name: 's' }), 'applied n1'];
     const read = (offset: number) => doing({ type: 'readSnapshot', name: 's', offset, maxBytes: 8 });
     const write = (text: string) =>
@@ -410,7 +410,7 @@ describe('fingerprints', () => {
     expect(new Set(texts.map((names) => worldOf(scriptedSystem(), ...names).fingerprint())).size).toBe(texts.length);
   });
 
-  test('differ by what a monitor keeps in maps and sets', () => {
+  test('cover maps and sets in monitor state', () => {
     const who: Monitor<ScriptWords, ReadonlySet<unknown>> = {
       name: 'who has asked',
       init: new Set(),
@@ -420,13 +420,13 @@ describe('fingerprints', () => {
     expect(worldOf(system, 'ask n1 1 []').fingerprint()).not.toBe(worldOf(system, 'ask n1 2 []').fingerprint());
   });
 
-  test('differ by the software that a node runs', () => {
+  test('cover the version that a node runs', () => {
     const system = scriptedSystem([], { software: () => scripted() });
     const [next, same] = ['restart n1 next', 'restart n1'].map((id) => worldOf(system, 'crash n1 0', id).fingerprint());
     expect(next).not.toBe(same);
   });
 
-  test('under other names are those of the world in which the others did it', () => {
+  test('under a renaming equal the fingerprints of the symmetric run', () => {
     const swap = (id: string) => ({ n1: 'n2', n2: 'n1' })[id] ?? id;
     const same = (id: string) => id;
     const budget = { timeouts: 2, asks: [{ node: 'n1', client: 1, op: null }] };
@@ -487,7 +487,7 @@ describe('clocks', () => {
     expect(on.nodes.get('n2')!.nowMs(0)).toBe(0);
   });
 
-  test('of the world never go back', () => {
+  test('never go back in virtual time', () => {
     const on = world();
     on.advance(10);
     expect(() => on.advance(9)).toThrow(/^toUs must be/);
@@ -495,7 +495,7 @@ describe('clocks', () => {
   });
 });
 
-describe('a system that can’t be', () => {
+describe('invalid systems', () => {
   test.each([
     [[], 'one or more'],
     [['a', 'a'], 'all different'],
@@ -503,11 +503,11 @@ describe('a system that can’t be', () => {
     [['a>b'], 'names without'],
     [['a:b'], 'names without'],
     [[''], 'names without'],
-  ])('nodes %j are refused', (nodes, why) => {
+  ])('nodes %j are rejected', (nodes, why) => {
     expect(() => new World({ ...pings, nodes })).toThrow(why);
   });
 
-  test('a node is restarted as what it is asked to be, which the system reads', () => {
+  test('the argument of a restart is passed to the system', () => {
     const asked: (string | null)[] = [];
     const software: typeof pings.software = (_, { as }) => {
       asked.push(as);
@@ -519,14 +519,14 @@ describe('a system that can’t be', () => {
     expect(asked.slice(before)).toEqual(['next', null]);
   });
 
-  test('clients of a system without a workload can’t ask', () => {
+  test('a system without a workload rejects client requests', () => {
     const { workload: _, ...silent } = pings;
     expect(world({}, silent).tryPerform(parseAction('ask n1 1 null'))).toBe(false);
     expect(noMachine().apply([{ index: 1, bytes: new Uint8Array(0) }])).toEqual([new Uint8Array(0)]);
   });
 });
 
-describe('names of actions', () => {
+describe('action IDs', () => {
   const names =
     `deliver n1>n2:0123abcd.3|drop n1>n2:0123abcd|repeat n1>n2:0123abcd|flushed n1|applied n1|snapshot n1|timeout n1
 crash n1 2|restart n1|restart n1 next|wipe n1|pause n1|resume n1|jump n1 500|full n1|roomy n1|ioError n1|rot n1 3|cut n1>n2|heal n1>n2
@@ -536,7 +536,7 @@ ask n1 4 {"f":"a b"}|ask n1 4 null`.split(/[|\n]/);
     expect([action.id, named(action)]).toEqual([id, action]);
   });
 
-  test('an operation may be as long as it likes', () => {
+  test('an operation may have any length', () => {
     const id = `ask n1 1 ${JSON.stringify('long'.repeat(50_000))}`;
     expect(parseAction(id).id).toBe(id);
   });
@@ -562,7 +562,7 @@ ask n1 4 {"f":"a b"}|ask n1 4 null`.split(/[|\n]/);
     'ask n1 1  null',
     'explode n1',
     'Timeout n1',
-  ])('%j names nothing', (id) => {
+  ])('%j is not an action', (id) => {
     expect(() => parseAction(id)).toThrow(/^action must be the name of an action/);
   });
 });

@@ -16,25 +16,27 @@ import type { SimulationResult } from '../simulation-result.js';
 import type { System } from '../system.js';
 import { JUDGED, type Judge, reportOf, violationOf } from './seed-report.js';
 
-/** A seed that breaks something, as a run that shows it. */
+/** A replayable run of a failing seed. */
 export interface ReproducedSeed {
+  /** The run, shrunk if possible. */
   readonly run: Run;
-  /** Why the run is whole, or null when it is as short as could be. */
+  /** The reason why the run could not be shrunk, or null if it was shrunk. */
   readonly whole: string | null;
 }
 
-/** How long `reproduceSeed` may shrink. */
+/** Options of {@link reproduceSeed}. */
 export interface ReproduceOptions {
+  /** History checker that is applied at the end of the run. Default: none. */
   readonly judge?: Judge | undefined;
-  /** Shrinking stops when it fires; what is there by then is taken. */
+  /** Stops shrinking. The shortest run found so far is returned. */
   readonly signal?: AbortSignal | undefined;
-  /** As `ShrinkOptions`. */
+  /** Progress callback, as in {@link ShrinkOptions}. */
   readonly onProgress?: ShrinkOptions['onProgress'] | undefined;
 }
 
 const LIMIT_NAMES: OptionNames<ReproduceOptions> = { judge: true, signal: true, onProgress: true };
 
-/** Runs a seed that is known to break something once more, records it, and makes it short. Null when it breaks nothing. */
+/** Reruns a failing seed with recording enabled, and shrinks the run. Returns null if the seed does not fail. */
 export function reproduceSeed<V extends Vocabulary, Op>(
   system: System<V, Op>,
   options: SimulateOptions,
@@ -56,7 +58,7 @@ export function reproduceSeed<V extends Vocabulary, Op>(
   }
 }
 
-/** The same for services. A run that only a judge condemns stays whole. */
+/** Like {@link reproduceSeed}, for services. A run that only the `judge` rejects is not shrunk. */
 export async function reproduceServiceSeed<S, Op>(
   system: ServiceSystem<S, Op>,
   options: SimulateOptions,
@@ -69,7 +71,7 @@ export async function reproduceServiceSeed<S, Op>(
   const whole = wholeRun(system, result, judge);
   if (whole === null) return null;
   if (whole.violation?.invariant === JUDGED)
-    return { run: whole, whole: 'what is wrong shows only in the whole history' };
+    return { run: whole, whole: 'the violation is visible only in the complete history' };
   try {
     return { run: await shrinkService(system, result, limitsOf(how)), whole: null };
   } catch (error) {
@@ -86,10 +88,10 @@ function wholeRun(system: { readonly name: string }, result: SimulationResult, j
   return violation === null ? null : { ...runOf(system, result), violation };
 }
 
-/** Judging takes longer than replaying, so that fewer are tried. */
+/** Checking a history takes longer than a replay, so the replay limit is lower. */
 const JUDGED_REPLAYS = 3_000;
 
-/** As `shrink`, where a judge says what is wrong, at the end of each run. */
+/** Like `shrink`, but runs the history checker at the end of each replay. */
 function shrinkJudged<V extends Vocabulary>(
   system: System<V>,
   result: SimulationResult,

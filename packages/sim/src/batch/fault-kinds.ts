@@ -1,36 +1,42 @@
 /**
- * Profiles of one sort: drawn again until there is one. The first draw is the seed's own, so that a seed whose own profile
- * fits runs as it always does.
+ * Generates profiles with a given property by rejection sampling. The first sample is the seed's own profile, so a seed
+ * whose profile already matches runs unchanged.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, split } from '@dsys/core';
 import { checkHas } from '../checked.js';
 import { drawProfile, NO_FAULTS, type Profile, type Tolerated } from '../profile.js';
 
-/** Every profile has these, or they come when faults have ended; all else in a profile is a kind of fault. */
+/** Profile fields that are not kinds of fault: latencies, and settings of the recovery phase. */
 const RATES: readonly string[] = ['name', 'latencyUs', 'flushUs', 'applyUs', 'away'];
 
-/** The kinds of fault that a profile can have, as it calls them. */
+/** Returns the names of the {@link Profile} fields that are kinds of fault. */
 export const faultKinds = (): string[] => Object.keys(NO_FAULTS).filter((kind) => !RATES.includes(kind));
 
-/** Whether this kind happens in a profile. */
+/** Returns whether the profile enables this kind of fault. */
 export const hasKind = (profile: Profile, kind: string): boolean =>
   profile[kind as keyof Profile] !== NO_FAULTS[kind as keyof Profile];
 
-/** The faults and mixes that profiles are drawn from. */
+/** The inputs from which a profile is generated. */
 export interface Draw {
+  /** Seed of the run. */
   readonly seed: number;
+  /** Order of magnitude of the protocol's timeouts, in microseconds. */
   readonly scaleUs: number;
+  /** Faults that the profile may contain. */
   readonly tolerated?: Tolerated;
 }
 
-/** A profile of this name: `harsh` or `mild`. */
+/** Generates a `harsh` or a `mild` profile. */
 export function profileNamed(draw: Draw, name: 'harsh' | 'mild'): Profile {
   if (name !== 'harsh' && name !== 'mild') throw outOfRange('name', 'harsh or mild', name);
   return drawUntil(draw, (profile) => profile.name === name)!;
 }
 
-/** The latencies of a harsh profile with this kind of fault alone, or none; null when it is not tolerated. */
+/**
+ * Generates a profile with harsh latencies and only this kind of fault, or no faults if `kind` is null. Returns null if
+ * the kind is not tolerated.
+ */
 export function profileAlone(draw: Draw, kind: string | null): Profile | null {
   if (kind !== null && typeof kind !== 'string') throw wrongType('kind', 'a kind of fault or null', kind);
   const found = drawUntil(draw, (profile) => profile.name === 'harsh' && (kind === null || hasKind(profile, kind)));
@@ -40,7 +46,7 @@ export function profileAlone(draw: Draw, kind: string | null): Profile | null {
   return { ...found, ...off, name: kind ?? 'none' };
 }
 
-/** So rare is no kind of fault that it would not be drawn in so many. */
+/** Enough samples to find even the rarest kind of fault. */
 const DRAWS = 500;
 
 function drawUntil(draw: Draw, fits: (profile: Profile) => boolean): Profile | null {

@@ -2,19 +2,37 @@ import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkHas } from '../checked.js';
 import type { Run } from '../run.js';
 
-/** The names that the text of a test needs. */
+/** Options of {@link toTestSource}. */
 export interface TestSourceOptions {
-  /** Where the system comes from: `./system.js`. */
+  /** Module specifier from which the test imports the system, such as `./system.js`. */
   readonly from: string;
-  /** The system's name in that module. Default `system`. */
+  /**
+   * Name under which that module exports the system.
+   *
+   * @defaultValue `'system'`
+   */
   readonly system?: string;
-  /** Whether it is a system of services: their replay is awaited. Default false. */
+  /**
+   * Whether the system is a {@link ServiceSystem}, whose replay must be awaited.
+   *
+   * @defaultValue `false`
+   */
   readonly isService?: boolean;
 }
 
 const OPTION_NAMES: OptionNames<TestSourceOptions> = { from: true, system: true, isService: true };
 
-/** A run as the text of a vitest test, which fails as long as the run breaks something. */
+/**
+ * Returns the source code of a Vitest regression test. The test fails as long as the run violates an invariant.
+ *
+ * @example
+ * ```ts
+ * import { type Run, toTestSource } from '@dsys/sim';
+ *
+ * declare const run: Run;
+ * console.log(toTestSource(run, { from: './counter.js', system: 'counter' }));
+ * ```
+ */
 export function toTestSource(run: Run, options: TestSourceOptions): string {
   checkHas('run', run, 'actions');
   const { seed, violation, actions } = run;
@@ -41,7 +59,7 @@ ${lines}    ] as [at: number, action: string][],
 
 const line = ([at, action]: Run['actions'][number]): string => `[${at}, ${quoted(action)}]`;
 
-/** As a formatter would have it: in single quotes, unless there are some inside. */
+/** Quotes a string as a formatter would: in single quotes, unless it contains one. */
 function quoted(text: string): string {
   const json = JSON.stringify(text);
   return text.includes("'") ? json : `'${json.slice(1, -1).replaceAll('\\"', '"')}'`;

@@ -4,18 +4,18 @@ import { checkHas, checkObject } from '../checked.js';
 import type { HistoryEvent } from '../history.js';
 import type { SimulationResult } from '../simulation-result.js';
 
-/** The least that a seed must have to count. */
+/** The activity that a run needs in order to count as evidence. */
 export interface MinimumActivity {
-  /** Operations that were answered `ok`. */
+  /** Minimum number of operations that completed with `ok`. */
   readonly acknowledged: number;
-  /** Kinds of fault that happened. */
+  /** Minimum number of different kinds of fault that occurred. */
   readonly faultKinds: number;
 }
 
-/** The default. */
+/** The default {@link MinimumActivity}: 1,000 acknowledged operations and three kinds of fault. */
 export const MINIMUM_ACTIVITY: MinimumActivity = { acknowledged: 1_000, faultKinds: 3 };
 
-/** The result of one seed: JSON, small enough to be sent about and added up. */
+/** A compact JSON summary of one {@link SimulationResult}, for aggregation with {@link Summary}. */
 export interface SeedReport {
   readonly seed: number;
   /** Name of the profile. */
@@ -31,25 +31,25 @@ export interface SeedReport {
   readonly asked: number;
   readonly faults: Readonly<Record<string, number>>;
   readonly sometimes: Readonly<Record<string, number>>;
-  /** Why it proves little, or null: see `MINIMUM_ACTIVITY`. One that breaks something counts in any case. */
+  /** The reason why the seed does not count as evidence, or null if it counts. A failing seed always counts. */
   readonly discounted: string | null;
 }
 
-/** A judge's verdict on a history; those of `@dsys/check` have this shape. */
+/** The verdict of a history checker. The checkers in `@dsys/check` return this shape. */
 export interface Judgement {
   readonly verdict: 'ok' | 'illegal' | 'unknown';
-  /** The fault, for people. A verdict of `linearizable` is shown by its witness. */
+  /** Description of the violation. If it is omitted, `witness` is shown as JSON. */
   readonly detail?: string;
   readonly witness?: object;
 }
 
-/** Looks at all that clients saw, when a run is over. */
+/** A checker that is applied to the client history at the end of a run. */
 export type Judge = (history: readonly HistoryEvent[]) => Judgement;
 
-/** The invariant that a judge speaks for. */
+/** The invariant name under which a {@link Judge}'s `illegal` verdict is reported. */
 export const JUDGED = 'what clients saw can be explained';
 
-/** The violation that a judgement is, if it is one. */
+/** Converts an `illegal` verdict to a violation. Returns null for any other verdict. */
 export function violationOf(judgement: Judgement): Violation | null {
   checkHas('judgement', judgement, 'verdict');
   if (judgement.verdict !== 'illegal') return null;
@@ -57,7 +57,7 @@ export function violationOf(judgement: Judgement): Violation | null {
   return { invariant: JUDGED, detail: detail ?? JSON.stringify(witness ?? null).slice(0, 2_000) };
 }
 
-/** The report of a seed. */
+/** Summarizes a result. If the run violated no invariant, `judge` checks its history. */
 export function reportOf(
   result: SimulationResult,
   judge?: Judge,

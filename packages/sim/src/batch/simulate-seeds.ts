@@ -1,4 +1,4 @@
-/** Many seeds in one call, for a test suite: `expect(simulateSeeds(system, { seeds: 50 })).toHoldUp()`. */
+/** Runs a batch of seeds from a test suite: `expect(simulateSeeds(system, { seeds: 50 })).toHoldUp()`. */
 import { type OptionNames, outOfRange } from '@dsys/codec';
 import type { Violation, Vocabulary } from '@dsys/core';
 import { simulateService } from '../service/simulate.js';
@@ -11,39 +11,70 @@ import { type ReproducedSeed, type ReproduceOptions, reproduceSeed, reproduceSer
 import { type Judge, MINIMUM_ACTIVITY, type MinimumActivity, reportOf } from './seed-report.js';
 import { Summary, type Totals } from './summary.js';
 
-/** Which seeds, and how; the rest is as for `simulate`. */
+/** Options of {@link simulateSeeds}. The inherited options apply to each run. */
 export interface SimulateSeedsOptions extends Omit<SimulateOptions, 'seed' | 'record'> {
-  /** How many. Default 20. */
+  /**
+   * Number of seeds to run.
+   *
+   * @defaultValue 20
+   */
   readonly seeds?: number;
-  /** The first. Default 1. */
+  /**
+   * First seed.
+   *
+   * @defaultValue 1
+   */
   readonly from?: number;
-  /** Looks at what clients saw, after each seed: `(history) => linearizable(history, keyValue)`. */
+  /**
+   * Checker for the client history of each run, such as `(history) => linearizable(history, keyValue)`.
+   *
+   * @defaultValue none
+   */
   readonly judge?: Judge;
-  /** The least that a seed must have to count. Default: 1,000 acknowledged operations and three kinds of fault. */
+  /**
+   * Activity that a seed needs in order to count.
+   *
+   * @defaultValue {@link MINIMUM_ACTIVITY}
+   */
   readonly minimumActivity?: MinimumActivity;
   /** @deprecated Use `minimumActivity`. */
   readonly countsFrom?: MinimumActivity;
-  /** Looked at between seeds, and while a failure is shrunk. */
+  /** Stops the batch between seeds, and stops shrinking. */
   readonly signal?: AbortSignal;
   /** Called after each seed. */
   readonly onProgress?: (progress: { readonly seeds: number; readonly of: number }) => void;
 }
 
-/** The result of a batch, which ends with the first seed that breaks something. */
+/** The result of a batch. A batch stops at the first failing seed. */
 export interface SeedsResult {
+  /** Statistics over all seeds that ran. */
   readonly totals: Totals;
+  /** The first failure, or null. */
   readonly failure: SeedFailure | null;
 }
 
-/** The seed that broke something. */
+/** A failing seed and its shrunk run. */
 export interface SeedFailure extends ReproducedSeed {
   readonly seed: number;
   readonly violation: Violation;
-  /** The call that runs it again. */
+  /** Source code of the call that reproduces the failure. */
   readonly again: string;
 }
 
-/** Runs seeds until one breaks something. Throws `RangeError` for bad options. A thousand operations take about 0.3 s. */
+/**
+ * Runs consecutive seeds until one fails, and shrinks that failure.
+ *
+ * @throws RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * import type { Vocabulary } from '@dsys/core';
+ * import { simulateSeeds, summaryLines, type System } from '@dsys/sim';
+ *
+ * declare const system: System<Vocabulary>;
+ * const { totals, failure } = simulateSeeds(system, { seeds: 50 });
+ * console.log(failure?.again ?? summaryLines(totals).join('\n'));
+ * ```
+ */
 export function simulateSeeds<V extends Vocabulary, Op>(
   system: System<V, Op>,
   options: SimulateSeedsOptions = {},
@@ -56,7 +87,19 @@ export function simulateSeeds<V extends Vocabulary, Op>(
   return batch.held();
 }
 
-/** The same of services: seeds one after the other. Rejects as `simulateService` does. */
+/**
+ * Like {@link simulateSeeds}, for services. Seeds run sequentially. Rejects for the same reasons as
+ * {@link simulateService}.
+ *
+ * @example
+ * ```ts
+ * import { type ServiceSystem, simulateServiceSeeds } from '@dsys/sim';
+ *
+ * declare const system: ServiceSystem<object>;
+ * const { totals } = await simulateServiceSeeds(system, { seeds: 10 });
+ * console.log(totals.outcome);
+ * ```
+ */
 export async function simulateServiceSeeds<S, Op>(
   system: ServiceSystem<S, Op>,
   options: SimulateSeedsOptions = {},
@@ -95,18 +138,18 @@ class Batch {
     for (const [name, value, min] of [['seeds', seeds, 1] as const, ['from', from, 0] as const])
       if (!Number.isSafeInteger(value) || value < min) throw outOfRange(name, `a whole number from ${min}`, value);
     if (options.judge !== undefined && options.recordHistory === false)
-      throw outOfRange('recordHistory', 'true where there is a judge, who would see nothing', false);
+      throw outOfRange('recordHistory', 'true when judge is set, because it checks the history', false);
     this.count = seeds;
     this.from = from;
   }
 
-  /** How a failure is caught. */
+  /** The options for reproducing a failure. */
   get how(): ReproduceOptions {
     const { judge, signal } = this.options;
     return { judge, signal };
   }
 
-  /** The options of one seed after the other. */
+  /** Yields the options for each seed. */
   *seeds(): Generator<SimulateOptions> {
     const { seeds: _, from: _from, judge, minimumActivity, countsFrom, signal, onProgress, ...rest } = this.options;
     for (let i = 0; i < this.count && signal?.aborted !== true; i++) {
@@ -115,7 +158,7 @@ class Batch {
     }
   }
 
-  /** Adds what one came to, and gives what it broke. */
+  /** Adds a result to the summary and returns its violation. */
   add(result: SimulationResult): Violation | null {
     const { judge, minimumActivity, countsFrom } = this.options;
     const report = reportOf(result, judge, minimumActivity ?? countsFrom ?? MINIMUM_ACTIVITY);
@@ -127,11 +170,11 @@ class Batch {
     return { totals: this.summary.totals(), failure: null };
   }
 
-  /** Throws for a seed that breaks nothing the second time: nobody could look into it. */
+  /** Throws if the seed did not fail again, because such a failure cannot be debugged. */
   failed(call: string, options: SimulateOptions, violation: Violation, caught: ReproducedSeed | null): SeedsResult {
     if (caught === null)
       throw new Error(
-        `seed ${options.seed} broke "${violation.invariant}", and run again it breaks nothing: something in the system is not drawn from the seed`,
+        `seed ${options.seed} violated "${violation.invariant}", but passed when it was run again. The system is nondeterministic: derive all randomness and time from the simulator`,
       );
     const again = `${call}(system, ${JSON.stringify(options)})`;
     return { totals: this.summary.totals(), failure: { seed: options.seed, violation, again, ...caught } };

@@ -4,34 +4,37 @@ import type { SeedReport } from './seed-report.js';
 
 /** The outcome of a batch of seeds. */
 export type Outcome =
-  /** Seeds that count, nothing broken, and all that should happen sometimes did. */
+  /** No invariant was violated, at least one seed counts, and every coverage assertion was hit. */
   | 'held'
-  /** An invariant was broken. */
+  /** An invariant was violated. */
   | 'broken'
-  /** Nothing was broken, but no seed counts, or something never happened that should. */
+  /** No invariant was violated, but no seed counts or a coverage assertion was never hit. */
   | 'nothing-proven';
 
-/** The sums of a batch, as JSON. */
+/** Statistics of a batch, as JSON. */
 export interface Totals {
   readonly outcome: Outcome;
   readonly seeds: number;
+  /** Number of seeds that count as evidence. */
   readonly counted: number;
   readonly violations: readonly { readonly seed: number; readonly invariant: string; readonly detail: string }[];
-  /** By reason, how many seeds don't count. */
+  /** Number of seeds that do not count, by reason. */
   readonly discounted: Readonly<Record<string, number>>;
+  /** Number of seeds, by profile name. */
   readonly profiles: Readonly<Record<string, number>>;
   readonly acknowledged: number;
+  /** Number of operations that clients invoked. */
   readonly asked: number;
   readonly events: number;
   readonly deliveries: number;
   readonly virtualUs: number;
   readonly faults: Readonly<Record<string, number>>;
   readonly sometimes: Readonly<Record<string, number>>;
-  /** Events that should happen sometimes and never did. */
+  /** Coverage assertions (`sometimes`) that no seed hit. */
   readonly never: readonly string[];
 }
 
-/** Adds up the reports of seeds, in whatever order they come. */
+/** Aggregates seed reports. The totals do not depend on the order of the reports. */
 export class Summary {
   private readonly violations: Totals['violations'][number][] = [];
   private readonly discounted = new Map<string, number>();
@@ -53,7 +56,7 @@ export class Summary {
     for (const [what, count] of Object.entries(report.sometimes)) add(this.sometimes, what, count);
   }
 
-  /** The sums so far. */
+  /** Returns the totals so far. */
   totals(): Totals {
     const never = [...this.sometimes].filter(([, count]) => count === 0).map(([what]) => what);
     const { counted } = this.sums;
@@ -72,7 +75,11 @@ export class Summary {
   }
 }
 
-/** Totals as lines for people. `tookMs` is the time on the wall, for events a second. */
+/**
+ * Formats totals as readable lines.
+ *
+ * @param tookMs - Elapsed wall-clock time. If given, the output includes events per second.
+ */
 export function summaryLines(totals: Totals, tookMs?: number): string[] {
   checkHas('totals', totals, 'seeds');
   if (tookMs !== undefined && typeof tookMs !== 'number') throw wrongType('tookMs', 'a number', tookMs);
@@ -91,7 +98,7 @@ export function summaryLines(totals: Totals, tookMs?: number): string[] {
   const lines = rows.map(([name, value]) => `${name.padEnd(13)} ${value}`);
   if (violations.length > 0) return lines;
   if (counted === 0) lines.push('Nothing is proven: no seed counts.');
-  for (const what of never) lines.push(`Nothing is proven of what comes after it: never was it so that ${what}.`);
+  for (const what of never) lines.push(`Nothing is proven: the coverage assertion "${what}" was never hit.`);
   return lines;
 }
 

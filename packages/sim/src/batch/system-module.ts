@@ -1,13 +1,5 @@
-// biome-ignore-all lint/suspicious/noExplicitAny: a module has a vocabulary of its own, which nobody here knows.
-/**
- * The exports of a `sim/system.ts`, so that `npm run sim` can run it.
- *
- *     export const system = raftSystem();                                   what holds
- *     export const variants = { 'no-vote-on-disk': raftSystem(forgetful) };  each with one fault that seeds must find
- *     export const options = { scaleUs: 150_000, tolerated: { fullDisk: false } };
- *     export const judge = (history) => linearizable(history, keyValue);
- *     export const show = { message: (m) => `${m.type} ${m.term}`, core: (c) => c.role };
- */
+// biome-ignore-all lint/suspicious/noExplicitAny: the protocol types of a loaded module are unknown.
+/** Validates the exports of a system module. */
 
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkHas, checkObject } from '../checked.js';
@@ -19,29 +11,45 @@ import type { System } from '../system.js';
 import type { Show } from '../trace.js';
 import type { Judge, MinimumActivity } from './seed-report.js';
 
-/** A system of cores, or of services written with promises, whatever its words. */
+/** A {@link System} or a {@link ServiceSystem} with any type arguments. */
 export type AnySystem = System<any, any> | ServiceSystem<any, any>;
 
-/** Whether it is one of services. */
+/** Returns whether the system is a {@link ServiceSystem}. */
 export const isService = (system: AnySystem): system is ServiceSystem<any, any> => 'start' in system;
 
-/** See the top of `system-module.ts`. */
+/**
+ * The exports of a module that `npm run sim` can run.
+ *
+ * ```text
+ * export const system = raftSystem();
+ * export const variants = { 'no-vote-on-disk': raftSystem(withoutPersistedVote) };
+ * export const options = { scaleUs: 150_000, tolerated: { fullDisk: false } };
+ * export const judge = (history) => linearizable(history, keyValue);
+ * export const show = { message: (m) => `${m.type} ${m.term}`, core: (c) => c.role };
+ * ```
+ */
 export interface SystemModule {
+  /** The correct system. */
   readonly system: AnySystem;
-  /** By name, the same with one fault each. Their systems have names of their own. */
+  /** Versions of the system with one injected bug each, by name. Each must have a distinct system name. */
   readonly variants?: Readonly<Record<string, AnySystem>>;
-  /** How it is run: its `scaleUs`, what it has `tolerated`, what differs from the defaults. */
+  /** Simulation options, such as `scaleUs` and `tolerated`. */
   readonly options?: Omit<SimulateOptions, 'seed' | 'record'>;
+  /** Checker for the client history. */
   readonly judge?: Judge;
-  /** The least that a seed must have to count. Default `MINIMUM_ACTIVITY`. */
+  /**
+   * Activity that a seed needs in order to count.
+   *
+   * @defaultValue {@link MINIMUM_ACTIVITY}
+   */
   readonly minimumActivity?: MinimumActivity;
   /** @deprecated Use `minimumActivity`. */
   readonly countsFrom?: MinimumActivity;
-  /** `Show` for cores, `ServiceShow` for services. */
+  /** Trace formatters: {@link Show} for cores, {@link ServiceShow} for services. */
   readonly show?: Show<any> | ServiceShow<any>;
 }
 
-/** Takes a module for what it exports. Throws `TypeError` and `RangeError`, which name the export. */
+/** Validates a module's exports. Throws a `TypeError` or `RangeError` that names the invalid export. */
 export function readSystemModule(exported: Readonly<Record<string, unknown>>): SystemModule {
   checkObject('exported', exported);
   const { system, variants = {}, options = {}, judge, show } = exported;
@@ -67,7 +75,7 @@ export function readSystemModule(exported: Readonly<Record<string, unknown>>): S
 }
 
 /**
- * The system of a module, or its variant of this name. Throws `RangeError` with the names that there are.
+ * Returns the module's system, or the named variant. Throws a `RangeError` that lists the available variants.
  *
  * @internal
  */
@@ -78,12 +86,17 @@ export function systemNamed(module: SystemModule, variant: string | null): AnySy
   const found = Object.hasOwn(variants, variant) ? variants[variant] : undefined;
   const names = Object.keys(variants).join(', ');
   if (found === undefined)
-    throw outOfRange('variant', names === '' ? 'none: there are none' : `one of ${names}`, variant);
+    throw outOfRange(
+      'variant',
+      names === '' ? 'omitted, because the module has no variants' : `one of ${names}`,
+      variant,
+    );
   return found;
 }
 
 /**
- * Which of them a saved run is of: null for the system, the name of a variant, undefined for none.
+ * Finds the system that a saved run belongs to: null for the main system, the name of a variant, or undefined if none
+ * matches.
  *
  * @internal
  */

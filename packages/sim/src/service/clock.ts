@@ -1,36 +1,37 @@
 import { outOfRange } from '@dsys/codec';
-import { Agenda } from '../event-queue.js';
+import { EventQueue } from '../event-queue.js';
 
-/** A timer that was set. */
+/** A handle for a pending timer. */
 export interface Timer {
   readonly atMs: number;
 }
 
-/** How to wait. */
+/** Options of `ServiceClock.sleep`. */
 export interface SleepOptions {
+  /** Cancels the sleep. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * One node's clock, in whole milliseconds. It drifts and jumps forward as the world has it, and stands still for the
- * service while the node is paused. Has what the driver of `@dsys/core` asks of a clock, too.
+ * A node's simulated clock, in whole milliseconds. It can drift and jump forward, and its timers do not fire while the
+ * node is paused. It is also a valid clock for the driver in `@dsys/core`.
  */
 export interface ServiceClock {
-  /** Milliseconds since some moment. It never goes back. */
+  /** Returns monotonic time in milliseconds. */
   now(): number;
-  /** As `now`, and it goes on while the machine is suspended. */
+  /** Like `now`, but includes time spent in system suspend. */
   wallNow(): number;
-  /** Resolves after so many milliseconds, or later. Rejects with the reason of the signal. */
+  /** Resolves after at least `ms` milliseconds. Rejects with the signal's reason if aborted. */
   sleep(ms: number, options?: SleepOptions): Promise<void>;
-  /** Calls back once, after so many milliseconds or later. */
+  /** Calls `run` once, after at least `ms` milliseconds. */
   setTimer(ms: number, run: () => void): Timer;
-  /** It is not called back any more. */
+  /** Cancels a timer. */
   clearTimer(timer: Timer): void;
-  /** A signal that is aborted after so many milliseconds: as `AbortSignal.timeout`. */
+  /** Returns a signal that aborts after `ms` milliseconds, like `AbortSignal.timeout`. */
   timeout(ms: number): AbortSignal;
-  /** As `setTimer`; what it gives clears the timer. */
+  /** Like `setTimer`, but returns a function that cancels the timer. */
   wakeAfter(ms: number, run: () => void): () => void;
-  /** As `wakeAfter(0, …)`. */
+  /** Equivalent to `wakeAfter(0, run)`. */
   nextTurn(run: () => void): () => void;
 }
 
@@ -38,11 +39,11 @@ interface Pending extends Timer {
   run: (() => void) | null;
 }
 
-/** The clock of one life: with it, all its timers end. */
+/** The clock of one process lifetime. Its timers are cancelled when the process ends. */
 export class LifeClock implements ServiceClock {
   private readonly localMs: () => number;
   private readonly suspendedMs: () => number;
-  private readonly timers = new Agenda<Pending>();
+  private readonly timers = new EventQueue<Pending>();
   private endedAt: number | null = null;
 
   constructor(localMs: () => number, suspendedMs: () => number = () => 0) {
@@ -89,7 +90,9 @@ export class LifeClock implements ServiceClock {
 
   timeout(ms: number): AbortSignal {
     const controller = new AbortController();
-    this.setTimer(ms, () => controller.abort(Object.assign(new Error(`${ms} ms are over`), { name: 'TimeoutError' })));
+    this.setTimer(ms, () =>
+      controller.abort(Object.assign(new Error(`timed out after ${ms} ms`), { name: 'TimeoutError' })),
+    );
     return controller.signal;
   }
 
@@ -102,14 +105,14 @@ export class LifeClock implements ServiceClock {
     return this.wakeAfter(0, run);
   }
 
-  /** When the next timer is due, by this clock. */
+  /** Returns the local time of the next timer, or null. */
   deadline(): number | null {
     const { timers } = this;
     while (timers.next?.run === null) timers.take();
     return timers.next?.atMs ?? null;
   }
 
-  /** Calls back the first timer that is due; of equal ones, the one that was set first. */
+  /** Fires the earliest due timer. Ties fire in the order in which they were set. */
   fire(): void {
     const deadline = this.deadline();
     if (deadline === null || deadline > this.now()) return;
@@ -119,7 +122,7 @@ export class LifeClock implements ServiceClock {
     run!();
   }
 
-  /** Nothing is called back any more, and time stands still. */
+  /** Cancels all timers and freezes the time. */
   end(): void {
     this.endedAt = this.localMs();
     while (this.timers.size > 0) this.timers.take();

@@ -1,6 +1,6 @@
 /**
- * One life of a service: from its start to a crash. All that it has of the world belongs to this life, so that what is
- * left of it after a crash, a promise that resolves late or a listener, can't touch the next one.
+ * One process lifetime of a service, from start to crash. Each lifetime has its own clock, transport and storage, so
+ * that a late promise or listener cannot affect the restarted service.
  */
 import { type Random, seededRandom, split } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
@@ -9,11 +9,11 @@ import { LifeClock } from './clock.js';
 import type { ServiceEnv, ServiceSystem } from './system.js';
 import { type Carrier, LifeTransport } from './transport.js';
 
-/** Callbacks through which a life tells its node what happens. */
+/** The callbacks through which a process reaches its node. */
 export interface LifeHost {
   readonly carrier: Carrier;
   readonly seed: number;
-  /** Which disk it is: its boots are counted from 1 again. */
+  /** Number of the current disk. The boot count restarts at 1 on each disk. */
   readonly disks: number;
   localMs(): number;
   suspendedMs(): number;
@@ -22,18 +22,18 @@ export interface LifeHost {
   exited(reason: string): void;
 }
 
-/** See the top of `life.ts`. */
+/** A running service process and its environment. */
 export class Life<S> {
   readonly clock: LifeClock;
   readonly transport: LifeTransport;
   readonly storage: MemoryStorage;
-  /** The service, once `start` has given it. */
+  /** The service, after `start` has resolved. */
   service: S | null = null;
   isOver = false;
   private readonly env: ServiceEnv;
   private readonly controller = new AbortController();
   private readonly host: LifeHost;
-  /** Lets the flush under way complete. */
+  /** Resolves the pending flush. */
   private complete: (() => void) | null = null;
 
   constructor(id: NodeId, disk: MemoryDisk, system: ServiceSystem<S>, host: LifeHost) {
@@ -63,7 +63,7 @@ export class Life<S> {
     });
   }
 
-  /** Starts the service; `failed` is told of what `start` throws. */
+  /** Starts the service. Calls `failed` if `start` throws or rejects. */
   start(system: ServiceSystem<S>, started: (service: S) => void, failed: (error: unknown) => void): void {
     void (async () => system.start(this.env))().then((service) => {
       if (this.isOver) return;
@@ -72,19 +72,19 @@ export class Life<S> {
     }, failed);
   }
 
-  /** Whether a flush is under way. */
+  /** Whether a flush is pending. */
   get isFlushing(): boolean {
     return this.complete !== null;
   }
 
-  /** The flush under way completes, once promises have settled. */
+  /** Completes the pending flush. The service observes this in a later microtask. */
   completeFlush(): void {
     const complete = this.complete!;
     this.complete = null;
     complete();
   }
 
-  /** The process is gone. Promises of its env never settle; only `signal` is told. */
+  /** Ends the process and aborts `env.signal`. Pending promises from `env` never settle. */
   end(): void {
     this.isOver = true;
     this.clock.end();

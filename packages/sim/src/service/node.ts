@@ -1,4 +1,4 @@
-/** One node of a world of services: a disk and a clock that outlive crashes, and the life of a service on them. */
+/** A simulated node that runs an async service. */
 import type { NodeId } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
 import { type DiskHarm, harmDisk } from '../disk-faults.js';
@@ -7,29 +7,30 @@ import { firstUsAt, localMs } from '../skew.js';
 import { Life, type LifeHost } from './life.js';
 import type { ServiceSystem } from './system.js';
 
-/** Callbacks through which a node tells its world what happens. */
+/** The callbacks through which a node reaches its `ServiceWorld`. */
 export interface ServiceSurroundings<S> {
-  /** Ties a new life of this node to the world. */
+  /** Creates the callbacks for a new process on this node. */
   hostOf(node: ServiceNode<S>): LifeHost;
-  /** Its service has started, and can be asked. */
+  /** Called when the service has started and can accept requests. */
   started(node: ServiceNode<S>, service: S): void;
 }
 
-/** See the top of `node.ts`. */
+/** A node of a {@link ServiceWorld}: a disk and a clock that survive crashes, and the current service process. */
 export class ServiceNode<S> implements ScheduledNode {
   readonly id: NodeId;
   state: 'up' | 'down' | 'failed' | 'paused' = 'down';
-  /** Why it failed; and whether that was its disk's doing, or its own wish. */
+  /** The reason why the node failed, or null. */
   failure: string | null = null;
+  /** Whether the failure was a disk error or a call to `env.exit`. Neither is a violation. */
   diskFailed = false;
   disk: MemoryDisk = new MemoryDisk();
   offsetUs = 0;
   ppm = 0;
   pausedAtMs = 0;
-  /** For how long its machine was suspended so far. */
+  /** Total time spent in system suspend, in milliseconds. */
   suspendedMs = 0;
   nextRef = 1;
-  /** How many disks it has had. */
+  /** Number of disks that the node has had, including the current one. */
   disks = 1;
   /** @internal */
   life: Life<S> | null = null;
@@ -43,42 +44,42 @@ export class ServiceNode<S> implements ScheduledNode {
     this.around = around;
   }
 
-  /** The service, when it has started and has not ended. */
+  /** The running service, or null. */
   get service(): S | null {
     return this.life?.service ?? null;
   }
 
-  /** Whether it runs: it is neither down nor failed nor paused. */
+  /** Whether the node is running, and not down, failed or paused. */
   get isUp(): boolean {
     return this.state === 'up';
   }
 
-  /** Only when it has started can it be asked. */
+  /** Whether the service has started and can accept requests. */
   get isReady(): boolean {
     return this.isUp && this.service !== null;
   }
 
-  /** The time by its clock, in whole milliseconds. */
+  /** Converts virtual time to the node's local time, in whole milliseconds. */
   nowMs(nowUs: number): number {
     return localMs(this, nowUs);
   }
 
-  /** The first microsecond of the world at which its clock shows so many milliseconds. */
+  /** Returns the earliest virtual time, in microseconds, at which the node's clock shows `ms`. */
   whenUs(ms: number): number {
     return firstUsAt(this, ms);
   }
 
-  /** When its next timer is due. */
+  /** Returns the local time of the next timer, or null. */
   deadline(): number | null {
     return this.life === null ? null : this.life.clock.deadline();
   }
 
-  /** As `ScheduledNode.owes`: of a service, only flushes. */
+  /** Returns whether work of this kind is pending. A service has only flushes. */
   owes(what: Owed): boolean {
     return what === 'flushed' && this.life?.isFlushing === true;
   }
 
-  /** A process starts from what its disk holds. */
+  /** Starts a process on the node's disk. */
   start(): void {
     this.state = 'up';
     const life = new Life<S>(this.id, this.disk, this.system, this.around.hostOf(this));
@@ -92,7 +93,7 @@ export class ServiceNode<S> implements ScheduledNode {
     );
   }
 
-  /** Runs code of the service: what it throws ends the node. @internal */
+  /** Runs service code. An exception fails the node. @internal */
   run(does: (life: Life<S>) => void): void {
     const { life } = this;
     if (life === null) return;
@@ -103,14 +104,14 @@ export class ServiceNode<S> implements ScheduledNode {
     }
   }
 
-  /** Its service threw, and nobody caught it. That matters only while this life lasts. @internal */
+  /** Fails the node after an uncaught error, unless that process has already ended. @internal */
   fail(error: unknown, life: Life<S> | null = this.life): void {
     if (life === null || life.isOver) return;
     const isDisk = (error as { code?: unknown } | null)?.code === 'log-failed';
     this.stop(error instanceof Error ? (error.stack ?? error.message) : String(error), isDisk);
   }
 
-  /** The service ends of itself. */
+  /** Stops the service after an error or `env.exit`. An excused stop is not a violation. */
   stop(reason: string, isExcused: boolean): void {
     this.state = 'failed';
     this.failure = reason;
@@ -118,7 +119,7 @@ export class ServiceNode<S> implements ScheduledNode {
     this.life?.end();
   }
 
-  /** As `SimNode.crash`. The dead life keeps a disk that nobody has any more. */
+  /** Crashes the node. The disk is cloned, so that the dead process cannot write to it. */
   crash(survivors: number, snapshotsSurvive: boolean): void {
     this.life?.end();
     this.life = null;
@@ -129,20 +130,20 @@ export class ServiceNode<S> implements ScheduledNode {
     this.diskFailed = false;
   }
 
-  /** Its disk is lost. Only while it is down. */
+  /** Replaces the disk with an empty one. The node must be down. */
   wipe(): void {
     this.disk = new MemoryDisk();
     this.disks++;
   }
 
-  /** As `SimNode.harmDisk`. */
+  /** Applies a disk fault. Returns false if it is not applicable. */
   harmDisk(harm: DiskHarm): boolean {
     if (harm.type === 'ioError' && !this.isUp && this.state !== 'paused') return false;
     return harmDisk(this.disk, harm);
   }
 
-  /** Something was changed from outside. */
+  /** Called after an external change to the node. */
   changed(): void {
-    // There is no fingerprint to be forgotten.
+    // A service has no cached fingerprint to invalidate.
   }
 }

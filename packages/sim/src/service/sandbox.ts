@@ -1,58 +1,58 @@
 /**
- * While a service runs in a world, the real world is out of bounds: a timer, a clock, a random number or a socket of the
- * runtime would make the run another one each time. Globals are replaced while a world runs and put back after it. A
- * service that calls one gets a `RealWorldError`, and the whole run is rejected with it.
+ * Keeps simulated services away from real timers, clocks, randomness and sockets, which would make runs
+ * nondeterministic. The globals are replaced during a run and restored afterwards. If a service calls one, it gets a
+ * `RealWorldError` and the run rejects with that error.
  *
- * Other code of the same process keeps what it had: a call counts only between an event and the end of what it set off.
- * Where there is no `process.nextTick` (browsers) that end can't be seen, and a call from elsewhere may be caught too.
+ * Other code in the process is unaffected, because calls are intercepted only between an event and the end of its
+ * microtasks. Browsers have no `process.nextTick` to detect that end, so an unrelated call may be intercepted there.
  */
 import type { NodeId } from '@dsys/transport';
 import { runtime, turnsOf } from './turn.js';
 
-/** A service reached for something that is not its world's. */
+/** A simulated service called a real timer, clock, random generator or network API. */
 export class RealWorldError extends Error {
   override readonly name: string = 'RealWorldError';
   readonly code = 'real-world';
   /** The function that was called: `setTimeout`, `new Date()`. */
   readonly called: string;
-  /** The line of the stack from which. */
+  /** The stack frame of the call. */
   readonly place: string;
 
   constructor(called: string, instead: string, node: NodeId, trap: unknown) {
     super();
-    // V8's own: without it the first lines are the guard's.
+    // V8 only: omits the sandbox's own frames from the stack.
     (Error as unknown as { captureStackTrace?(error: Error, from: unknown): void }).captureStackTrace?.(this, trap);
     this.called = called;
-    this.place = (/\n\s*(at .*)/.exec(this.stack ?? '')?.[1] ?? 'a place unknown').trim();
-    this.message = `${called} is not part of the world that ${node} runs in; use ${instead}. Called ${this.place}`;
+    this.place = (/\n\s*(at .*)/.exec(this.stack ?? '')?.[1] ?? 'at an unknown location').trim();
+    this.message = `${called} is not available to the simulated node ${node}; use ${instead}. Called ${this.place}`;
   }
 }
 
-/** Whose code runs now, and who wants to know what it does. */
+/** The node whose code is running, and the handlers for its errors. */
 export interface Inside {
   readonly node: NodeId;
   caught(error: RealWorldError): void;
-  /** Nobody caught it. */
+  /** Handles an uncaught error. */
   rejected(reason: unknown): void;
 }
 
 let inside: Inside | null = null;
-/** The last one, until the turn of the event loop is over: rejections that nobody handles are told then. */
+/** The node that ran last. Kept until the event loop turn ends, which is when unhandled rejections are reported. */
 let last: Inside | null = null;
 let runs = 0;
 let restore: () => void = () => undefined;
 let realTurn: () => Promise<void> = () => Promise.resolve();
 
-/** From now on code of this node runs, until `turn`. */
+/** Attributes all code to this node until the next `turn`. */
 export function enter(who: Inside): void {
   inside = who;
   last = who;
 }
 
-/** Resolves when all is done that promises were about to do. */
+/** Resolves after all pending microtasks have run. */
 export async function turn(): Promise<void> {
   const nextTick = runtime().process?.nextTick;
-  // A tick that was asked for by a microtask comes when there are no more microtasks, and before all else.
+  // A tick requested from a microtask runs right after the microtask queue is empty.
   if (nextTick !== undefined) queueMicrotask(() => nextTick(leave));
   await realTurn();
   leave();
@@ -63,7 +63,7 @@ function leave(): void {
   inside = null;
 }
 
-/** Runs it with the real world out of bounds. Several may run at once. */
+/** Runs a function with the sandbox installed. Calls may overlap. */
 export async function guarded<T>(run: () => Promise<T>): Promise<T> {
   if (runs++ === 0) {
     realTurn = turnsOf(runtime());
@@ -81,7 +81,7 @@ const TIME = 'env.clock.now()';
 const TIMER = 'env.clock.sleep() or setTimer()';
 const CHANCE = 'env.random';
 const WIRE = 'env.transport';
-const NOTHING = 'something that takes no real time';
+const NOTHING = 'a synchronous alternative';
 
 /** The forbidden globals, by their path from the global object. */
 const FORBIDDEN: readonly (readonly [path: string, instead: string])[] = [
@@ -112,7 +112,7 @@ const FORBIDDEN: readonly (readonly [path: string, instead: string])[] = [
   ['Worker', NOTHING],
 ];
 
-/** The same in Node's modules: those who import them hold no global. */
+/** The same functions in Node.js modules, which importers reach without a global. */
 const FORBIDDEN_IN_NODE: readonly (readonly [module: string, name: string, instead: string])[] = [
   ['timers', 'setTimeout', TIMER],
   ['timers', 'setInterval', TIMER],
@@ -141,7 +141,7 @@ function install(): () => void {
   const load = runtime().process?.getBuiltinModule;
   for (const [module, name, instead] of load === undefined ? [] : FORBIDDEN_IN_NODE)
     undo.push(forbid(load!(`node:${module}`), name, `${name} of node:${module}`, instead));
-  // Modules that have imported these names see them change.
+  // Updates the bindings of ES modules that have already imported these names.
   const sync = load?.('node:module')?.['syncBuiltinESMExports'] as (() => void) | undefined;
   sync?.();
   undo.push(catchTheUncaught());
@@ -167,7 +167,7 @@ function forbid(holder: unknown, name: string, called: string, instead: string):
   return replace(holder as object, name, new Proxy(original as () => unknown, trap));
 }
 
-/** A date of a given time is as good as any value; one of now is a clock. */
+/** Forbids only the forms of `Date` that read the current time. */
 function forbidDates(): () => void {
   const trap: ProxyHandler<DateConstructor> = {
     apply(target, self, args) {
@@ -200,13 +200,13 @@ function replace(holder: object, name: string, value: unknown): () => void {
 function refuse(called: string, instead: string, trap: unknown): void {
   if (inside === null) return;
   const error = new RealWorldError(called, instead, inside.node, trap);
-  // The runtime's own doing, as when it goes on behind an exception.
+  // Allow calls by Node.js itself, for example when it resumes after an exception.
   if (/[( ]node:internal/.test(error.place)) return;
   inside.caught(error);
   throw error;
 }
 
-/** An error that no code catches ends the node, and not the process that runs the world. */
+/** Makes an uncaught error fail the simulated node instead of the real process. */
 function catchTheUncaught(): () => void {
   const { process } = runtime();
   if (process?.on === undefined || process.listeners === undefined) return catchInBrowser();

@@ -1,4 +1,4 @@
-/** One seed of a system of services; its replay, and its shrinking. As for cores, and awaited. */
+/** Asynchronous versions of `simulate`, `replay` and `shrink` for services. */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import { checkHas } from '../checked.js';
 import type { Tolerated } from '../profile.js';
@@ -21,8 +21,9 @@ import { guarded } from './sandbox.js';
 import type { ServiceSystem } from './system.js';
 import { ServiceWorld } from './world.js';
 
-/** As for cores; and how to stop, since it takes longer. */
+/** Options of {@link simulateService}. */
 export interface SimulateServiceOptions extends SimulateOptions {
+  /** Aborts the run, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** Called every thousand events. */
   readonly onProgress?: (progress: {
@@ -38,12 +39,21 @@ export const SERVICE_OPTION_NAMES: OptionNames<SimulateServiceOptions> = {
   onProgress: true,
 };
 
-/** The end of a replay. The lives in its world are over. */
+/** The result of {@link replayService}. All services have been stopped. */
 export interface ReplayedService<S, Op = unknown> extends ReplayedIn<ServiceWorld<S, Op>> {}
 
 /**
- * Runs one seed. Rejects with `RangeError` for bad options, with a `RealWorldError` when a service reaches for a real timer,
- * clock or random number, with the reason of `signal`; never for what the run finds.
+ * Simulates a service with one seed. An invariant violation is returned in the result and does not cause a rejection.
+ *
+ * @throws RangeError if an option is invalid.
+ * @throws RealWorldError if the service uses a real timer, clock, random generator or network API.
+ * @example
+ * ```ts
+ * import { type ServiceSystem, simulateService } from '@dsys/sim';
+ *
+ * declare const system: ServiceSystem<object>;
+ * const { violation } = await simulateService(system, { seed: 1, operations: 100 });
+ * ```
  */
 export function simulateService<S, Op>(
   system: ServiceSystem<S, Op>,
@@ -52,7 +62,18 @@ export function simulateService<S, Op>(
   return guarded(() => new ServiceSimulation(system, options).run());
 }
 
-/** Runs it again. Rejects with `RangeError`, which names the place, for what is no action. */
+/**
+ * Like {@link replay}, for services.
+ *
+ * @example
+ * ```ts
+ * import { replayService, type Run, type ServiceSystem } from '@dsys/sim';
+ *
+ * declare const system: ServiceSystem<object>;
+ * declare const run: Run;
+ * const { violation } = await replayService(system, run);
+ * ```
+ */
 export async function replayService<S, Op>(
   system: ServiceSystem<S, Op>,
   run: Replayable,
@@ -67,7 +88,18 @@ export async function replayService<S, Op>(
   return replayed;
 }
 
-/** As `shrink`, for services: some thousands of replays, with a turn of the event loop after each action. */
+/**
+ * Like {@link shrink}, for services. It is slower, because each action takes one turn of the event loop.
+ *
+ * @example
+ * ```ts
+ * import { type ServiceSystem, shrinkService, simulateService } from '@dsys/sim';
+ *
+ * declare const system: ServiceSystem<object>;
+ * const result = await simulateService(system, { seed: 1, record: true });
+ * if (result.violation !== null) console.log((await shrinkService(system, result)).actions);
+ * ```
+ */
 export function shrinkService<S, Op>(
   system: ServiceSystem<S, Op>,
   run: Shrinkable,

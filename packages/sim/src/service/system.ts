@@ -8,74 +8,92 @@ import type { ServiceClock } from './clock.js';
 import type { ServiceWorld } from './world.js';
 
 /**
- * A service of your own, written with promises, with all that it takes to be run in a world: who takes part, what clients
- * ask, what must hold. The service gets all that it knows of the world from its `env`.
+ * Describes how to simulate a promise-based service: its nodes, client workload and invariants. The service must do all
+ * its I/O through `env`.
  */
 export interface ServiceSystem<S, Op = unknown> {
+  /** Name of the system in saved runs. */
   readonly name: string;
+  /** IDs of the nodes. */
   readonly nodes: readonly NodeId[];
   /**
-   * Starts it, as a process starts: from what `env.storage` holds. Clients ask when it has resolved; frames arrive as soon
-   * as there is a receiver. An error that it throws, or that no code catches later, ends the node.
+   * Starts the service and recovers its state from `env.storage`. Clients send requests after the result has resolved.
+   * Frames arrive as soon as a receiver is registered. An error thrown here, or uncaught later, fails the node.
    */
   start(env: ServiceEnv): S | Promise<S>;
+  /** Client workload. Without it, there are no clients. */
   readonly workload?: ServiceWorkload<S, Op>;
-  /** When faults have ended for a while: what is wrong with the system, or null. */
+  /** Liveness check at the end of the recovery phase. Returns a description of the problem, or null. */
   checkAfterRecovery?(world: ServiceWorld<S, Op>): string | null;
   /** @deprecated Use `checkAfterRecovery`. */
   atPeace?(world: ServiceWorld<S, Op>): string | null;
   // biome-ignore lint/suspicious/noExplicitAny: each invariant has a state of its own type.
+  /** Invariants that are checked during the run. */
   readonly invariants?: readonly ServiceInvariant<S, any>[];
-  /** Lets nodes lie: see `tamper.ts`. Default: all say what they mean. */
+  /**
+   * Rewrites outgoing frames to simulate Byzantine nodes.
+   *
+   * @defaultValue none
+   */
   readonly tamper?: Tamper;
-  /** Bounds of each node's queues. Default: frames up to 1 MiB; of each peer and lane 256 frames, 4 MiB. */
+  /**
+   * Limits of each node's send queues.
+   *
+   * @defaultValue 1 MiB per frame; 256 frames and 4 MiB per peer and lane
+   */
   readonly limits?: TransportLimits;
 }
 
-/** A service's world, for one life: when the node crashes all of it is dead, and the next life gets its own. */
+/** The environment of one service process. A crash disables it, and the restarted service gets a new one. */
 export interface ServiceEnv {
   readonly id: NodeId;
-  /** How often this disk has been started, this time included. */
+  /** Number of starts on this disk, including this one. */
   readonly boot: number;
-  /** Loses, delays and refuses as the contract allows; never alters, repeats or reorders within a lane. */
+  /** A transport that drops, delays and rejects frames. It never duplicates or reorders frames within a lane. */
   readonly transport: Transport;
-  /** Durable once `append` has resolved, and not before. Open; `load` it first. */
+  /** The node's open log. Call `load` first. A record is guaranteed to be durable only after `append` has resolved. */
   readonly storage: Storage;
   readonly clock: ServiceClock;
-  /** For `below`, `pick` and the like of `@dsys/core`; from the seed of the run, another one each start. */
+  /**
+   * A generator for `below`, `pick` and the other helpers in `@dsys/core`. It is derived from the run's seed and
+   * differs on each start.
+   */
   readonly random: Random;
-  /** Aborted when this life is over. Listeners can't do anything with `env` any more. */
+  /** Aborted when the process ends. By then, the rest of `env` is already disabled. */
   readonly signal: AbortSignal;
-  /** Tells the invariants something that only the service knows: `note('wrote', token)`. JSON. */
+  /** Reports an internal event to the invariants, such as `note('wrote', token)`. `value` must be JSON. */
   note(what: string, value?: unknown): void;
-  /** Ends this life, as `process.exit` would; somebody starts the node again. Right when the storage has failed. */
+  /** Ends the process like `process.exit`, for example after a storage failure. The simulator restarts the node. */
   exit(reason: string): void;
 }
 
-/** The end of an operation: `fail` when it certainly did not happen, `info` when nobody knows. */
+/** The outcome of an operation: `ok`, `fail` if it definitely had no effect, or `info` if the outcome is unknown. */
 export interface ServiceOutcome {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value?: unknown;
 }
 
-/** The clients' operations, which are JSON. */
+/** Generates and executes client operations. Operations must be JSON. */
 export interface ServiceWorkload<S, Op> {
-  /** The next operation of a client, its `count`-th; `isPeaceful` when faults have ended, and all must come right. */
+  /** Generates a client's `count`-th operation. `isPeaceful` is true in the recovery phase. */
   next(random: Random, client: number, count: number, isPeaceful: boolean): Op;
-  /** How the history shows it. */
+  /** Returns the operation's representation in the history. */
   describe(op: Op): { readonly f: string; readonly key?: string; readonly value?: unknown };
-  /** Asks the service of some node, as its client library would. A rejection counts as `info`. */
+  /** Executes the operation on one node's service, as a client library would. A rejection is recorded as `info`. */
   ask(service: S, op: Op): ServiceOutcome | Promise<ServiceOutcome>;
 }
 
-/** The events that an invariant is told of. Services are to be looked at, never kept or changed. */
+/**
+ * An event that invariants observe. `asked` and `heard` are a client's invocation and completion. An invariant may read
+ * `service`, but must not retain or modify it.
+ */
 export type ServiceEvent<S> =
-  /** Something happened to a node, and all that it set off is done. */
+  /** The node has processed an event, including all resulting microtasks. */
   | { readonly type: 'acted'; readonly node: NodeId; readonly service: S }
   | { readonly type: 'started'; readonly node: NodeId; readonly service: S }
   | { readonly type: 'crashed'; readonly node: NodeId }
   | { readonly type: 'noted'; readonly node: NodeId; readonly what: string; readonly value: unknown }
   | { readonly type: 'asked' | 'heard'; readonly event: HistoryEvent };
 
-/** An observer of a world of services. */
+/** An {@link Observer} for a {@link ServiceSystem}. */
 export interface ServiceInvariant<S, State = unknown> extends Observer<ServiceEvent<S>, State> {}

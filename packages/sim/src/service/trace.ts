@@ -1,4 +1,4 @@
-/** A run of services as events, as for cores: what was done to each node, what it sent, wrote, noted and answered. */
+/** Traces of service runs: faults, sends, writes, notes and responses. */
 
 import type { NodeId } from '@dsys/transport';
 import type { SimAction } from '../action.js';
@@ -16,17 +16,25 @@ import { guarded } from './sandbox.js';
 import type { ServiceInvariant, ServiceSystem } from './system.js';
 import { ServiceWorld, type ServiceWorldOptions } from './world.js';
 
-/** How services show what they have, in few words. */
+/** Formatters for a service's trace. */
 export interface ServiceShow<S> {
-  /** Default: the text that the bytes are, or how many there are. */
+  /** Formats a frame. By default, it is shown as UTF-8 text if it is printable, and otherwise as a length. */
   message?(bytes: Uint8Array): string;
-  /** The state of a service. Shown where it has changed. Default: nothing. */
+  /** Formats the service's state, which is shown whenever it changes. By default, no state is shown. */
   service?(service: S): string;
 }
 
 /**
- * The trace of a run of services: one that was saved, or a result that was recorded. Replays it; what can't happen when it
- * is its turn is left out. Rejects with `RangeError`, which names the place, for what is no action.
+ * Like {@link traceOf}, for services.
+ *
+ * @example
+ * ```ts
+ * import { type Run, type ServiceSystem, traceOfService, transcript } from '@dsys/sim';
+ *
+ * declare const system: ServiceSystem<object>;
+ * declare const run: Run;
+ * console.log(transcript(await traceOfService(system, run)));
+ * ```
  */
 export async function traceOfService<S, Op>(
   system: ServiceSystem<S, Op>,
@@ -86,7 +94,7 @@ class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
     const length = this.events.length;
     const node = frame?.to ?? ('node' in action ? action.node : action.id);
     const clock = this.nodes.has(node) ? this.clocks.at(node) : null;
-    // Before what it leads to; and taken back, if it can't happen.
+    // Record the action before its effects, and remove it again if it was not enabled.
     this.foretell(action, frame);
     if (super.tryPerform(action)) return true;
     this.events.length = length;
@@ -94,7 +102,7 @@ class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
     return false;
   }
 
-  /** All events; at the end, what is broken. */
+  /** Returns all events, followed by the violation if there is one. */
   traced(): TraceEvent[] {
     const violation = this.violation();
     if (violation === null) return this.events;
@@ -168,7 +176,7 @@ class TracedServiceWorld<S, Op> extends ServiceWorld<S, Op> {
 
 const textOf = (value: unknown): string => (value === undefined || value === null ? '' : JSON.stringify(value));
 
-/** The bytes as text, if they are some. */
+/** Decodes the bytes if they are printable UTF-8. */
 function readable(bytes: Uint8Array): string | null {
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);

@@ -9,19 +9,19 @@ import {
   type TransportLimits,
 } from '@dsys/transport';
 
-/** The parts of its world that a transport needs. */
+/** The parts of a `ServiceWorld` that a transport needs. */
 export interface Carrier {
   readonly peers: readonly NodeId[];
-  /** Puts a frame on its way, and calls back when it is there no more. */
+  /** Sends a frame, and calls `gone` when it has been delivered or lost. */
   carry(to: NodeId, frame: Uint8Array, lane: Lane, gone: () => void): void;
 }
 
-/** Small, so that `full` is met. */
+/** Small limits, so that services encounter `full`. */
 const LIMITS: TransportLimits = { maxFrameBytes: 1 << 20, maxQueueBytes: 4 << 20, maxQueueFrames: 256 };
 
 /**
- * A `Transport` at the weakest that its contract allows: frames are lost without a word, arrive late, and wait in small
- * queues. They keep their order on a lane, and none comes twice. It knows every node of its system.
+ * The weakest `Transport` that the contract allows: frames are dropped silently, arrive late, and wait in small queues.
+ * Delivery is ordered per lane and at most once. All nodes of the system are peers.
  */
 export class LifeTransport implements Transport {
   readonly self: NodeId;
@@ -45,8 +45,8 @@ export class LifeTransport implements Transport {
     if (frame.length > this.maxFrameBytes) return 'too-large';
     const queue = this.queue(to, lane);
     if (!queue.push(frame)) return 'full';
-    queue.take(); // On its way; it counts until it is there.
-    // Copied: a sender that changes a frame all the same must not change what is on its way.
+    queue.take(); // The frame counts toward the limits until it is settled.
+    // Copy the frame, so that a sender that modifies its buffer cannot change a frame in flight.
     this.carrier.carry(to, frame.slice(), lane, () => queue.settle(1, frame.length));
     return 'queued';
   }
@@ -54,7 +54,7 @@ export class LifeTransport implements Transport {
   receive(onFrame: (from: NodeId, frame: Uint8Array) => void): () => void {
     if (typeof onFrame !== 'function') throw new TypeError('onFrame must be a function');
     if (this.isClosed) return () => undefined;
-    if (this.onFrame !== null) throw new TypeError('there is a receiver already: take it away first');
+    if (this.onFrame !== null) throw new TypeError('a receiver is already registered: unregister it first');
     this.onFrame = onFrame;
     return () => {
       if (this.onFrame === onFrame) this.onFrame = null;
@@ -71,12 +71,12 @@ export class LifeTransport implements Transport {
     for (const queue of this.queues.values()) queue.clear();
   }
 
-  /** A frame arrives; dropped when nobody receives. */
+  /** Delivers a frame, or drops it if no receiver is registered. */
   arrive(from: NodeId, frame: Uint8Array): void {
     this.onFrame?.(from, frame);
   }
 
-  /** Nothing comes and nothing goes any more. */
+  /** Stops sending and receiving. */
   end(): void {
     this.isClosed = true;
     this.onFrame = null;

@@ -1,4 +1,4 @@
-/** The parts of the runtime that the guard and the worlds need: found by capability, and as they were before a guard. */
+/** Runtime features that the sandbox needs. They are found by feature detection before the sandbox is installed. */
 
 interface Port {
   onmessage: (() => void) | null;
@@ -20,12 +20,12 @@ export interface Runtime {
   };
 }
 
-/** The one that this runs in. */
+/** Returns the current runtime's globals. */
 export const runtime = (): Runtime => globalThis as unknown as Runtime;
 
 /**
- * A function whose promise resolves when everything that promises were about to do is done: behind a turn of the event
- * loop, before which every runtime empties its queue of microtasks. Read before a guard hides what it uses.
+ * Returns a function that waits for one turn of the event loop, by which time the microtask queue is empty. Call this
+ * before the sandbox replaces the globals that it uses.
  */
 export function turnsOf({ setImmediate, MessageChannel }: Runtime): () => Promise<void> {
   if (setImmediate !== undefined) return () => new Promise<void>((resolve) => setImmediate(resolve));

@@ -1,12 +1,4 @@
-/**
- * A world of services written with promises: nodes, network and disks as for cores, and the same actions. The work
- * that an action sets off goes on in microtasks; `settle` waits until they are done, and is to be awaited before the next action.
- *
- *     perform(action) ──► await settle() ──► invariants look ──► perform(action) …
- *
- * A promise can't be copied, so there is no `fork` and no fingerprint: such a world comes back by replay alone, and
- * exploration refuses it by type.
- */
+/** The simulated cluster for async services. */
 
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Violation } from '@dsys/core';
@@ -19,7 +11,7 @@ import { garbled } from '../garble.js';
 import type { HistoryEvent } from '../history.js';
 import { type Frame, Network } from '../network.js';
 import { happenTo } from '../node-actions.js';
-import { type Asked, Ledger, lineOf } from '../operations.js';
+import { type Asked, OperationLog, lineOf } from '../operations.js';
 import { checkAfterRecovery, checkRenamedMembers } from '../renamed.js';
 import type { Owed, ScheduledWorld } from '../scheduled.js';
 import { Tampering } from '../tamper.js';
@@ -30,54 +22,73 @@ import { ServiceNode } from './node.js';
 import { enter, type Inside, type RealWorldError, turn } from './sandbox.js';
 import type { ServiceEvent, ServiceOutcome, ServiceSystem } from './system.js';
 
-/** How a world of services is made. */
+/** Options of {@link ServiceWorld}. */
 export interface ServiceWorldOptions {
-  /** Flushes complete at once. */
+  /**
+   * Whether flushes complete immediately.
+   *
+   * @defaultValue `false`
+   */
   readonly fused?: boolean;
-  /** Services and tampering draw from it. Default 0. */
+  /**
+   * Seed for `env.random` and `tamper`.
+   *
+   * @defaultValue 0
+   */
   readonly seed?: number;
-  /** Keep what clients saw. Default true. */
+  /**
+   * Whether to record the client history.
+   *
+   * @defaultValue `true`
+   */
   readonly recordHistory?: boolean;
 }
 
-/** Callbacks through which a scheduler learns what happens. */
+/** Callbacks that notify a scheduler of events. */
 export interface ServiceWatcher<S> {
-  /** A frame is on its way. */
+  /** Called when a frame is sent. */
   sent(frame: Frame): void;
-  /** A flush has begun on this node's disk. */
+  /** Called when a flush starts on the node's disk. */
   flushing(node: ServiceNode<S>): void;
-  /** Something happened to it: its deadline may be another. */
+  /** Called after the node has processed an event. Its deadline may have changed. */
   stepped(node: ServiceNode<S>): void;
-  /** An operation has its answer. */
+  /** Called when an operation completes. */
   answered(asked: Asked, type: 'ok' | 'fail' | 'info', value: unknown): void;
 }
 
 const OPTION_NAMES: OptionNames<ServiceWorldOptions> = { fused: true, seed: true, recordHistory: true };
 
-/** See the top of `world.ts`. */
+/**
+ * A simulated cluster of promise-based services, with the same actions as {@link World}. An action's effects continue
+ * in microtasks, so await `settle` before the next action.
+ *
+ *     perform(action) ──► await settle() ──► invariants run ──► perform(action) …
+ *
+ * Promises cannot be copied, so there is no `fork` or `fingerprint`. A run can be replayed but not model checked.
+ */
 export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode<S>> {
   readonly system: ServiceSystem<S, Op>;
   readonly nodes: ReadonlyMap<NodeId, ServiceNode<S>>;
   readonly network: Network = new Network('bag');
-  /** Microseconds. */
+  /** Virtual time in microseconds. */
   now = 0;
-  /** A service may rely on the order of a lane. */
+  /** Frames on a lane arrive in order and at most once. */
   readonly isOrdered = true;
   watcher: ServiceWatcher<S> | null = null;
   private readonly options: ServiceWorldOptions;
-  private readonly ledger: Ledger;
+  private readonly ledger: OperationLog;
   private readonly verdict: Verdict<ServiceEvent<S>>;
   private readonly tampering: Tampering | null;
   private readonly spending = new Spending(undefined);
   private readonly gone = new Map<string, () => void>();
-  /** By lane: the number of the last frame that was delivered. Frames that were sent before it are lost. */
+  /** The next acceptable frame number per lane. Earlier frames count as lost. */
   private readonly delivered = new Map<string, number>();
   private readonly acted = new Set<ServiceNode<S>>();
   private escape: RealWorldError | null = null;
-  /** Nodes whose first start is still to come. */
+  /** Nodes that have not had their first start yet. */
   private toStart: ServiceNode<S>[] = [];
 
-  /** All nodes are down, their disks empty. Throws `RangeError` as `World` does. */
+  /** Creates a cluster whose nodes are down and have empty disks. Throws `RangeError` for invalid node IDs. */
   constructor(system: ServiceSystem<S, Op>, options: ServiceWorldOptions = {}) {
     checkHas('system', system, 'start');
     checkNodes(system.nodes);
@@ -85,7 +96,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     resolveOptions('ServiceWorld', options, OPTION_NAMES);
     this.system = system;
     this.options = options;
-    this.ledger = new Ledger(options.recordHistory ?? true);
+    this.ledger = new OperationLog(options.recordHistory ?? true);
     this.verdict = new Verdict<ServiceEvent<S>>(system.invariants ?? []);
     this.tampering = system.tamper === undefined ? null : new Tampering(system.tamper, options.seed ?? 0);
     const around = {
@@ -99,26 +110,31 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     };
   }
 
-  /** Starts every node: the first at once, the others as `settle` comes to them, so that each answers for its own. */
+  /**
+   * Starts the first node. `settle` starts the others one at a time, so that errors are attributed to the right node.
+   */
   boot(): this {
     this.toStart = [...this.nodes.values()];
     this.startNext();
     return this;
   }
 
-  // ---- What can happen ----
+  // ---- Actions ----
 
-  /** Lets it happen. Throws `RangeError` for what can't. */
+  /** Performs the action. Throws `RangeError` if it is not enabled. */
   perform(action: SimAction): void {
-    if (!this.tryPerform(action)) throw outOfRange('action', 'one that can happen now', action.id);
+    if (!this.tryPerform(action)) throw outOfRange('action', 'currently enabled', action.id);
   }
 
-  /** The same; false when it can't happen now. Frames of a lane that were sent before one that is delivered are lost. */
+  /**
+   * Performs the action, or returns false if it is not enabled. Delivering a frame loses all earlier frames on its
+   * lane.
+   */
   tryPerform(action: SimAction): boolean {
     if (this.verdict.broken !== null) return false;
     switch (action.type) {
       case 'repeat':
-        return false; // At most once.
+        return false; // Delivery is at most once.
       case 'deliver':
       case 'garble': {
         const frame = this.network.get(action.frame);
@@ -151,8 +167,8 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
   }
 
   /**
-   * Resolves when all that was set off is done, and the invariants have looked. Rejects with a `RealWorldError` when a
-   * service reached for the real world. Only within `guarded`.
+   * Resolves after all microtasks and invariants have run. Rejects with a {@link RealWorldError} if a service used a
+   * forbidden global. It works only inside the sandbox that {@link simulateService} and {@link replayService} install.
    */
   async settle(): Promise<void> {
     do await turn();
@@ -168,7 +184,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     this.acted.clear();
   }
 
-  /** Ends every life, so that nothing is left waiting but garbage. */
+  /** Stops all services, so that their pending promises can be garbage-collected. */
   close(): void {
     this.watcher = null;
     for (const node of this.nodes.values()) node.life?.end();
@@ -176,20 +192,23 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
 
   // ---- For schedulers ----
 
-  /** Moves the time line forward. */
+  /** Advances virtual time. */
   advance(toUs: number): void {
     if (!(toUs >= this.now)) throw outOfRange('toUs', `${this.now} or more`, toUs);
     this.now = toUs;
   }
 
-  /** Whether it is still on its way, its receiver is up, its link whole, and nothing that was sent after it has arrived. */
+  /**
+   * Returns whether the frame is in flight, its receiver is up, its link is not cut, and no later frame on its lane has
+   * arrived.
+   */
   canDeliver({ id, from, to, lane, number }: Frame): boolean {
     if (this.network.get(id)?.number !== number || this.nodes.get(to)?.isUp !== true || this.network.isCut(from, to))
       return false;
     return number >= (this.delivered.get(`${from}>${to} ${lane}`) ?? 0);
   }
 
-  /** The receiver gets it. */
+  /** Passes the frame to its receiver. */
   deliver({ from, to, bytes, lane, number }: Frame): void {
     this.delivered.set(`${from}>${to} ${lane}`, number + 1);
     const node = this.nodes.get(to)!;
@@ -197,27 +216,28 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     node.run(({ transport }) => transport.arrive(from, bytes));
   }
 
-  /** The flush in flight of this node completes. */
+  /** Completes the node's pending flush. */
   complete(_what: Owed, node: ServiceNode<S>): void {
     this.enter(node);
     node.run((life) => life.completeFlush());
   }
 
-  /** Calls back the first timer that is due. */
+  /** Fires the node's earliest due timer. */
   maybeTimeout(node: ServiceNode<S>): void {
     this.enter(node);
     node.run(({ clock }) => clock.fire());
   }
 
-  /** The node's machine was suspended: its wall clock has gone on. */
+  /** Accounts for a system suspend, during which only the wall clock advanced. */
   stoodStill(node: ServiceNode<S>, ms: number): void {
     node.suspendedMs += ms;
   }
 
-  /** A client asks the service of a node. */
+  /** Sends a client request to the node's service. */
   ask(node: ServiceNode<S>, client: number, op: Op): void {
     const { workload } = this.system;
-    if (workload === undefined) throw outOfRange('action', 'one that this system has: it has no workload', 'ask');
+    if (workload === undefined)
+      throw outOfRange('action', 'something other than a client request, because the system has no workload', 'ask');
     const ref = node.nextRef++;
     this.ledger.ask(ref, { node: node.id, client, op });
     this.record(client, 'invoke', op, workload.describe(op).value);
@@ -230,7 +250,9 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     void (async () => workload.ask(service, op))().then(hear, () => hear({ type: 'info' }));
   }
 
-  /** The node goes down; of its flush in flight so many records survive. Frames on their way to it are gone. */
+  /**
+   * Crashes the node. `survivors` records of the pending flush reach the disk. Frames in flight to the node are lost.
+   */
   crash(node: ServiceNode<S>, survivors: number, snapshotsSurvive: boolean = survivors > 0): void {
     this.enter(node);
     node.crash(Math.min(survivors, node.disk.inFlight), snapshotsSurvive);
@@ -239,41 +261,41 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     this.verdict.observe({ type: 'crashed', node: node.id });
   }
 
-  /** The node starts from what its disk holds. Frames sent to it while it was down are gone: there was no connection. */
+  /** Restarts the node from its disk. Frames sent while it was down are lost, because there was no connection. */
   restart(node: ServiceNode<S>): void {
     this.network.dropAllTo(node.id);
     this.begin(node);
   }
 
-  // ---- What has been ----
+  // ---- Results ----
 
-  /** The first invariant that was broken, or node that failed of itself. */
+  /** Returns the first invariant violation or unexpected node failure, or null. */
   violation(): Violation | null {
     return this.verdict.broken;
   }
 
-  /** Nothing has gone wrong for a while: what must be true of the system then, is. */
+  /** Runs the system's `checkAfterRecovery` and records any violation. */
   judgePeace(): void {
     const wrong = checkAfterRecovery(this.system, this);
     if (wrong !== null) this.verdict.broke(COMES_RIGHT, wrong);
   }
 
-  /** How often each thing that should happen sometimes did. */
+  /** Returns the hit count of each coverage assertion. */
   sometimes(): Readonly<Record<string, number>> {
     return this.verdict.sometimes();
   }
 
-  /** As `ScheduledWorld.tampered`. */
+  /** Number of frames that `tamper` changed or withheld. */
   get tampered(): number {
     return this.tampering?.count ?? 0;
   }
 
-  /** The clients' operations and answers, in the order in which they happened. */
+  /** Returns the client history in chronological order. */
   history(): readonly HistoryEvent[] {
     return this.ledger.history();
   }
 
-  /** A digest of what can be seen from outside: disks, clocks, frames on their way, who waits, what invariants know. */
+  /** Hashes the externally visible state: nodes, disks, the network, pending operations and invariant states. */
   digest(): string {
     const digest = new Digest();
     for (const node of this.nodes.values()) {
@@ -298,7 +320,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     node.start();
   }
 
-  /** Code of this node runs from here on. */
+  /** Attributes the code that runs next to this node. */
   private enter(node: ServiceNode<S>): void {
     this.acted.add(node);
     const inside: Inside = {
@@ -311,7 +333,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
     enter(inside);
   }
 
-  /** In a fused world: lets flushes complete. Whether there were any. */
+  /** Completes all pending flushes if `fused` is set. Returns whether there were any. */
   private completeFused(): boolean {
     if (this.options.fused !== true) return false;
     const flushing = [...this.nodes.values()].filter((node) => node.isUp && node.owes('flushed'));
@@ -335,7 +357,7 @@ export class ServiceWorld<S, Op = unknown> implements ScheduledWorld<ServiceNode
 
   private send(from: NodeId, said: { to: NodeId; bytes: Uint8Array; lane: Lane }, gone: () => void): void {
     const frames = this.tampering === null ? [said] : this.tampering.frames(from, said);
-    // Its sender's queue counts the frame that was meant.
+    // The sender's queue accounts only for the original frame.
     if (!frames.includes(said)) gone();
     for (const each of frames) {
       if (!this.nodes.has(each.to)) continue;

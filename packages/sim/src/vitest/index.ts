@@ -1,5 +1,5 @@
 /**
- * A matcher for vitest. With it a test says what a simulation must come to, and a failure says how to see it again.
+ * A Vitest matcher for simulation results. Its failure message explains how to reproduce the run.
  *
  *     expect.extend(simMatchers);
  *     test('holds', () => expect(simulateSeeds(system, { seeds: 50 })).toHoldUp());

@@ -4,12 +4,13 @@ import type { SeedsResult } from '../batch/simulate-seeds.js';
 import { summaryLines } from '../batch/summary.js';
 import type { SimulationResult } from '../simulation-result.js';
 
-/** The matcher that joins `expect`. */
+/** The matcher that {@link simMatchers} adds to `expect`. */
 export interface HoldUpMatchers<R> {
   /**
-   * For a batch of seeds: nothing was broken, some seed counts, and all that should happen sometimes did. For one
-   * simulation: nothing was broken, and it came to peace. A failure has the seed, the call that runs it again, and the
-   * shrunk run as a test.
+   * For a batch, asserts that no invariant was violated, at least one seed counts, and every coverage assertion was
+   * hit. The failure message contains the seed, the call that reproduces it, and the shrunk run as a test.
+   *
+   * For a single result, asserts that no invariant was violated and the recovery phase completed.
    */
   toHoldUp(): R;
 }
@@ -22,19 +23,19 @@ declare module 'vitest' {
 /** A matcher's verdict. */
 export interface HoldUpVerdict {
   readonly pass: boolean;
-  /** Why not; or, where it should not have held, that it did. */
+  /** Returns the failure message, also for a negated assertion. */
   readonly message: () => string;
 }
 
-/** For `expect.extend`. */
+/** The matchers to pass to `expect.extend`. */
 export const simMatchers: {
-  /** As `HoldUpMatchers.toHoldUp`. Throws `TypeError` for what is neither. */
+  /** Implements `toHoldUp`. Throws `TypeError` if the value is neither a batch nor a simulation result. */
   readonly toHoldUp: (received: unknown) => HoldUpVerdict;
 } = {
   toHoldUp(received) {
     if (isBatch(received)) return batchHolds(received);
     if (isSimulation(received)) return simulationHolds(received);
-    throw new TypeError('toHoldUp is for what simulate or simulateSeeds gives');
+    throw new TypeError('toHoldUp expects the result of simulate or simulateSeeds');
   },
 };
 
@@ -58,9 +59,9 @@ function batchHolds({ totals, failure }: SeedsResult): HoldUpVerdict {
 function simulationHolds({ seed, violation, end }: SimulationResult): HoldUpVerdict {
   const found =
     violation !== null
-      ? `${violation.invariant}\n  ${violation.detail}\nTo see it short: shrink(system, simulate(system, { seed: ${seed}, record: true, … })).`
+      ? `${violation.invariant}\n  ${violation.detail}\nTo shrink the run: shrink(system, simulate(system, { seed: ${seed}, record: true, … })).`
       : end === 'events'
-        ? 'it took more than `maxEvents`, and never came to peace.'
+        ? '`maxEvents` was reached before the recovery phase ended.'
         : 'it held up.';
   return { pass: violation === null && end === 'peace', message: () => `Seed ${seed}: ${found}` };
 }
