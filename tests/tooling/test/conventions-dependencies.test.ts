@@ -103,7 +103,7 @@ describe('imports', () => {
     ["export const later = () => import('@dsys/raft/driver');"],
   ])('%s is found, whatever form it takes', (line) => {
     expect(importing('hashring', 'src/one.ts', line)[0]).toMatch(
-      /^packages\/hashring\/src\/one\.ts:1: imports '@dsys\/raft.*the arrows do not allow$/,
+      /^packages\/hashring\/src\/one\.ts:1: imports '@dsys\/raft.*the dependency table does not allow$/,
     );
   });
 
