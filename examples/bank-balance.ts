@@ -1,7 +1,7 @@
 /**
- * A balance of 100 that two people withdraw at once, on both sides of a partition. It is paid once: Raft keeps the account, and the side
- * without a majority pays nothing. Its clerk can't tell whether the withdrawal will count, and asks again later: under a session a command
- * is applied once, however often it is proposed.
+ * Two customers withdraw the same balance of 100 on opposite sides of a partition. Raft replicates the account, so only
+ * the majority side pays. The minority side cannot determine the outcome and retries later. Client sessions make the
+ * retry safe, because a command is applied at most once.
  *
  *     npx tsx bank-balance.ts
  */
@@ -12,7 +12,7 @@ import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 
-/** Every node applies the same withdrawals in the same order, and so comes to the same balance. */
+/** Every node applies the same withdrawals in the same order and reaches the same balance. */
 class Account implements StateMachine {
   balance = 100;
 
@@ -47,7 +47,7 @@ const branches = await Promise.all(
 );
 type Branch = (typeof branches)[number];
 
-/** The wish of one customer: the same command at each attempt, and at each branch. */
+/** A customer's request. Every retry, at any branch, uses the same command. */
 interface Withdrawal {
   readonly session: ClientSession;
   readonly command: Uint8Array;
@@ -64,13 +64,13 @@ async function withdrawal(amount: number): Promise<Withdrawal> {
   }
 }
 
-/** `pays`, `refuses`, or null: then the branch can't tell, and the clerk gives no money. */
+/** Returns `pays`, `refuses`, or null if the outcome is unknown, in which case no money is paid out. */
 async function ask({ node }: Branch, { session, command }: Withdrawal): Promise<string | null> {
   const result = await node.propose(command, { session });
   return result.outcome === 'applied' ? Buffer.from(result.answer).toString() : null;
 }
 
-/** Asks the branch that leads among these, until it can tell. */
+/** Retries on the leader among these branches until the outcome is known. */
 async function askUntilTold(some: readonly Branch[], wish: Withdrawal): Promise<string> {
   for (;;) {
     const answer = await ask(await leaderOf(some), wish);
@@ -79,7 +79,7 @@ async function askUntilTold(some: readonly Branch[], wish: Withdrawal): Promise<
   }
 }
 
-/** The branch that leads among these, once there is one. */
+/** Waits until one of these branches is the leader. */
 async function leaderOf(some: readonly Branch[]): Promise<Branch> {
   for (;;) {
     const leader = some.find(({ node }) => node.status().role === 'leader');

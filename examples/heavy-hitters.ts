@@ -1,11 +1,11 @@
 /**
- * Who asks most? The addresses in the access logs of three web servers, each counted on its own machine in a few kilobytes,
- * then added up; and who asked most in the last five minutes.
+ * Finds the most frequent client addresses in the access logs of three web servers, overall and in the last five
+ * minutes. Each server fills small sketches, which are then merged.
  *
  *     npx tsx heavy-hitters.ts
  *
- * The log is made up, with a few addresses that ask often and many that ask seldom, and one that begins a flood at the end.
- * Every line that is printed has the true count beside it.
+ * The log is synthetic: its distribution is skewed, and one address starts a flood near the end. The output shows the
+ * exact count next to each estimate.
  */
 import { CountMinSketch, TopK, WindowedCountMin } from '@dsys/cms';
 
@@ -18,7 +18,7 @@ interface Request {
 const MINUTES = 60;
 const REQUESTS_A_MINUTE = 4_000;
 
-/** Requests in the order of time. The same ones in every run. */
+/** Yields a deterministic sequence of requests in time order. */
 function* accessLog(): Generator<Request> {
   let state = 1;
   const random = (): number => {
@@ -28,20 +28,20 @@ function* accessLog(): Generator<Request> {
   for (let minute = 0; minute < MINUTES; minute++)
     for (let i = 0; i < REQUESTS_A_MINUTE; i++) {
       const flood = minute >= MINUTES - 3 && random() < 0.2;
-      // The n-th address comes in proportion to 1/n, roughly: a tenth of all requests are the first one's.
+      // The n-th address has a frequency roughly proportional to 1/n. The first accounts for a tenth of all requests.
       const rank = Math.floor(20_000 ** random());
       const address = flood ? '198.51.100.7' : `10.${rank >> 16}.${(rank >> 8) & 255}.${rank & 255}`;
       yield { minute, server: Math.floor(random() * 3) as 0 | 1 | 2, address };
     }
 }
 
-/** What a web server keeps. */
+/** The sketches of one web server. */
 class Observer {
-  /** The addresses that came most: 200 are watched, to name ten. */
+  /** The most frequent addresses. It tracks 200 candidates to report the top ten. */
   readonly top = TopK.spaceSaving({ capacity: 200 });
-  /** How often any address came, within a thousandth of all requests. */
+  /** The request count of any address, with an error of up to 0.1% of all requests. */
   readonly hits = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
-  /** The same of the last five minutes. */
+  /** Request counts for the last five minutes. */
   readonly recent = WindowedCountMin.forError({ epsilon: 0.002, delta: 0.01, panes: 5 });
 
   see({ minute, address }: Request): void {
@@ -53,7 +53,7 @@ class Observer {
 }
 
 const servers = [new Observer(), new Observer(), new Observer()] as const;
-// What sketches are for is not to need these.
+// Exact counts, for comparison only.
 const truth = new Map<string, number>();
 const recentTruth = new Map<string, number>();
 for (const request of accessLog()) {
@@ -62,7 +62,7 @@ for (const request of accessLog()) {
   if (request.minute >= MINUTES - 5) recentTruth.set(request.address, (recentTruth.get(request.address) ?? 0) + 1);
 }
 
-// Each server sends its bytes; whoever collects them adds them up.
+// Each server sends its serialized sketches to a collector, which merges them.
 const top = TopK.spaceSaving({ capacity: 200 });
 const hits = CountMinSketch.forError({ epsilon: 0.001, delta: 0.01 });
 const recent = WindowedCountMin.forError({ epsilon: 0.002, delta: 0.01, panes: 5 });

@@ -1,6 +1,6 @@
 /**
- * A profile that is changed on both sides of a partition. Both versions stay, until a client that has read them writes one in their place:
- * two values of `@dsys/quorum`, kept in three cities.
+ * A profile in `@dsys/quorum`, replicated in three cities, is updated on both sides of a partition. Both versions are
+ * kept as siblings until a client reads them and writes a merged version.
  *
  *     npx tsx profile.ts
  */
@@ -22,7 +22,7 @@ interface Profile {
   readonly city: string;
 }
 
-/** All versions that these copies have, and the context: it says which versions the next write replaces. */
+/** Returns the siblings and the causal context, which identifies the versions that the next write replaces. */
 async function read(node: QuorumNode, r: number) {
   const found = await node.get('people/7', { r });
   if (found.outcome !== 'found') throw new Error(`the profile can't be read: ${found.outcome}`);
@@ -36,7 +36,7 @@ async function write(node: QuorumNode, profile: Profile, w: number, context?: Ui
   return outcome;
 }
 
-/** Changes a field of the profile, with one copy in reach. */
+/** Updates one field of the profile, using a single replica. */
 async function change(node: QuorumNode, field: Partial<Profile>): Promise<string> {
   const { versions, context } = await read(node, 1);
   return write(node, { ...versions[0]!, ...field }, 1, context);
@@ -54,7 +54,7 @@ const { versions, context } = await read(paris!, 3);
 const shown = ({ name, city }: Profile): string => `${name} in ${city}`;
 console.log(`afterwards Paris finds: ${versions.map(shown).sort().join('; ')}`);
 
-// The version that changed a field counts for it.
+// For each field, use the version that changed it.
 const changed = (field: keyof Profile): string =>
   versions.map((version) => version[field]).find((value) => value !== begun[field]) ?? begun[field];
 await write(paris!, { name: changed('name'), city: changed('city') }, 3, context);

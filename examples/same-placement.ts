@@ -1,6 +1,6 @@
 /**
- * The same placement as clients that are deployed already: a fleet of memcached behind libmemcached, and a Redis
- * Cluster. So a service can stand beside an old one, or take its place, without a cold cache.
+ * Reproduces the key placement of existing clients: libmemcached and Redis Cluster. A new service can then run
+ * alongside an old one, or replace it, without a cold cache.
  *
  *     npx tsx same-placement.ts
  */
@@ -9,8 +9,7 @@ import { compare, evenSlots, keySlot, libmemcachedWeighted, nodesOf, RedisCluste
 
 console.log('— memcached —');
 
-// Servers as they stand in the configuration of libmemcached, PHP's Memcached or pylibmc. The nodes keep host and port,
-// for the client to connect to.
+// Servers as configured in libmemcached, PHP's Memcached or pylibmc. Each node keeps its host and port for the client.
 const servers = nodesOf([
   { host: '127.0.1.1', port: 11211, weight: 1 },
   { host: '127.0.1.2', port: 11211, weight: 2 },
@@ -19,7 +18,7 @@ const servers = nodesOf([
 ]);
 const fleet = Ring.of(servers, { dialect: libmemcachedWeighted() });
 
-// What libmemcached 1.1.4 itself answers (memcached_generate_hash, MEMCACHED_BEHAVIOR_KETAMA_WEIGHTED).
+// Results from libmemcached 1.1.4 (memcached_generate_hash, MEMCACHED_BEHAVIOR_KETAMA_WEIGHTED).
 const answers = new Map([
   ['user:6614563:profile', '127.0.1.1'],
   ['user:5859853:profile', '127.0.1.4'],
@@ -31,8 +30,8 @@ for (const [key, host] of answers) {
   console.log(`${key} → ${server.host}:${server.port}, ${server.host === host ? 'as' : 'NOT AS'} libmemcached has it`);
 }
 
-// Its rules also move keys between servers that stay; ours don't. What the next server would cost by each, and the
-// change from one to the other:
+// Unlike the default placement, libmemcached's also moves keys between unchanged servers. Compare the cost of adding a
+// server with each, and of switching from one to the other.
 const own = Ring.of(servers);
 const fifth = { id: '127.0.1.5:11211', host: '127.0.1.5', port: 11211, weight: 2 };
 console.log(
@@ -42,14 +41,14 @@ console.log(`to change the rules moves ${percent(compare(fleet.dialect, own.dial
 
 console.log('— Redis Cluster —');
 
-// Masters and their slots, as CLUSTER SLOTS tells them; here, as `redis-cli --cluster create` deals them out.
+// Masters and their slots as reported by CLUSTER SLOTS, here as assigned by `redis-cli --cluster create`.
 const [first, second, third] = evenSlots(3);
 const cluster = RedisCluster.of([
   { id: 'redis-1', slots: [first!] },
   { id: 'redis-2', slots: [second!] },
   { id: 'redis-3', slots: [third!] },
 ]);
-// Slots from the documentation of CLUSTER KEYSLOT. What stands in braces is all that counts: such keys stay together.
+// Examples from the CLUSTER KEYSLOT documentation. Only the hash tag in braces is hashed, so such keys share a slot.
 for (const [key, slot] of [
   ['somekey', 11058],
   ['foo{hash_tag}', 2515],

@@ -1,25 +1,26 @@
 /**
- * A cache client that shards over three servers, and goes on when one of them dies.
+ * A cache client that shards keys over three servers and tolerates the failure of one.
  *
  *     npx tsx shard-a-cache.ts
  *
- * The servers speak a few words of memcached's text protocol over TCP, so the client below would work with real ones.
+ * The servers implement a subset of memcached's text protocol, so the client would also work with real memcached
+ * servers.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { Ring } from '@dsys/hashring';
 
-/** What the ring holds: `owner` gives back these very objects, with whatever the client needs to talk to them. */
+/** A ring node. `owner` returns these objects, so they can carry connection details. */
 interface CacheServer {
-  /** Decides where keys go. A name, not an address: the server can move to another machine and keep its keys. */
+  /** Determines key placement. It is a name rather than an address, so a server can move and keep its keys. */
   readonly id: string;
   readonly connection: Connection;
 }
 
 class CacheClient {
   readonly #ring: Ring<CacheServer>;
-  /** Servers that failed. They are passed over, and nothing else changes: keys of the others stay where they are. */
+  /** Failed servers. Lookups skip them, and the keys of other servers do not move. */
   readonly down = new Set<string>();
 
   constructor(servers: readonly CacheServer[]) {
@@ -45,7 +46,7 @@ class CacheClient {
     );
   }
 
-  /** Asks the key's server; when that fails it is marked down, and the next one on the ring is asked. */
+  /** Sends a request to the key's server. On failure, marks it down and tries the next server on the ring. */
   async #ask<T>(key: string, ask: (server: CacheServer) => Promise<T>): Promise<T> {
     for (;;) {
       const server = this.serverOf(key);
@@ -68,7 +69,7 @@ class Connection {
     this.#lines = createInterface({ input: socket })[Symbol.asyncIterator]();
   }
 
-  /** Sends a request and resolves with the lines of the answer, up to the one that ends it. */
+  /** Sends a request and resolves with the response lines up to the terminator. */
   async request(text: string, end: string): Promise<string[]> {
     if (this.#socket.destroyed) throw new Error('no connection');
     this.#socket.write(`${text}\r\n`);
@@ -86,7 +87,7 @@ class Connection {
   }
 }
 
-/** A cache server of a few lines: `get` and `set`, values in memory. */
+/** A minimal in-memory cache server that supports `get` and `set`. */
 class FakeCache {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
@@ -126,14 +127,14 @@ class FakeCache {
     }
   }
 
-  /** Dies at once, connections and all. */
+  /** Simulates a crash by closing the listener and all connections. */
   die(): void {
     for (const socket of this.#sockets) socket.destroy();
     this.#server.close();
   }
 }
 
-// Three servers, and a client that knows them.
+// Start three servers and a client.
 const ids = ['cache-1', 'cache-2', 'cache-3'];
 const caches = await Promise.all(ids.map(() => FakeCache.start()));
 const servers = ids.map(
@@ -145,8 +146,8 @@ const keys = Array.from({ length: 3_000 }, (_, i) => `user:${i}`);
 for (const key of keys) await client.set(key, `profile of ${key}`);
 console.log(`3 servers up:    ${await shares()}`);
 
-// One dies. Its keys go to the next server on the ring, each to its own, so that both others share the load; nobody
-// else's keys move.
+// Kill one server. Each of its keys moves to the next server on the ring, so both survivors share the load. No other
+// keys move.
 const before = new Map(keys.map((key) => [key, client.serverOf(key).id]));
 caches[1]!.die();
 console.log(`cache-2 died:    ${await shares()}`);
@@ -155,14 +156,14 @@ console.log(
   `keys that moved: ${moved.length}, all of them from ${[...new Set(moved.map((key) => before.get(key)))].join(', ')}`,
 );
 
-// What was lost is fetched anew and cached where it belongs now.
+// Refill the lost entries on their new servers.
 for (const key of moved) await client.set(key, `profile of ${key}`);
 console.log(`filled again:    ${await shares()}`);
 
 for (const { connection } of servers) connection.close();
 for (const cache of caches) cache.die();
 
-/** Reads every key and counts, for each server, its keys and how many of all keys were found. */
+/** Reads every key, and reports the keys per server and the total hits. */
 async function shares(): Promise<string> {
   let hits = 0;
   const counts = new Map(ids.map((id) => [id, 0]));

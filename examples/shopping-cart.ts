@@ -1,5 +1,6 @@
 /**
- * A shopping cart that is filled on both sides of a partition and loses no item: a set of `@dsys/quorum`, kept in three cities.
+ * A shopping cart that is updated on both sides of a partition without losing items. It is a CRDT set in
+ * `@dsys/quorum`, replicated in three cities.
  *
  *     npx tsx shopping-cart.ts
  */
@@ -12,12 +13,12 @@ const nodes = ['berlin', 'paris', 'rome'].map((id) => ({ id }));
 const [berlin, paris, rome] = await Promise.all(
   nodes.map(({ id }) => {
     const parts = { transport: network.join(id), storage: openMemory() };
-    return QuorumNode.bootstrap({ cluster: 'shop', nodes, ranges: { 'cart/': 'set' }, id, ...parts });
+    return QuorumNode.bootstrap({ cluster: 'shop', nodes, prefixes: { 'cart/': 'set' }, id, ...parts });
   }),
 );
 
-// One copy is enough to add an item and to show the cart: a customer never waits for another city.
-const cartIn = (node: QuorumNode) => node.setAt('cart/42');
+// Reads and writes need only one replica, so a customer never waits for another city.
+const cartIn = (node: QuorumNode) => node.getSet('cart/42');
 const add = (node: QuorumNode, item: string) => cartIn(node).add(Buffer.from(item), { w: 1 });
 async function show(node: QuorumNode, r: number): Promise<string> {
   const cart = await cartIn(node).read({ r });

@@ -1,17 +1,17 @@
 /**
- * A store on disk that does not look for what it does not have: each file carries a Bloom filter of its keys.
+ * An on-disk store that skips unnecessary reads by keeping a Bloom filter for each file.
  *
  *     npx tsx skip-disk-reads.ts
  *
- * Files are sorted runs, as a log-structured merge tree has them. A key may be in any, so a lookup would open each; with
- * the filters, which are read once and fit into memory, it opens the file that has the key, and now and then one more.
+ * The files are sorted runs, as in a log-structured merge tree. Without filters, a lookup may have to open every file.
+ * With the filters in memory, it opens the file that has the key, plus an occasional false positive.
  */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BloomFilter } from '@dsys/bloom';
 
-/** One file of keys and values, and the filter that lies beside it. */
+/** One data file and its Bloom filter. */
 class Run {
   readonly #path: string;
   readonly #filter: BloomFilter;
@@ -29,7 +29,7 @@ class Run {
     await writeFile(`${path}.bloom`, filter.toBytes());
   }
 
-  /** Reads the filter, and nothing else. */
+  /** Loads only the filter. */
   static async open(path: string): Promise<Run> {
     return new Run(path, BloomFilter.fromBytes(await readFile(`${path}.bloom`)));
   }
@@ -60,7 +60,7 @@ const runs = await Promise.all(Array.from({ length: RUNS }, (_, r) => Run.open(j
 const filterBytes = runs.reduce((sum, run) => sum + run.filterBytes, 0);
 console.log(`${RUNS} files of ${KEYS_A_RUN} keys, ${Math.round(filterBytes / 1000)} kB of filters in memory`);
 
-// Half of the keys that are asked for exist.
+// Half of the requested keys exist.
 const questions = Array.from({ length: 200 }, (_, i) => (i % 2 === 0 ? `user:${i * 97}` : `guest:${i}`));
 let [reads, needless, found] = [0, 0, 0];
 for (const key of questions) {

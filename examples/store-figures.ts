@@ -1,6 +1,7 @@
 /**
- * How many keys does a store have, and which are asked for most? Five nodes of `@dsys/quorum` keep three copies of each key, so their own
- * figures can't be added up. Each node fills two sketches, of 12 and 6 kilobytes, and these can.
+ * Estimates the number of distinct keys in a store and finds its hottest keys. Five `@dsys/quorum` nodes hold three
+ * replicas of each key, so per-node counts cannot be summed. Instead, each node fills two mergeable sketches of 12 and
+ * 6 kilobytes.
  *
  *     npx tsx store-figures.ts
  */
@@ -20,7 +21,7 @@ const store = await Promise.all(
   }),
 );
 
-/** Reads a key at one of the nodes, as a service would, and notes that it was asked for. */
+/** Reads a key through one node and records the access. */
 async function read(key: string, at: number): Promise<void> {
   const { node, asked } = store[at % store.length]!;
   asked.add(key);
@@ -29,7 +30,7 @@ async function read(key: string, at: number): Promise<void> {
 
 const PRODUCTS = 1_000;
 for (let i = 0; i < PRODUCTS; i++) await store[i % store.length]!.node.put(`product/${i}`, Buffer.from('…'), { w: 3 });
-// The n-th product is looked at in proportion to 1/n.
+// The n-th product has a frequency proportional to 1/n.
 for (let i = 0; i < 1_000; i++) await read(`product/${Math.floor(PRODUCTS ** (i / 1_000)) - 1}`, i);
 
 const copies = store.map(({ node }) => node.status().keys).reduce((a, b) => a + b);

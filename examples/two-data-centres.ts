@@ -1,9 +1,10 @@
 /**
- * A log in two data centres of three nodes each, whose commands never wait for the long line between them. Two nodes of one centre choose a
- * command; two nodes of each centre elect a leader. Every election thus meets every choice, which is all that Paxos needs (Flexible Paxos).
- * With majorities of six, each command would wait for the other centre.
+ * A log replicated across two data centers of three nodes each, using Flexible Paxos. A phase 2 quorum is two nodes in
+ * one data center, so commands never wait for the WAN link. A phase 1 quorum is two nodes in each, so the quorums of
+ * the two phases always intersect. With majority quorums, every command would wait for the other data center.
  *
- * The price: no leader is elected while the line is down, or one centre is. And a command may be in one centre alone when it is answered.
+ * The trade-off: no leader can be elected while the link or a data center is down, and an acknowledged command may be
+ * stored in only one data center.
  *
  *     npx tsx two-data-centres.ts
  */
@@ -58,7 +59,9 @@ type Site = (typeof sites)[number];
 const leaderAmong = (some: readonly Site[]): Site | undefined =>
   some.find(({ node }) => node.status().role === 'leader');
 
-/** Cuts the line, and has the leader decide a notice. A leader that is lost just then needs the line for its successor. */
+/**
+ * Cuts the link and commits a notice. If leadership is lost at that moment, the link is needed to elect a new leader.
+ */
 async function decideWithoutLine(text: string): Promise<Site> {
   for (; ; await sleep(20)) {
     const leader = leaderAmong(sites);

@@ -1,10 +1,11 @@
 /**
- * Unique visitors a page, counted by several worker processes and merged; then the same in Redis' own bytes.
+ * Counts unique visitors per page in several worker processes and merges the results, in both the native and the Redis
+ * HyperLogLog format.
  *
  *     npx tsx unique-visitors.ts
  *
- * Each worker sees a part of the requests. A visitor may turn up in all of them, so their numbers must not be added: their
- * sketches are merged, and give what one sketch of all requests would have given, bit for bit.
+ * Each worker sees part of the requests. A visitor can appear in several workers, so their counts cannot be summed.
+ * Merging their sketches gives exactly the sketch of all requests.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,13 +17,13 @@ const PAGES = ['/', '/cart', '/help'] as const;
 const WORKERS = 3;
 const REQUESTS = 60_000;
 
-/** Request i of the log: who asked for what. Nobody's traffic; the same in every run. */
+/** Returns request i of a deterministic synthetic log. */
 function request(i: number): { page: (typeof PAGES)[number]; visitor: string } {
   const page = PAGES[i % 7 < 4 ? 0 : i % 7 < 6 ? 1 : 2]!;
   return { page, visitor: `visitor:${(i * 7_919) % (page === '/' ? 20_000 : page === '/cart' ? 5_000 : 800)}` };
 }
 
-/** What a worker sends: a sketch a page, as bytes. */
+/** A worker's result: serialized sketches for each page. */
 type Counted = Readonly<Record<string, { ours: Uint8Array; redis: Uint8Array }>>;
 
 function count(worker: number): Counted {
@@ -57,7 +58,8 @@ if (role === undefined) {
     for (const other of others) merged!.merge(other);
     const { lower, upper } = merged!.bounds(2);
 
-    // The same with Redis' strings: what PFMERGE does, on our side. `SET visitors:/ …` stores it, `PFCOUNT` reads it.
+    // Merge the Redis-format sketches locally, like PFMERGE. `SET visitors:/ …` stores the result, and `PFCOUNT` reads
+    // it.
     const [first, ...rest] = parts.map((part) => RedisHyperLogLog.fromBytes(part[page]!.redis));
     for (const other of rest) first!.merge(other);
     const stored = first!.toBytes();

@@ -1,4 +1,4 @@
-/** As much of `ws` as the examples use. */
+/** Type declarations for the parts of `ws` that the examples use. */
 declare module 'ws' {
   import type { EventEmitter } from 'node:events';
   import type { Server } from 'node:https';

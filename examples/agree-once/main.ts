@@ -1,5 +1,5 @@
 /**
- * Starts three processes of `node.ts`, each with a configuration of its own, and kills them, one by one and all at once.
+ * Starts three `node.ts` processes that propose different configurations, then kills one of them and later all of them.
  *
  *     npx tsx agree-once/main.ts
  */
@@ -38,7 +38,7 @@ try {
   await rm(folder, { recursive: true });
 }
 
-/** Starts a process that wants so many shards, and gives the lines that it prints. */
+/** Starts a process that proposes the given shard count, and returns its output lines. */
 function start(how: string, id: string, shards: number): AsyncIterator<string> {
   const mine = JSON.stringify({ shards });
   const child = spawn(process.execPath, [...process.execArgv, PROGRAM, how, id, join(folder, id), mine, ...ports], {

@@ -1,10 +1,10 @@
 /**
- * One of three processes that must start with one configuration: Paxos over TCP, a disk each.
+ * One of three processes that agree on a configuration, using single-decree Paxos over TCP with a log on disk.
  *
  *     npx tsx agree-once/node.ts bootstrap n1 data/n1 '{"shards":4}' n1=7101 n2=7102 n3=7103
  *
- * Each process proposes its own configuration, and each prints the one that was chosen. The first time `bootstrap`, from
- * then on `restart`: a node that has lost its disk must not vote as if it had never voted.
+ * Each process proposes a configuration and prints the chosen one. Use `bootstrap` for the first start and `restart`
+ * afterwards, so that a node that lost its disk cannot vote again as a new node.
  */
 import { PaxosNode } from '@dsys/paxos/driver';
 import { openTcp } from '@dsys/transport/tcp';

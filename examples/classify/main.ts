@@ -1,5 +1,5 @@
 /**
- * The letters of CAP and PACELC for our stores, measured in a simulated network whose messages take 25 ms.
+ * Measures the CAP and PACELC class of each store in a simulated network with 25 ms of latency.
  *
  *     npx tsx classify/main.ts
  */

@@ -1,15 +1,15 @@
-/** One register in each of our stores, as `classify` of `@dsys/theorems` asks it: on `@dsys/quorum`, on Raft and on Multi-Paxos. */
+/** Single-register adapters for `classify` from `@dsys/theorems`, backed by `@dsys/quorum`, Raft and Multi-Paxos. */
 import type { Entry } from '@dsys/core';
-import { type MultiPaxosWords, multiPaxos } from '@dsys/paxos';
-import { type QuorumWords, quorum, type Rule } from '@dsys/quorum';
-import { type RaftWords, raft } from '@dsys/raft';
+import { type MultiPaxosTypes, multiPaxos } from '@dsys/paxos';
+import { type QuorumTypes, quorum, type ConflictPolicy } from '@dsys/quorum';
+import { type RaftTypes, raft } from '@dsys/raft';
 import type { Machine, Workload } from '@dsys/sim';
 import type { Store } from '@dsys/theorems';
 
 const NODES = ['n1', 'n2', 'n3'];
 const KEY = 'x';
 
-/** A number is written, null is read. */
+/** A write of a number, or a read. */
 type Op = { readonly f: 'write'; readonly value: number } | { readonly f: 'read' };
 
 const plain = {
@@ -18,15 +18,15 @@ const plain = {
 };
 const asked = { write: (value: number): Op => ({ f: 'write', value }), read: (): Op => ({ f: 'read' }) };
 
-/** The key's rule, and how many of its three replicas a read and a write wait for. */
+/** The key's conflict policy, and the read and write quorums out of three replicas. */
 export interface QuorumSetting {
-  readonly rule?: Rule;
+  readonly rule?: ConflictPolicy;
   readonly r?: number;
   readonly w?: number;
 }
 
-export function quorumStore({ rule = 'newest', r = 2, w = 2 }: QuorumSetting = {}): Store<QuorumWords, Op> {
-  const workload: Workload<QuorumWords, Op> = {
+export function quorumStore({ rule = 'newest', r = 2, w = 2 }: QuorumSetting = {}): Store<QuorumTypes, Op> {
+  const workload: Workload<QuorumTypes, Op> = {
     ...plain,
     input(op, ref) {
       if (op.f === 'read') return { type: 'get', ref, key: KEY, r };
@@ -40,12 +40,12 @@ export function quorumStore({ rule = 'newest', r = 2, w = 2 }: QuorumSetting = {
       return { type: 'ok', value: answer.values.length === 0 ? null : (high << 8) | low };
     },
   };
-  const protocol = quorum({ cluster: 'letters', nodes: NODES.map((id) => ({ id })), ranges: { '': rule } });
+  const protocol = quorum({ cluster: 'letters', nodes: NODES.map((id) => ({ id })), prefixes: { '': rule } });
   const options = (id: string) => ({ seed: NODES.indexOf(id) });
   return { ...asked, system: { name: 'quorum', protocol, nodes: NODES, options, workload } };
 }
 
-export function raftStore(): Store<RaftWords, Op> {
+export function raftStore(): Store<RaftTypes, Op> {
   const voters = NODES.map((id) => ({ id, incarnation: 1, address: id }));
   const bootstrap = { voters, outgoing: null, learners: [] };
   const options = (id: string) => ({ bootstrap, seed: NODES.indexOf(id) });
@@ -53,15 +53,15 @@ export function raftStore(): Store<RaftWords, Op> {
   return { ...asked, system: { name: 'raft', protocol, nodes: NODES, options, machine: register, workload: ofLog } };
 }
 
-export function multiPaxosStore(): Store<MultiPaxosWords, Op> {
+export function multiPaxosStore(): Store<MultiPaxosTypes, Op> {
   const protocol = multiPaxos({ cluster: 'letters', members: NODES.map((id) => ({ id, address: id })) });
   const options = (id: string) => ({ seed: NODES.indexOf(id) });
   const system = { name: 'multi-paxos', protocol, nodes: NODES, options, machine: register, workload: ofLog };
   return { ...asked, system };
 }
 
-/** Both logs take commands and reads in the same words. */
-const ofLog: Workload<RaftWords, Op> & Workload<MultiPaxosWords, Op> = {
+/** Raft and Multi-Paxos accept the same command and read inputs. */
+const ofLog: Workload<RaftTypes, Op> & Workload<MultiPaxosTypes, Op> = {
   ...plain,
   input(op, ref) {
     if (op.f === 'read') return { type: 'read', ref };

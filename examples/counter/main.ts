@@ -1,5 +1,6 @@
 /**
- * Starts three processes of `node.ts`, counts, kills the one that leads, counts on, and starts it again.
+ * Starts three `node.ts` processes, increments the counter, kills the leader, increments again, and restarts the killed
+ * node.
  *
  *     npx tsx counter/main.ts
  */
@@ -53,7 +54,7 @@ async function start(how: 'bootstrap' | 'restart', id: string): Promise<void> {
   ]);
 }
 
-/** Asks one after the other until it is counted. After a 504 it may have been counted already: then a number is left out. */
+/** Tries each node until the increment succeeds. A retry after a 504 may increment twice. */
 async function add(): Promise<{ count: number; leader: string }> {
   for (let i = 0; ; i++) {
     const id = ids[i % ids.length]!;
@@ -66,7 +67,7 @@ async function add(): Promise<{ count: number; leader: string }> {
   }
 }
 
-/** On this node: not before it has all that was counted. */
+/** Performs a linearizable read on the given node. */
 async function read(id: string): Promise<number> {
   for (;;) {
     const response = await fetch(`http://127.0.0.1:${http.get(id)}/`).catch(() => null);

@@ -1,10 +1,11 @@
 /**
- * One of three processes that keep a counter together: Raft over TCP, a disk each, HTTP for whoever asks.
+ * One of three processes that replicate a counter, using Raft over TCP, a log on disk and an HTTP API.
  *
  *     npx tsx counter/node.ts bootstrap n1 data/n1 n1=7101/8101 n2=7102/8102 n3=7103/8103     Raft's port / HTTP's port
  *     curl -L -X POST localhost:8101                                                           adds one, wherever the leader is
  *
- * The first time `bootstrap`, from then on `restart`: a node that has lost its disk must not begin anew by itself.
+ * Use `bootstrap` for the first start and `restart` afterwards, so that a node that lost its disk does not reinitialize
+ * itself.
  */
 import { createServer } from 'node:http';
 import type { StateMachine } from '@dsys/core';

@@ -1,5 +1,5 @@
 /**
- * Starts three processes of `node.ts`, changes a feature flag through each of them, and kills one with `kill -9` meanwhile.
+ * Starts three processes of `node.ts`, changes a feature flag through each of them, and kills one with `kill -9`.
  *
  *     npx tsx feature-flags/main.ts
  */
@@ -43,7 +43,7 @@ try {
   await rm(folder, { recursive: true });
 }
 
-/** Resolves once the process takes requests. */
+/** Resolves once the process accepts requests. */
 async function start(how: string, id: string): Promise<void> {
   const args = [how, id, join(folder, id), `${doors.get(id)}`, ...peers];
   const child = spawn(process.execPath, [...process.execArgv, PROGRAM, ...args], {
@@ -57,7 +57,7 @@ function urlOf(id: string): string {
   return `http://127.0.0.1:${doors.get(id)}/new-checkout`;
 }
 
-/** Sets the flag, if it has the value `was` where that is given. */
+/** Sets the flag. If `was` is given, the write is a compare-and-set. */
 async function put(id: string, value: string, was?: string): Promise<string> {
   const query = was === undefined ? '' : `?was=${encodeURIComponent(was)}`;
   const answer = await fetch(urlOf(id) + query, { method: 'PUT', body: value });

@@ -1,6 +1,6 @@
 /**
- * One of three processes that keep feature flags: CASPaxos over TCP, a disk each, HTTP for the services that ask. There is no
- * leader, so each process answers for all flags.
+ * One of three processes that store feature flags, using CASPaxos over TCP, a log on disk and an HTTP API. There is no
+ * leader, so any process serves any flag.
  *
  *     npx tsx feature-flags/node.ts bootstrap n1 data/n1 8101 n1=7101 n2=7102 n3=7103
  *
@@ -8,7 +8,8 @@
  *     curl -X PUT -d 10% localhost:8101/new-checkout              sets it
  *     curl -X PUT -d 50% localhost:8101/new-checkout?was=10%25    sets it if it has that value; else 409, with the one it has
  *
- * The first time `bootstrap`, from then on `restart`: a node that has lost its disk must not vote as if it had never voted.
+ * Use `bootstrap` for the first start and `restart` afterwards, so that a node that lost its disk cannot vote again as
+ * a new node.
  */
 import { createServer } from 'node:http';
 import { CasRegister, type CasResult } from '@dsys/paxos/driver';
@@ -24,7 +25,7 @@ const transport = await openTcp({ ...same, self: id!, listen: peers.get(id!)!, p
 const members = [...peers.keys()].map((member) => ({ id: member }));
 const flags = await CasRegister[how]({ cluster: 'feature-flags', members, id: id!, transport, storage });
 
-/** Longest value of a flag. */
+/** Maximum size of a flag's value. */
 const MAX_BYTES = 1_000;
 
 const server = createServer(async (request, response) => {
@@ -49,7 +50,7 @@ const server = createServer(async (request, response) => {
     const code = { applied: value === null ? 404 : 200, refused: 409 }[result.outcome as string] ?? 503;
     response.writeHead(code).end(value ?? undefined);
   } catch {
-    response.writeHead(400).end(); // a name that no flag can have
+    response.writeHead(400).end(); // invalid flag name
   }
 });
 server.listen(Number(port), '127.0.0.1', () => console.log('ready'));

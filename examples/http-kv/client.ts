@@ -1,20 +1,20 @@
 /**
- * A client of the service. `openClient` finds the node that leads, and asks again until it is answered: each command happens
- * once, however often it had to be sent.
+ * A client for the service. `openClient` finds the leader and retries until it gets a response. Retried commands are
+ * deduplicated.
  */
 import { openClient } from '@dsys/core/clients';
 import { type Command, decode, encode } from './store.js';
 
-/** Several elections long: a caller would rather wait than not know. */
-const TRY_MS = 60_000;
+/** Long enough for several elections, because waiting is preferable to an unknown outcome. */
+const TIMEOUT_MS = 60_000;
 
 export class Client {
   private readonly cluster: ReturnType<typeof openClient>;
 
-  /** Where clients reach each node: `{ n1: 'http://127.0.0.1:8001' }`. */
+  /** `nodes` maps node IDs to client URLs: `{ n1: 'http://127.0.0.1:8001' }`. */
   constructor(nodes: Readonly<Record<string, string>>) {
     const doors = Object.entries(nodes).map(([id, url]) => [id, `${url}/client`]);
-    this.cluster = openClient({ nodes: Object.fromEntries(doors), tryMs: TRY_MS });
+    this.cluster = openClient({ nodes: Object.fromEntries(doors), timeoutMs: TIMEOUT_MS });
   }
 
   async get(key: string): Promise<number | null> {
@@ -31,7 +31,7 @@ export class Client {
     return this.change({ op: 'add', key, value });
   }
 
-  /** Throws when no node answers for a minute. Of `unknown` nobody can say whether it happened, or will. */
+  /** Throws if no node responds within a minute. After `unknown`, the command may or may not be applied. */
   private async change(command: Command): Promise<number> {
     const changed = await this.cluster.propose(encode(command));
     if (changed.outcome !== 'applied') throw new Error(`${changed.outcome}: ${changed.reason}`);

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Ports that are free now, and so are those 1000 and 2000 above. */
+/** Returns free ports for which port + 1000 and port + 2000 are also free. */
 export async function freePorts(count: number): Promise<number[]> {
   const found: number[] = [];
-  // Below the range from which systems give out ports by themselves.
+  // Stay below the ephemeral port range.
   for (let port = 20_000 + Math.floor(Math.random() * 9000); found.length < count; port++) {
     const isFree = await Promise.all([port, port + 1000, port + 2000].map(canListen));
     if (isFree.every(Boolean)) found.push(port);

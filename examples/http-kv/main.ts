@@ -1,5 +1,5 @@
 /**
- * Three processes of `node.ts` serve clients; one is restarted, one is killed, and nothing is counted twice.
+ * Starts three `node.ts` processes, restarts one and kills one, and shows that no increment is applied twice.
  *
  *     npx tsx http-kv/main.ts [--protocol paxos]
  */
@@ -32,7 +32,7 @@ try {
   await start('restart', first);
 
   const second = await leader();
-  const adding = client.add('visits', 1); // perhaps it has happened when its leader dies: it is asked for again all the same
+  const adding = client.add('visits', 1); // retried safely, even if it was applied before the leader died
   await stop(second, 'SIGKILL');
   console.log(`a leader was killed meanwhile, and one more is: ${await adding}`);
   await start('restart', second);
@@ -59,7 +59,7 @@ async function stop(id: string, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
   await once(child, 'exit');
 }
 
-/** As the operators' faces tell it. */
+/** Returns the leader according to the admin API. */
 async function leader(): Promise<string> {
   for (;;) {
     for (const port of ports) {

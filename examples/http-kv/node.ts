@@ -1,16 +1,18 @@
 /**
- * One node of the service, as a process:
+ * Runs one node of the service:
  *
  *     npx tsx http-kv/node.ts bootstrap n1 data/n1 n1=127.0.0.1:7001                         the first, on its own
  *     npx tsx http-kv/node.ts join n2 data/n2 n1=127.0.0.1:7001 n2=127.0.0.1:7002            then: dsys raft add n2=…
  *     npx tsx http-kv/node.ts restart n1 data/n1 n1=127.0.0.1:7001                           every other time
  *
- * Raft keeps the log, or Multi-Paxos after `--protocol paxos`, on all nodes and at each start.
+ * The default protocol is Raft. For Multi-Paxos, pass `--protocol paxos` to every node on every start.
  *
- * Nodes talk to each other at these ports, clients come 1000 above, operators 2000 above. CLUSTER names the cluster, DISK the
- * incarnation of a disk that took another's place. What stands behind `n1=` is where the others reach n1; LISTEN=0.0.0.0 has it
- * listen on all interfaces of its machine. With TLS=FOLDER nodes and operators show certificates of one authority
- * (`FOLDER/n1.crt`, `n1.key`, `ca.crt`); without, operators are served on this machine only.
+ * The address after `n1=` is where peers reach n1. The client API uses that port + 1000, and the admin API that port +
+ * 2000.
+ *
+ * Environment: CLUSTER is the cluster name. DISK is the incarnation of a replacement disk. LISTEN=0.0.0.0 binds to all
+ * interfaces. TLS=FOLDER enables mutual TLS for peers and the admin API (`FOLDER/n1.crt`, `n1.key`, `ca.crt`). Without
+ * TLS, the admin API is only reachable locally.
  */
 import { readFileSync } from 'node:fs';
 import { createServer as createHttp, type Server } from 'node:http';
@@ -52,7 +54,7 @@ const transport = await openTcp({
 const store = new Store();
 const parts = {
   ...{ cluster, id: id!, incarnation, transport, storage, stateMachine: withSessions(store) },
-  electionTimeoutMs: { min: 1000, max: 2000 }, // patient: a machine that is busy for a moment is no reason for an election
+  electionTimeoutMs: { min: 1000, max: 2000 }, // long enough that a briefly busy machine does not trigger an election
 };
 const members = [...peers].map(([member, address]) => ({ id: member, address }));
 const node = await (how === 'bootstrap' ? Node.bootstrap({ ...parts, members }) : Node[how](parts));
@@ -69,7 +71,7 @@ await listening(clients, port + 1000, host);
 await listening(operators, port + 2000, tls === null ? '127.0.0.1' : host);
 console.log(`${id} is up`);
 
-/** Nobody need notice: another one leads first, what is being answered is answered, then the disk is closed. */
+/** Shuts down gracefully: transfers leadership, finishes in-flight requests, then closes the storage. */
 async function shutDown(): Promise<void> {
   const { followers, members: now } = node.status();
   const next = [...followers]

@@ -1,11 +1,11 @@
 import type { Server } from 'node:http';
 
-/** Requests that take longer than this are given up: an orchestrator waits for 10 to 30 seconds, and then kills. */
-const PATIENCE_MS = 5000;
+/** Grace period for in-flight requests. Orchestrators typically kill a process after 10 to 30 seconds. */
+const TIMEOUT_MS = 5000;
 
 /**
- * Gives the way to end a server: it takes nobody new, answers what it was asked, and closes all connections. `close` alone waits
- * for clients that are connected and silent, for a minute and more.
+ * Returns a function that shuts a server down gracefully: it stops accepting connections, finishes in-flight requests
+ * and closes all connections. `close` alone can wait for silent clients for over a minute.
  */
 export function endingOf(server: Server): () => Promise<void> {
   let answering = 0;
@@ -23,7 +23,7 @@ export function endingOf(server: Server): () => Promise<void> {
   return () =>
     new Promise((resolve) => {
       isEnding = true;
-      const late = setTimeout(() => server.closeAllConnections(), PATIENCE_MS);
+      const late = setTimeout(() => server.closeAllConnections(), TIMEOUT_MS);
       server.close(() => {
         clearTimeout(late);
         resolve();

@@ -1,8 +1,8 @@
 /**
- * A node listens at one address and is reached at another. In a container it listens on all interfaces, `0.0.0.0`, and the others
- * reach it at the address of the container; a client comes through a published port, and knows yet another name.
+ * A node's bind address can differ from its advertised address. In a container it binds to `0.0.0.0`, peers use the
+ * container's address, and clients use a published port under yet another host name.
  */
-import { isOwnMachine } from '@dsys/raft';
+import { isLocalAddress } from '@dsys/raft';
 import type { Node } from './protocols.js';
 
 /** `10.0.0.1:7001` or `[::1]:7001`. */
@@ -12,16 +12,16 @@ export function hostAndPort(address: string): { readonly host: string; readonly 
 }
 
 /**
- * Where a client that asked for `askedHost` (its header `host`) reaches another member; null where nobody knows. A member on this
- * very machine is reached by the name by which the client found this one.
+ * Returns the client URL of another member, or null if it is unknown. For a member on the local machine, the URL reuses
+ * `askedHost`, the client's `Host` header.
  */
 export function clientUrl(node: Node, member: string, askedHost = ''): string | null {
   const { members, peers } = node.status();
-  const known = [...peers, ...(members?.voters ?? []), ...(members?.learners ?? [])]; // where it is dialled is newer than what the log says
+  const known = [...peers, ...(members?.voters ?? []), ...(members?.learners ?? [])]; // the transport's address is more recent than the one in the log
   const address = known.find(({ id }) => id === member)?.address;
   if (address === undefined || address === '') return null;
   const { host, port } = hostAndPort(address);
   const asked = `http://${askedHost}`;
-  if (isOwnMachine(address)) return URL.canParse(asked) ? `http://${new URL(asked).hostname}:${port + 1000}` : null;
+  if (isLocalAddress(address)) return URL.canParse(asked) ? `http://${new URL(asked).hostname}:${port + 1000}` : null;
   return `http://${host.includes(':') ? `[${host}]` : host}:${port + 1000}`;
 }

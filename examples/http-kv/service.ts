@@ -1,48 +1,49 @@
 /**
- * The face for clients. Any node answers reads; what changes something goes to the leader, to whom the others send on:
+ * The client API. Any node serves reads, and followers redirect writes to the leader:
  *
- *     GET  /keys/x                    → 200 {"value":7}, or 404: as of now, whichever node is asked
+ *     GET  /keys/x                    → 200 {"value":7}, or 404: linearizable on any node
  *     PUT  /keys/x {"value":7}        → 200 {"value":7}, or 307 to the leader
  *     POST /keys/x {"value":1}        the same, and adds it to what is there
- *     POST /client                    questions of `client.ts`, in bytes
+ *     POST /client                    binary requests from `client.ts`
  *
- * 503 says that a request did not happen, 504 that nobody knows. A client in JavaScript need not care: see `client.ts`.
+ * 503 means that the request was not applied, and 504 that the outcome is unknown. The client in `client.ts` handles
+ * both.
  */
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Door, doorOf } from '@dsys/core/clients';
+import { type ClientHandler, createClientHandler } from '@dsys/core/clients';
 import type { Node } from './protocols.js';
 import { type Command, decode, encode, type Store } from './store.js';
 
 const MAX_BODY_BYTES = 1000;
 const BYTES = 'application/octet-stream';
-const PATIENCE_MS = 5000;
+const TIMEOUT_MS = 5000;
 const PAUSE_MS = 20;
 
 interface Reply {
   readonly status: number;
   readonly body?: object;
-  /** Who leads, where that is not this node. */
+  /** The leader, if it is another node. */
   readonly leader?: string | null;
 }
 
-/** `urlOf` says where a client reaches another node, by the host that the client has asked for here. */
+/** `urlOf` returns another node's client URL, given the `Host` header of the request. */
 export function clientsFace(
   node: Node,
   store: Store,
   urlOf: (id: string, askedHost: string | undefined) => string | null,
 ): RequestListener {
-  const door = doorOf(node, {
-    questionBytes: MAX_BODY_BYTES,
+  const clientHandler = createClientHandler(node, {
+    maxRequestBytes: MAX_BODY_BYTES,
     query: (key) => encode(store.get(new TextDecoder().decode(key)) ?? null),
   });
 
   return (request, response) => {
-    // A page of another site can't send this type without being asked.
+    // A cross-origin page cannot send this content type without a CORS preflight.
     if (request.url === '/client' && request.headers['content-type'] === BYTES)
-      return void throughDoor(door, request, response).catch(() => request.socket.destroy());
+      return void serveBinaryRequest(clientHandler, request, response).catch(() => request.socket.destroy());
     void answer(request)
-      .catch((error: Error): Reply => ({ status: 503, body: { problem: error.message } })) // it is closing, or has failed
+      .catch((error: Error): Reply => ({ status: 503, body: { problem: error.message } })) // the node is closing or has failed
       .then(({ status, body = {}, leader }) => {
         const url = leader == null ? null : urlOf(leader, request.headers.host);
         if (url !== null) response.writeHead(307, { location: `${url}${request.url}` }).end();
@@ -52,7 +53,7 @@ export function clientsFace(
 
   async function answer(request: IncomingMessage): Promise<Reply> {
     const { method, url = '/' } = request;
-    const signal = AbortSignal.timeout(PATIENCE_MS);
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
     if (url === '/ready') return { status: node.health().ready ? 200 : 503, body: node.health() };
     const key = /^\/keys\/([^/?]+)$/.exec(url)?.[1];
     if (key === undefined) return { status: 404 };
@@ -66,7 +67,7 @@ export function clientsFace(
   async function read(key: string, signal: AbortSignal): Promise<Reply> {
     const point = await led(() => node.read({ signal }), signal);
     if (point.outcome !== 'readable') return { status: 503, body: point };
-    const value = store.get(key); // right now: nothing may come between
+    const value = store.get(key); // read synchronously, before any other command is applied
     return value === undefined ? { status: 404 } : { status: 200, body: { value } };
   }
 
@@ -76,15 +77,19 @@ export function clientsFace(
   }
 }
 
-async function throughDoor(door: Door, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function serveBinaryRequest(
+  clientHandler: ClientHandler,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const left = new AbortController();
   response.once('close', () => left.abort());
   const question = await bodyOf(request);
   if (question === null) return void response.writeHead(413).end();
-  response.writeHead(200, { 'content-type': BYTES }).end(await door(question, { signal: left.signal }));
+  response.writeHead(200, { 'content-type': BYTES }).end(await clientHandler(question, { signal: left.signal }));
 }
 
-/** While nobody leads, nothing happens, and nothing is refused: an election is over soon. */
+/** Retries while there is no leader, because elections are short. */
 async function led<T extends { readonly outcome: string; readonly hint?: string | null }>(
   ask: () => Promise<T>,
   signal: AbortSignal,
@@ -112,7 +117,7 @@ async function valueIn(request: IncomingMessage): Promise<number | null> {
   }
 }
 
-/** Null for one that is too large. */
+/** Returns null if the body is too large. */
 async function bodyOf(request: IncomingMessage): Promise<Uint8Array | null> {
   const parts: Uint8Array[] = [];
   let bytes = 0;

@@ -1,6 +1,6 @@
 /**
- * What the nodes keep together: keys and numbers. Each node applies the same commands in the same order, so all of them get to
- * the same map. `withSessions` stands in front of it: a command that comes twice is applied once, and answered twice.
+ * The replicated state machine: a map from keys to numbers. `withSessions` wraps it, so a duplicate command is applied
+ * once and receives the same response.
  */
 import type { StateMachine } from '@dsys/core';
 
@@ -29,8 +29,8 @@ export class Store implements StateMachine {
   }
 
   /**
-   * Answers with the new value, or null to bytes that are no command: clients can put anything into the log. Must come to the
-   * same on every node: no clock, no random, nothing from outside.
+   * Returns the new value, or null for a malformed command (clients can append arbitrary bytes). This method must be
+   * deterministic: no clock, randomness or I/O.
    */
   apply(entries: readonly { readonly bytes: Uint8Array }[]): Uint8Array[] {
     return entries.map(({ bytes }) => {
@@ -38,7 +38,7 @@ export class Store implements StateMachine {
       if (command === null) return encode(null);
       const { op, key, value } = command;
       const sum = (this.values.get(key) ?? 0) + value;
-      // JSON has no infinity: a node that begins with a snapshot would go on from something else than the others.
+      // JSON cannot represent infinity, so a node restored from a snapshot would diverge.
       const next = op === 'put' ? value : Math.max(-Number.MAX_VALUE, Math.min(sum, Number.MAX_VALUE));
       this.values.set(key, next);
       return encode(next);
@@ -46,7 +46,7 @@ export class Store implements StateMachine {
   }
 
   async *snapshot(): AsyncGenerator<Uint8Array> {
-    yield encode([...this.values]); // captured at once; of a large map, copy it here and send it in pieces
+    yield encode([...this.values]); // captured atomically; copy a large map here and yield it in chunks
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {

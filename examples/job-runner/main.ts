@@ -1,6 +1,6 @@
 /**
- * The target of the jobs, and the accident: the leader is paused in the middle of a job, another one takes over, and the first
- * wakes up and writes.
+ * Runs the service that jobs write to, and demonstrates fencing: the leader is paused during a job, a new leader takes
+ * over, and the old leader resumes and tries to write.
  *
  *     npx tsx job-runner/main.ts
  */
@@ -15,7 +15,7 @@ const JOBS = 4;
 const PAUSED_AT = 2;
 const workers = new Map<string, ChildProcess>();
 const results = new Map<number, string>();
-/** The highest token that has written. This, and the comparison below, is all that a target needs. */
+/** The highest fencing token seen in a write. Fencing needs only this value and the comparison below. */
 let newest = 0;
 let paused: string | null = null;
 let finish: () => void = () => undefined;
@@ -28,10 +28,10 @@ const target = createServer(async (request, response) => {
   const [, what, number] = pathname.split('/');
   const [job, worker, token] = [Number(number), searchParams.get('worker')!, Number(searchParams.get('token'))];
   if (what === 'jobs') {
-    if (job > JOBS) return; // nothing to do: let it wait
+    if (job > JOBS) return; // no jobs left, so leave the request pending
     if (job === PAUSED_AT && paused === null) {
       paused = worker;
-      workers.get(worker)!.kill('SIGSTOP'); // the answer waits for it in its socket
+      workers.get(worker)!.kill('SIGSTOP'); // the response stays in its socket buffer
       console.log(`job ${job}: its worker is paused, and doesn't know it`);
     }
     response.end(`the input of job ${job}`);
@@ -45,12 +45,13 @@ const target = createServer(async (request, response) => {
     return finish();
   }
   newest = token;
-  // A leader that falls between the write and the note that it is done leaves the job to the next one: jobs run at least once.
+  // Jobs run at least once: if a leader fails after writing but before recording completion, the next leader repeats
+  // the job.
   const isFirst = !results.has(job);
   results.set(job, text);
   if (isFirst) console.log(`job ${job}: written by ${paused === null ? 'the first leader' : 'the next'}`);
   response.end();
-  if (job === JOBS) workers.get(paused!)!.kill('SIGCONT'); // good morning
+  if (job === JOBS) workers.get(paused!)!.kill('SIGCONT'); // resume the old leader
 });
 target.listen(0, '127.0.0.1');
 await once(target, 'listening');

@@ -1,10 +1,10 @@
 /**
- * One of three processes of which one runs the jobs: whoever leads. The others take over when it is gone, or seems to be.
+ * One of three processes. The Raft leader runs the jobs, and another process takes over if it appears to have failed.
  *
- * "Seems" is the trouble. A leader that is paused for a minute doesn't know it when it wakes up, and writes what it was about to
- * write. No look at a clock or at its own role before the write helps: the pause may come between the look and the write. So it
- * says with each write in which term it leads. A term has one leader at most, and later leaders have higher ones: whoever takes
- * the write needs to remember the highest it has seen, and refuse what is lower. That is a fencing token.
+ * A paused leader does not know that it was replaced, and completes its write when it resumes. Checking the clock or
+ * its role first does not help, because the pause can occur after the check. Each write therefore carries the leader's
+ * term as a fencing token. A term has at most one leader and terms increase, so the receiver rejects any term lower
+ * than the highest it has seen.
  *
  *     npx tsx job-runner/worker.ts n1 http://localhost:8000 n1=127.0.0.1:7001 n2=127.0.0.1:7002 n3=127.0.0.1:7003
  */
@@ -16,7 +16,7 @@ import { openMemory } from '@dsys/wal';
 const [id, target, ...nodes] = process.argv.slice(2) as [string, string, ...string[]];
 const peers = new Map(nodes.map((node) => node.split('=') as [string, string]));
 
-/** Which job comes next, as all of them know it. */
+/** The next job number (replicated state). */
 let next = 1;
 const progress: StateMachine = {
   apply: (entries) =>
@@ -34,7 +34,7 @@ const progress: StateMachine = {
   },
 };
 
-// For the demonstration memory will do: no process comes back. One that does needs `openLog` of `@dsys/wal/file`.
+// In-memory storage suffices because no process restarts here. Otherwise, use `openLog` from `@dsys/wal/file`.
 const storage = openMemory();
 const about = { self: id, clusterId: 'jobs', incarnation: 1, boot: storage.boot, protocol: { min: 1, max: 1 } };
 const transport = await openTcp({ ...about, listen: peers.get(id)!, peers });
@@ -55,15 +55,15 @@ node.on('role', ({ role }) => {
 });
 console.log(`${id} is up`);
 
-/** Job after job, as long as it leads. */
+/** Runs jobs while this node is the leader. */
 async function work(): Promise<void> {
   isWorking = true;
   while (node.status().role === 'leader') {
-    const { term } = node.status(); // before the question whether it leads: an answer to that is as good for this term
+    const { term } = node.status(); // read before the leadership check, so that the check covers this term
     if ((await node.read()).outcome !== 'readable' || node.status().term !== term) continue;
     const job = next;
     const input = await (await fetch(`${target}/jobs/${job}?worker=${id}`)).text();
-    const result = input.toUpperCase(); // this may take long, and the world may go on meanwhile
+    const result = input.toUpperCase(); // this may be slow, and leadership may change meanwhile
     const written = await fetch(`${target}/results/${job}?worker=${id}&token=${term}`, { method: 'PUT', body: result });
     if (written.ok) await node.propose(Buffer.from(`${job}`));
   }

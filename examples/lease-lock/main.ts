@@ -1,5 +1,5 @@
 /**
- * Looks for a seed that breaks the lock, shrinks it, and shows that fencing tokens mend it.
+ * Searches for a seed that breaks the lock, shrinks the failing run, and shows that fencing tokens fix it.
  *
  *     npx tsx lease-lock/main.ts [--seeds 20]
  */
@@ -19,8 +19,8 @@ if (values.help === true) {
 }
 const seeds = Number(values.seeds);
 
-/** Workers wait 200 ms for an answer: that is the magnitude of all that goes wrong. */
-const options = { scaleUs: PATIENCE_MS * 1000, clients: 3, maxUs: 10_000_000, tailUs: 500_000, record: true };
+/** Fault durations are scaled to the workers' 200 ms request timeout. */
+const options = { scaleUs: PATIENCE_MS * 1000, clients: 3, maxUs: 10_000_000, recoveryUs: 500_000, record: true };
 
 async function firstFailure(fenced: boolean): Promise<SimulationResult | null> {
   for (let seed = 1; seed <= seeds; seed++) {

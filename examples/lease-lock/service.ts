@@ -1,7 +1,6 @@
 /**
- * A file that one may write at a time: whoever wants to asks for the lock and gets a lease and a token, one higher each
- * time. The server keeps the file and the lock; the workers ask it. Everything they know of the world is handed to them,
- * so that they run over TCP and real disks as well as in a simulation.
+ * A file protected by a lock. A worker that acquires the lock gets a lease and an increasing token. The server stores
+ * the file and the lock. All I/O is injected, so the same code runs over TCP and real disks or in a simulation.
  *
  *     worker ── lock ──► server        worker ── write, token ──► server
  *            ◄── token, lease ──              ◄── written, or refused ──
@@ -10,16 +9,16 @@ import { type RequestReply, requestReply, type Transport } from '@dsys/transport
 import type { Storage } from '@dsys/wal';
 
 const LEASE_MS = 100;
-/** A worker that has no answer for so long gives up. */
+/** Timeout for a worker's request. */
 export const PATIENCE_MS = 200;
 
-/** What the service needs, and no more. */
+/** The service's injected dependencies. */
 export interface Surroundings {
   readonly boot: number;
   readonly transport: Transport;
   readonly storage: Storage;
   readonly clock: { now(): number; timeout(ms: number): AbortSignal };
-  /** Told of what should be known: a log, a metric, an invariant of a test. */
+  /** Reports an event to a log, a metric or a test invariant. */
   note(what: 'granted' | 'wrote', token: number): void;
 }
 
@@ -36,8 +35,8 @@ const encode = (value: Question | Reply): Uint8Array => new TextEncoder().encode
 const decode = <T>(bytes: Uint8Array): T => JSON.parse(new TextDecoder().decode(bytes)) as T;
 
 /**
- * Keeps the lock and the file. With `fenced` it takes a write only with the newest token; without, it trusts that whoever
- * writes has looked at its lease.
+ * Starts the lock and file server. With `fenced`, it accepts only writes with the latest token. Otherwise it trusts
+ * writers to check their leases.
  */
 export async function startServer(
   { boot, transport, storage, clock, note }: Surroundings,
@@ -45,7 +44,7 @@ export async function startServer(
 ): Promise<void> {
   let newest = 0;
   for await (const { bytes } of storage.load()) newest = decode<{ token: number }>(bytes).token;
-  // Whom the last life gave a lease it may have it still.
+  // A lease granted before the restart may still be valid.
   let heldUntil = clock.now() + LEASE_MS;
 
   async function lock(): Promise<Reply> {
@@ -70,7 +69,7 @@ export async function startServer(
   });
 }
 
-/** Takes the lock and writes, as long as it has it. */
+/** Acquires the lock and writes while its lease is valid. */
 export class Worker {
   private readonly clock: Surroundings['clock'];
   private readonly requests: RequestReply;
@@ -80,13 +79,13 @@ export class Worker {
     this.requests = requestReply(transport, { boot });
   }
 
-  /** Rejects when the server doesn't answer: then nobody knows. */
+  /** Rejects if the server does not respond, in which case the outcome is unknown. */
   async write(text: string): Promise<Outcome> {
-    const until = this.clock.now() + LEASE_MS; // Counted from before the question: that is the safe side.
+    const until = this.clock.now() + LEASE_MS; // Measured from before the request, to be conservative.
     const reply = await this.ask({ type: 'lock' });
     if (reply.type !== 'granted') return 'busy';
     if (this.clock.now() >= until) return 'busy';
-    // It has the lease. But what if it is paused here, or the frame is late, or the server's clock is a fast one?
+    // The lease is valid here, but it can expire through a pause, a delayed frame or a fast server clock.
     const written = await this.ask({ type: 'write', token: reply.token, text });
     return written.type === 'written' ? 'written' : 'refused';
   }

@@ -1,10 +1,10 @@
-/** The service as a system to be run in a world: who takes part, what clients ask, what must hold. */
+/** The simulation definition of the service: nodes, workload and invariants. */
 import type { ServiceInvariant, ServiceSystem, SimulateOptions } from '@dsys/sim';
 import { PATIENCE_MS, startServer, Worker } from './service.js';
 
 type Service = Worker | null;
 
-/** Nobody writes with a token that is older than one that was given out. */
+/** No write uses a token older than the latest one issued. */
 const onlyTheHolder: ServiceInvariant<Service, number> = {
   name: 'only who holds the lock writes',
   init: 0,
@@ -32,7 +32,7 @@ export const leaseLock = (fenced: boolean): ServiceSystem<Service, string> => ({
     next: (_random, client, count) => `line ${count} of ${client}`,
     describe: (text) => ({ f: 'write', value: text }),
     async ask(service, text) {
-      if (service === null) return { type: 'fail' }; // The server is not for clients.
+      if (service === null) return { type: 'fail' }; // Clients only call workers.
       const outcome = await service.write(text);
       return { type: outcome === 'written' ? 'ok' : 'fail' };
     },
@@ -44,5 +44,5 @@ export const system: ServiceSystem<Service, string> = leaseLock(true);
 
 export const variants: Record<string, ServiceSystem<Service, string>> = { unfenced: leaseLock(false) };
 
-/** As long as a worker waits for an answer. */
+/** The time scale is the workers' request timeout. */
 export const options: Omit<SimulateOptions, 'seed'> = { scaleUs: PATIENCE_MS * 1000, clients: 3 };

@@ -1,4 +1,4 @@
-/** Registers without a leader or a log. CASPaxos decides the next value of each key by itself, and every node takes every request. */
+/** Leaderless registers. CASPaxos decides each key independently, and every node accepts every request. */
 import { decodeCommand, encodeCommand, encodeResult } from '@dsys/core/sessions';
 import type { CasTarget } from '@dsys/paxos';
 import type { CasRegister } from '@dsys/paxos/driver';
@@ -7,7 +7,7 @@ import type { Found, Parts, Proposed, Protocol, Service } from './service.js';
 import { startNode } from './start.js';
 import { decodeOperation, encodeOperation } from './store.js';
 
-/** A counter of all sessions that were opened. Keys of clients have a letter before them, so none is this one. */
+/** The key of the session counter. Client keys are prefixed with `k`, so they cannot collide with it. */
 const SESSIONS = 'sessions';
 const registerOf = (key: string): string => `k${key}`;
 
@@ -47,7 +47,7 @@ class CasService implements Service {
       throw new TypeError('registers take commands that open a session, and commands of one');
     const { key } = decodeOperation(command.payload).operation;
     const changed = await this.node.change(registerOf(key), 'applyOnce', encodeCommand(command), options);
-    // It is refused where the register has the answer already.
+    // The change is rejected if the register already has a result for this command.
     if (changed.outcome !== 'applied' && changed.outcome !== 'refused') return changed;
     const answer = answerOf(changed.value, command)!;
     if (given !== null) return { outcome: 'applied', answer: encodeResult(answer) };
@@ -61,7 +61,7 @@ class CasService implements Service {
     return { outcome: 'applied', answer: encodeResult({ outcome: 'opened', session }) };
   }
 
-  /** Every node is as good as a leader. */
+  /** Any node can act as the leader. */
   leader(): string {
     return this.node.id;
   }
@@ -78,7 +78,7 @@ class CasService implements Service {
   }
 }
 
-/** A target as logs have it. All members of registers vote. */
+/** Converts a log-style membership target. CASPaxos has only voters. */
 function votersIn(target: unknown): CasTarget {
   const { voters, learners = [] } = (target ?? {}) as CasTarget & { readonly learners?: readonly unknown[] };
   if (learners.length > 0) throw new TypeError('registers have no learners');
@@ -86,8 +86,8 @@ function votersIn(target: unknown): CasTarget {
 }
 
 /**
- * An operation of Maelstrom's clients, which have no sessions, but numbers for themselves and for their requests: `c7 12`. Each has one
- * request under way.
+ * Maps a Maelstrom request name (client ID and request number, such as `c7 12`) to a session command. Each client has
+ * one request in flight.
  */
 function named(bytes: Uint8Array): Command {
   const { name, operation } = decodeOperation(bytes);

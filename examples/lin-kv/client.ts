@@ -1,6 +1,6 @@
 /**
- * A client of the cluster. Ask as often and as much at once as you like: it finds the leader, connects again, and repeats
- * what got no answer, under a session of @dsys/raft, so that each change is applied once.
+ * A cluster client that supports concurrent requests. It finds the leader, reconnects and retries, and uses a client
+ * session so that each write is applied at most once.
  *
  *     const kv = new Client({ nodes: { n1: 'localhost:8101', n2: 'localhost:8102', n3: 'localhost:8103' } });
  *     await kv.put('colour', Buffer.from('red'));                        // → 'done'
@@ -14,30 +14,30 @@ import type { Credentials } from './port.js';
 import { decodeResult, encodeOperation, type Operation, type Result } from './store.js';
 
 export interface ClientOptions {
-  /** Where clients connect to each node: id to `host:port`. */
+  /** Client address (`host:port`) of each node, by ID. */
   readonly nodes: Readonly<Record<string, string>>;
   readonly tls?: Credentials;
-  /** So long a request is tried, ms; what is under way then is still waited for. Default 10,000. */
+  /** Time after which retries stop, in ms. An attempt in flight is still awaited. Default 10,000. */
   readonly tryMs?: number;
-  /** A node that leaves a question unanswered for so long is given up for another, ms. Default 1000. */
+  /** Timeout for one attempt before trying another node, in ms. Default 1000. */
   readonly patienceMs?: number;
 }
 
-/** `unknown`: it may have happened, or may yet, once. `failed`: it did not happen, and never will. */
+/** `unknown`: the write may be applied, at most once. `failed`: it was not applied and never will be. */
 export type Changed = Result | 'unknown' | 'failed';
 
-/** `failed`: nobody answered in time. */
+/** `failed`: no node responded in time. */
 export type Found =
   | { readonly outcome: 'found'; readonly value: Uint8Array }
   | { readonly outcome: 'missing' | 'failed' };
 
-/** How a request may be asked. */
+/** Routing options for a request. */
 export interface Where {
-  /** Only this node; else the one that leads, and others where it is gone. */
+  /** The only node to contact. By default the client uses the leader and fails over to other nodes. */
   readonly at?: string;
 }
 
-/** A session remembers at most 1024 answers: so far may its commands be apart. */
+/** Maximum span of in-flight sequence numbers. A session caches at most 1024 responses. */
 const WINDOW = 1000;
 const PAUSE_MS = 20;
 
@@ -67,7 +67,7 @@ export class Client {
     return this.change({ type: 'cas', key, from, to });
   }
 
-  /** What the key holds: all that was `done` before this was asked is seen. */
+  /** Performs a linearizable read. */
   async get(key: string, { at }: Where = {}): Promise<Found> {
     const bytes = new TextEncoder().encode(key);
     const until = performance.now() + this.options.tryMs;
@@ -79,9 +79,12 @@ export class Client {
     return { outcome: 'failed' };
   }
 
-  /** An order of `port.ts`: `{ order: 'status' }` … Asked once, of this node; rejects when it gives no answer. */
+  /**
+   * Sends an admin command, such as `{ order: 'status' }`, to one node without retrying. Rejects if there is no
+   * response.
+   */
   async order(at: string, order: Readonly<Record<string, unknown>>): Promise<unknown> {
-    // Of its own, since a change of members takes its time.
+    // Use a separate connection, because a membership change can be slow.
     const connection = this.connection(this.orders, at, 120_000);
     const { answer, bytes } = await connection.ask('order', new TextEncoder().encode(JSON.stringify(order)));
     const text = new TextDecoder().decode(bytes);
@@ -89,7 +92,7 @@ export class Client {
     return JSON.parse(text);
   }
 
-  /** What is under way is answered `unknown` or `failed`. */
+  /** Closes the client. In-flight requests resolve to `unknown` or `failed`. */
   close(): void {
     this.isClosed = true;
     for (const connection of [...this.connections.values(), ...this.orders.values()]) connection.close();
@@ -104,7 +107,7 @@ export class Client {
       const { sequence, bytes } = session.command(payload);
       this.lastSequence = sequence;
       const changed = await this.propose(bytes, until);
-      // Given up or answered: it is not asked for again, and the nodes may forget it.
+      // The command will not be retried, so nodes may discard its cached response.
       session.answered(sequence);
       if (this.blocked.length > 0) this.unblock();
       if (changed !== 'session-expired') return changed;
@@ -112,7 +115,7 @@ export class Client {
     }
   }
 
-  /** Proposes the same bytes until it is known what became of them. `session-expired`: they never were applied. */
+  /** Retries the same bytes until the outcome is known. `session-expired` means that they were never applied. */
   private async propose(command: Uint8Array, until: number): Promise<Changed | 'session-expired'> {
     let mayHaveHappened = false;
     do {
@@ -160,18 +163,18 @@ export class Client {
   private async ask(question: 'get' | 'change', bytes: Uint8Array, at = this.favourite): Promise<Reply> {
     const reply = await this.connection(this.connections, at, this.options.patienceMs).ask(question, bytes);
     const { answer } = reply;
-    // Of many that come back at once, only the first moves on.
+    // If many requests fail at once, only the first switches nodes.
     if (at === this.favourite && (answer === 'notLeader' || answer === 'unsent' || answer === 'unknown'))
       this.favourite = this.another(at, answer === 'notLeader' ? new TextDecoder().decode(reply.bytes) : '');
     return reply;
   }
 
-  /** The leader, where the node knew it and we know where that is; else the next in the list. */
+  /** Returns the hinted leader if its address is known, or else the next node in the list. */
   private another(id: string, leader: string): string {
     return this.ids.includes(leader) ? leader : this.ids[(this.ids.indexOf(id) + 1) % this.ids.length]!;
   }
 
-  /** The one that stands, or a new one. */
+  /** Returns the open connection, or creates one. */
   private connection(among: Map<string, Connection>, id: string, patienceMs: number): Connection {
     let connection = among.get(id);
     if (connection === undefined || connection.isEnded) {
@@ -189,7 +192,7 @@ export class Client {
     return new Connection({ id, host, port, tls: this.options.tls, patienceMs });
   }
 
-  /** Whether there is time for another attempt, after a pause. */
+  /** Pauses, and returns whether there is time for another attempt. */
   private async maybeAgain(until: number): Promise<boolean> {
     if (this.isClosed || performance.now() > until) return false;
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));

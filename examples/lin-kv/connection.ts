@@ -1,21 +1,24 @@
-/** A client's connection to one node: questions out, answers matched by their number. It is used once; a new one follows a broken one. */
+/**
+ * A client's connection to one node. Responses are matched to requests by number. A broken connection is replaced, not
+ * reused.
+ */
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { ANSWERS, type Answer, FrameReader, FrameWriter, QUESTIONS, type Question } from './frames.js';
 import { type Credentials, pem } from './port.js';
 
 export interface ConnectionOptions {
-  /** The node's id; its certificate has to name it. */
+  /** The node's ID, which its certificate must contain. */
   readonly id: string;
   readonly host: string;
   readonly port: number;
   readonly tls: Credentials | null;
-  /** A question without an answer for so long ends the connection, ms, up to a quarter later: the node hangs, or is cut off. */
+  /** Request timeout in ms. An unanswered request closes the connection, up to 25% after the timeout. */
   readonly patienceMs: number;
 }
 
 export interface Reply {
-  /** `unsent`: there was no connection, and the node never saw the question. */
+  /** `unsent`: there was no connection, so the node never received the request. */
   readonly answer: Answer | 'unsent';
   readonly bytes: Uint8Array;
 }
@@ -62,7 +65,7 @@ export class Connection {
     return this.socket.destroyed;
   }
 
-  /** The bytes must not change until it is answered. */
+  /** The bytes must not be modified until the response arrives. */
   ask(question: Question, bytes: Uint8Array): Promise<Reply> {
     if (this.isEnded) return Promise.resolve(UNSENT);
     const number = (this.lastNumber = (this.lastNumber + 1) >>> 0);
@@ -72,7 +75,7 @@ export class Connection {
     });
   }
 
-  /** All that wait are answered `unknown`. */
+  /** Resolves all pending requests with `unknown`. */
   close(): void {
     this.socket.destroy();
   }
@@ -89,7 +92,7 @@ export class Connection {
   }
 
   private endIfSilent(patienceMs: number): void {
-    // They were asked in this order: the first has waited longest.
+    // Requests are in send order, so the first is the oldest.
     for (const { since } of this.waiting.values()) {
       if (performance.now() - since > patienceMs) this.socket.destroy();
       return;

@@ -1,16 +1,16 @@
 /**
- * Frames between a client and a node, the same in both directions. Many are under way at once, and an answer has the number
- * of its question; answers come in any order.
+ * The client wire format, which is the same in both directions. Requests are pipelined. A response carries the number
+ * of its request and may arrive out of order.
  *
  *     0        4        8      9
  *     │ length │ number │ kind │ bytes …        numbers are u32 little-endian; length counts from `number` on
  *
- *     question   1 get      the key                         2 change   a command of sessions of @dsys/raft
- *                3 order    JSON, for whoever runs the cluster: see `port.ts`
- *     answer     1 found    what the key holds              2 missing       no such key
- *                3 applied  the answer to the command       4 done          of an order, JSON
- *                5 notLeader  who leads, if that is known   6 busy, 7 superseded: it did not happen, and never will
- *                8 unknown  it may have happened, or may yet  9 refused     why, as text: the question made no sense
+ *     request    1 get        the key                 2 change    a session command
+ *                3 order      admin command (JSON)
+ *     response   1 found      the value               2 missing   no such key
+ *                3 applied    the command's result    4 done      admin result (JSON)
+ *                5 notLeader  the leader, if known    6 busy, 7 superseded: not applied, and never will be
+ *                8 unknown    may be applied          9 refused   invalid request, with the reason as text
  */
 import type { Socket } from 'node:net';
 
@@ -30,11 +30,11 @@ export const ANSWERS = [
 export type Question = (typeof QUESTIONS)[number];
 export type Answer = (typeof ANSWERS)[number];
 
-/** A value, a key, and what stands round them: larger ones end the connection. */
+/** Maximum frame size, including key, value and framing. A larger frame closes the connection. */
 export const MAX_FRAME_BYTES = 1 << 20;
 const HEAD_BYTES = 9;
 
-/** Takes what a socket gives, in pieces of any size, and hands on whole frames. */
+/** Reassembles frames from socket chunks of any size. */
 export class FrameReader {
   private readonly onFrame: (number: number, kind: number, bytes: Uint8Array) => void;
   private pieces: Buffer[] = [];
@@ -46,7 +46,7 @@ export class FrameReader {
     this.onFrame = onFrame;
   }
 
-  /** Throws `RangeError` for a length that no frame has; then nothing more is to be read. */
+  /** Throws `RangeError` for an invalid frame length, after which the stream is unusable. */
   push(chunk: Buffer): void {
     this.pieces.push(chunk);
     this.have += chunk.length;
@@ -71,7 +71,7 @@ export class FrameReader {
   }
 }
 
-/** Frames out. Those of one turn leave as one write: a call of the system costs more than a hundred frames. */
+/** Batches the frames of one event loop turn into one write, because a system call costs more than a hundred frames. */
 export class FrameWriter {
   private readonly socket: Socket;
   private frames: { readonly number: number; readonly kind: number; readonly bytes: Uint8Array }[] = [];
@@ -81,16 +81,16 @@ export class FrameWriter {
     this.socket = socket;
   }
 
-  /** Bytes that the other side has not taken. */
+  /** Number of buffered bytes that have not been sent. */
   get waitingBytes(): number {
     return this.byteCount + this.socket.writableLength;
   }
 
-  /** The bytes must not change any more. */
+  /** The bytes must not be modified afterwards. */
   send(number: number, kind: number, bytes: Uint8Array): void {
     this.frames.push({ number, kind, bytes });
     this.byteCount += HEAD_BYTES + bytes.length;
-    // Runs behind all promises that are settled by now, and so behind all that is answered in this turn.
+    // Runs after all pending promise callbacks, so the batch includes every response of this turn.
     if (this.frames.length === 1) process.nextTick(() => this.flush());
   }
 

@@ -1,22 +1,22 @@
 /** Maelstrom's network: JSON objects, one a line, in on stdin and out on stdout. Frames travel in it as base64. */
 import type { NodeId, SendResult, Transport } from '@dsys/transport';
 
-/** What is on a line. */
+/** One Maelstrom message. */
 export interface Message {
   readonly src: string;
   readonly dest: string;
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-/** More waits in the pipe: frames are dropped, as a network may. */
+/** Maximum number of bytes buffered in the pipe before frames are dropped. */
 const MOST_WAITING = 16 << 20;
 
-/** Writes a line, whole. */
+/** Writes one message as a complete line. */
 export function say(src: string, dest: string, body: Message['body']): void {
   process.stdout.write(`${JSON.stringify({ src, dest, body })}\n`);
 }
 
-/** Frames between nodes, as messages of one type. One lane, and no sender can be proved: a network for tests. */
+/** A test-only transport that sends frames as Maelstrom messages. It has one priority class and no authentication. */
 export class LineTransport implements Transport {
   readonly self: NodeId;
   readonly maxFrameBytes: number = 4 << 20;
@@ -45,7 +45,7 @@ export class LineTransport implements Transport {
     };
   }
 
-  /** A line that came. */
+  /** Delivers an incoming message. */
   arrive({ src, body }: Message): void {
     if (typeof body['frame'] === 'string') this.onFrame?.(src, new Uint8Array(Buffer.from(body['frame'], 'base64')));
   }

@@ -1,6 +1,6 @@
 /**
- * So many callers, each with one request of 256 bytes under way, for so many seconds; then one line of JSON with what they saw.
- * As many seconds before are not counted: the compiler of V8 is at work in them.
+ * A closed-loop load generator. Each caller keeps one 256-byte request in flight for the given number of seconds, after
+ * a JIT warm-up of the same length. Prints the results as one line of JSON.
  *
  *     npx tsx lin-kv/load.ts put 64 5 n1=localhost:8101,n2=localhost:8102,n3=localhost:8103
  */
@@ -16,7 +16,7 @@ const ask = async (): Promise<void> => {
   if (answer === 'unknown' || answer === 'failed') throw new Error(`a request was answered ${answer}`);
 };
 
-/** How long each request took, ms. */
+/** Runs the load, and returns latencies in ms and throughput. */
 async function load(): Promise<{ readonly took: number[]; readonly perSecond: number }> {
   const took: number[] = [];
   const begin = performance.now();

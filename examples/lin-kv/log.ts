@@ -1,4 +1,4 @@
-/** Registers behind a log. Nodes that keep one have the same face, so it is all the same here which protocol does. */
+/** A key-value service on a replicated log. Raft and Multi-Paxos nodes share an API, so this adapter serves both. */
 import { withSessions } from '@dsys/core/sessions';
 import type { MultiPaxosNode } from '@dsys/paxos/driver';
 import type { RaftNode } from '@dsys/raft/driver';
@@ -46,7 +46,7 @@ class LogService implements Service {
   }
 
   watch(listener: (event: object) => void, onFailure: (failure: Error) => void): void {
-    // Each kind of node has events of its own; these are in both.
+    // Only events that both protocols emit.
     const node = this.node as RaftNode;
     node.on('failed', onFailure);
     for (const type of ['role', 'configuration', 'snapshot', 'damage', 'disk'] as const)

@@ -1,11 +1,11 @@
 /**
- * Maelstrom's face. Whoever is asked finds the leader and answers itself:
+ * The Maelstrom interface. The node that receives a request forwards it to the leader and relays the response:
  *
  *     client ──► any node ──► the leader, by a message of type `forward` ──► log ──► `forwarded` ──► client
  *
- * Attempts are repeated until the answer is there: requests have names, and are applied once (`store.ts`). A definite error
- * is only given for what was never handed on; after that there is silence, which the client has to take for "unknown".
- * Keys and values are any JSON, and kept as its text.
+ * Requests are named and deduplicated by the store, so retries are safe. A definite error is returned only if a request
+ * was never proposed or forwarded. Otherwise the node does not respond, and the client must treat the outcome as
+ * unknown. Keys and values are arbitrary JSON, stored as text.
  */
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -15,19 +15,22 @@ import { LineTransport, type Message, say } from './lines.js';
 import type { Protocol, Service } from './service.js';
 import { decodeResult, encodeOperation, type Operation, type Result } from './store.js';
 
-/** So long a node tries; so long it waits for the leader it has forwarded to, and between attempts, ms. */
+/** Total request timeout, forwarding timeout, and pause between attempts, in ms. */
 const TRY_MS = 2000;
 const FORWARD_MS = 300;
 const PAUSE_MS = 20;
 
-/** What went wrong, in Maelstrom's words. */
+/** Maelstrom error responses. */
 const ERRORS = {
   missing: { type: 'error', code: 20, text: 'key does not exist' },
   other: { type: 'error', code: 22, text: 'the key holds another value' },
   noLeader: { type: 'error', code: 11, text: 'no leader' },
 } as const;
 
-/** Serves what comes on stdin until that ends. Durable in a folder of its own under `folder`; without, nothing outlives the process. */
+/**
+ * Serves requests until stdin ends. Data is stored in a subdirectory of `folder`, or in memory if `folder` is
+ * undefined.
+ */
 export function serveLines(protocol: Protocol, folder: string | undefined): void {
   let starting: Promise<MaelstromNode> | null = null;
   const start = (id: string, members: readonly string[]): Promise<MaelstromNode> => {
@@ -41,7 +44,7 @@ export function serveLines(protocol: Protocol, folder: string | undefined): void
       await start(id, body['node_ids'] as string[]);
       return say(id, src, { type: 'init_ok', in_reply_to: body['msg_id'] });
     }
-    // A node that comes back may be spoken to before it is introduced. Then it begins if its members are on its disk.
+    // A restarted node may receive messages before `init`. It then starts if the membership is on its disk.
     const node = await (starting ?? (folder === undefined ? null : start(dest, [])));
     await node?.take(message);
   };
@@ -64,7 +67,7 @@ class MaelstromNode {
   private readonly transport: LineTransport;
   private readonly forwarded = new Map<string, (result: Result | null) => void>();
 
-  /** Maelstrom starts all nodes alike, and never wipes a disk: an empty one is a new node's. */
+  /** Maelstrom never wipes a disk, so an empty disk always belongs to a new node. */
   static async start(
     protocol: Protocol,
     { id, members }: { readonly id: string; readonly members: readonly string[] },
@@ -87,7 +90,7 @@ class MaelstromNode {
     this.transport = transport;
   }
 
-  /** Takes a message; what comes of it is said on stdout. */
+  /** Handles a message and writes any responses to stdout. */
   async take(message: Message): Promise<void> {
     const { src, body } = message;
     switch (body['type']) {
@@ -102,7 +105,7 @@ class MaelstromNode {
       case 'write':
       case 'cas':
         return this.onChange(src, body).catch((error: unknown) => {
-          // Refused before anything was proposed. A node that has failed ends.
+          // Rejected before anything was proposed. A failed node exits.
           if (!(error instanceof TypeError)) throw error;
           this.reply(src, body, { type: 'error', code: 12, text: error.message });
         });
@@ -127,7 +130,7 @@ class MaelstromNode {
       }
       await pause();
     }
-    // A read that did not take place can't have changed anything.
+    // A failed read has no side effects.
     this.reply(client, body, ERRORS.noLeader);
   }
 
@@ -152,7 +155,7 @@ class MaelstromNode {
     if (!isHandedOn) this.reply(client, body, ERRORS.noLeader);
   }
 
-  /** Null where nothing is known of it. */
+  /** Returns null if the outcome is unknown. */
   private async propose(command: Uint8Array): Promise<Result | null> {
     const proposed = await this.service.propose(command, AbortSignal.timeout(TRY_MS));
     return 'answer' in proposed ? decodeResult(proposed.answer) : null;

@@ -1,5 +1,5 @@
 /**
- * A linearizable register per key, as one executable with two faces:
+ * A linearizable key-value store with two interfaces:
  *
  *     npx tsx lin-kv/main.ts --help                                      over TCP: README.md starts three
  *     maelstrom test -w lin-kv --bin lin-kv.sh --node-count 3 …          without options but --protocol, under Maelstrom

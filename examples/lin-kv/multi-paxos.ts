@@ -1,7 +1,7 @@
 import { startLog } from './log.js';
 import type { Protocol } from './service.js';
 
-/** A log of which each slot is decided by itself, under one leader. */
+/** Replication with Multi-Paxos. */
 export const multiPaxos: Protocol = {
   name: 'multi-paxos',
   number: 2,

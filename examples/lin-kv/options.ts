@@ -1,4 +1,4 @@
-/** What `main.ts` is started with. */
+/** Command-line options. */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { PROTOCOLS } from './protocols.js';
@@ -24,7 +24,10 @@ lin-kv --id n1 --members n1=HOST:PORT,n2=HOST:PORT,n3=HOST:PORT --clients [HOST:
 
 Without options but --protocol: Maelstrom's protocol on stdin and stdout, durable in $NODE_DATA_DIR where that is set.`;
 
-/** Throws an error whose message is for whoever typed them. Gives the protocol alone where it was all that was said. */
+/**
+ * Parses the arguments, and throws errors with user-facing messages. Returns just the protocol if no other option was
+ * given.
+ */
 export function readOptions(args: readonly string[]): TcpNodeOptions | Protocol | 'help' {
   const text = { type: 'string' } as const;
   const { values, tokens } = parseArgs({

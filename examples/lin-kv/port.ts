@@ -1,9 +1,9 @@
 /**
- * The port for clients. A node answers for itself and forwards nothing: who asks a follower for a change is told who leads.
- * Reads are linearizable on every node. What is answered is honest: `busy`, `notLeader`, `superseded` and `refused` only
- * for what did not happen and never will; all that may have happened is `unknown`.
+ * The client-facing TCP server. Nodes do not forward requests: a follower responds to a write with a leader hint. Reads
+ * are linearizable on every node. `busy`, `notLeader`, `superseded` and `refused` guarantee that a request is never
+ * applied. Any uncertain outcome is `unknown`.
  *
- * Orders are JSON, for whoever runs the cluster; registers without a log have no leader, and no `transfer`:
+ * Admin commands (orders) are JSON. CASPaxos has no leader and therefore no `transfer`:
  *
  *     { "order": "status" }
  *     { "order": "members", "target": { "voters": [{ "id", "incarnation"?, "address"? }], "learners": [] } }
@@ -17,20 +17,23 @@ import { ANSWERS, type Answer, FrameReader, FrameWriter, QUESTIONS, type Questio
 import type { Proposed, Refusal, Service } from './service.js';
 import { decodeOperation } from './store.js';
 
-/** PEM of a certificate, its key, and the authority that signs nodes and clients alike. */
+/** PEM certificate, private key, and the CA certificate for both nodes and clients. */
 export interface Credentials {
   readonly cert: Uint8Array;
   readonly key: Uint8Array;
   readonly ca: Uint8Array;
 }
 
-/** So many clients at a time. Of each so many questions: beyond, it is read no further until half are answered. */
+/**
+ * Maximum number of clients, and of in-flight requests per client. At the request limit, reading pauses until half are
+ * complete.
+ */
 const MAX_CLIENTS = 1024;
 const MAX_OPEN = 4096;
-/** A client that takes no answers gets no more values. */
+/** Maximum buffered response bytes for a client that is not reading. */
 const MAX_WAITING_BYTES = 16 << 20;
 
-/** Listens for clients until it is closed. With credentials, only for those who show a certificate of the same authority. */
+/** Listens for clients until closed. With credentials, clients must present a certificate from the same CA. */
 export async function openPort(
   service: Service,
   { host, port, tls }: { readonly host: string; readonly port: number; readonly tls: Credentials | null },
@@ -77,7 +80,7 @@ class Client {
       try {
         this.reader.push(chunk);
       } catch {
-        socket.destroy(); // Whatever speaks here, it is no client of ours.
+        socket.destroy(); // The peer does not use this protocol.
       }
     });
   }
@@ -116,9 +119,9 @@ class Client {
   }
 
   private change(bytes: Uint8Array): Reply | Promise<Reply> {
-    // The log keeps it: a view would keep all that the socket gave with it.
+    // Copy, because the log would otherwise retain the whole socket buffer.
     const command = Buffer.from(bytes);
-    // What is in the log is applied by all nodes, and must make sense to them.
+    // Validate first, because every node applies what is in the log.
     const decoded = decodeCommand(command);
     if (decoded === null || decoded === 'malformed') return ['refused', utf8('no command of a session')];
     if ('payload' in decoded) decodeOperation(decoded.payload);
@@ -129,7 +132,7 @@ class Client {
 const replyToChange = (proposed: Proposed): Reply =>
   'answer' in proposed ? ['applied', proposed.answer] : reply(proposed);
 
-/** Why something is not so, in the words of the wire. */
+/** Converts a rejection to a wire response. */
 function reply(result: Refusal): Reply {
   switch (result.outcome) {
     case 'not-leader':
@@ -147,7 +150,7 @@ function reply(result: Refusal): Reply {
   }
 }
 
-/** All that throws does so before anything is proposed. */
+/** Errors are only thrown before anything is proposed. */
 function replyToError(error: Error & { code?: string }): Reply {
   if (error.code === 'node-closed' || error.code === 'node-failed') return ['notLeader', NOTHING];
   return ['refused', utf8(isDecodeError(error) ? `malformed: ${error.message}` : error.message)];

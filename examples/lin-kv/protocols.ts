@@ -3,5 +3,5 @@ import { multiPaxos } from './multi-paxos.js';
 import { raft } from './raft.js';
 import type { Protocol } from './service.js';
 
-/** The ways to keep the registers, the default first. All nodes of a cluster need the same. Each loads its package when it starts. */
+/** The supported protocols, default first. All nodes must use the same one. Each loads its package on startup. */
 export const PROTOCOLS: readonly [Protocol, ...Protocol[]] = [raft, multiPaxos, caspaxos];

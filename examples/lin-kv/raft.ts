@@ -1,7 +1,7 @@
 import { startLog } from './log.js';
 import type { Protocol } from './service.js';
 
-/** A log that its leader writes, and that a majority has. */
+/** Replication with Raft. */
 export const raft: Protocol = {
   name: 'raft',
   number: 1,

@@ -1,11 +1,11 @@
 /**
- * A register that applies each command once, for a protocol that keeps each key by itself. A log has one table of sessions for all
- * keys; here the value that the protocol keeps has the answers to the latest commands beside the value that clients see:
+ * A register that deduplicates commands, for protocols that replicate each key independently. There is no global
+ * session table, so each register stores recent results along with its value:
  *
  *     sessions: number │ firstUnanswered │ answers: sequence │ result          value?
  *
- * Sessions are numbered from 1. A register has answers for so many of them, and forgets those with the lowest numbers first: a command
- * of such a one is refused, since it may have been applied.
+ * Sessions are numbered from 1. A register tracks a limited number of them and evicts the lowest first. A command from
+ * an evicted session is rejected, because it may already have been applied.
  */
 import {
   ByteReader,
@@ -29,7 +29,7 @@ import {
   resultOf,
 } from './store.js';
 
-/** A command of a session: its payload is an operation. */
+/** A session command whose payload is an operation. */
 export type Command = Extract<SessionCommand, { type: 'command' }>;
 
 interface Answers {
@@ -45,7 +45,7 @@ interface Register {
 
 const MOST_SESSIONS = 256;
 
-/** The register after this command; `false` where it has an answer to it already. */
+/** Returns the register after this command, or `false` if it already has a result for it. */
 export function applyOnce(before: Uint8Array | null, argument: Uint8Array): Uint8Array | false {
   const command = decodeCommand(argument) as Command;
   if (answerOf(before, command) !== null) return false;
@@ -62,7 +62,7 @@ export function applyOnce(before: Uint8Array | null, argument: Uint8Array): Uint
   return encodeRegister({ sessions, value: result === 'done' ? newValueOf(operation) : value });
 }
 
-/** The answer that a register has for this command; null where it has not seen it yet. */
+/** Returns the stored result for this command, or null if the register has not seen it. */
 export function answerOf(bytes: Uint8Array | null, { session, sequence }: Command): SessionResult | null {
   const { sessions } = decodeRegister(bytes);
   const known = sessions.get(session);

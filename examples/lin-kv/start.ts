@@ -1,13 +1,16 @@
 import type { Parts } from './service.js';
 
-/** A kind of node that never guesses whether a disk is new. */
+/** A node class with separate methods for the first start and for restarts. */
 interface Kind<Node, Options> {
   restart(options: Options): Promise<Node>;
   join(options: Options): Promise<Node>;
   bootstrap(options: Options & Pick<Parts, 'members'>): Promise<Node>;
 }
 
-/** Goes on from the disk. On an empty one the node begins the cluster, or waits to be let in; where neither was said, the disk that was here is lost. */
+/**
+ * Restarts from disk. If the disk is empty, bootstraps or joins the cluster. If neither was requested, the disk is
+ * considered lost.
+ */
 export async function startNode<Node, Options extends object>(
   kind: Kind<Node, Options>,
   options: Options,

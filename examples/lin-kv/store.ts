@@ -1,7 +1,6 @@
 /**
- * A register per key, as a state machine: text to bytes. Clients over TCP have their requests applied once by sessions,
- * which stand in front of it (`log.ts`). Maelstrom's have none: their requests carry a name, and one that
- * comes again (a copy made by the network, another attempt of a node) is given the answer of the first time.
+ * The key-value state machine, which maps strings to bytes. Requests from TCP clients are deduplicated by sessions.
+ * Maelstrom clients have no sessions, so their requests carry a name, and a duplicate receives the original result.
  *
  *     1 │ name │ key │ value              put      name: empty where a session answers for it
  *     2 │ name │ key │ from? │ to │ create   cas
@@ -24,36 +23,36 @@ import {
 } from '@dsys/codec';
 import type { Entry, StateMachine } from '@dsys/core';
 
-/** In bytes, of UTF-8 the key. */
+/** Size limits in bytes. Keys are measured as UTF-8. */
 export const MAX_KEY_BYTES = 1024;
 export const MAX_VALUE_BYTES = 256 * 1024;
 
-/** What clients ask that changes something. */
+/** A write operation. */
 export type Operation =
   | { readonly type: 'put'; readonly key: string; readonly value: Uint8Array }
   | {
       readonly type: 'cas';
       readonly key: string;
-      /** What the key has to hold; `null`: it must not be there. */
+      /** The expected value, or `null` if the key must not exist. */
       readonly from: Uint8Array | null;
       readonly to: Uint8Array;
-      /** A key that is not there is as good as one that holds `from`. */
+      /** Whether a missing key also matches. */
       readonly create?: boolean;
     };
 
-/** What became of it. Of a `cas` only: there is no such key; it holds something else. */
+/** The result of an operation. `missing` (no such key) and `other` (different value) occur only for `cas`. */
 export type Result = 'done' | 'missing' | 'other';
 
 const RESULTS: readonly Result[] = ['done', 'missing', 'other'];
 const RESULT_BYTES = RESULTS.map((_, i) => Uint8Array.of(i));
 
-/** So many names are remembered; a copy that comes later than so many requests is taken for a new one. */
+/** Number of request names retained for deduplication. An older duplicate is treated as a new request. */
 const REMEMBERED = 100_000;
 
 export class Store implements StateMachine {
   /**
-   * As text of a character a byte. The bytes of an entry lie among those of others, which a view would keep in memory; a
-   * `Uint8Array` of its own takes a microsecond, a string a tenth.
+   * Values as Latin-1 strings. A view would retain the buffer shared with other entries, and copying to a `Uint8Array`
+   * takes about 1 µs, compared with 0.1 µs for a string.
    */
   private values = new Map<string, string>();
   private answers = new Map<string, Result>();
@@ -101,21 +100,21 @@ export class Store implements StateMachine {
     if (before !== undefined) return before;
     const result = this.perform(operation);
     this.answers.set(name, result);
-    // A map keeps the order of insertion, so that all nodes forget the same.
+    // Maps preserve insertion order, so all nodes evict the same name.
     if (this.answers.size > REMEMBERED) this.answers.delete(this.answers.keys().next().value!);
     return result;
   }
 
   private perform(operation: Operation): Result {
     const { key } = operation;
-    // A put needs no look at the old value, and a look into a large map costs as much as the rest of a small put.
+    // Skip the lookup for a put: in a large map it costs as much as the rest of the operation.
     const result = operation.type === 'put' ? 'done' : resultOf(operation, this.values.get(key));
     if (result === 'done') this.values.set(key, latin1(newValueOf(operation)));
     return result;
   }
 }
 
-/** A map as it is now, on its way into a snapshot. */
+/** A point-in-time copy of a map that is being written to a snapshot. */
 class Part<V> {
   readonly size: number;
   private readonly keys: readonly string[];
@@ -140,7 +139,10 @@ class Part<V> {
   }
 }
 
-/** The result of an operation on a key that holds this, as text of a character a byte. After `done` the key holds `newValueOf(operation)`. */
+/**
+ * Returns the result of an operation on a key with the given Latin-1 value. After `done`, the key holds
+ * `newValueOf(operation)`.
+ */
 export function resultOf(operation: Operation, held: string | undefined): Result {
   if (operation.type === 'put') return 'done';
   const { from, create } = operation;
@@ -175,7 +177,7 @@ export function encodeOperation(operation: Operation, name = ''): Uint8Array {
   return writer.finish();
 }
 
-/** Throws `DecodeError` for bytes that `encodeOperation` does not give. */
+/** Throws `DecodeError` for malformed bytes. */
 export function decodeOperation(bytes: Uint8Array): { readonly name: string; readonly operation: Operation } {
   const reader = new ByteReader(bytes);
   const kind = readU8(reader, 'kind');
@@ -196,7 +198,7 @@ export function decodeOperation(bytes: Uint8Array): { readonly name: string; rea
   return { name, operation };
 }
 
-/** The answer of a register to an operation. */
+/** Encodes the result of an operation. */
 export const encodeResult = (result: Result): Uint8Array => RESULT_BYTES[RESULTS.indexOf(result)]!;
 export const decodeResult = (bytes: Uint8Array): Result => RESULTS[bytes[0]!]!;
 

@@ -1,4 +1,4 @@
-/** One node over TCP: its peers on one port, clients on another, its disk in a folder. */
+/** A TCP node with a peer port, a client port and a data directory. */
 import type { Server } from 'node:net';
 import type { Transport } from '@dsys/transport';
 import { openTcp } from '@dsys/transport/tcp';
@@ -12,14 +12,14 @@ export interface TcpNodeOptions {
   /** Where peers connect, and where clients do: `host:port`. */
   readonly listen: string;
   readonly clients: { readonly host: string; readonly port: number };
-  /** Where each member is reached: the same list on all nodes, since it is the first entry of the log. */
+  /** Member addresses. The list becomes the first log entry, so it must be identical on all nodes. */
   readonly members: ReadonlyMap<string, string>;
-  /** Where this node reaches some of them instead: through a tunnel, a proxy, a network of its own. */
+  /** Local address overrides, for example for a tunnel or a proxy. */
   readonly via: ReadonlyMap<string, string>;
   readonly data: string;
-  /** On an empty disk: wait to be let into a cluster that runs. */
+  /** Whether a node with an empty disk waits to be added to an existing cluster. */
   readonly join: boolean;
-  /** Of the disk: one more than that of a disk that was lost. */
+  /** The disk's incarnation number. Increment it when replacing a lost disk. */
   readonly incarnation: number;
   /** Bytes of log after which a snapshot is taken. */
   readonly snapshotAfterBytes: number;
@@ -63,7 +63,7 @@ function seenVia(via: ReadonlyMap<string, string>, peers: ReadonlyMap<string, st
   return new Map(Array.from(peers, ([id, address]) => [id, via.get(id) ?? address]));
 }
 
-/** Members and their addresses are in the log, alike for all; each node may have its own way to them. */
+/** Applies this node's address overrides to the member addresses from the log. */
 function lookingVia(via: ReadonlyMap<string, string>, transport: Transport): Transport {
   return {
     self: transport.self,

@@ -1,12 +1,12 @@
 /**
- * A storage node for this example: a folder with a file for each key. What it offers is what a migration needs of any
- * store, and most have: memcached's `add`, Redis' `SET NX`, SQL's `INSERT … ON CONFLICT DO NOTHING`.
+ * A storage node that keeps one file per key. A migration needs an atomic set-if-absent, which most stores provide:
+ * memcached's `add`, Redis' `SET NX`, SQL's `INSERT … ON CONFLICT DO NOTHING`.
  */
 import { mkdirSync } from 'node:fs';
 import { link, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** What stands in the place of a deleted value while a migration runs, so that a late copy doesn't bring it back. */
+/** Tombstone for a value deleted during a migration. It prevents a late copy from resurrecting the value. */
 export const DELETED = '';
 
 export class FolderNode {
@@ -31,7 +31,7 @@ export class FolderNode {
     await rename(await this.#written(value), this.#path(key));
   }
 
-  /** Sets the value unless there is one already, in one step: a link fails where a file is. */
+  /** Atomically sets the value if the key is absent. Creating a hard link fails if the file exists. */
   async setIfAbsent(key: string, value: string): Promise<void> {
     const file = await this.#written(value);
     try {
@@ -57,8 +57,8 @@ export class FolderNode {
   }
 
   /**
-   * A file that is complete before it gets the name by which readers find it. (To outlive a power cut it would have to
-   * be flushed, too.)
+   * Writes a temporary file, so that readers never see a partial value. Surviving a power loss would also require
+   * fsync.
    */
   async #written(value: string): Promise<string> {
     const file = join(this.#folder, `${UNFINISHED}${process.pid}-${this.#writes++}`);
@@ -67,5 +67,5 @@ export class FolderNode {
   }
 }
 
-/** No encoded key begins like this. */
+/** Prefix of temporary files. No encoded key starts with it. */
 const UNFINISHED = '%%';

@@ -1,7 +1,6 @@
 /**
- * A live migration from three nodes to four, by the plan: copied in the background by at most four moves at a time,
- * while clients read, write and delete; it can be killed while it copies, and goes on where it was. Nodes are folders,
- * so that this can be tried.
+ * Migrates data from three nodes to four while clients read, write and delete. Up to four moves run concurrently in the
+ * background, and the migration resumes if it is killed. Each node is a directory.
  *
  *     npx tsx migrate/migrate.ts                       in a temporary folder
  *     npx tsx migrate/migrate.ts FOLDER                there; press Ctrl-C or kill it, and call it again
@@ -30,7 +29,7 @@ if (plan.before !== before.fingerprint || plan.after !== after.fingerprint) {
   throw new Error(`${planFile} is a plan for other rings`);
 }
 
-// The nodes, with what is on them from before the migration.
+// Create the nodes and their initial data.
 const nodes = new Map(after.nodes.map((id) => [id, new FolderNode(join(folder, id))]));
 const users = Array.from({ length: 2_000 }, (_, i) => `user:${i}`);
 const sessions = Array.from({ length: 200 }, (_, i) => `session:${i}`);
@@ -39,7 +38,7 @@ if (!existsSync(join(folder, 'filled'))) {
   await writeFile(join(folder, 'filled'), '');
 }
 
-// Clients first: from here on, whatever they write goes to both owners. So what has to be copied is what is there now.
+// Start the clients first. They write to both owners, so only the existing data needs copying.
 const clients = [0, 1].map(() => new MigratingClient(before, after, plan, nodes)) as [MigratingClient, MigratingClient];
 const traffic = new Traffic(clients, users, sessions);
 const keysOf = new Map<PlanRange, string[]>(plan.ranges.map((range) => [range, []]));
@@ -75,8 +74,8 @@ try {
       if (done % 100 === 0 || done === total) console.log(`${done} of ${total} moves done`);
     },
   });
-  // The clients follow, one after the other and in no hurry; all are in one stage before the first is in the next.
-  // From here on there is no way back, and Ctrl-C waits.
+  // Advance the clients one at a time. All must reach a stage before any enters the next. This cannot be rolled back,
+  // so Ctrl-C is deferred.
   for (const stage of ['copied', 'moved'] as const) {
     for (const client of clients) {
       client.stage = stage;
@@ -97,8 +96,8 @@ console.log(
 );
 
 if (finished) {
-  // Nobody asks for old copies and marks any more. (Where clients go on working, marks are left to expire: a client
-  // might be writing over one just now.)
+  // Old copies and tombstones are no longer read. With active clients, let tombstones expire instead, because a client
+  // may be overwriting one.
   for (const [id, node] of nodes) {
     for (const key of await node.keys()) {
       if (after.owner(key) !== id || (await node.get(key)) === DELETED) await node.delete(key);

@@ -1,18 +1,18 @@
 /**
- * What clients do while keys move from one ring to another, so that every answer is right at every moment. Keys outside
- * the plan have one owner, as ever; for those in it there are three stages:
+ * A client that returns correct results while keys move between two rings. Keys outside the plan have one owner. Keys
+ * in the plan go through three stages:
  *
  *                  read                              write                   delete
  *     copying      new owner; nothing there: old     new owner, then old     mark on the new owner, gone from the old
  *     copied       new owner                         new owner, then old     the same
  *     moved        new owner                         new owner               gone
  *
- * All clients enter a stage before the first enters the next, in whatever order and however slowly: clients of
- * neighbouring stages agree, those of `copying` and `moved` do not. So the stage belongs where clients find it again
- * after a restart. As long as nobody is in `moved`, the migration can be given up without loss.
+ * All clients must enter a stage before any enters the next, in any order and at any pace. Adjacent stages are
+ * compatible, but `copying` and `moved` are not, so the stage must survive a client restart. The migration can be
+ * aborted without loss until a client reaches `moved`.
  *
- * The copier never overwrites, so that what it read before a write arrives too late to do harm, and the mark keeps it
- * from bringing back what was deleted.
+ * The copier never overwrites, so a stale copy cannot replace a newer write. A tombstone (mark) prevents it from
+ * resurrecting a deleted value.
  */
 import type { MigrationPlan, Ring } from '@dsys/hashring';
 import { DELETED, type FolderNode } from './folder-node.js';
@@ -51,7 +51,7 @@ export class MigratingClient {
     await old.delete(key);
   }
 
-  /** The owner by the new ring, and the one by the old ring when the key is in a range of the plan. */
+  /** Returns the owner in the new ring and, if the key is in the plan, its owner in the old ring. */
   #owners(key: string): { owner: FolderNode; old: FolderNode | undefined } {
     const isMoving = this.#plan.moves(key) !== undefined;
     return {

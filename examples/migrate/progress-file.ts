@@ -1,7 +1,7 @@
 /**
- * Which moves of a plan are done, in a file: a first line that names the plan, then a number a line. Lines are appended
- * and flushed before they count, so a crash costs at most the last one; a line that was cut short is marked and never
- * read as a number, and its move is made again.
+ * Records completed moves in a file. The first line identifies the plan, and each further line is a move number. Lines
+ * are appended and flushed, so a crash loses at most the last one. A truncated line is marked and ignored, and its move
+ * is repeated.
  */
 import { type FileHandle, open } from 'node:fs/promises';
 import type { MigrationPlan } from '@dsys/hashring';
@@ -16,13 +16,13 @@ export class ProgressFile implements DoneMoves {
     this.#done = done;
   }
 
-  /** Opens the file, or begins it. Throws when it belongs to another plan: its numbers would mean other moves. */
+  /** Opens or creates the file. Throws if it belongs to another plan, whose move numbers would differ. */
   static async open(path: string, plan: MigrationPlan): Promise<ProgressFile> {
     const file = await open(path, 'a+');
     const name = `${plan.before} ${plan.after} ${plan.replicas}`;
     const [first, ...lines] = (await file.readFile('utf8')).split('\n');
     if (lines.length === 0) {
-      // New, or the process died over its first line.
+      // The file is new, or the process crashed while writing the first line.
       await file.truncate();
       await file.appendFile(`${name}\n`);
     } else if (first !== name) {

@@ -1,10 +1,9 @@
 /**
- * Carries out a migration plan. Copy this file into your service: it knows nothing of how values are stored.
+ * Executes a migration plan. This file is storage-independent, so you can copy it into your service.
  *
- * A move is one copy of one range of the plan. Moves are numbered in the order of the plan, which the plan's JSON
- * keeps, so that a number means the same after a restart. At most `concurrency` are under way; each is noted as done
- * only after `copy` has resolved. What was under way when the process died is copied again, so `copy` must bear being
- * repeated.
+ * A move copies one range to one node. Moves are numbered in plan order, which the plan's JSON preserves across
+ * restarts. At most `concurrency` moves run at once, and each is recorded only after `copy` resolves. Moves that were
+ * in flight during a crash are repeated, so `copy` must be idempotent.
  */
 import type { MigrationPlan } from '@dsys/hashring';
 
@@ -17,15 +16,15 @@ export interface Move {
   readonly to: string;
 }
 
-/** Which moves are done, kept where a crash leaves it be. */
+/** A durable record of completed moves. */
 export interface DoneMoves {
   has(move: number): boolean;
-  /** Resolves once the note would survive a crash. */
+  /** Resolves once the record is durable. */
   add(move: number): Promise<void>;
 }
 
 export interface RunPlanOptions {
-  /** Moves under way at once, 1 or more. */
+  /** Maximum number of concurrent moves, at least 1. */
   readonly concurrency: number;
   readonly done: DoneMoves;
   /**
@@ -33,7 +32,7 @@ export interface RunPlanOptions {
    * something newer.
    */
   readonly copy: (move: Move, signal: AbortSignal) => Promise<void>;
-  /** Aborted: nothing new is begun, what is under way is told, and `runPlan` rejects with the signal's reason. */
+  /** Aborts the run: no new move starts, running moves are signaled, and `runPlan` rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
 }
@@ -48,8 +47,8 @@ export function movesOf(plan: MigrationPlan): Move[] {
 }
 
 /**
- * Resolves once every move is done. Rejects with the first error of `copy` or `done.add`, after what is under way has
- * ended.
+ * Resolves once every move is done. Rejects with the first error from `copy` or `done.add`, after the running moves
+ * have finished.
  */
 export async function runPlan(plan: MigrationPlan, options: RunPlanOptions): Promise<void> {
   const { concurrency, done, copy, signal, onProgress } = options;
@@ -62,7 +61,7 @@ export async function runPlan(plan: MigrationPlan, options: RunPlanOptions): Pro
   const failure = new AbortController();
   const stop = signal === undefined ? failure.signal : AbortSignal.any([signal, failure.signal]);
   const worker = async (): Promise<void> => {
-    // All workers draw from one iterator, so that each move is drawn once.
+    // The workers share one iterator, so each move runs once.
     for (const move of waiting) {
       stop.throwIfAborted();
       await copy(move, stop);

@@ -1,6 +1,5 @@
 /**
- * Clients at work during the migration. What one of them writes, another one reads, so that they have to agree; every
- * wrong answer is counted.
+ * Client traffic during the migration. One client reads what another wrote, and incorrect results are counted.
  *
  *     user:0, 10, 20 …    written by the first writer, again and again, a number higher each time
  *     user:1, 11, 21 …    by the second
@@ -32,13 +31,13 @@ export class Traffic {
     ]);
   }
 
-  /** Resolves when the writers have made so many more writes. */
+  /** Resolves after the given number of additional writes. */
   async proceed(writes: number): Promise<void> {
     for (const until = this.writes + writes; this.writes < until; )
       await new Promise((resolve) => setImmediate(resolve));
   }
 
-  /** Resolves once the last answer has come. */
+  /** Resolves once all in-flight requests have completed. */
   async stop(): Promise<void> {
     this.#stopping = true;
     await this.#ended;

@@ -1,4 +1,4 @@
-/** Messages and records as bytes. Both begin with their version, so that a later one can be told from this. */
+/** Encoding of messages and records. Both start with a format version. */
 import {
   ByteReader,
   ByteWriter,

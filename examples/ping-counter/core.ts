@@ -1,44 +1,44 @@
 /**
- * The smallest protocol that needs what every protocol needs. Some nodes count pings. One of them, elected for a term by
- * a majority, gives each ping the next number, and a ping is counted once a majority has its number on disk. So a number
- * that was answered is never given out again, whoever fails.
+ * A minimal protocol that uses elections, persistence and quorums. A majority elects a leader for a term. The leader
+ * numbers each ping, and a ping is counted once a majority has its number on disk. An acknowledged number is therefore
+ * never reused, whichever nodes fail.
  *
- *     who times out              ask  {term} ──► all            once its own vote is on its disk
- *     who has not voted yet      vote {term, count} ──► asker   once that vote is on its disk
- *     whom a majority elects     ping {term, count} ──► all     at once, beside its own write
- *     who got it                 pong {term, count} ──► pinger  once that count is on its disk
+ *     on timeout        ask  {term} ──► all                after the node's own vote is durable
+ *     if not yet voted  vote {term, count} ──► candidate   after the vote is durable
+ *     leader            ping {term, count} ──► all         concurrently with its own write
+ *     follower          pong {term, count} ──► leader      after the count is durable
  *
- * Why it holds: two majorities share a node. Either that node had the number when it voted, and said so with its vote; or
- * it had voted before, and took no more pings of the older term.
+ * Safety follows from quorum intersection. The node shared by two majorities either had the number when it voted and
+ * reported it in its vote, or voted first and rejected later pings from the older term.
  */
 import type { Answer, Command, CoreOf, Input, Output, Random, Ref, Rename } from '@dsys/core';
 import { below } from '@dsys/core';
 import type { Position } from '@dsys/wal';
 
-/** Who counts, and how patient they are. */
+/** Membership and timeouts. */
 export interface PingOptions {
   readonly nodes: readonly string[];
-  /** A node that has heard nothing for so long, and up to `spreadMs` more, asks for votes. */
+  /** Election timeout. A random delay of up to `spreadMs` is added. */
   readonly timeoutMs: number;
   readonly spreadMs: number;
   readonly seed: number;
 }
 
-/** The sender's term and count; in a vote and a pong, what is on its disk. */
+/** The sender's term and count. In a vote or a pong, these are the durable values. */
 export interface PingMessage {
   readonly type: 'ask' | 'vote' | 'ping' | 'pong';
   readonly term: number;
   readonly count: number;
 }
 
-/** All that a node must not forget. */
+/** A node's persistent state. */
 export interface Saved {
   readonly term: number;
   readonly votedFor: string | null;
   readonly count: number;
 }
 
-/** The words of this protocol. */
+/** The types of this protocol. */
 export interface PingWords {
   options: PingOptions;
   message: PingMessage;
@@ -50,23 +50,23 @@ export interface PingWords {
 
 type Outputs = Output<PingWords>[];
 
-/** A node as plain data. What is in it is replaced, never changed, but for `random`. */
+/** A node's state as plain data. Except for `random`, values are replaced rather than mutated. */
 export interface PingState {
   readonly id: string;
   readonly options: PingOptions;
   readonly random: Random;
   role: 'waiting' | 'asking' | 'elected';
-  /** Whose pings this node takes in this term. */
+  /** The leader of the current term. */
   elected: string | null;
-  /** What it goes by, what of that is on its disk, and what is on the way there. */
+  /** The current state, followed by the durable state and the writes in flight. */
   saved: Saved;
   durable: Saved;
   inFlight: readonly { readonly id: number; readonly since: number; readonly saved: Saved }[];
   lastId: number;
   position: Position;
-  /** Counts on disks, as nodes have told in this term. */
+  /** The durable count that each node has reported in this term. */
   heard: ReadonlyMap<string, number>;
-  /** Pings that have a number, and are not yet counted. */
+  /** Pings that have a number but are not yet committed. */
   pending: readonly { readonly ref: Ref; readonly index: number; readonly bytes: Uint8Array }[];
   wakeAt: number;
 }
@@ -92,10 +92,10 @@ export class PingCounter implements CoreOf<PingWords> {
         s.inFlight = s.inFlight.filter(({ id }) => id > input.id);
         s.position = input.position;
         return this.speak(now);
-      case 'refused': // The disk is full. What is still wanted is written again with the next message or timeout.
+      case 'refused': // The disk is full. The write is retried on the next message or timeout.
         s.inFlight = s.inFlight.filter(({ id }) => id < input.id);
         return this.stepDown(now);
-      default: // The state machine has the pings; snapshots there are none.
+      default: // This protocol has no snapshots, and needs no response from the state machine.
         return [];
     }
   }
@@ -103,10 +103,10 @@ export class PingCounter implements CoreOf<PingWords> {
   private askForVotes(now: number): Outputs {
     const { s } = this;
     this.waitAnew(now);
-    if (s.inFlight.length > 0) return []; // A disk that hangs gets no more to do.
+    if (s.inFlight.length > 0) return []; // Do not queue more writes on a stalled disk.
     this.enter(s.saved.term + 1);
     s.role = 'asking';
-    return this.save({ ...s.saved, votedFor: s.id }, now); // The asking is in `speak`, once that vote is durable.
+    return this.save({ ...s.saved, votedFor: s.id }, now); // `speak` requests votes once this vote is durable.
   }
 
   private receive(from: string, { type, term, count }: PingMessage, now: number): Outputs {
@@ -132,7 +132,7 @@ export class PingCounter implements CoreOf<PingWords> {
     return [...this.save({ ...s.saved, count: count + commands.length }, now), ...this.toOthers('ping')];
   }
 
-  /** Goes by this from now on. Of what is durable already it speaks at once, of all else in the step `persisted`. */
+  /** Adopts a new state. It is announced immediately if it is already durable, and otherwise on `persisted`. */
   private save(saved: Saved, now: number): Outputs {
     const { s } = this;
     const last = s.inFlight.at(-1)?.saved ?? s.durable;
@@ -140,13 +140,14 @@ export class PingCounter implements CoreOf<PingWords> {
     if (isSame(saved, last)) return s.inFlight.length === 0 ? this.speak(now) : [];
     s.lastId++;
     s.inFlight = [...s.inFlight, { id: s.lastId, since: now, saved }];
-    // Each record says everything, so the one that begins a term, or a thousand, may take the place of all before it.
+    // Each record holds the full state, so the first record of a term, or of each thousand pings, can replace all
+    // earlier ones.
     const isLandmark = saved.term > last.term || Math.floor(saved.count / 1000) > Math.floor(last.count / 1000);
     const compaction = isLandmark && s.position > 0 ? { compactTo: s.position } : {};
     return [{ type: 'persist', id: s.lastId, writes: saved, essential: true, ...compaction }];
   }
 
-  /** Says what is on this disk, to whom it matters. Nothing else in this file claims anything. */
+  /** Announces the durable state to peers. No other method acknowledges anything. */
   private speak(now: number): Outputs {
     const { id, role, elected, saved, durable } = this.s;
     if (durable.term < saved.term) return [];
@@ -158,7 +159,7 @@ export class PingCounter implements CoreOf<PingWords> {
     return [{ type: 'send', to: votedFor, message: { type: 'vote', term, count } }];
   }
 
-  /** So much is on that node's disk, in this term: enough to be elected, or to count some pings? */
+  /** Records a node's durable count for this term, which may win the election or commit pings. */
   private hear(node: string, count: number, now: number): Outputs {
     const { s } = this;
     s.heard = new Map(s.heard).set(node, Math.max(count, s.heard.get(node) ?? 0));
@@ -173,7 +174,7 @@ export class PingCounter implements CoreOf<PingWords> {
   private applyCounted(): Outputs {
     const { s } = this;
     const counts = s.options.nodes.map((node) => s.heard.get(node) ?? 0).sort((a, b) => b - a);
-    // Never above what is on this disk: a state machine must not be ahead of its node.
+    // Never commit beyond the local durable count: the state machine must not get ahead of its node's disk.
     const counted = Math.min(counts[majority(s.options) - 1]!, s.durable.count);
     const done = s.pending.filter(({ index }) => index <= counted);
     if (done.length === 0) return [];
@@ -183,7 +184,7 @@ export class PingCounter implements CoreOf<PingWords> {
 
   private pingAll(now: number): Outputs {
     const { s } = this;
-    // Who can't write any more must not keep the others from electing one who can.
+    // A leader that cannot write must not prevent the others from electing a new one.
     if (s.inFlight.length > 0 && now - s.inFlight[0]!.since >= s.options.timeoutMs) return this.stepDown(now);
     s.wakeAt = now + Math.ceil(s.options.timeoutMs / 4);
     return this.toOthers('ping');
@@ -220,7 +221,7 @@ export class PingCounter implements CoreOf<PingWords> {
     return this.s.wakeAt;
   }
 
-  /** What it knows, to be looked at: by monitors, and by whoever draws it. */
+  /** Read-only state for monitors and visualizations. */
   get state(): Readonly<PingState> {
     return this.s;
   }
@@ -242,7 +243,7 @@ export class PingCounter implements CoreOf<PingWords> {
       [...heard].map(([node, count]) => [rename(node), count]).sort(([a], [b]) => (a! < b! ? -1 : 1)),
       pending.map(({ ref, index, bytes }) => [ref, index, ...bytes]),
       wakeAt - now,
-      options.spreadMs === 0 ? null : random, // Where every draw gives 0 it can't matter what comes next.
+      options.spreadMs === 0 ? null : random, // Without jitter, the generator's state is irrelevant.
     ]);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Three nodes of the ping counter in one process: one of them is elected and counts, is stopped, and the other two go on
- * where it was. Then it comes back, with what is on its disk.
+ * Runs three ping counter nodes in one process. The leader is stopped, the other two continue counting, and the old
+ * leader restarts from its disk.
  *
  *     npx tsx ping-counter/main.ts          over memory
  *     npx tsx ping-counter/main.ts --tcp    over TCP, on this machine
@@ -59,7 +59,10 @@ async function start(id: string): Promise<void> {
   running.set(id, driver);
 }
 
-/** Asks whoever was elected last, until somebody has counted it. What is `unknown` may have been counted: a number is left out then. */
+/**
+ * Retries on the latest leader until the ping is counted. A ping with outcome `unknown` may have been counted, which
+ * leaves a gap.
+ */
 async function ping(): Promise<number> {
   for (;;) {
     const answer = elected === null ? null : await running.get(elected)?.propose(new Uint8Array());
@@ -68,7 +71,7 @@ async function ping(): Promise<number> {
   }
 }
 
-/** The count is all there is; a service would keep something here. */
+/** An empty state machine. A real service would keep its state here. */
 function nothing(): StateMachine {
   return {
     apply: (entries) => entries.map(() => new Uint8Array()),

@@ -1,4 +1,4 @@
-/** The ping counter for those who run it: `@dsys/core/driver` in a service, a world in a simulation. */
+/** The ping counter's protocol definition, used by `@dsys/core/driver` and by the simulator. */
 import { outOfRange } from '@dsys/codec';
 import type { Protocol, Recovered, Recovery, Rename } from '@dsys/core';
 import { seededRandom, split } from '@dsys/core';
@@ -8,7 +8,7 @@ import { PingCounter, type PingMessage, type PingOptions, type PingWords, type S
 
 export type { PingMessage, PingOptions, PingState, PingWords } from './core.js';
 
-/** Three nodes' options, to begin with. */
+/** Default options for three nodes. */
 export const PING_DEFAULTS: PingOptions = { nodes: ['n1', 'n2', 'n3'], timeoutMs: 150, spreadMs: 150, seed: 1 };
 
 export const pingCounter: Protocol<PingWords> = {
@@ -24,7 +24,7 @@ export const pingCounter: Protocol<PingWords> = {
   },
 };
 
-/** A node begins, or begins again, by waiting. What its disk says last is all that it knows. */
+/** Recovers a node from its latest record and starts its election timer. */
 function recover(
   options: PingOptions,
   { id, boot, nextPosition, damage }: Recovery,

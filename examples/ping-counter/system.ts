@@ -1,14 +1,14 @@
 /**
- * The ping counter as a system to be run in a world: what clients ask, what must hold, and two ways to get it wrong.
- * `npm run sim -- ping-counter`
+ * The simulation definition of the ping counter: workload, invariants and two broken variants. Run it with `npm run sim
+ * -- ping-counter`.
  */
 import type { CoreOf, Protocol } from '@dsys/core';
-import { coreBehind, intercept } from '@dsys/core/testing';
+import { unwrapCore, intercept } from '@dsys/core/testing';
 import type { Machine, Monitor, Show, SimulateOptions, System } from '@dsys/sim';
 import { PingCounter } from './core.js';
 import { PING_DEFAULTS, type PingOptions, type PingWords, pingCounter } from './protocol.js';
 
-/** The right one. `spreadMs: 0` takes chance out of the timeouts, for exploration and for hands. */
+/** Creates the system. `spreadMs: 0` makes timeouts deterministic, for model checking and scripted tests. */
 export function pingSystem(
   options: PingOptions = PING_DEFAULTS,
   protocol: Protocol<PingWords> = pingCounter,
@@ -32,7 +32,7 @@ export function pingSystem(
   };
 }
 
-/** Broken: a node that comes back has forgotten whom it voted for. */
+/** Broken variant: a restarted node loses its vote. */
 export const forgetful: Protocol<PingWords> = {
   ...pingCounter,
   recover(options, recovery, records, now) {
@@ -43,7 +43,7 @@ export const forgetful: Protocol<PingWords> = {
   },
 };
 
-/** Broken: a node says what it writes at once, before it is on its disk. */
+/** Broken variant: a node acknowledges a write before it is durable. */
 export const hasty: Protocol<PingWords> = /* @__PURE__ */ intercept(pingCounter, {
   step(core, input, now) {
     if (input.type === 'persisted') return [];
@@ -55,9 +55,9 @@ export const hasty: Protocol<PingWords> = /* @__PURE__ */ intercept(pingCounter,
 });
 
 /** The state of either core. */
-export const stateOf = (core: CoreOf<PingWords>): PingCounter['state'] => (coreBehind(core) as PingCounter).state;
+export const stateOf = (core: CoreOf<PingWords>): PingCounter['state'] => (unwrapCore(core) as PingCounter).state;
 
-/** Who was elected, by term. */
+/** Election safety: records the leader of each term. */
 const oneElected: Monitor<PingWords, readonly (readonly [term: number, node: string])[]> = {
   name: 'at most one node is elected in a term',
   init: [],
@@ -76,7 +76,10 @@ const oneElected: Monitor<PingWords, readonly (readonly [term: number, node: str
   fingerprint: (elected, rename) => elected.map(([term, node]) => `${term}${rename(node)}`).join(),
 };
 
-/** Numbers that were answered. They come in any order, so those above the longest run from 1 are kept one by one. */
+/**
+ * Tracks acknowledged numbers. They arrive out of order, so numbers above the contiguous prefix are stored
+ * individually.
+ */
 const noNumberTwice: Monitor<PingWords, { readonly upTo: number; readonly above: readonly number[] }> = {
   name: 'no number is answered twice',
   init: { upTo: 0, above: [] },
@@ -93,7 +96,7 @@ const noNumberTwice: Monitor<PingWords, { readonly upTo: number; readonly above:
   },
 };
 
-/** Counts what it is given. */
+/** A state machine that counts commands. */
 function tally(count: number): Machine {
   let total = count;
   return {
@@ -118,7 +121,7 @@ export const variants: Record<string, System<PingWords>> = {
 
 export const options: Omit<SimulateOptions, 'seed'> = { scaleUs: 200_000 };
 
-/** How a trace says what messages and nodes have, in few words. */
+/** Short descriptions of messages, records and nodes for traces. */
 export const show: Show<PingWords> = {
   message: ({ type, term, count }) => `${type} term ${term} count ${count}`,
   writes: ({ term, votedFor, count }) => `term ${term}${votedFor === null ? '' : ` for ${votedFor}`} count ${count}`,

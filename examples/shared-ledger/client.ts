@@ -1,6 +1,6 @@
-/** A client of the ledger: it signs what it asks for, and believes no single replica. */
+/** A ledger client. It signs its requests and does not trust any single replica. */
 import type { PbftCluster } from '@dsys/pbft';
-import { introduction, PbftClient } from '@dsys/pbft/clients';
+import { clientCredentials, PbftClient } from '@dsys/pbft/clients';
 import { SigningKey } from '@dsys/pbft/keys';
 import { openWebSocket } from '@dsys/transport/websocket';
 import { WebSocket } from 'ws';
@@ -8,15 +8,15 @@ import type { Answer, Operation } from './ledger.js';
 
 export interface ClientSettings {
   readonly cluster: PbftCluster;
-  /** The name by which the replicas know the client. */
+  /** The client's name, as configured on the replicas. */
   readonly name: string;
-  /** PEM. */
+  /** The private key, in PEM format. */
   readonly signingKey: string;
-  /** Where the replicas' doors are: `wss://…` by id. */
+  /** Client endpoint (`wss://…`) of each replica, by ID. */
   readonly doors: Readonly<Record<string, string>>;
-  /** The authority that has signed the replicas' certificates. */
+  /** The CA that signed the replicas' certificates. */
   readonly ca: string | Uint8Array;
-  /** How long a request is tried, in milliseconds. Default 30,000. */
+  /** Request timeout including retries, in milliseconds. Default 30,000. */
   readonly tryMs?: number;
 }
 
@@ -26,15 +26,15 @@ export class LedgerClient {
   constructor({ cluster, name, signingKey, doors, ca, tryMs = 30_000 }: ClientSettings) {
     const key = SigningKey.from(signingKey);
     const idOf = new Map(Object.entries(doors).map(([id, url]) => [url, id]));
-    /** A replica's certificate names its id, and not the host on which it happens to run. */
+    /** Verifies the certificate against the replica's ID instead of its host name. */
     class Socket extends WebSocket {
       constructor(url: string) {
         super(url, { ca, servername: idOf.get(url)! });
       }
     }
     const peers = new Map(Object.entries(doors));
-    const transport = openWebSocket({ ...introduction(cluster, key, name), peers, WebSocket: Socket });
-    this.client = PbftClient.open({ cluster, key, transport, tryMs });
+    const transport = openWebSocket({ ...clientCredentials(cluster, key, name), peers, WebSocket: Socket });
+    this.client = PbftClient.open({ cluster, key, transport, timeoutMs: tryMs });
   }
 
   async ask(operation: Operation): Promise<Answer> {

@@ -1,16 +1,16 @@
 /**
- * The ledger itself: accounts, and payments between them. Each replica has one, and they stay equal because each applies the same payments in
- * the same order.
+ * The ledger state machine: accounts and payments. Replicas stay identical because they apply the same payments in the
+ * same order.
  */
 import type { StateMachine } from '@dsys/core';
 import type { PbftEntry } from '@dsys/pbft';
 
-/** A payment that a client asks for, from its own account: the replicas know it by its key. */
+/** A payment or balance query on the client's own account, which is identified by the client's key. */
 export type Operation = { readonly pay: number; readonly to: string } | { readonly balance: true };
 
 export type Answer = { readonly balance: number } | { readonly refused: string };
 
-/** The money with which each account begins. */
+/** The initial balance of each account. */
 const FIRST = 100;
 
 export class Ledger implements StateMachine {
@@ -20,7 +20,7 @@ export class Ledger implements StateMachine {
     return entries.map(({ client, bytes }) => Buffer.from(JSON.stringify(this.answer(client, Buffer.from(bytes)))));
   }
 
-  /** The same bytes on all replicas: they sign them. */
+  /** The bytes must be identical on all replicas, because the replicas sign them. */
   async *snapshot(): AsyncIterable<Uint8Array> {
     yield Buffer.from(JSON.stringify([...this.accounts]));
   }
@@ -45,7 +45,7 @@ export class Ledger implements StateMachine {
   }
 }
 
-/** A client may have signed anything. */
+/** Validates an operation, because a client can sign arbitrary bytes. */
 function operationIn(bytes: Buffer): Operation | null {
   try {
     const { pay, to, balance } = JSON.parse(String(bytes)) as { pay?: unknown; to?: unknown; balance?: unknown };

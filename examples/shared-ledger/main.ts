@@ -1,6 +1,6 @@
 /**
- * Four organisations keep one ledger, and none of them has to trust another. Each runs a replica with keys of its own; here all four are
- * processes of this machine.
+ * Four mutually distrusting organizations share a ledger. Each runs a PBFT replica with its own keys. In this example,
+ * all four are local processes.
  *
  *     npx tsx shared-ledger/main.ts
  */
@@ -52,11 +52,11 @@ try {
   console.log('acme pays bolt 30:', await acme!.ask({ pay: 30, to: 'bolt' }));
   console.log('acme pays bolt 80:', await acme!.ask({ pay: 80, to: 'bolt' }));
 
-  await kill('acme'); // its replica leads, and the others find out
+  await kill('acme'); // the primary, so this causes a view change
   console.log('the replica of acme is gone; bolt pays corn 5:', await bolt!.ask({ pay: 5, to: 'corn' }));
 
   await start('restart', 'acme');
-  await kill('dune'); // the other three must agree now
+  await kill('dune'); // the quorum now needs all three remaining replicas
   console.log('acme is back, dune is gone; bolt has', await bolt!.ask({ balance: true }));
 } finally {
   for (const client of clients) await client.close();
@@ -64,14 +64,14 @@ try {
   rmSync(folder, { recursive: true });
 }
 
-/** Makes a secret key, as `dsys pbft keys` does, and gives its public half. */
+/** Generates a private key, like `dsys pbft keys`, and returns the public key. */
 function makeKey(name: string): string {
   const pem = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
   writeFileSync(file(name), pem, { mode: 0o600 });
   return SigningKey.from(String(pem)).publicKey.toString();
 }
 
-/** One authority for all, for the connections alone: what counts in the ledger are the signatures. */
+/** Creates certificates from one CA. They only secure the connections: the ledger relies on signatures. */
 function makeCertificates(): void {
   const openssl = (command: string) => execFileSync('openssl', command.split(' '), { cwd: folder, stdio: 'pipe' });
   const key = '-nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256';

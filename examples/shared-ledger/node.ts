@@ -1,6 +1,6 @@
 /**
- * One replica in a process of its own. The first time `bootstrap`, from then on `restart`: a replica that has lost its disk must not vote as
- * if it had never voted.
+ * Runs one replica. Use `bootstrap` for the first start and `restart` afterwards, so that a replica that lost its disk
+ * cannot vote again as a new replica.
  *
  *     npx tsx shared-ledger/node.ts bootstrap acme.json
  */

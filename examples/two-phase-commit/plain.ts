@@ -1,6 +1,6 @@
 /**
- * Small protocols as pure functions of JSON, so that each fits on a page. What a node may say only when something is on
- * its disk comes `after` the write.
+ * A helper for writing small protocols as pure functions over JSON state. Effects that require a durable write go in
+ * that write's `after`.
  */
 import { DecodeError } from '@dsys/codec';
 import type { Core, CoreOf, Input, Output, Protocol, Ref } from '@dsys/core';
@@ -15,7 +15,7 @@ export interface PlainWords {
   input: { readonly type: 'ask'; readonly ref: Ref; readonly op: unknown };
 }
 
-/** What happens to a node, and what it wants done. */
+/** An input to a node. */
 export type Happening<M, Op> =
   | { readonly type: 'hear'; readonly from: string; readonly message: M }
   | { readonly type: 'ask'; readonly ref: Ref; readonly op: Op }
@@ -23,23 +23,23 @@ export type Happening<M, Op> =
 export type Effect<M> =
   | { readonly to: string | readonly string[]; readonly say: M }
   | { readonly answer: Ref; readonly with: unknown }
-  /** It certainly did not happen; nobody knows. */
+  /** Rejects a request that was definitely not applied. */
   | { readonly refuse: Ref }
   | { readonly unsure: Ref }
   | { readonly event: string; readonly value: unknown }
-  /** The last one that is durable is what `begin` gets. */
+  /** Persists a record. `begin` receives the last durable one. */
   | { readonly write: unknown; readonly after: readonly Effect<M>[] };
 
-/** A protocol. States are replaced, never changed. */
+/** A protocol definition. States are immutable. */
 export interface Plain<S, M, Op> {
   readonly name: string;
   readonly nodes: readonly string[];
   begin(id: string, stored: unknown, now: number): S;
   on(state: S, happening: Happening<M, Op>, now: number): readonly [S, readonly Effect<M>[]];
-  /** A write has reached the disk. Default: the state stays as it is. */
+  /** Called when a write becomes durable. By default the state is unchanged. */
   durable?(state: S, wrote: unknown): S;
   deadline(state: S): number | null;
-  /** The state with times relative to `now`. Default: as it is. */
+  /** Returns the state with times relative to `now`. By default the state is unchanged. */
   shown?(state: S, now: number): unknown;
 }
 
@@ -153,7 +153,7 @@ function protocolOf<S, M, Op>(plain: Plain<S, M, Op>): Protocol<PlainWords> {
   };
 }
 
-/** A protocol with what clients do, and what must hold. */
+/** Combines a protocol with a workload and invariants. */
 export function systemOf<S, M, Op>(
   plain: Plain<S, M, Op>,
   { describe, next }: Pick<Workload<PlainWords, Op>, 'describe' | 'next'>,
@@ -178,7 +178,7 @@ export function systemOf<S, M, Op>(
   };
 }
 
-/** Answers are versions, and no operation gets an older one than somebody had before it began. */
+/** Checks that no read returns a version older than one observed before the read started. */
 export const nothingOlder: Monitor<PlainWords, { readonly newest: number; readonly floors: Record<string, number> }> = {
   name: 'who asks later sees no less',
   init: { newest: 0, floors: {} },

@@ -1,4 +1,6 @@
-/** Two-phase commit with presumed abort: of what the coordinator has no record, it says that it was aborted. */
+/**
+ * Two-phase commit with presumed abort: the coordinator reports any transaction that it has no record of as aborted.
+ */
 import type { Monitor, System } from '@dsys/sim';
 import { type Effect, type Plain, type PlainWords, systemOf } from './plain.js';
 
@@ -10,12 +12,12 @@ export type Message =
   | { readonly type: 'prepare' | 'yes'; readonly tx: string }
   | { readonly type: Outcome; readonly tx: string };
 
-/** What a node knows. */
+/** A node's state. */
 export interface State {
   readonly id: string;
-  /** Of the coordinator: what it has committed. Of a participant: how each transaction ended, or that it has voted. */
+  /** On the coordinator, the committed transactions. On a participant, each transaction's outcome, or `voted`. */
   readonly known: Readonly<Record<string, Outcome | 'voted'>>;
-  /** Of the coordinator: who waits for which transaction, and who has voted for it. */
+  /** On the coordinator, the open transactions with their client requests and votes. */
   readonly open: Readonly<
     Record<string, { readonly ref: number; readonly votes: readonly string[]; readonly isDecided: boolean }>
   >;
@@ -33,7 +35,7 @@ const plain = (forgets: boolean): Plain<State, Message, string> => ({
   shown: (state, now) => ({ ...state, retryAt: isOpen(state) ? state.retryAt - now : 0 }),
   on(state, happening, now) {
     const { id, known, open } = state;
-    // Who waits already is not put off by what comes next, or under load it would never ask again.
+    // Keep a running retry timer. Otherwise, continuous load would postpone it forever.
     const retryAt = isOpen(state) && happening.type !== 'timeout' ? state.retryAt : now + RETRY_MS;
     if (happening.type === 'ask') {
       const { ref, op: tx } = happening;
@@ -78,7 +80,7 @@ const plain = (forgets: boolean): Plain<State, Message, string> => ({
           ...Object.fromEntries([...decidedBefore, tx].map((each) => [each, 'commit' as const])),
         };
         const { [tx]: _, ...others } = open;
-        // The fault: the decision is in memory only.
+        // The injected bug: the decision is not persisted.
         if (forgets) return [{ ...state, known: committed, open: others }, commits];
         const decided = { ...open, [tx]: { ...call, votes, isDecided: true } };
         return [{ ...state, open: decided }, [{ write: committed, after: commits }]];
