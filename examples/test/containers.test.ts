@@ -1,4 +1,7 @@
-/** The unit file and the container file of the guide. No Docker is needed: a process namespace is what a restart has to cope with. */
+/**
+ * Tests the guide's systemd unit and container file. A PID namespace replaces Docker, because that is what affects a
+ * restart.
+ */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,40 +19,36 @@ const fence = (language: string): string => new RegExp(`^\`\`\`${language}\\n(.*
 const folder = mkdtempSync(join(tmpdir(), 'containers-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-testWith([SYSTEMD], 'systemd finds no fault in the unit file', () => {
+testWith([SYSTEMD], 'systemd accepts the unit file', () => {
   const file = join(folder, 'http-kv.service');
   writeFileSync(file, fence('ini').replace('/usr/bin/node', process.execPath));
   const said = execFileSync(pathOf(SYSTEMD), ['verify', '--man=no', file], { encoding: 'utf8', stdio: 'pipe' });
   expect(said).toBe('');
 });
 
-testWith(
-  [MOUNTS],
-  'a container that is killed starts again on its volume, is healthy, and ends well when it is told to stop',
-  async () => {
-    const [port] = await freePorts(1);
-    const container = new Container(fence('dockerfile'), port!);
-    await container.build();
-    const client = new Client({ n1: `http://127.0.0.1:${port! + 1000}` });
-    const first = await container.run('bootstrap');
-    expect(await client.put('visits', 7)).toBe(7);
-    container.check();
-    first.kill('SIGKILL');
-    await once(first, 'exit');
-    // As another container that was started in between: the next one has other process ids, and another namespace.
-    const between = spawn('unshare', ['-pf', '--kill-child', 'sleep', '60']);
-    const again = await container.run('restart');
-    between.kill('SIGKILL');
-    expect(await client.get('visits')).toBe(7);
-    container.check();
-    const ended = once(again, 'exit');
-    const node = readFileSync(`/proc/${again.pid}/task/${again.pid}/children`, 'utf8').trim();
-    process.kill(Number(node), 'SIGTERM');
-    expect(await ended).toEqual([0, null]);
-  },
-);
+testWith([MOUNTS], 'a killed container restarts on its volume, becomes healthy and shuts down cleanly', async () => {
+  const [port] = await freePorts(1);
+  const container = new Container(fence('dockerfile'), port!);
+  await container.build();
+  const client = new Client({ n1: `http://127.0.0.1:${port! + 1000}` });
+  const first = await container.run('bootstrap');
+  expect(await client.put('visits', 7)).toBe(7);
+  container.check();
+  first.kill('SIGKILL');
+  await once(first, 'exit');
+  // Simulates another container in between, so that the next one has different process IDs and a different namespace.
+  const between = spawn('unshare', ['-pf', '--kill-child', 'sleep', '60']);
+  const again = await container.run('restart');
+  between.kill('SIGKILL');
+  expect(await client.get('visits')).toBe(7);
+  container.check();
+  const ended = once(again, 'exit');
+  const node = readFileSync(`/proc/${again.pid}/task/${again.pid}/children`, 'utf8').trim();
+  process.kill(Number(node), 'SIGTERM');
+  expect(await ended).toEqual([0, null]);
+});
 
-/** What Docker makes of the file, as far as a process sees it. */
+/** Emulates the container as its process would see it. */
 class Container {
   private readonly file: string;
   private readonly port: number;
@@ -59,7 +58,7 @@ class Container {
     this.port = port;
   }
 
-  /** As the page says. */
+  /** Builds the bundle with the guide's command. */
   async build(): Promise<void> {
     expect(page).toContain('esbuild http-kv/node.ts --bundle --platform=node --format=esm --outfile=node.mjs');
     await build({
@@ -72,7 +71,7 @@ class Container {
     });
   }
 
-  /** Starts it with what the page has after the name of the image. Resolves once the node is up. */
+  /** Starts the container with the guide's arguments, and resolves once the node is up. */
   async run(how: 'bootstrap' | 'restart'): Promise<ChildProcess> {
     const [, args] = new RegExp(`^docker run .* http-kv (${how} .*)$`, 'm').exec(page)!;
     const command = [...this.words('ENTRYPOINT'), ...args!.split(' ')];
@@ -86,7 +85,7 @@ class Container {
     return child;
   }
 
-  /** Throws where it is not healthy. */
+  /** Throws if the health check fails. */
   check(): void {
     const [program, ...args] = this.words('HEALTHCHECK .* CMD').map((word) => this.here(word));
     execFileSync(program!, args);
@@ -96,7 +95,7 @@ class Container {
     return JSON.parse(new RegExp(`^${instruction} (\\[.*\\])$`, 'm').exec(this.file)![1]!) as string[];
   }
 
-  /** The volume, the address and the ports are a folder and ports of this machine. */
+  /** Maps the volume, address and ports to local equivalents. */
   private here(word: string): string {
     return word
       .replace('/data/', `${folder}/data-`)

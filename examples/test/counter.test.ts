@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { run } from './example.js';
 
-test('counter: three processes, one is killed, and no number is given out twice', async () => {
+test('counter: no number is issued twice when one of three processes is killed', async () => {
   const lines = await run('counter/main.ts');
   expect(lines[0]).toBe('three processes are up');
   const counted = lines[1]!.match(/\d+/g)!.map(Number);

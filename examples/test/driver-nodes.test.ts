@@ -1,4 +1,4 @@
-/** The ping counter through `@dsys/core/driver`: whole nodes, on the runtime's own clock. */
+/** Tests complete ping counter nodes on `@dsys/core/driver` with the real clock. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ const counter: StateMachine = {
   async restore() {},
 };
 
-describe('three nodes of the ping counter', () => {
+describe('three ping counter nodes', () => {
   const options = { ...PING_DEFAULTS, timeoutMs: 30, spreadMs: 30 };
 
   const startAll = async (storageOf: (id: string) => Storage | Promise<Storage>) => {
@@ -49,7 +49,7 @@ describe('three nodes of the ping counter', () => {
     return { network, drivers, ping };
   };
 
-  test('count over memory, each number once, over restarts too', async () => {
+  test('issue each number once with in-memory storage, across restarts', async () => {
     const disks = new Map(options.nodes.map((id) => [id, new MemoryDisk()]));
     const counted: number[] = [];
     for (let boot = 1; boot <= 3; boot++) {
@@ -62,7 +62,7 @@ describe('three nodes of the ping counter', () => {
     expect(counted).toEqual([...counted].sort((a, b) => a - b));
   });
 
-  test('count over files', async () => {
+  test('count with file storage', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'driver-'));
     const counted: number[] = [];
     for (let boot = 1; boot <= 2; boot++) {

@@ -1,6 +1,6 @@
 /**
- * Whole nodes of the ping counter, drivers and all, in a run that a seed decides: frames come late or not at all, time
- * jumps, disks hang, nodes are killed with part of their last flush written, and start again.
+ * A seeded simulation of complete ping counter nodes, including drivers. It delays and drops frames, advances time,
+ * stalls disks, and crashes and restarts nodes with a partially written last flush.
  */
 import { below, chance, pick, type Random, seededRandom, split } from '@dsys/core';
 import { Driver, ManualClock } from '@dsys/core/driver';
@@ -13,7 +13,7 @@ interface Running {
   readonly storage: MemoryStorage;
 }
 
-/** What happened in a run that should happen sometimes. */
+/** Coverage counters of a run. */
 export interface Sometimes {
   counted: number;
   unknown: number;
@@ -22,7 +22,7 @@ export interface Sometimes {
   hangs: number;
 }
 
-/** Runs one seed; throws with a line that runs it again. */
+/** Runs one seed. On failure, the error contains the command that reproduces it. */
 export async function runSeed(seed: number, steps = 600): Promise<Sometimes> {
   try {
     return await run(seededRandom(seed), steps);

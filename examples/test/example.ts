@@ -1,4 +1,4 @@
-/** Runs an example in a process of its own, on the sources of the packages. */
+/** Runs an example in a child process against the package sources. */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { Bundles } from '@dsys/machine-kit';
 
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
-/** The programs that have a command of their own, and those that they start. */
+/** The entry points of the examples, and the programs that they spawn. */
 const PROGRAMS = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
   if (!entry.isDirectory()) return /^[\w-]+\.ts$/.test(entry.name) ? [entry.name] : [];
   const names = ['main', 'node', 'worker', 'migrate'].map((name) => join(entry.name, `${name}.ts`));
@@ -24,7 +24,7 @@ export function start(file: string, ...args: string[]): Running {
   return spawn(process.execPath, [...programs.argv(file), ...args], { cwd: folder, stdio: ['ignore', 'pipe', 'pipe'] });
 }
 
-/** Resolves with the lines of the output once the example has ended well; rejects with its errors otherwise. */
+/** Resolves with the output lines if the example succeeds, and otherwise rejects with its stderr. */
 export async function run(file: string, ...args: string[]): Promise<string[]> {
   const { code, lines, errors } = await ended(start(file, ...args));
   if (code !== 0) throw new Error(`${file} ended with ${code}: ${errors}`);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { run } from './example.js';
 
-test('shard-a-cache: when a server dies only its keys move, and they are found again once they are fetched anew', async () => {
+test("shard-a-cache: only a failed server's keys move, and they hit again after a refill", async () => {
   const lines = await run('shard-a-cache.ts');
   expect(lines).toHaveLength(4);
   const [before, died, moved, filled] = lines.map((line) => line.match(/\d+/g)!.map(Number));
@@ -23,7 +23,7 @@ test('shard-a-cache: when a server dies only its keys move, and they are found a
   expect(filled!.slice(0, 4)).toEqual(died!.slice(1, 5));
 });
 
-test('same-placement: every answer is that of libmemcached and of Redis', async () => {
+test('same-placement: placement matches libmemcached and Redis', async () => {
   const lines = await run('same-placement.ts');
   const answers = lines.filter((line) => line.includes('→'));
   expect(answers).toHaveLength(7);

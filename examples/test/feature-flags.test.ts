@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { freePorts } from '../http-kv/free-ports.js';
 import { ended, run, start } from './example.js';
 
-test('feature-flags: three processes have one value for a flag, and go on when one is killed', async () => {
+test('feature-flags: three processes agree on a flag and stay available when one is killed', async () => {
   expect(await run('feature-flags/main.ts')).toEqual([
     'n1 sets new-checkout to 10%: 200 10%',
     'n2 and n3 raise it at once, and 1 of them does',
@@ -15,7 +15,7 @@ test('feature-flags: three processes have one value for a flag, and go on when o
   ]);
 });
 
-test('feature-flags: a DELETE or a POST is refused, and not answered as a read', async () => {
+test('feature-flags: DELETE and POST are rejected instead of being treated as reads', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'feature-flags-methods-'));
   const [port] = await freePorts(1);
   const child = start('feature-flags/node.ts', 'bootstrap', 'n1', folder, `${port! + 1000}`, `n1=${port}`);

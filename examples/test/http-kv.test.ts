@@ -11,7 +11,7 @@ import { decode, encode, Store } from '../http-kv/store.js';
 import { ended, run, start } from './example.js';
 
 test.concurrent.each(['raft', 'paxos'])(
-  'http-kv with %s: one node is told to go and one is killed, and what clients ask for happens once',
+  'http-kv with %s: requests are applied once across a graceful shutdown and a crash',
   async (protocol) => {
     expect(await run('http-kv/main.ts', '--protocol', protocol)).toEqual([
       'put: 10',
@@ -23,7 +23,7 @@ test.concurrent.each(['raft', 'paxos'])(
   },
 );
 
-test('http-kv: a node that begins with a snapshot counts on as the others, however large the numbers are', async () => {
+test('http-kv: a node restored from a snapshot matches the others for very large numbers', async () => {
   const add = (store: Store, value: number): number[] =>
     store.apply([{ bytes: encode({ op: 'add', key: 'x', value }) }]).map((answer) => decode<number>(answer));
   const [old, restored] = [new Store(), new Store()];
@@ -33,7 +33,7 @@ test('http-kv: a node that begins with a snapshot counts on as the others, howev
   expect(restored.get('x')).toBe(old.get('x'));
 });
 
-test('http-kv: bytes that are no command change nothing, and all nodes go on', () => {
+test('http-kv: malformed commands change nothing and do not stop the nodes', () => {
   const store = new Store();
   const asked = [
     new Uint8Array([0xff]),
@@ -44,7 +44,7 @@ test('http-kv: bytes that are no command change nothing, and all nodes go on', (
   expect(store.apply(asked.map((bytes) => ({ bytes }))).map((answer) => decode(answer))).toEqual([null, null, null, 2]);
 });
 
-test('http-kv: a node that is told to go ends, though a client is connected and says nothing', async () => {
+test('http-kv: shutdown completes while an idle client is connected', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'http-kv-silent-'));
   const [port] = await freePorts(1);
   const child = start('http-kv/node.ts', 'bootstrap', 'n1', join(folder, 'n1'), `n1=127.0.0.1:${port}`);
@@ -59,7 +59,7 @@ test('http-kv: a node that is told to go ends, though a client is connected and 
   rmSync(folder, { recursive: true });
 });
 
-test('http-kv: clients are sent where they can get to, and never to every interface or to their own machine', () => {
+test("http-kv: redirects use a reachable host, never a wildcard address or the client's loopback", () => {
   const at = (address: string, peers: readonly { id: string; address: string }[] = []) => {
     const status = { peers, members: { voters: [{ id: 'n1', address }], learners: [] } };
     return (host?: string) => clientUrl({ status: () => status } as unknown as Node, 'n1', host);

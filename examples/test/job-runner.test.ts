@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { run } from './example.js';
 
-test('job-runner: a leader that was paused writes too late, and is refused by its token', async () => {
+test('job-runner: the fencing token rejects a late write from a paused leader', async () => {
   expect(await run('job-runner/main.ts')).toEqual([
     'job 1: written by the first leader',
     "job 2: its worker is paused, and doesn't know it",

@@ -14,13 +14,13 @@ const leaderOf = async (client: Client): Promise<string> => {
   }
 };
 
-test('lin-kv over TCP: what was done before the leader is killed is there after, and the leader comes back from its disk', async () => {
+test('lin-kv over TCP: writes survive a leader crash, and the leader recovers from disk', async () => {
   const trio = await Trio.start();
   const client = new Client({ nodes: trio.nodes });
   try {
     expect(await client.put('colour', bytes('red'))).toBe('done');
     const leader = await leaderOf(client);
-    // Twenty chains of steps, each true only after the one before it: a step that is lost, or done twice, breaks its chain.
+    // Twenty chains of compare-and-set steps. A lost or duplicated step breaks its chain.
     const chains = Array.from({ length: 20 }, async (_, chain) => {
       for (let step = 0; step < 30; step++) {
         const from = step === 0 ? null : bytes(`${step - 1}`);
@@ -38,7 +38,7 @@ test('lin-kv over TCP: what was done before the leader is killed is there after,
   }
 });
 
-testWith([OPENSSL], 'lin-kv under TLS serves who shows a certificate, and nobody else', async () => {
+testWith([OPENSSL], 'lin-kv with TLS serves only clients that present a certificate', async () => {
   const trio = await Trio.start({ tls: true });
   const known = new Client({ nodes: trio.nodes, tls: trio.credentials('client') });
   const stranger = new Client({ nodes: trio.nodes, tryMs: 500 });
@@ -53,7 +53,7 @@ testWith([OPENSSL], 'lin-kv under TLS serves who shows a certificate, and nobody
   }
 });
 
-test('lin-kv: a register without a log applies a command once, though copies come late, and says when it can no longer know', () => {
+test('lin-kv: a register deduplicates late commands and reports evicted sessions', () => {
   let register: Uint8Array | null = null;
   const apply = (bytes: Uint8Array): string => {
     register = applyOnce(register, bytes) || register;

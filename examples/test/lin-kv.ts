@@ -17,7 +17,7 @@ export class Trio {
   private readonly running = new Map<string, Running>();
   private readonly isTls: boolean;
 
-  /** Starts all; resolves when each can be asked. */
+  /** Starts all nodes and resolves when they accept requests. */
   static async start({ tls = false } = {}): Promise<Trio> {
     const trio = new Trio(tls);
     for (const id of trio.ids) {

@@ -25,24 +25,24 @@ const moves = movesOf(plan);
 const NO_WRONG = '0 wrong answers meanwhile';
 const RIGHT = '2000 of 2000 values are right where the new ring looks for them';
 
-/** What is done, kept for as long as a test. */
+/** An in-memory record of completed moves. */
 function doneMoves(...done: number[]): DoneMoves & { readonly all: Set<number> } {
   const all = new Set(done);
   return { all, has: (move) => all.has(move), add: async (move) => void all.add(move) };
 }
 
-test('a migration in one go: every answer right meanwhile, every value in its place after it', async () => {
+test('an uninterrupted migration serves correct reads and places every value', async () => {
   const lines = await run('migrate/migrate.ts', folder);
   expect(lines.at(-2)).toBe(NO_WRONG);
   expect(lines.at(-1)).toBe(RIGHT);
-  // Nothing is left where the new ring does not look for it, not even the marks of deleted keys.
+  // No stale copies or tombstones remain.
   const after = before.with('d');
   const held = after.nodes.map((id) => readdirSync(join(folder, id)).map(decodeURIComponent));
   expect(held.flat()).toHaveLength(2_000);
   for (const [i, keys] of held.entries()) for (const key of keys) expect(after.owner(key)).toBe(after.nodes[i]);
 });
 
-test('killed in the middle, it goes on where it was', async () => {
+test('a killed migration resumes where it stopped', async () => {
   const killed = start('migrate/migrate.ts', folder);
   const end = ended(killed);
   let out = '';
@@ -57,7 +57,7 @@ test('killed in the middle, it goes on where it was', async () => {
   expect(lines.at(-1)).toBe(RIGHT);
 });
 
-more('Ctrl-C stops it with 130, with every answer right so far, and the next call ends it', async () => {
+more('Ctrl-C exits with 130 without incorrect reads, and the next run completes the migration', async () => {
   const child = start('migrate/migrate.ts', folder);
   const end = ended(child);
   let out = '';
@@ -69,7 +69,7 @@ more('Ctrl-C stops it with 130, with every answer right so far, and the next cal
   expect((await run('migrate/migrate.ts', folder)).at(-1)).toBe(RIGHT);
 });
 
-more('a plan from a file is carried out, and one for other rings is refused', async () => {
+more('a plan file is executed, and a plan for other rings is rejected', async () => {
   const path = join(folder, 'plan.json');
   writeFileSync(path, JSON.stringify(plan));
   expect((await run('migrate/migrate.ts', join(folder, 'data'), path)).at(-1)).toBe(RIGHT);
@@ -77,7 +77,7 @@ more('a plan from a file is carried out, and one for other rings is refused', as
   await expect(run('migrate/migrate.ts', join(folder, 'other'), path)).rejects.toThrow('is a plan for other rings');
 });
 
-/** A key that moves, on real nodes, with two clients that take turns. */
+/** Sets up real nodes, two clients and a key that moves. */
 async function aMovingKey(): Promise<{
   readonly key: string;
   readonly old: FolderNode;
@@ -99,7 +99,7 @@ test('a key that has not been copied yet is found', async () => {
   expect(await clients[0].get(key)).toBe('old');
 });
 
-test('a copy that was read before a write arrives too late to do harm', async () => {
+test('a stale copy does not overwrite a newer write', async () => {
   const { key, old, owner, clients } = await aMovingKey();
   const copied = (await old.get(key))!;
   await clients[0].set(key, 'new');
@@ -107,7 +107,7 @@ test('a copy that was read before a write arrives too late to do harm', async ()
   expect(await clients[1].get(key)).toBe('new');
 });
 
-test('a copy that was read before a delete does not bring the value back', async () => {
+test('a stale copy does not resurrect a deleted value', async () => {
   const { key, old, owner, clients } = await aMovingKey();
   const copied = (await old.get(key))!;
   await clients[0].delete(key);
@@ -115,7 +115,7 @@ test('a copy that was read before a delete does not bring the value back', async
   expect(await clients[1].get(key)).toBeUndefined();
 });
 
-test('clients of neighbouring stages see what each other writes and deletes', async () => {
+test("clients in adjacent stages see each other's writes and deletes", async () => {
   for (const [earlier, later] of [
     ['copying', 'copied'],
     ['copied', 'moved'],
@@ -136,7 +136,7 @@ test('clients of neighbouring stages see what each other writes and deletes', as
   }
 });
 
-test('the migration can be given up while clients are copying: the old owner has all that was written', async () => {
+test('the old owner has every write during copying, so the migration can be aborted', async () => {
   const { key, old, clients } = await aMovingKey();
   await clients[0].set(key, 'new');
   expect(await old.get(key)).toBe('new');
@@ -144,7 +144,7 @@ test('the migration can be given up while clients are copying: the old owner has
   expect(await old.get(key)).toBeUndefined();
 });
 
-test('runPlan makes every move once, and never more at a time than it may', async () => {
+test('runPlan executes each move once and respects the concurrency limit', async () => {
   const made: number[] = [];
   let underWay = 0;
   let most = 0;
@@ -167,7 +167,7 @@ test('runPlan makes every move once, and never more at a time than it may', asyn
   expect(progress).toEqual(Array.from({ length: moves.length + 1 }, (_, i) => i));
 });
 
-test('runPlan passes over what is done, and its moves keep their numbers through JSON', async () => {
+test('runPlan skips completed moves, and move numbers survive a JSON round trip', async () => {
   const restored = MigrationPlan.from(JSON.parse(JSON.stringify(plan)));
   expect(movesOf(restored)).toEqual(moves);
   const made: Move[] = [];
@@ -175,7 +175,7 @@ test('runPlan passes over what is done, and its moves keep their numbers through
   expect(made).toEqual(moves.slice(3));
 });
 
-test('a copy that fails ends the run with its error, and is not noted as done', async () => {
+test('a failed copy rejects the run and is not recorded as done', async () => {
   const done = doneMoves();
   const copy = async ({ number }: Move): Promise<void> => {
     if (number === 5) throw new Error('the disk of d is full');
@@ -185,12 +185,12 @@ test('a copy that fails ends the run with its error, and is not noted as done', 
   expect(done.all.size).toBeLessThan(20);
 });
 
-test('a note that cannot be kept ends the run: nothing counts as done that a crash would forget', async () => {
+test('a failure to record progress rejects the run', async () => {
   const done = { has: () => false, add: () => Promise.reject(new Error('ENOSPC')) };
   await expect(runPlan(plan, { concurrency: 2, done, copy: async () => undefined })).rejects.toThrow('ENOSPC');
 });
 
-test('an aborted run begins nothing new', async () => {
+test('an aborted run starts no new moves', async () => {
   const stop = new AbortController();
   const done = doneMoves();
   const copy = async ({ number }: Move): Promise<void> => {
@@ -204,7 +204,7 @@ test('an aborted run begins nothing new', async () => {
   await expect(runPlan(plan, { concurrency: 2, done, copy: never, signal: stop.signal })).rejects.toThrow('enough');
 });
 
-test('a progress file remembers through restarts, and a line cut short counts for nothing', async () => {
+test('a progress file survives restarts and ignores a truncated line', async () => {
   const path = join(folder, 'progress');
   const first = await ProgressFile.open(path, plan);
   await first.add(7);
@@ -221,7 +221,7 @@ test('a progress file remembers through restarts, and a line cut short counts fo
   await third.close();
 });
 
-test('a progress file whose first line was cut short begins again; that of another plan is refused', async () => {
+test('a progress file is reset if its header is truncated, and rejected if it belongs to another plan', async () => {
   const path = join(folder, 'progress');
   writeFileSync(path, plan.before.slice(0, 5));
   const file = await ProgressFile.open(path, plan);

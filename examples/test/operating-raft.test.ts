@@ -1,4 +1,4 @@
-/** The pages of the guide on operating Raft: every line that they show is run, and prints what they say. */
+/** Runs every command in the Raft operations guides and checks its output. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ const one = callsOf(new URL('raft-three-machines.md', GUIDE));
 const tlsFrom = one.findIndex(({ line }) => line.startsWith('kill '));
 
 const programs = mkdtempSync(join(tmpdir(), 'raft-programs-'));
-/** `dsys`, and `npx tsx http-kv/node.ts`: from the sources, bundled, since they are started often. */
+/** Provides `dsys` and `npx tsx http-kv/node.ts` as bundles of the sources, because they are started often. */
 const setup = `
 dsys() { '${process.execPath}' '${programs}/dist/cli.js' "$@"; }
 npx() { shift 2; exec '${process.execPath}' '${programs}/dist/node.js' "$@"; }
@@ -74,7 +74,7 @@ describeWith([CURL], 'operating Raft', () => {
   });
 });
 
-/** As the page on certificates says, with one for the operator. */
+/** Creates certificates as the guide describes, plus one for the operator. */
 function makeCertificates(folder: string): void {
   mkdirSync(folder);
   const page = readFileSync(new URL('certificates.md', GUIDE), 'utf8');

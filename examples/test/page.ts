@@ -1,6 +1,6 @@
 /**
- * Runs what a page shows, in one shell, line by line: each must print what the page says. Ports and figures are free: the page's
- * 7001 is whatever is free here, and a number stands for any number, but for what `curl` is answered.
+ * Runs a page's commands in one shell and compares their output with the page. Ports are mapped to free local ports.
+ * Numbers match any number, except in responses to `curl`.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ export interface Call {
   readonly printed: string;
 }
 
-/** `$ …` lines of a Markdown file, each with what follows it. */
+/** Returns the `$ …` commands of a Markdown file with their expected output. */
 export function callsOf(page: URL): Call[] {
   const text = readFileSync(page, 'utf8');
   const blocks = [...text.matchAll(/^```console\n([\s\S]*?)^```/gm)].map(([, block]) => block!);
@@ -35,21 +35,21 @@ export class Shell {
   private count = 0;
   private isLost = false;
 
-  /** In this folder, after these lines, which tell what the reader has installed. */
+  /** Opens a shell in `folder`. `setup` provides the commands that a reader would have installed. */
   static async open(folder: string, setup = ''): Promise<Shell> {
     return new Shell(folder, setup, await freePorts(6));
   }
 
   private constructor(folder: string, setup: string, ports: readonly number[]) {
     this.ports = ports;
-    // A group of its own, so that whatever it has started ends with it.
+    // Use a separate process group, so that child processes exit with the shell.
     this.shell = spawn('bash', [], { cwd: folder, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
     this.shell.stdout.on('data', (chunk: Buffer) => (this.said += chunk));
     this.shell.stderr.on('data', (chunk: Buffer) => (this.errors += chunk));
     this.shell.stdin.write(setup);
   }
 
-  /** What the line printed and what it should have, both with figures and gaps made equal. */
+  /** Runs a command and returns its actual and expected output, with numbers and whitespace normalized. */
   async run({ line, printed }: Call): Promise<{ readonly found: string; readonly expected: string }> {
     if (this.isLost) throw new Error('a line before this one has failed');
     const end = `end of ${++this.count}.`;
@@ -57,7 +57,7 @@ export class Shell {
     this.shell.stdin.write(`${this.withPorts(line)}\necho '${end}'\n`);
     const plain = line.startsWith('curl ') ? (text: string) => text.trim() : alike;
     const expected = plain(printed);
-    // A node in the background says that it is up when it is; the prompt is back before.
+    // The prompt returns before a background node is ready, so wait for its startup message.
     const isDone = (): boolean =>
       this.said.includes(end) && (!line.endsWith('&') || plain(this.said.replace(end, '')) === expected);
     for (let tries = 0; !isDone() && tries < 4000; tries++) await new Promise((resolve) => setTimeout(resolve, 10));
@@ -70,7 +70,7 @@ export class Shell {
     process.kill(-this.shell.pid!, 'SIGKILL');
   }
 
-  /** What the page shows, with ports that are free here. */
+  /** Replaces the page's ports with free local ports. */
   withPorts(text: string): string {
     return text.replace(/\b([789])00([1-6])\b/g, (_, kind: string, n: string) => {
       return `${this.ports[Number(n) - 1]! + (Number(kind) - 7) * 1000}`;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { run } from './example.js';
 
-test('shopping-cart: what was added on either side of a partition is there, and what was removed is not', async () => {
+test('shopping-cart: additions and removals on both sides of a partition are preserved', async () => {
   expect(await run('shopping-cart.ts')).toEqual([
     'while Rome is cut off both cities say: stored, stored',
     'Berlin shows: bread, milk',
@@ -10,7 +10,7 @@ test('shopping-cart: what was added on either side of a partition is there, and 
   ]);
 });
 
-test('profile: what was changed on either side of a partition is there until a client has merged it', async () => {
+test('profile: concurrent updates remain as siblings until a client merges them', async () => {
   expect(await run('profile.ts')).toEqual([
     'while Rome is cut off both cities say: stored, stored',
     'afterwards Paris finds: Ada L. in Paris; Ada in Berlin',
@@ -18,7 +18,7 @@ test('profile: what was changed on either side of a partition is there until a c
   ]);
 });
 
-test('bank-balance: of two withdrawals on both sides of a partition one is paid', async () => {
+test('bank-balance: only one of two withdrawals across a partition is paid', async () => {
   expect(await run('bank-balance.ts')).toEqual([
     'the branch that is cut off gives no money',
     'the two others: one pays',
@@ -27,7 +27,7 @@ test('bank-balance: of two withdrawals on both sides of a partition one is paid'
   ]);
 });
 
-test('two-data-centres: one centre decides without the other, and elects no leader without it', async () => {
+test('two-data-centres: one data center can commit alone but cannot elect a leader', async () => {
   expect(await run('two-data-centres.ts')).toEqual([
     "the line is down, and the leader's centre decides: open until six",
     'the leader dies, and without the line no node takes over',
@@ -35,7 +35,7 @@ test('two-data-centres: one centre decides without the other, and elects no lead
   ]);
 });
 
-test('store-figures: sketches of five nodes say how many keys they have together, and which are asked for most', async () => {
+test('store-figures: merged sketches report the distinct key count and the hottest keys', async () => {
   const [copies, most] = await run('store-figures.ts');
   expect(copies).toBe('3000 copies on all nodes, of about 1000 keys');
   expect(most).toMatch(/^asked for most: product\/0 \d+ times, product\/1 /u);

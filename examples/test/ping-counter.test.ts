@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { run } from './example.js';
 
 test.each([['memory'], ['TCP', '--tcp']])(
-  'ping-counter over %s: no number twice, whoever is stopped',
+  'ping-counter over %s: no number is issued twice when the leader stops',
   async (carrier, ...flags) => {
     const lines = await run('ping-counter/main.ts', ...flags);
     expect(lines[0]).toBe(`three nodes over ${carrier}`);

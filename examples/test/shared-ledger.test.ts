@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { run } from './example.js';
 
-test('shared-ledger: four organisations go on without any one of them', async () => {
+test('shared-ledger: four replicas tolerate the failure of one', async () => {
   expect(await run('shared-ledger/main.ts')).toEqual([
     'acme pays bolt 30: { balance: 70 }',
     "acme pays bolt 80: { refused: 'acme has 70' }",

@@ -1,4 +1,4 @@
 import { tests } from '../../vitest.base.js';
 
-// A cluster takes the machine for itself: two at once would only show how busy it is.
+// Run files serially, because one cluster can saturate the machine.
 export default tests({ fileParallelism: false });

@@ -6,19 +6,19 @@ import { type Comparison, type Measured, measure } from './measure.js';
 import { processor } from './processor.js';
 
 export interface BenchOptions {
-  /** npm packages measured beside ours: their installed versions are printed. */
+  /** npm packages used for comparison. Their installed versions are printed. */
   readonly peers?: readonly string[];
   /** `import.meta.url` of the program, from which peers are looked up. */
   readonly from: string;
 }
 
 /**
- * One benchmark program: prints the machine, the versions and the command first, then a table for each comparison.
- * `--json` prints one JSON document instead; `--only TEXT` runs the comparisons whose title contains it; `--quick`
- * makes three rounds of each, or as many as begin within a second (to see that the program works, not to quote).
+ * A benchmark program. It prints the machine, versions and command, then one table per comparison. `--json` prints one
+ * JSON document instead. `--only TEXT` selects comparisons by title. `--quick` is a smoke test that runs up to three
+ * rounds, starting none after one second.
  */
 export class Bench {
-  /** Whether `--quick` was given. Programs with sizes of their own then take the small ones. */
+  /** Whether `--quick` was given, in which case benchmarks should use small inputs. */
   readonly isQuick: boolean;
   readonly #json: boolean;
   readonly #only: string | undefined;
@@ -45,7 +45,7 @@ export class Bench {
     if (!this.#json) for (const [key, value] of Object.entries(this.#head)) console.log(`${key.padEnd(10)} ${value}`);
   }
 
-  /** True when `--only` leaves a comparison of this title out, so that its set-up can be spared. */
+  /** Returns whether `--only` excludes this title, so that its setup can be skipped. */
   skips(title: string): boolean {
     return this.#only !== undefined && !title.includes(this.#only);
   }
@@ -58,7 +58,7 @@ export class Bench {
     return measured;
   }
 
-  /** A table of other figures: memory, balance, sizes. */
+  /** Reports other measurements, such as memory, balance or sizes. */
   table(title: string, rows: Record<string, unknown>[]): void {
     this.#results.push({ title, rows });
     if (this.#json) return;
@@ -66,7 +66,10 @@ export class Bench {
     console.table(rows);
   }
 
-  /** Prints the JSON document where asked for. Targets that were missed are listed, never turned into a failure: the machine is noisy. */
+  /**
+   * Prints the JSON document if requested, and lists the targets. A missed target is not a failure, because timings are
+   * noisy.
+   */
   end(): void {
     if (this.#json) {
       console.log(JSON.stringify({ ...this.#head, results: this.#results }, null, 2));
@@ -95,7 +98,7 @@ function print({ title, unit, clock, figures, fastestPeer }: Measured): void {
   }
 }
 
-/** 12345678 as "12.3 M", with three digits that mean something. */
+/** Formats a number with three significant digits: 12345678 becomes "12.3 M". */
 function amount(perSecond: number): string {
   const [value, suffix] =
     perSecond >= 1e6 ? [perSecond / 1e6, ' M'] : perSecond >= 1e3 ? [perSecond / 1e3, ' k'] : [perSecond, ''];
@@ -109,7 +112,7 @@ function versionOf(name: string, from: string): string {
     try {
       return (JSON.parse(readFileSync(join(path, name, 'package.json'), 'utf8')) as { version: string }).version;
     } catch {
-      // Not in this folder: the next one up may have it.
+      // Try the parent directory.
     }
   }
   return `not found from ${dirname(from)}`;

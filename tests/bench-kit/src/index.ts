@@ -1,11 +1,11 @@
 /**
- * The benchmark kit. A benchmark is a program that says what it measures and lets contenders run in turn:
+ * The benchmark harness. A benchmark declares its comparisons, and the harness interleaves the contenders:
  *
  *     const bench = new Bench('hashring', { peers: ['hashring'], from: import.meta.url });
  *     await bench.compare({ title, unit, contenders: [ours, theirs], baseline: theirs.name, atLeast: 50 });
  *     bench.end();
  *
- * `native('bloom')` compiles and runs the C++ that the sketches are measured beside.
+ * `native('bloom')` compiles and runs the C++ baseline for the sketches.
  */
 export { Bench, type BenchOptions } from './bench.js';
 export { type Comparison, type Contender, type Figure, type Measured, measure } from './measure.js';

@@ -1,13 +1,13 @@
 import { median } from './numbers.js';
 
-/** One of the things that are measured beside each other. */
+/** One implementation in a comparison. */
 export interface Contender {
   readonly name: string;
-  /** Does `operations` operations of the comparison's unit; its result is kept so that the work is not optimised away. */
+  /** Performs `operations` operations. The result is retained to prevent dead code elimination. */
   readonly run: (round: number) => unknown;
-  /** Makes what one run consumes (fresh keys, an empty sketch); not timed. */
+  /** Untimed setup for one run, such as fresh keys or an empty sketch. */
   readonly prepare?: (round: number) => void;
-  /** How many operations one run does, when it is not the comparison's own number (slow peers do fewer). */
+  /** Overrides the comparison's operation count, for example for a slow peer. */
   readonly operations?: number;
 }
 
@@ -17,22 +17,22 @@ export interface Comparison {
   readonly unit: string;
   readonly operations: number;
   readonly contenders: readonly Contender[];
-  /** Counted rounds; every contender runs once in each, in turn, so that a drift of the machine meets all alike. Default 7. */
+  /** Number of measured rounds. Each contender runs once per round, so drift affects all equally. Default 7. */
   readonly rounds?: number;
-  /** Uncounted rounds before them. Default 2. */
+  /** Number of warm-up rounds. Default 2. */
   readonly warmup?: number;
-  /** `cpu` (user and system time of this process) ignores what other programs take away. Default `wall`. */
+  /** `cpu` (user and system time of this process) excludes time used by other programs. Default `wall`. */
   readonly clock?: 'wall' | 'cpu';
-  /** Name of the contender that the others are divided by. */
+  /** Name of the contender that ratios are relative to. */
   readonly baseline?: string;
-  /** The ratio that the first contender must reach against the baseline; printed with a yes or no. */
+  /** Target ratio of the first contender to the baseline, reported as reached or missed. */
   readonly atLeast?: number;
-  /** No further round begins after so many seconds, once one has been counted. */
+  /** Time in seconds after which no new round starts, once one has been measured. */
   readonly mostSeconds?: number;
   readonly signal?: AbortSignal;
 }
 
-/** What one contender did: operations a second (median, slowest, fastest round) and its ratio to the baseline. */
+/** A contender's operations per second (median, slowest and fastest round) and ratio to the baseline. */
 export interface Figure {
   readonly name: string;
   readonly perSecond: number;
@@ -48,12 +48,12 @@ export interface Measured {
   readonly clock: 'wall' | 'cpu';
   readonly figures: readonly Figure[];
   readonly target: { readonly atLeast: number; readonly reached: boolean } | null;
-  /** The fastest of the contenders from npm, and how many times as fast as that the first contender is. */
+  /** The fastest npm contender, and the first contender's speedup over it. */
   readonly fastestPeer: { readonly name: string; readonly ratio: number } | null;
 }
 
-/** The last result of any run: an engine must not prove the work useless. */
-// biome-ignore lint/correctness/noUnusedVariables: it is written so that the work is not idle, and read by nobody.
+/** Holds the last result, to prevent dead code elimination. */
+// biome-ignore lint/correctness/noUnusedVariables: written only to prevent dead code elimination.
 let sink: unknown;
 
 /** Seconds since some fixed moment. */
@@ -67,7 +67,7 @@ const CLOCKS: Record<'wall' | 'cpu', Clock> = {
   },
 };
 
-/** Runs a comparison; contenders may be asynchronous. A `read` of one's own stands in for the comparison's clock. */
+/** Runs a comparison. Contenders may be asynchronous. `read` overrides the comparison's clock. */
 export async function measure(comparison: Comparison, read?: Clock): Promise<Measured> {
   const { contenders, rounds = 7, warmup = 2, clock = 'wall', mostSeconds = Infinity, signal } = comparison;
   const end = CLOCKS.wall() + mostSeconds;

@@ -3,7 +3,7 @@ import { mkdirSync, renameSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** What C++ does to the same keys: keys a second of processor time, and a checksum of what has become of the structure. */
+/** A C++ result: keys per second of CPU time, and a checksum of the resulting structure. */
 export interface NativeFigure {
   readonly perSecond: number;
   readonly slowest: number;
@@ -23,18 +23,18 @@ export interface NativeOptions {
   readonly keys?: number;
   /** Counted rounds. Default 7. */
   readonly rounds?: number;
-  /** Of the filter in `bloom`: a multiple of 32. */
+  /** Filter size for `bloom`, a multiple of 32. */
   readonly bytes?: number;
-  /** Of the sketch in `cms`. */
+  /** Sketch width for `cms`. */
   readonly width?: number;
   readonly depth?: number;
-  /** Of the sketch in `hll`. */
+  /** Sketch precision for `hll`. */
   readonly precision?: number;
 }
 
 /**
- * Compiles `native/sketches.cpp` with `g++ -O3 -mavx2` and libxxhash, and runs it. What is missing for that (g++, the
- * header, a processor with AVX2) is named in `absent`, for the table to show. Throws `Error` when it compiles and fails.
+ * Compiles `native/sketches.cpp` with `g++ -O3 -mavx2` and libxxhash, and runs it. A missing prerequisite (g++, the
+ * header or AVX2) is reported in `absent`. Other failures throw.
  */
 export function native(
   structure: 'bloom' | 'cms' | 'hll' | 'hash',
@@ -53,7 +53,7 @@ type Program =
   | { readonly absent: string }
   | { readonly absent: null; readonly compiler: string; readonly path: string };
 
-/** Compiled once in a process, into a folder that git ignores. */
+/** Compiled once per process, into a git-ignored directory. */
 let program: Program | undefined;
 
 function compile(): Program {
@@ -69,7 +69,7 @@ function compile(): Program {
     if (/mavx2|immintrin/.test(compiled.stderr)) return { absent: 'a processor with AVX2' };
     throw new Error(`sketches.cpp does not compile:\n${compiled.stderr}`);
   }
-  // Whoever compiles at the same time replaces it by the same program.
+  // A concurrent build replaces it with an identical program.
   renameSync(own, path);
   return { absent: null, compiler: version.stdout.split('\n')[0]!, path };
 }
@@ -87,8 +87,8 @@ function parse(output: string): Record<NativeKeys, NativeFigure> {
 }
 
 /**
- * The rows of a table that puts ours beside C++: `ours` are keys a second by the kind of keys, `atLeast` the ratios to be
- * reached. One row that says what is absent where there is nothing to stand beside.
+ * Returns table rows that compare our results with C++. `ours` is keys per second by key type, and `atLeast` the target
+ * ratios. Without a baseline, returns one row that names the missing prerequisite.
  */
 export function besideNative(
   baseline: Native,
@@ -109,10 +109,10 @@ export function besideNative(
   });
 }
 
-/** Three digits that mean something. */
+/** Rounds to three significant digits. */
 const round = (value: number): number => Number(value.toPrecision(3));
 
-/** The keys of the C++ program: the same in all three kinds of place, so that checksums can be compared. */
+/** Returns the C++ program's keys in all three representations, so that checksums can be compared. */
 export function nativeKeys(count = 1_000_000): {
   strings: string[];
   packed: { bytes: Uint8Array; offsets: Uint32Array };

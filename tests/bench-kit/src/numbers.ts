@@ -13,10 +13,7 @@ export function quantile(values: readonly number[], q: number): number {
   return sorted[low]! + (sorted[high]! - sorted[low]!) * (at - low);
 }
 
-/**
- * Bytes that stay reachable after `make`, array buffers included: run with `node --expose-gc`, else the figure is a
- * guess and `null` is returned.
- */
+/** Measures the bytes retained after `make`, including array buffers. Returns `null` without `node --expose-gc`. */
 export function heapOf(make: () => unknown): { bytes: number; made: unknown } | null {
   const gc = (globalThis as { gc?: () => void }).gc;
   if (gc === undefined) return null;

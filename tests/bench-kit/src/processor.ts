@@ -1,10 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 
-/**
- * The generations of server processors by family and model, as `/proc/cpuinfo` has them. A virtual machine often names the
- * brand alone, which was the same for ten years.
- */
+/** Server CPU generations by family and model in `/proc/cpuinfo`. Virtual machines often report only the brand name. */
 const GENERATIONS: readonly [vendor: string, family: number, from: number, to: number, name: string][] = [
   ['AuthenticAMD', 23, 0x00, 0x2f, 'Zen 1'],
   ['AuthenticAMD', 23, 0x30, 0xff, 'Zen 2'],
@@ -27,7 +24,7 @@ export function processor(): string {
   try {
     return `${model} (${generationOf(readFileSync('/proc/cpuinfo', 'utf8'))})`;
   } catch {
-    return model; // No Linux. The names there have the generation.
+    return model; // Not Linux. On other systems, the model name includes the generation.
   }
 }
 

@@ -22,7 +22,7 @@ test('contenders run in turn, and every round has a run of each', async () => {
   expect(order).toEqual(['a0', 'b0', 'a1', 'b1', 'a2', 'b2']);
 });
 
-test('a contender that does a tenth of the operations is not taken for ten times as fast', async () => {
+test("rates account for a contender's own operation count", async () => {
   const clock = handClock();
   const measured = await measure(
     {
@@ -41,7 +41,7 @@ test('a contender that does a tenth of the operations is not taken for ten times
   expect(measured.figures[0]!.ratio).toBe(1);
 });
 
-test('the ratio is the median of the ratios within the rounds, so a machine that slows down changes nothing', async () => {
+test('the ratio is the median of per-round ratios, so machine slowdown cancels out', async () => {
   const clock = handClock();
   const measured = await measure(
     {
@@ -63,7 +63,7 @@ test('the ratio is the median of the ratios within the rounds, so a machine that
   expect(measured.target).toEqual({ atLeast: 3.5, reached: false });
 });
 
-test('the fastest of the peers from npm is named, whatever the others are divided by', async () => {
+test('the fastest npm peer is reported regardless of the baseline', async () => {
   const clock = handClock();
   const contenders = [
     { name: 'ours', run: clock.takes(1) },
@@ -76,14 +76,14 @@ test('the fastest of the peers from npm is named, whatever the others are divide
   expect(measured.fastestPeer).toEqual({ name: 'npm fast', ratio: 2 });
 });
 
-test('when time is up, one round has been counted and no other begins', async () => {
+test('after the time limit, one round is measured and no other starts', async () => {
   let runs = 0;
   const contenders = [{ name: 'a', run: () => ++runs }];
   await measure({ title: 't', unit: 'runs', operations: 1, warmup: 1, mostSeconds: -1, contenders });
   expect(runs).toBe(2);
 });
 
-test('a processor that says its brand alone is known by family and model', () => {
+test('a CPU that reports only its brand is identified by family and model', () => {
   const epyc = (family: number, model: number): string =>
     `vendor_id\t: AuthenticAMD\ncpu family\t: ${family}\nmodel\t\t: ${model}\nmodel name\t: AMD EPYC\n`;
   expect([epyc(23, 1), epyc(25, 1), epyc(25, 17), epyc(99, 3)].map(generationOf)).toEqual([
@@ -94,7 +94,7 @@ test('a processor that says its brand alone is known by family and model', () =>
   ]);
 });
 
-test('an unknown baseline and two contenders of one name are mistakes', async () => {
+test('an unknown baseline and duplicate contender names are rejected', async () => {
   const one = { name: 'a', run: () => 0 };
   const base = { title: 't', unit: 'u', operations: 1, rounds: 1, warmup: 0 };
   await expect(measure({ ...base, contenders: [one], baseline: 'b' })).rejects.toThrow('no contender is named "b"');

@@ -8,7 +8,7 @@ const there: Native = {
   figures: { strings: figure(100e6), packed: figure(200e6), words: figure(400e6) },
 };
 
-test('the C++ program runs, or what it needs is named', () => {
+test('the C++ program runs or reports a missing prerequisite', () => {
   for (const structure of ['bloom', 'cms', 'hll', 'hash'] as const) {
     const baseline = native(structure, { keys: 2_000, rounds: 1 });
     if (baseline.absent !== null) {
@@ -22,8 +22,8 @@ test('the C++ program runs, or what it needs is named', () => {
   }
 }, 120_000);
 
-describe('the table beside it', () => {
-  test('has a row for each kind of keys, with the ratio and whether the target is reached', () => {
+describe('the C++ comparison table', () => {
+  test('has a row per key type with the ratio and target status', () => {
     expect(
       besideNative(there, { strings: 28.1e6, packed: 100e6, words: 40e6 }, { strings: 0.28, packed: 0.65 }),
     ).toEqual([
@@ -33,7 +33,7 @@ describe('the table beside it', () => {
     ]);
   });
 
-  test('says what is absent', () => {
+  test('reports a missing prerequisite', () => {
     expect(besideNative({ absent: 'g++' }, { strings: 1 })).toEqual([
       { 'C++ -O3 -mavx2': 'absent', 'for want of': 'g++' },
     ]);

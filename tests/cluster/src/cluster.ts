@@ -1,6 +1,6 @@
 /**
- * What is round a protocol when its nodes are real: processes, TCP between them with mutual TLS through a proxy that can
- * fail, and a disk each that can too. It knows nothing of the protocol; a program says one line on stdout when it can be asked.
+ * A protocol-independent cluster of real processes, connected by mutual TLS through a fault-injecting proxy, each with
+ * a fault-injecting disk. A program must print one line to stdout when it is ready.
  */
 import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -10,38 +10,38 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { type Given, Processes } from './processes.js';
 import { TcpProxy } from './proxy.js';
 
-/** Where a node is, and with what it proves who it is. */
+/** A node's addresses, data directory and credentials. */
 export interface Place {
   readonly id: string;
-  /** Its own, and there after a kill. It makes it itself. */
+  /** The data directory. The node creates it, and it survives a kill. */
   readonly folder: string;
   /** Where it listens for peers, and for clients: `host:port`. */
   readonly listen: string;
   readonly clients: string;
-  /** Files in PEM; the certificate names its id. */
+  /** Paths of PEM files. The certificate contains the node's ID. */
   readonly cert: string;
   readonly key: string;
   readonly ca: string;
 }
 
-/** Without these there is no cluster. */
+/** Programs that a cluster requires. */
 export const NEEDS: readonly Program[] = [OPENSSL, GCC];
 
-/** Whom clients are, in their certificate. */
+/** The name in the clients' certificate. */
 const CLIENT = 'client';
 
 export class Cluster {
   readonly processes: Processes;
   readonly proxy: TcpProxy;
-  /** Where the others dial each node: for lists of members. */
+  /** The proxy address of each node, for member lists. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** Where clients reach each node: no fault is in between. */
+  /** The client address of each node, which bypasses the proxy. */
   readonly clients: Readonly<Record<string, string>>;
   /** PEM, for clients. */
   readonly credentials: Credentials;
   private readonly disks: ReadonlyMap<string, FaultyDisk>;
 
-  /** `program` is a file in TypeScript; what its processes are given may change from start to start. */
+  /** `program` is a TypeScript file. Its arguments may differ on each start. */
   static async create(
     ids: readonly string[],
     program: string,
@@ -92,7 +92,7 @@ export class Cluster {
     return Object.keys(this.addresses);
   }
 
-  /** Starts a node, or starts it again; resolves once it can be asked, and rejects when it ends before. */
+  /** Starts or restarts a node. Resolves when it is ready, and rejects if it exits first. */
   async start(id: string): Promise<void> {
     const child = this.processes.start(id);
     const ended = once(child, 'close').then(() => Promise.reject(new Error(`${id} ended: ${this.processes.said(id)}`)));
@@ -118,9 +118,9 @@ export interface Credentials {
 
 const issued = new Map<string, ReadonlyMap<string, string>>();
 
-/** Writes those of the nodes, and gives those of clients. */
+/** Writes the nodes' credentials and returns the clients'. */
 async function writeCredentials(folder: string, ids: readonly string[]): Promise<Credentials> {
-  // The same for all clusters of these ids in this process: openssl takes its time.
+  // Cached per set of IDs, because openssl is slow.
   const files = issued.get(ids.join()) ?? issue([...ids, CLIENT]);
   issued.set(ids.join(), files);
   await mkdir(folder, { recursive: true });

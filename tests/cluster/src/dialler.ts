@@ -1,8 +1,8 @@
-/** Linux knows which process holds the other end of a connection: so one address serves all who dial, and they are told apart. */
+/** Identifies the process at the other end of a connection on Linux, so that one proxy address can serve all peers. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
-/** The one of these processes that made a connection to us; null where it is gone already, or another's. */
+/** Returns the ID of the process that opened the connection, or null if it has exited or is not in `pids`. */
 export function diallerOf(socket: Socket, pids: ReadonlyMap<string, number>): string | null {
   const inode = inodeBetween(socket.remotePort, socket.localPort);
   if (inode === null) return null;

@@ -1,5 +1,5 @@
 /**
- * The network between programs that speak Maelstrom's protocol: it reads the lines of each, and hands them on or not.
+ * A fault-injecting network for programs that use Maelstrom's protocol on stdin and stdout.
  *
  *     n1 stdout ──► cut? lost? twice? how late? ──► n2 stdin
  *     client    ──────────────────────────────────► n1 stdin     likewise copied and delayed, never cut
@@ -9,15 +9,15 @@ import { type Random, seededRandom, unit } from '@dsys/core';
 import type { Processes } from './processes.js';
 import { sleep } from './waiting.js';
 
-/** What happens to messages. Rates are 0..1. Between nodes all of it, to and from clients copies and delays. */
+/** Message faults, with rates in 0..1. Client messages are only duplicated and delayed. */
 export interface Faults {
   readonly lossRate: number;
   readonly copyRate: number;
-  /** Each message takes up to so long, on its own: they overtake one another. */
+  /** Maximum delay per message. Delays are independent, so messages can be reordered. */
   readonly delayMs: number;
 }
 
-/** Clients that ask again at once leave the processes some time to start. */
+/** Delays rejections, so that retrying clients leave the processes time to start. */
 const REFUSED_AFTER_MS = 20;
 
 export const NO_FAULTS: Faults = { lossRate: 0, copyRate: 0, delayMs: 0 };
@@ -29,7 +29,7 @@ interface Message {
 }
 
 interface Waiting {
-  /** To the process that was asked: the next one under its id is another. */
+  /** The stdin of the process that received the request. A restarted process has a new one. */
   readonly pipe: NodeJS.WritableStream | undefined;
   answer(body: Message['body'] | null): void;
 }
@@ -50,11 +50,11 @@ export class MaelstromNetwork {
     this.random = seededRandom(seed);
   }
 
-  /** Starts a node, or starts it again, and introduces the others to it. */
+  /** Starts or restarts a node and sends it `init`. */
   async start(id: string): Promise<void> {
     const child = this.processes.start(id);
     this.stdin.set(id, child.stdin);
-    // As a connection that breaks: who waits for an answer need not wait until it is late. By then all that it said is here.
+    // Fail pending requests immediately, like a broken connection. All output has been read by then.
     child.once('close', () => {
       for (const waiting of this.waiting.values()) if (waiting.pipe === child.stdin) waiting.answer(null);
     });
@@ -64,7 +64,7 @@ export class MaelstromNetwork {
     if (answer?.['type'] !== 'init_ok') throw new Error(`${id} does not begin: ${this.processes.said()}`);
   }
 
-  /** Nothing goes from one to the other any more; the other way it does. */
+  /** Cuts the link in one direction. */
   cut(from: string, to: string): void {
     this.cuts.add(`${from} ${to}`);
   }
@@ -74,7 +74,9 @@ export class MaelstromNetwork {
     this.faults = NO_FAULTS;
   }
 
-  /** The answer, or null where none comes in time, or ever. A process that doesn't run refuses, as its port would. */
+  /**
+   * Returns the response, or null if none arrives in time. A stopped process rejects the request, like a closed port.
+   */
   async request(client: string, to: string, body: Message['body'], timeoutMs: number): Promise<Message['body'] | null> {
     if (!this.processes.isRunning(to)) {
       await sleep(REFUSED_AFTER_MS);

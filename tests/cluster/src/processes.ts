@@ -1,4 +1,4 @@
-/** Processes of one program, each with an id and a folder of its own that outlives it. */
+/** Manages processes of one program, each with an ID and a data directory that survives restarts. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rm, writeFile } from 'node:fs/promises';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { newScratch } from '@dsys/machine-kit';
 import { build } from 'esbuild';
 
-/** How the process of an id is started; `folder` is its own. */
+/** Returns the command for a node. `folder` is its data directory. */
 export type Command = (
   id: string,
   folder: string,
@@ -16,7 +16,7 @@ export type Command = (
   readonly env?: Readonly<Record<string, string>>;
 };
 
-/** What a program is given beside its name. `built` is a file in JavaScript that runs in its place. */
+/** Returns a program's arguments. `built` is a JavaScript file to run instead. */
 export type Given = (
   id: string,
   folder: string,
@@ -26,14 +26,14 @@ export class Processes {
   private readonly root: string;
   private readonly command: Command;
   private readonly running = new Map<string, ChildProcessWithoutNullStreams>();
-  /** What they said on stderr, the last of it: shown when a run fails. */
+  /** Recent stderr output, shown when a run fails. */
   private readonly complaints: { readonly id: string; readonly text: string }[] = [];
 
   static async create(command: Command): Promise<Processes> {
     return new Processes(newScratch('cluster-'), command);
   }
 
-  /** Of a program in TypeScript. It is bundled once, from the sources of the packages, and starts in a fraction of a second. */
+  /** Bundles a TypeScript program once from the package sources, so that it starts quickly. */
   static async ofSource(file: string, given: Given): Promise<Processes> {
     const root = newScratch('cluster-');
     const program = join(root, 'program.mjs');
@@ -49,12 +49,12 @@ export class Processes {
     this.command = command;
   }
 
-  /** Starts one that doesn't run. */
+  /** Starts a process that is not running. */
   start(id: string): ChildProcessWithoutNullStreams {
     if (this.isRunning(id)) throw new Error(`${id} runs already`);
     const { program, args, env } = this.command(id, this.folderOf(id));
     const child = spawn(program, args, { env: { ...process.env, ...env }, stdio: 'pipe' });
-    child.stdin.on('error', () => undefined); // A pipe to one that was killed.
+    child.stdin.on('error', () => undefined); // Ignore writes to a killed process.
     child.stderr.on('data', (chunk: Buffer) => {
       this.complaints.push({ id, text: String(chunk) });
       if (this.complaints.length > 500) this.complaints.shift();
@@ -66,17 +66,17 @@ export class Processes {
     return child;
   }
 
-  /** Until it ends, by itself or not. */
+  /** Returns whether the process has not exited. */
   isRunning(id: string): boolean {
     return this.running.has(id);
   }
 
-  /** Those that run, by id. */
+  /** PIDs of the running processes, by ID. */
   get pids(): ReadonlyMap<string, number> {
     return new Map([...this.running].map(([id, child]) => [id, child.pid!]));
   }
 
-  /** Of one, or of all with their ids. */
+  /** Returns the stderr output of one process, or of all with their IDs. */
   said(id?: string): string {
     if (id === undefined) return this.complaints.map((each) => `${each.id}: ${each.text}`).join('');
     return this.complaints.map((each) => (each.id === id ? each.text : '')).join('');
@@ -86,7 +86,7 @@ export class Processes {
     return join(this.root, id);
   }
 
-  /** With SIGKILL; resolves once it is gone. One that is stopped dies too. */
+  /** Sends SIGKILL and resolves on exit. This also kills a paused process. */
   async kill(id: string): Promise<void> {
     const child = this.running.get(id);
     if (child === undefined) return;
@@ -95,7 +95,7 @@ export class Processes {
     await gone;
   }
 
-  /** As a long pause of the machine, until `resume`. */
+  /** Suspends the process until `resume`. */
   pause(id: string): void {
     this.running.get(id)?.kill('SIGSTOP');
   }
@@ -104,7 +104,7 @@ export class Processes {
     this.running.get(id)?.kill('SIGCONT');
   }
 
-  /** Kills it, and its disk is lost. */
+  /** Kills the process and deletes its data. */
   async wipe(id: string): Promise<void> {
     await this.kill(id);
     await rm(this.folderOf(id), { recursive: true, force: true });
@@ -129,10 +129,10 @@ function bundle(file: string): Promise<Uint8Array> {
     platform: 'node',
     format: 'esm',
     conditions: ['@dsys/source'],
-    // Packages in CommonJS, such as `ws`, ask for Node's modules by `require`.
+    // CommonJS packages such as `ws` load Node.js modules with `require`.
     banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
     sourcemap: 'inline',
-    sourcesContent: false, // A quarter of a start went into reading them.
+    sourcesContent: false, // Parsing them took a quarter of the startup time.
     logLevel: 'warning',
   }).then(({ outputFiles }) => outputFiles[0]!.contents);
   bundles.set(file, made);

@@ -1,27 +1,27 @@
 /**
- * A TCP network that can fail, between processes that know nothing of it. Each node has an address here, the same for all who
- * dial it (members of a cluster have to agree on it), and who it is that dials, the system says:
+ * A transparent TCP proxy that injects faults. Each node has one proxy address for all peers, because members must
+ * agree on addresses. The operating system identifies the connecting process.
  *
  *     n1 ──► n2's address here ──► weather from n1 to n2 ──► where n2 listens
  *        ◄──                   ◄── weather from n2 to n1 ◄──
  *
- * Weather belongs to a direction, whichever of the two has dialled. Bytes pass as they are: TLS stays closed.
+ * Link conditions (`Weather`) apply per direction, regardless of which side connected. TLS is not terminated.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { type Random, seededRandom, unit } from '@dsys/core';
 import { portOf } from '@dsys/machine-kit/ports';
 import { diallerOf } from './dialler.js';
 
-/** What happens to bytes on the way from one node to another. */
+/** Conditions of a link in one direction. */
 export interface Weather {
   /**
-   * `held`: they wait, and go on when it heals, as TCP sends again after a partition. `swallowed`: they are lost, and the
-   * connection, which can't do without them, is reset when it heals. Until then it stands, and nobody is told.
+   * `held`: bytes are buffered and delivered on healing, like TCP retransmission after a partition. `swallowed`: bytes
+   * are silently dropped, and the connection is reset on healing.
    */
   readonly cut: 'held' | 'swallowed' | null;
   readonly delayMs: number;
   readonly bytesPerSecond: number;
-  /** Of how many chunks of bytes one resets its connection, 0..1: what loss is over TCP. */
+  /** Probability per chunk of resetting the connection, which is how loss appears over TCP. */
   readonly resetRate: number;
 }
 
@@ -34,13 +34,13 @@ export class TcpProxy {
   private readonly connections = new Set<Connection>();
   private readonly weathers = new Map<string, Weather>();
 
-  /** `pids`: the processes that run now, by the ids of their nodes. */
+  /** `pids` returns the running processes by node ID. */
   constructor(pids: () => ReadonlyMap<string, number>, seed = 0) {
     this.pids = pids;
     this.random = seededRandom(seed);
   }
 
-  /** The address at which the others reach a node that listens on this port of this machine. */
+  /** Returns the proxy address for a node that listens on this local port. */
   async listen(id: string, port: number): Promise<string> {
     const server = createServer({ noDelay: true }, (near) => this.join(near, id, port));
     this.servers.set(id, server);
@@ -48,18 +48,18 @@ export class TcpProxy {
     return `127.0.0.1:${portOf(server)}`;
   }
 
-  /** From now on, in this direction. What is not given stays as it was. */
+  /** Changes the link in this direction. Omitted fields keep their values. */
   change(from: string, to: string, change: Partial<Weather>): void {
     this.weathers.set(`${from} ${to}`, { ...this.between(from, to), ...change });
     for (const connection of this.connections) connection.pass();
   }
 
-  /** Nothing goes from one to the other any more; the other way it does. */
+  /** Cuts the link in one direction. */
   cut(from: string, to: string, how: 'held' | 'swallowed' = 'held'): void {
     this.change(from, to, { cut: how });
   }
 
-  /** Nothing goes between those on the one side and all others. */
+  /** Partitions these nodes from all others. */
   isolate(...ids: readonly string[]): void {
     for (const id of ids)
       for (const other of this.servers.keys())
@@ -69,12 +69,12 @@ export class TcpProxy {
         }
   }
 
-  /** Breaks what stands between two. They may dial again. */
+  /** Resets the connections between two nodes. They may reconnect. */
   reset(a: string, b: string): void {
     for (const connection of this.connections) if (connection.isBetween(a, b)) connection.reset();
   }
 
-  /** Fair weather everywhere. */
+  /** Clears all faults. */
   heal(): void {
     this.weathers.clear();
     for (const connection of this.connections) connection.pass();
@@ -90,7 +90,7 @@ export class TcpProxy {
   }
 
   private join(near: Socket, to: string, port: number): void {
-    near.on('error', () => undefined); // Its `close` follows, and is what counts.
+    near.on('error', () => undefined); // Handled by the `close` event that follows.
     const from = diallerOf(near, this.pids());
     if (from === null) {
       near.destroy();
@@ -139,7 +139,7 @@ class Connection {
   }
 }
 
-/** More waits: its sender is not read any more, and notices as it would of a full network. */
+/** Maximum buffered bytes before backpressure is applied to the sender. */
 const MOST_WAITING = 1 << 20;
 
 class Flow {
@@ -147,7 +147,7 @@ class Flow {
   private readonly target: Socket;
   private readonly weather: () => ReturnType<WeatherOf>;
   private readonly reset: () => void;
-  /** Null is the end: it waits like any byte, so that behind a cut nobody hears of a peer that died. */
+  /** Null marks the end of the stream. It is queued like data, so a cut also hides a peer's death. */
   private readonly waiting: { readonly at: number; readonly bytes: Buffer | null }[] = [];
   private waitingBytes = 0;
   private freeAt = 0;
@@ -179,7 +179,7 @@ class Flow {
     this.pass();
   }
 
-  /** Hands on what is due, in order. */
+  /** Forwards the chunks that are due, in order. */
   pass(): void {
     const { cut } = this.weather();
     if (this.hasLost && cut !== 'swallowed') return this.reset();

@@ -1,26 +1,26 @@
-/** Clients of a register per key. Each has one request under way; what it saw becomes a history. */
+/** Key-value clients that record a history. Each has one request in flight. */
 import { type HistoryEvent, keyValue, linearizable, type Verdict } from '@dsys/check';
 import { below, type Random, seededRandom, split } from '@dsys/core';
 import type { MaelstromNetwork } from './maelstrom.js';
 import { until } from './waiting.js';
 
-/** Who asks whom, and for what. */
+/** Workload settings. */
 export interface RegisterRun {
   readonly nodes: readonly string[];
   readonly clients: number;
   readonly keys: number;
-  /** `few`: 0 to 4, so that `cas` often fits. `unique`: no value twice, so that any stale read shows. */
+  /** `few`: 0 to 4, so that `cas` often succeeds. `unique`: distinct values, so that any stale read is detected. */
   readonly values: 'few' | 'unique';
   readonly seed: number;
   readonly timeoutMs: number;
 }
 
-/** These say that it did not happen, and never will. */
+/** Maelstrom error codes which guarantee that the operation was not applied. */
 const DEFINITE = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
 export class RegisterClients {
   readonly history: HistoryEvent[] = [];
-  /** How many requests were answered so far, well. */
+  /** Number of successful requests so far. */
   answered = 0;
   private readonly network: MaelstromNetwork;
   private readonly run: RegisterRun;
@@ -28,21 +28,21 @@ export class RegisterClients {
   private isStopped = false;
   private lastValue = 0;
 
-  /** They begin at once. */
+  /** The clients start immediately. */
   constructor(network: MaelstromNetwork, run: RegisterRun) {
     this.network = network;
     this.run = run;
     this.clients = Array.from({ length: run.clients }, (_, i) => this.client(i + 1));
   }
 
-  /** How long it takes from now until more are answered than were asked before, ms. */
+  /** Returns the time in ms until the service responds to new requests again. */
   async back(): Promise<number> {
     const [from, seen] = [performance.now(), this.answered];
     await until('answers', () => this.answered > seen + this.run.clients);
     return performance.now() - from;
   }
 
-  /** Resolves once the last answers are there. */
+  /** Resolves once all in-flight requests have completed. */
   async stop(): Promise<void> {
     this.isStopped = true;
     await Promise.all(this.clients);
@@ -50,7 +50,7 @@ export class RegisterClients {
 
   private async client(number: number): Promise<void> {
     const random = split(seededRandom(this.run.seed), `client ${number}`);
-    // After an answer that did not come it is another process: the request may take effect at any later time.
+    // After an unknown outcome, use a new process ID, because the request may take effect at any later time.
     let lives = 0;
     while (!this.isStopped) {
       const process = `c${number}.${lives}`;
@@ -58,7 +58,7 @@ export class RegisterClients {
     }
   }
 
-  /** Whether it is known what became of it. */
+  /** Sends one request and returns whether its outcome is known. */
   private async ask(client: string, process: string, random: Random): Promise<boolean> {
     const { nodes, keys, timeoutMs } = this.run;
     const key = below(random, keys);
@@ -77,7 +77,7 @@ export class RegisterClients {
     if (type === `${f}_ok`) ok(f === 'read' ? answer!['value'] : value);
     // A key that does not exist reads as null.
     else if (type === 'error' && answer!['code'] === 20 && f === 'read') ok(null);
-    // And a `cas` that did not fit says what it saw: something else.
+    // A failed `cas` shows that the key held a different value.
     else if (type === 'error' && f === 'cas' && (answer!['code'] === 20 || answer!['code'] === 22)) ok(false);
     else if (type === 'error' && DEFINITE.includes(answer!['code'] as number))
       this.history.push({ process, type: 'fail', f, key, value });
@@ -93,5 +93,5 @@ export class RegisterClients {
   }
 }
 
-/** Could one copy of the registers have answered so? */
+/** Checks a history for linearizability. */
 export const judge = (history: readonly HistoryEvent[]): Verdict => linearizable(history, keyValue);

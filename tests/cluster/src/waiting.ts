@@ -1,8 +1,8 @@
-/** Waiting for processes, which tell nobody when they are ready. */
+/** Polling helpers for external processes. */
 
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Asks again and again until it is so, and fails with `what` after a minute. */
+/** Polls until the condition holds, and fails with `what` after a minute. */
 export async function until<T>(what: string, ask: () => Promise<T | null | false> | T | null | false): Promise<T> {
   const began = performance.now();
   for (;;) {

@@ -1,4 +1,4 @@
-/** Clients that do not give up: each has one request under way, which it repeats until it is answered, whoever leads by then. */
+/** Clients that each keep one request in flight and retry it across leader changes until it completes. */
 import type { HistoryEvent } from '@dsys/check';
 import { below, type Random, seededRandom, split } from '@dsys/core';
 import type { Client } from '../../../examples/lin-kv/client.js';
@@ -9,9 +9,9 @@ export interface Load {
   readonly clients: number;
   readonly keys: number;
   readonly seed: number;
-  /** Between two operations of a client. Default 0. */
+  /** Pause between a client's operations. Default 0. */
   readonly thinkMs?: number;
-  /** Of what is written, about. Default: a few. */
+  /** Approximate value size. Default: a few bytes. */
   readonly valueBytes?: number;
 }
 
@@ -25,24 +25,24 @@ export class Clients {
   private isStopped = false;
   private lastValue = 0;
 
-  /** They begin at once. */
+  /** The clients start immediately. */
   constructor(kv: KvCluster, load: Load) {
     this.load = load;
-    // Eight on a connection: a machine that is busy with handshakes elects nobody.
+    // Share each connection among eight clients, because too many handshakes can starve elections.
     this.own = Array.from({ length: Math.ceil(load.clients / 8) }, () => kv.newClient());
     this.running = Array.from({ length: load.clients }, (_, i) => this.run(this.own[i >> 3]!, `c${i + 1}`));
-    for (const run of this.running) run.catch(() => undefined); // `stop` tells.
+    for (const run of this.running) run.catch(() => undefined); // `stop` reports the error.
   }
 
-  /** How long it takes from now until the next change is acknowledged, ms. */
+  /** Returns the time in ms until the next write is acknowledged. */
   async back(): Promise<number> {
     const [from, seen] = [performance.now(), this.acknowledged.length];
     const next = until('a change that is acknowledged', () => this.acknowledged.length > seen);
-    await Promise.race([next, Promise.all(this.running)]); // Of a client that fails it is told at once.
+    await Promise.race([next, Promise.all(this.running)]); // Fail immediately if a client fails.
     return this.acknowledged[seen]! - from;
   }
 
-  /** Resolves once all are answered, and each key was read a last time: what was lost shows then. */
+  /** Waits for in-flight requests, then reads every key to expose lost writes. */
   async stop(): Promise<void> {
     this.isStopped = true;
     await Promise.all(this.running);
@@ -59,7 +59,7 @@ export class Clients {
     }
   }
 
-  /** No value is written twice: so one that is applied twice, or late, shows in whoever reads next. */
+  /** Values are unique, so a read detects a duplicated or late write. */
   private async change(client: Client, process: string, key: string, random: Random): Promise<void> {
     const [from, to] = [this.lastValue, ++this.lastValue];
     const isWrite = below(random, 4) > 0;

@@ -1,4 +1,4 @@
-/** A primary that tells two stories: its own node runs as it should, and its transport changes what some replicas hear. */
+/** An equivocating primary. The node is correct, but its transport alters the messages to some replicas. */
 import { createHash } from 'node:crypto';
 import { checkCluster, type PbftCluster, pbft, signFrame, UNSIGNED } from '@dsys/pbft';
 import type { SigningKey } from '@dsys/pbft/keys';
@@ -7,7 +7,7 @@ import type { Transport } from '@dsys/transport';
 /** The digest of a batch without requests. */
 const NOTHING = createHash('sha256').digest('hex');
 
-/** Half of the others hear that each batch is empty, with a signature that is good. */
+/** Sends half of the other replicas a validly signed empty batch instead of the real one. */
 export function twoStories(transport: Transport, of: PbftCluster, key: SigningKey, onLie: () => void): Transport {
   const [cluster, { encodeMessage, decodeMessage }] = [checkCluster(of), pbft(of)];
   const fooled = cluster.ids.filter((id) => id !== transport.self).slice(0, cluster.ids.length >> 1);

@@ -1,4 +1,4 @@
-/** What can happen to a node of a cluster, and how it ends. Each fault lasts a while, and is healed when `inflict` resolves. */
+/** Node faults. Each lasts for a while and is healed when `inflict` resolves. */
 import { sleep } from '../src/index.js';
 import type { KvCluster } from './kv-cluster.js';
 
@@ -6,12 +6,12 @@ export const FAULTS = [
   'kill',
   'kill all',
   'pause',
-  /** Hears nobody, and is heard. */
+  /** Inbound traffic is cut. */
   'deaf',
-  /** Is heard by nobody, and hears. */
+  /** Outbound traffic is cut. */
   'mute',
   'isolate',
-  /** One of its links is cut, the others stand. */
+  /** One of the node's links is cut. */
   'partial',
   'resets',
   'slow network',
@@ -19,7 +19,7 @@ export const FAULTS = [
 
 export type Fault = (typeof FAULTS)[number];
 
-/** How many processes are killed by it. */
+/** Injects a fault and returns the number of processes killed. */
 export async function inflict(kv: KvCluster, fault: Fault, victim: string, lastsMs = 1000): Promise<number> {
   const { proxy, processes, ids } = kv.cluster;
   const others = ids.filter((id) => id !== victim);

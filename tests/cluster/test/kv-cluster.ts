@@ -1,4 +1,4 @@
-/** `examples/lin-kv` in real processes: how each begins, which one leads, and whether all have come along. */
+/** A cluster of `examples/lin-kv` processes, with helpers for startup, leader discovery and catch-up. */
 import { fileURLToPath } from 'node:url';
 import type { CasRegisterStatus, MultiPaxosStatus } from '@dsys/paxos/driver';
 import type { RaftStatus } from '@dsys/raft/driver';
@@ -10,7 +10,7 @@ export const PROGRAM: string = fileURLToPath(new URL('../../../examples/lin-kv/m
 /** A protocol of `examples/lin-kv`. */
 export type Protocol = 'raft' | 'multi-paxos' | 'caspaxos';
 
-/** The figures of a node with a log: those that both protocols have, and what each calls the rest. */
+/** The status fields common to Raft and Multi-Paxos, plus the protocol-specific ones. */
 type Status = Pick<RaftStatus, 'id' | 'role' | 'leader' | 'members' | 'appliedIndex' | 'snapshotIndex'> &
   Partial<Pick<RaftStatus, 'term' | 'commitIndex' | 'isInDoubt'>> &
   Partial<Pick<MultiPaxosStatus, 'ballot' | 'chosenIndex'>> &
@@ -19,17 +19,17 @@ type Status = Pick<RaftStatus, 'id' | 'role' | 'leader' | 'members' | 'appliedIn
 export class KvCluster {
   readonly cluster: Cluster;
   private readonly protocol: Protocol;
-  /** The first is for orders. */
+  /** The first client sends admin commands. */
   private readonly clients: Client[] = [];
-  /** Of the disk that each node has now. */
+  /** The current disk incarnation of each node. */
   private readonly incarnations: Map<string, number>;
-  /** Who takes part: one of them leads, and only whom a new node is told of can let it in. */
+  /** The current members. A new node only accepts a leader that it knows about. */
   private readonly members: string[];
   private turn = 0;
 
   /**
-   * Begins with `voters` nodes, n1 and on. Places for `spare` more are there, and nobody runs in them. `builtFor` names the
-   * program of each start of a node, where that is not today's; `prepare` is called before the first one.
+   * Starts `voters` nodes, named n1 and up, and reserves addresses for `spare` more. `builtFor` selects another build
+   * for a start. `prepare` is called before the first start.
    */
   static async begin({
     protocol = 'raft',
@@ -54,7 +54,7 @@ export class KvCluster {
       args.push('--cert', cert, '--key', key, '--ca', ca, '--incarnation', `${incarnation}`);
       // An older release has no such option.
       if (protocol !== 'raft') args.push('--protocol', protocol);
-      // Only once on each disk: from then on a node without one must not begin anew.
+      // Only once per disk, so that a node that loses its disk does not reinitialize itself.
       if (!begun.has(`${id} ${incarnation}`)) {
         args.push('--members', members.map((member) => `${member}=${addresses[member]!}`).join());
         if (incarnation > 1 || !members.includes(id)) args.push('--join');
@@ -107,19 +107,19 @@ export class KvCluster {
     return this.cluster.processes.kill(id);
   }
 
-  /** Takes its disk away. Started again it is another node under the same name, and waits to be let in. */
+  /** Wipes a node's disk. It restarts with a new incarnation and waits to be added. */
   async replaceDisk(id: string): Promise<void> {
     await this.cluster.processes.wipe(id);
     this.incarnations.set(id, this.incarnations.get(id)! + 1);
   }
 
-  /** Null where it doesn't answer in a second. */
+  /** Returns null if the node does not respond within a second. */
   status(id: string): Promise<Status | null> {
     const answered = this.order(id, { order: 'status' }) as Promise<Status | null>;
     return Promise.race([answered, sleep(1000).then(() => null)]);
   }
 
-  /** The node that leads, as a majority says that can be asked. Registers have no leader: each member in turn is named then. */
+  /** Returns the leader according to a reachable majority. For CASPaxos, returns each member in turn. */
   leader(): Promise<string> {
     const { processes } = this.cluster;
     if (this.protocol === 'caspaxos') return Promise.resolve(this.members[this.turn++ % this.members.length]!);
@@ -133,7 +133,7 @@ export class KvCluster {
     });
   }
 
-  /** Resolves once these have applied all that was committed when it was called, or vote on registers. */
+  /** Waits until these nodes have applied everything committed so far or, for CASPaxos, are voting. */
   async caughtUp(...ids: readonly string[]): Promise<void> {
     if (this.protocol === 'caspaxos') {
       for (const id of ids) await until(`${id} votes`, async () => (await this.status(id))?.votes ?? false);
@@ -145,7 +145,7 @@ export class KvCluster {
       await until(`${id} at ${index}`, async () => ((await this.status(id))?.appliedIndex ?? 0) >= index);
   }
 
-  /** Asks the leader of the moment for these voters, with the disks that they have now, until they are in force. */
+  /** Retries a membership change to these voters, with their current incarnations, until it takes effect. */
   async changeMembers(...ids: readonly string[]): Promise<void> {
     const voters = ids.map((id) => {
       return { id, incarnation: this.incarnations.get(id)!, address: this.cluster.addresses[id]! };

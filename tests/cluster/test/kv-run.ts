@@ -1,4 +1,4 @@
-/** A run of a cluster under load and faults, and what came of it. */
+/** Runs a cluster under load and faults, and collects the results. */
 import type { Verdict } from '@dsys/check';
 import { testWith } from '@dsys/machine-kit';
 import { judge, NEEDS } from '../src/index.js';
@@ -12,11 +12,11 @@ export interface Outcome {
   readonly kills: number;
   /** From the end of each fault to the next change that was acknowledged, ms. */
   readonly backMs: readonly number[];
-  /** What it took the longest to come back from. */
+  /** The fault with the longest recovery time. */
   readonly worst: Fault | null;
 }
 
-/** What comes next: a fault, and whom it hits, if not whoever leads. Null ends the run. */
+/** Chooses the next fault and its victim (the leader by default). Null ends the run. */
 export type Next = (soFar: Omit<Outcome, 'verdict'>) => { readonly fault: Fault; readonly victim?: string } | null;
 
 export async function underFaults(kv: KvCluster, load: Load, next: Next): Promise<Outcome> {
@@ -36,7 +36,7 @@ export async function underFaults(kv: KvCluster, load: Load, next: Next): Promis
   return { ...soFar(), verdict: judge(clients.history) };
 }
 
-/** Runs with a cluster, and ends it; where that fails, it says what the nodes had to say. */
+/** Runs a function with a cluster and closes it. On failure, reports the nodes' stderr. */
 export async function withCluster<T>(
   options: Parameters<typeof KvCluster.begin>[0],
   run: (kv: KvCluster) => Promise<T>,
@@ -52,12 +52,14 @@ export async function withCluster<T>(
   }
 }
 
-/** A test that needs what a cluster needs: without that it is skipped, and says why, or fails where it is demanded. */
+/**
+ * Defines a test that requires the cluster's prerequisites. Without them it is skipped, or fails with `DSYS_DEMAND=1`.
+ */
 export function clusterTest(name: string, run: () => Promise<void>, timeoutMs = 180_000): void {
   testWith(NEEDS, name, run, timeoutMs);
 }
 
-/** The value below which such a share of them lies, 0..1. */
+/** Returns the quantile for `share` in 0..1. */
 export function quantile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))]!;

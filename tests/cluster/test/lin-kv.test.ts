@@ -3,9 +3,9 @@ import { test } from 'vitest';
 import { judge } from '../src/index.js';
 import { runLinKv } from './lin-kv.js';
 
-// At the same time: most of a run is waiting.
+// Run concurrently, because the runs mostly wait.
 test.concurrent.for(['raft', 'multi-paxos', 'caspaxos'] as const)(
-  'lin-kv with %s is linearizable in three processes through a kill, a one-way cut and a bad network, and serves on',
+  'lin-kv with %s stays linearizable and recovers after a kill, a one-way cut and a lossy network',
   async (protocol, { expect }) => {
     const { verdict, history } = await runLinKv({
       protocol,
@@ -15,7 +15,7 @@ test.concurrent.for(['raft', 'multi-paxos', 'caspaxos'] as const)(
       faults: ['kill', 'one way', 'bad network'],
     });
     expect(verdict.verdict).toBe('ok');
-    // The judge can say no to this very history: a read of a value that nobody wrote.
+    // Verify that the checker rejects this history once it reads a value that was never written.
     const read = history.findIndex(({ type, f, value }) => type === 'ok' && f === 'read' && value !== null);
     const spoilt: HistoryEvent[] = history.map((event, i) => (i === read ? { ...event, value: -1 } : event));
     expect(judge(spoilt).verdict).toBe('illegal');

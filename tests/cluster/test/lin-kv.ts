@@ -1,4 +1,4 @@
-/** A run of `examples/lin-kv` in real processes: clients all the time, and faults one after the other. */
+/** Runs `examples/lin-kv` processes under continuous load and a sequence of faults. */
 import { below, seededRandom, split } from '@dsys/core';
 import { type Faults, judge, MaelstromNetwork, Processes, RegisterClients, sleep } from '../src/index.js';
 import { PROGRAM, type Protocol } from './kv-cluster.js';

@@ -4,7 +4,7 @@ import { move } from './moving.js';
 
 testWith(
   [OPENSSL],
-  'a cluster of three whose addresses all change at once serves again, on each node',
+  'all three nodes serve again after all their addresses change at once',
   async () => {
     expect(await move(2)).toHaveLength(2);
   },

@@ -1,4 +1,4 @@
-/** Three nodes under mutual TLS that all come back at other addresses, as containers do, each told where the others are now. */
+/** Restarts three mutual-TLS nodes at new addresses, as containers do, and passes each the new peer addresses. */
 import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,8 +13,8 @@ const IDS = ['n1', 'n2', 'n3'];
 type Ports = ReadonlyMap<string, { readonly peers: number; readonly clients: number }>;
 
 /**
- * Moves the cluster so many times. Gives how long each time took, from the last start until a change was acknowledged and each
- * node had read it, ms.
+ * Moves the cluster `times` times. Returns, per move, the time in ms from the last start until a write was acknowledged
+ * and read on every node.
  */
 export async function move(times: number): Promise<number[]> {
   let ports = await newPorts();

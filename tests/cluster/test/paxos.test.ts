@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { clusterTest, underFaults, withCluster } from './kv-run.js';
 
 clusterTest(
-  'three processes of Multi-Paxos, and three of CASPaxos, lose nothing and answer linearizably while nodes are killed and isolated',
+  'Multi-Paxos and CASPaxos stay linearizable and lose no writes while nodes are killed and isolated',
   async () => {
     const faults = ['kill', 'isolate'] as const;
     const run = (protocol: 'multi-paxos' | 'caspaxos'): Promise<void> =>
@@ -17,7 +17,7 @@ clusterTest(
         // Two seconds on a quiet machine.
         expect(Math.max(...outcome.backMs), protocol).toBeLessThan(10_000);
       });
-    // At the same time: most of a run is waiting.
+    // Run concurrently, because the runs mostly wait.
     await Promise.all([run('multi-paxos'), run('caspaxos')]);
   },
 );

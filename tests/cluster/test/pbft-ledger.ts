@@ -10,11 +10,14 @@ import type { Told } from './pbft-replica.js';
 
 const PROGRAM = fileURLToPath(new URL('pbft-replica.ts', import.meta.url));
 const ids = ['n1', 'n2', 'n3', 'n4'];
-/** Everybody begins with 100. */
+/** The initial balance of each account. */
 const FIRST = 100;
 const seedOf = (n: number) => n.toString(16).padStart(64, '0');
 
-/** Runs four replicas, of which one may lie. `pays` resolves once so many payments there and back were executed, each once. */
+/**
+ * Runs four replicas, one of which may be Byzantine. `pays` resolves once the given number of payments in each
+ * direction were executed exactly once.
+ */
 export async function withLedger(
   liar: string | null,
   run: (cluster: Cluster, pays: (times: number) => Promise<void>) => Promise<void>,
@@ -46,7 +49,7 @@ export async function withLedger(
       await writeFile(`${folder}.key`, seedOf(i + 1), { mode: 0o600 });
     }
     await Promise.all(ids.map((id) => cluster.start(id)));
-    /** Their balances are all different, and the last is what is left: each payment was executed once. */
+    /** Distinct balances and a correct final balance show that each payment was executed once. */
     const pay = async (from: LedgerClient, to: string, times: number, first: number) => {
       const answers = await Promise.all(Array.from({ length: times }, () => from.ask({ pay: 1, to })));
       const balances = answers.map((answer) => ('balance' in answer ? answer.balance : answer.refused));

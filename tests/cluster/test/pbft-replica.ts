@@ -1,4 +1,4 @@
-/** A replica of `examples/shared-ledger` in a process of its own; one that lies tells two stories whenever it is the primary. */
+/** An `examples/shared-ledger` replica process. With `lies`, it equivocates whenever it is the primary. */
 
 import { readFileSync } from 'node:fs';
 import { SigningKey } from '@dsys/pbft/keys';

@@ -1,4 +1,4 @@
-/** Four organisations' processes over mutual TLS: `examples/shared-ledger` under faults. */
+/** Runs `examples/shared-ledger` as four processes over mutual TLS, under faults. */
 
 import { clusterTest } from './kv-run.js';
 import { withLedger } from './pbft-ledger.js';
@@ -9,13 +9,13 @@ clusterTest('four replicas execute each payment once through kill −9, a stoppe
     await cluster.processes.kill('n1');
     await pays(3);
     await cluster.start('n1');
-    cluster.processes.pause('n2'); // it leads now
+    cluster.processes.pause('n2'); // the current primary
     await pays(3);
     cluster.processes.resume('n2');
     cluster.disk('n3').set('full');
     await pays(3);
     cluster.disk('n3').set('ok');
-    // Three of four must agree, so each that had a fault has come along.
+    // A quorum needs three of four, so the previously faulty replicas must have caught up.
     await cluster.processes.kill('n4');
     await pays(3);
   });

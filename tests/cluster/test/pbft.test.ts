@@ -1,9 +1,9 @@
-/** Four organisations' processes over mutual TLS: `examples/shared-ledger` under faults. */
+/** Runs `examples/shared-ledger` as four processes over mutual TLS, under faults. */
 import { until } from '../src/index.js';
 import { clusterTest } from './kv-run.js';
 import { withLedger } from './pbft-ledger.js';
 
-clusterTest('four replicas execute each payment once while their primary tells two stories', async () => {
+clusterTest('four replicas execute each payment once while the primary equivocates', async () => {
   await withLedger('n1', async (cluster, pays) => {
     await pays(3);
     await until('a lie', () => cluster.processes.said('n1').includes('lied'));

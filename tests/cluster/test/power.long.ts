@@ -5,14 +5,14 @@ import { NEEDS, sleep } from '../src/index.js';
 import { liveThroughCuts } from './power.js';
 
 const CUTS = Math.ceil(20 * Math.min(1, Number(process.env['DSYS_SCALE'] ?? 1)));
-/** Between two cuts, on the average: twenty take a minute. */
+/** Mean time between power cuts, so that twenty take a minute. */
 const PAUSE_MS = 3000;
 
 for (const kind of ['ext4', 'xfs', 'btrfs'] satisfies FileSystemKind[])
   for (const voters of [1, 3])
     testWith(
       [...NEEDS, MOUNTS, MKFS.xfs, MKFS[kind]],
-      `${voters} on ${kind} have all that was acknowledged, from each of ${CUTS} power cuts at moments of seed ${voters}`,
+      `${voters} nodes on ${kind} keep all acknowledged writes through ${CUTS} power cuts (seed ${voters})`,
       async () => {
         const random = seededRandom(voters);
         let cuts = 0;
@@ -22,7 +22,7 @@ for (const kind of ['ext4', 'xfs', 'btrfs'] satisfies FileSystemKind[])
           async next(raft, writers) {
             await sleep(below(random, 2 * PAUSE_MS));
             await writers.advance(10);
-            // Every other one comes soon after a start, when a node has just taken hold of its folder.
+            // Every other cut closely follows a start, when a node has just locked its directory.
             if (cuts++ % 2 === 0) return;
             const id = `n${below(random, voters) + 1}`;
             await raft.kill(id);

@@ -6,7 +6,7 @@ import { liveThroughCuts, type Writers } from './power.js';
 
 testWith(
   [...NEEDS, MOUNTS, MKFS.ext4, MKFS.xfs, MKFS.btrfs],
-  'three nodes on ext4, XFS and btrfs lose their power right after a start, and have all that was acknowledged',
+  'three nodes on ext4, XFS and btrfs keep all acknowledged writes through a power cut right after startup',
   async () => {
     const next = (_: KvCluster, writers: Writers): Promise<void> => writers.advance(20);
     const acknowledged = await liveThroughCuts({ kinds: ['ext4', 'xfs', 'btrfs'], cuts: 2, next });

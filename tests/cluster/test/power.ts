@@ -1,24 +1,28 @@
-/** A cluster whose disks lose their power together, again and again. From what they held then, it has all that was acknowledged. */
+/**
+ * Repeatedly cuts power to all disks of a cluster, and checks that each disk image contains all acknowledged writes.
+ */
 import { type FileSystemKind, Rack } from '@dsys/machine-kit';
 import { until } from '../src/index.js';
 import type { KvCluster } from './kv-cluster.js';
 import { withCluster } from './kv-run.js';
 
-/** What a copy must have: of each key the last number that was acknowledged before the cut began. */
+/** The last acknowledged value of each key before a cut, which its disk image must contain. */
 interface Cut {
   readonly copy: string;
   readonly acknowledged: readonly number[];
 }
 
 export interface Life {
-  /** Of each node's disk. */
+  /** The file system of each node. */
   readonly kinds: readonly FileSystemKind[];
   readonly cuts: number;
-  /** Resolves when the power is to go next. `raft` may be troubled meanwhile. */
+  /** Resolves at the time of the next cut. It may inject other faults first. */
   readonly next: (raft: KvCluster, writers: Writers) => Promise<void>;
 }
 
-/** Lives, is cut, and starts from every copy. Gives how many changes were acknowledged before each cut. */
+/**
+ * Runs the cluster through the cuts, then restarts from each image. Returns the acknowledged write count at each cut.
+ */
 export async function liveThroughCuts({ kinds, cuts, next }: Life): Promise<number[]> {
   const rack = new Rack(kinds);
   const mount = ({ processes, ids }: KvCluster['cluster'], copy?: string): void =>
@@ -60,7 +64,7 @@ export async function liveThroughCuts({ kinds, cuts, next }: Life): Promise<numb
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0);
 
-/** Each counts up in a key of its own. */
+/** Each writer increments its own key. */
 export class Writers {
   readonly acknowledged: number[];
   private readonly client: ReturnType<KvCluster['newClient']>;
@@ -73,7 +77,7 @@ export class Writers {
     this.running = this.acknowledged.map((_, key) => this.run(key));
   }
 
-  /** Resolves once so many more changes are acknowledged. */
+  /** Resolves after `count` more acknowledged writes. */
   async advance(count: number): Promise<void> {
     const from = sum(this.acknowledged);
     await until(`${count} more changes`, () => sum(this.acknowledged) >= from + count);

@@ -4,7 +4,7 @@ import { portOf } from '@dsys/machine-kit/ports';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { TcpProxy, until } from '../src/index.js';
 
-/** This process is n1, and dials n2, which is here too. */
+/** This process acts as n1 and connects to n2, which it also hosts. */
 let proxy: TcpProxy;
 let server: Server;
 let dialler: Socket;
@@ -31,7 +31,7 @@ afterEach(async () => {
   server.close();
 });
 
-test('what goes one way is held by a cut, also the end, while the other way flows; healed, it goes on in order', async () => {
+test('a one-way cut holds data and the end of the stream, and delivers them in order after healing', async () => {
   proxy.cut('n1', 'n2');
   dialler.write('a');
   dialler.write('b');
@@ -45,7 +45,7 @@ test('what goes one way is held by a cut, also the end, while the other way flow
   expect(heard.n2).toBe('ab');
 });
 
-test('what is swallowed never comes: the connection stands until it heals, and is then reset', async () => {
+test('swallowed bytes are lost, and the connection is reset on healing', async () => {
   proxy.cut('n2', 'n1', 'swallowed');
   dialled.write('lost');
   dialler.write('heard');
@@ -56,7 +56,7 @@ test('what is swallowed never comes: the connection stands until it heals, and i
   expect(heard.n1).toBe('');
 });
 
-test('a delay and a narrow line hold bytes for as long as they say', async () => {
+test('latency and bandwidth limits delay bytes as configured', async () => {
   proxy.change('n1', 'n2', { delayMs: 60, bytesPerSecond: 10_000 });
   const began = performance.now();
   dialler.write('x'.repeat(1000));
@@ -64,7 +64,7 @@ test('a delay and a narrow line hold bytes for as long as they say', async () =>
   expect(performance.now() - began).toBeGreaterThanOrEqual(60 + 100);
 });
 
-test('an isolated node is cut off both ways, a reset breaks what stands, and nobody else may dial', async () => {
+test('isolation cuts both directions, reset closes connections, and unknown processes cannot connect', async () => {
   proxy.isolate('n2');
   dialler.write('a');
   dialled.write('b');

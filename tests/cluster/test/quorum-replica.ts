@@ -1,4 +1,4 @@
-/** A node of `@dsys/quorum` in a process of its own, with a door for the test's clients: JSON over HTTP. */
+/** An `@dsys/quorum` node process with a JSON-over-HTTP API for test clients. */
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -11,11 +11,11 @@ import type { Place } from '../src/index.js';
 export interface Told extends Place {
   /** Where the nodes reach each other, by id. */
   readonly peers: Readonly<Record<string, string>>;
-  /** The nodes with which the store began. One that is none of them joins. */
+  /** The initial members. Any other node joins. */
   readonly first: readonly string[];
 }
 
-/** An operator's request for other nodes, by id with their addresses. */
+/** A membership change request: addresses by node ID. */
 export interface Wanted {
   readonly nodes: Readonly<Record<string, string>>;
 }
@@ -44,7 +44,7 @@ const transport = await openTcp({
 });
 const how = storage.status().nextPosition > 1 ? 'restart' : first.includes(id) ? 'bootstrap' : 'join';
 const nodes = first.map((peer) => ({ id: peer }));
-const node = await QuorumNode[how]({ cluster: 'carts', nodes, id, transport, storage, compareMs: 200 });
+const node = await QuorumNode[how]({ cluster: 'carts', nodes, id, transport, storage, antiEntropyIntervalMs: 200 });
 
 async function answer(asked: Asked | Wanted): Promise<object> {
   if ('nodes' in asked)

@@ -15,8 +15,7 @@ interface Answer {
   readonly context?: string;
 }
 
-const STORY =
-  'three nodes lose no write through kill −9, a partition with writes on both sides, a fourth node that joins and one that leaves';
+const STORY = 'three nodes lose no write through kill −9, a partition with writes on both sides, a join and a removal';
 
 clusterTest(STORY, async () => {
   const cluster = await Cluster.create([...IDS, 'n4'], PROGRAM, (place, peers) => ({
@@ -28,7 +27,7 @@ clusterTest(STORY, async () => {
   };
   const acknowledged: { readonly key: string; readonly name: string }[] = [];
   let count = 0;
-  /** Reads a key and writes it with the context of that read. A value names all that it has replaced. */
+  /** Reads a key and writes it with the read's context. Each value lists all values that it replaced. */
   const change = async (id: string, copies: number) => {
     const name = `w${++count}`;
     const key = `key ${count % KEYS}`;
@@ -40,7 +39,7 @@ clusterTest(STORY, async () => {
   };
   const changes = async (ids: readonly string[], copies: number) => {
     const before = acknowledged.length;
-    // On a busy machine all of them may take longer than a request has.
+    // On a busy machine, the requests may time out.
     do await Promise.all(Array.from({ length: 30 }, (_, i) => change(ids[i % ids.length]!, copies)));
     while (acknowledged.length === before);
   };
@@ -48,7 +47,7 @@ clusterTest(STORY, async () => {
     await Promise.all(IDS.map((id) => cluster.start(id)));
     await changes(IDS, 2);
 
-    // The writes of a node that dies in the midst of them may fail.
+    // Writes that are in flight on a killed node may fail.
     const dying = Promise.allSettled(Array.from({ length: 30 }, () => change('n2', 1)));
     await cluster.processes.kill('n2');
     await dying;

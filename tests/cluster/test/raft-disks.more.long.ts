@@ -1,4 +1,4 @@
-/** One node's disk ends as `design.md` says it must, and the cluster serves on. */
+/** Injects disk faults on one node, and checks that it behaves as designed while the cluster stays available. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
@@ -8,43 +8,43 @@ import { clusterTest, withCluster } from './kv-run.js';
 
 const LOAD: Load = { clients: 8, keys: 4, seed: 2, thinkMs: 5 };
 
+clusterTest('a disk error stops the leader without a retry, and it recovers on a healthy disk', async () => {
+  await withCluster({ voters: 3 }, async (raft) => {
+    const clients = new Clients(raft, LOAD);
+    const leader = await raft.leader();
+    raft.cluster.disk(leader).set('eio');
+    await until('the end of its process', () => !raft.cluster.processes.isRunning(leader));
+    expect(raft.cluster.disk(leader).struck).toBe(1);
+    await clients.back();
+    raft.cluster.disk(leader).set('ok');
+    await raft.start(leader);
+    await raft.caughtUp(leader);
+    await clients.stop();
+    expect(judge(clients.history).verdict).toBe('ok');
+  });
+});
+
 clusterTest(
-  'an error of the disk ends the leader, which is never asked twice; on a good disk it comes back',
+  'a leader with a hung disk is deposed, and catches up as a follower once the disk recovers (R28)',
   async () => {
     await withCluster({ voters: 3 }, async (raft) => {
       const clients = new Clients(raft, LOAD);
       const leader = await raft.leader();
-      raft.cluster.disk(leader).set('eio');
-      await until('the end of its process', () => !raft.cluster.processes.isRunning(leader));
-      expect(raft.cluster.disk(leader).struck).toBe(1);
+      raft.cluster.disk(leader).set('hang');
+      await until('another leader', async () => (await raft.leader()) !== leader);
       await clients.back();
       raft.cluster.disk(leader).set('ok');
-      await raft.start(leader);
       await raft.caughtUp(leader);
+      raft.cluster.disk(leader).set('slow 100');
+      await raft.transfer(leader);
+      await clients.back();
       await clients.stop();
       expect(judge(clients.history).verdict).toBe('ok');
     });
   },
 );
 
-clusterTest('a leader whose disk hangs is deposed; once the disk goes on, it follows and is fed (R28)', async () => {
-  await withCluster({ voters: 3 }, async (raft) => {
-    const clients = new Clients(raft, LOAD);
-    const leader = await raft.leader();
-    raft.cluster.disk(leader).set('hang');
-    await until('another leader', async () => (await raft.leader()) !== leader);
-    await clients.back();
-    raft.cluster.disk(leader).set('ok');
-    await raft.caughtUp(leader);
-    raft.cluster.disk(leader).set('slow 100');
-    await raft.transfer(leader);
-    await clients.back();
-    await clients.stop();
-    expect(judge(clients.history).verdict).toBe('ok');
-  });
-});
-
-clusterTest('a leader with a full disk gives way to one that has room; with room again it has everything', async () => {
+clusterTest('a leader with a full disk is replaced, and catches up once space is freed', async () => {
   await withCluster({ voters: 3 }, async (raft) => {
     const clients = new Clients(raft, { ...LOAD, clients: 4, valueBytes: 200_000 });
     const leader = await raft.leader();
@@ -59,7 +59,7 @@ clusterTest('a leader with a full disk gives way to one that has room; with room
   });
 });
 
-clusterTest('a damaged entry in the middle of a log is said, and fetched from a peer', async () => {
+clusterTest('a corrupt entry in the middle of a log is reported and repaired from a peer', async () => {
   await withCluster({ voters: 3 }, async (raft) => {
     const clients = new Clients(raft, LOAD);
     await until('a log', () => clients.acknowledged.length > 200);
@@ -75,7 +75,7 @@ clusterTest('a damaged entry in the middle of a log is said, and fetched from a 
   });
 });
 
-/** Flips a byte in the middle of what the first segment holds. */
+/** Flips a byte in the middle of the first segment's data. */
 function spoil(folder: string): void {
   const file = join(
     folder,

@@ -1,6 +1,6 @@
 /**
- * What can't be is refused before anybody is served, with what to do, and the disk keeps what it has. Disks of another cluster or a
- * newer release, and state machines that fail, are in `packages/raft/test`: `raft-node.test.ts` and `versions.test.ts`.
+ * Invalid startup configurations must be rejected with a remedy before any request is served, and must not modify the
+ * disk. The Raft package tests disks from another cluster or a newer release, and failing state machines.
  */
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { Processes } from '../src/index.js';
 import { PROGRAM } from './kv-cluster.js';
 import { clusterTest } from './kv-run.js';
 
-clusterTest('a node that is started wrongly says what to do, and started rightly has all it had', async () => {
+clusterTest('a misconfigured node reports a remedy, and keeps its data for a correct start', async () => {
   let options: Record<string, string> = {};
   const processes = await Processes.ofSource(PROGRAM, () => ({ args: Object.entries(options).flat() }));
   const authority = new Authority();
@@ -46,11 +46,11 @@ clusterTest('a node that is started wrongly says what to do, and started rightly
     expect(await client.put('colour', Buffer.from('red'))).toBe('done');
     const elsewhere = { '--data': processes.folderOf('elsewhere') };
     expect(await refusalOf({})).toMatch(/in use|is open/);
-    expect(await refusalOf(elsewhere)).toContain('is this node running already?');
+    expect(await refusalOf(elsewhere)).toContain('check whether this node is already running');
     await processes.kill('right');
     expect(await refusalOf({ '--id': 'n2', '--listen': peers })).toMatch(/n1.*n2/);
     expect(await refusalOf({ '--incarnation': '2' })).toMatch(/incarnation/);
-    expect(await refusalOf(certificate(-1))).toContain('have it signed again');
+    expect(await refusalOf(certificate(-1))).toContain('Renew it');
     expect(await refusalOf({ ...elsewhere, '--members': `n2=${peers}`, '--listen': peers })).toMatch(
       /members must .*n1/,
     );

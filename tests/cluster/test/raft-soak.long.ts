@@ -1,4 +1,4 @@
-/** What shows only after a while: memory and files that grow, a follower that was away for long. */
+/** Soak tests for memory and file descriptor leaks, and for catch-up after a long outage. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { judge, sleep } from '../src/index.js';
@@ -8,14 +8,14 @@ import { clusterTest, withCluster } from './kv-run.js';
 const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 const MINUTES = Math.min(10, 2 * SCALE);
 
-/** Of a process: memory in MiB, and open files. */
+/** Returns a process's memory in MiB and its open file count. */
 function weigh(pid: number): { readonly mib: number; readonly files: number } {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   return { mib: Number(/VmRSS:\s+(\d+) kB/.exec(status)![1]) / 1024, files: readdirSync(`/proc/${pid}/fd`).length };
 }
 
 clusterTest(
-  `${MINUTES} minutes of load with snapshots leave memory and open files as they were`,
+  `memory and open files stay stable during ${MINUTES} minutes of load with snapshots`,
   async () => {
     await withCluster({ voters: 3 }, async (raft) => {
       const clients = new Clients(raft, { clients: 16, keys: 64, seed: 7, valueBytes: 2000 });
@@ -30,7 +30,7 @@ clusterTest(
         });
       }
       await clients.stop();
-      // The log in memory grows from snapshot to snapshot: so it is the highest that are compared, of the second third and the last.
+      // The in-memory log grows between snapshots, so compare the peaks of the second and last thirds.
       const third = Math.floor(weights.length / 3);
       const most = (what: 'mib' | 'files', from: number): number =>
         Math.max(...weights.slice(from, from + third).map((weight) => weight[what]));
@@ -58,7 +58,7 @@ clusterTest(
 const AWAY = 100_000;
 
 clusterTest(
-  `a follower that was away for ${AWAY} entries catches up, and the others hardly slow down`,
+  `a follower that missed ${AWAY} entries catches up with little effect on throughput`,
   async () => {
     await withCluster({ voters: 3 }, async (raft) => {
       const leader = await raft.leader();
@@ -73,7 +73,7 @@ clusterTest(
           done++;
         }
       });
-      /** Changes a second until `end` resolves. */
+      /** Measures writes per second until `end` resolves. */
       const paceUntil = async (end: Promise<unknown>): Promise<number> => {
         const [from, at] = [done, performance.now()];
         await end;

@@ -12,7 +12,7 @@ for (const voters of [3, 5]) killsUnderLoad('raft', voters);
 const FAILOVERS = 200 * SCALE;
 
 clusterTest(
-  `after each of ${FAILOVERS} kills of the leader, changes go on in less than twice the longest election timeout`,
+  `writes resume within twice the maximum election timeout after each of ${FAILOVERS} leader kills`,
   async () => {
     await withCluster({ voters: 3 }, async (raft) => {
       const clients = new Clients(raft, { clients: 4, keys: 4, seed: 6, thinkMs: 2 });

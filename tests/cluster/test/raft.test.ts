@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { clusterTest, underFaults, withCluster } from './kv-run.js';
 
 clusterTest(
-  'three processes over TLS lose nothing and answer linearizably while each leader is killed, paused, deaf, mute, isolated',
+  'three TLS nodes stay linearizable and lose no writes while leaders are killed, paused, cut off one way and isolated',
   async () => {
     await withCluster({ voters: 3 }, async (raft) => {
       const faults = ['kill', 'pause', 'deaf', 'mute', 'isolate'] as const;

@@ -1,4 +1,4 @@
-/** Nodes of a release and of today's code, in one cluster and at one folder. `tests/released` has that release. */
+/** Mixes the release in `tests/released` with the current code, in one cluster and on one data directory. */
 import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
@@ -20,56 +20,50 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-clusterTest(
-  'a cluster is upgraded node by node and taken back, each release leads the other, and no request is lost',
-  async () => {
-    const released = new Set(['n1', 'n2', 'n3']);
-    const builtFor = (id: string): string | null => (released.has(id) ? RELEASED : null);
-    await withCluster({ voters: 3, builtFor }, async (raft) => {
-      const clients = new Clients(raft, { clients: 2, keys: 2, seed: 8, thinkMs: 20 });
-      const startAs = async (id: string, isReleased: boolean): Promise<void> => {
-        await raft.kill(id);
-        if (isReleased) released.add(id);
-        else released.delete(id);
-        await raft.start(id);
-        await raft.caughtUp(id);
-        while ((await raft.leader()) !== id) await raft.transfer(id);
-        await clients.back();
-      };
-      for (const id of raft.cluster.ids) await startAs(id, false);
-      for (const id of raft.cluster.ids) await startAs(id, true);
-      await clients.stop();
-      expect(judge(clients.history).verdict).toBe('ok');
-    });
-  },
-);
+clusterTest('a rolling upgrade and rollback lose no request, with each release acting as leader', async () => {
+  const released = new Set(['n1', 'n2', 'n3']);
+  const builtFor = (id: string): string | null => (released.has(id) ? RELEASED : null);
+  await withCluster({ voters: 3, builtFor }, async (raft) => {
+    const clients = new Clients(raft, { clients: 2, keys: 2, seed: 8, thinkMs: 20 });
+    const startAs = async (id: string, isReleased: boolean): Promise<void> => {
+      await raft.kill(id);
+      if (isReleased) released.add(id);
+      else released.delete(id);
+      await raft.start(id);
+      await raft.caughtUp(id);
+      while ((await raft.leader()) !== id) await raft.transfer(id);
+      await clients.back();
+    };
+    for (const id of raft.cluster.ids) await startAs(id, false);
+    for (const id of raft.cluster.ids) await startAs(id, true);
+    await clients.stop();
+    expect(judge(clients.history).verdict).toBe('ok');
+  });
+});
 
-clusterTest(
-  'a folder that one release has open is refused to the other, and is free once that one is killed',
-  async () => {
-    const ports = new Map([
-      ['released', [await freePort(), await freePort()]],
-      ['present', [await freePort(), await freePort()]],
-    ]);
-    const processes = await Processes.ofSource(PROGRAM, (name) => {
-      const [peers, clients] = ports.get(name)!;
-      const args = ['--id', 'n1', '--members', `n1=127.0.0.1:${peers}`, '--clients', `${clients}`];
-      args.push('--data', processes.folderOf('n1'));
-      return name === 'released' ? { args, built: RELEASED } : { args };
-    });
-    try {
-      for (const [holder, other] of [
-        ['released', 'present'],
-        ['present', 'released'],
-      ] as const) {
-        await once(processes.start(holder).stdout, 'data');
-        const [code] = await once(processes.start(other), 'close');
-        expect(code).toBe(1);
-        expect(processes.said(other)).toMatch(/in use|is open/);
-        await processes.kill(holder);
-      }
-    } finally {
-      await processes.close();
+clusterTest('a directory locked by one release is rejected by the other until the holder is killed', async () => {
+  const ports = new Map([
+    ['released', [await freePort(), await freePort()]],
+    ['present', [await freePort(), await freePort()]],
+  ]);
+  const processes = await Processes.ofSource(PROGRAM, (name) => {
+    const [peers, clients] = ports.get(name)!;
+    const args = ['--id', 'n1', '--members', `n1=127.0.0.1:${peers}`, '--clients', `${clients}`];
+    args.push('--data', processes.folderOf('n1'));
+    return name === 'released' ? { args, built: RELEASED } : { args };
+  });
+  try {
+    for (const [holder, other] of [
+      ['released', 'present'],
+      ['present', 'released'],
+    ] as const) {
+      await once(processes.start(holder).stdout, 'data');
+      const [code] = await once(processes.start(other), 'close');
+      expect(code).toBe(1);
+      expect(processes.said(other)).toMatch(/in use|is open/);
+      await processes.kill(holder);
     }
-  },
-);
+  } finally {
+    await processes.close();
+  }
+});

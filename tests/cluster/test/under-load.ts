@@ -1,4 +1,4 @@
-/** The long runs, which each protocol of `examples/lin-kv` has to stand alike. */
+/** Long runs shared by all protocols of `examples/lin-kv`. */
 import { below, seededRandom, split } from '@dsys/core';
 import { expect, test } from 'vitest';
 import { FAULTS } from './faults.js';
@@ -10,7 +10,7 @@ const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 const HOUR = 3_600_000;
 
 const MAELSTROM_FAULTS: readonly Fault[] = ['kill', 'kill all', 'pause', 'one way', 'isolate', 'bad network'];
-/** At a time: most of a run is waiting. */
+/** Number of concurrent runs. They mostly wait. */
 const LANES = 4;
 
 /** Runs under Maelstrom's protocol, each with five faults of any kind. */
@@ -49,11 +49,11 @@ export function mixedFaults(protocol: Protocol, perScale: number): void {
   );
 }
 
-/** Faults of any kind under load over TLS, until so many kills and so many changes are behind it. */
+/** Injects random faults under load over TLS until the target numbers of kills and writes are reached. */
 export function killsUnderLoad(protocol: Protocol, voters: number): void {
   const [kills, changes] = [25 * SCALE, 50_000 * SCALE];
   clusterTest(
-    `${voters} processes of ${protocol} through ${kills} kills, pauses, cuts and bad networks lose none of ${changes} changes, and answer linearizably`,
+    `${voters} ${protocol} nodes stay linearizable through ${kills} kills, pauses and network faults, and lose none of ${changes} writes`,
     async () => {
       await withCluster({ protocol, voters }, async (kv) => {
         const random = seededRandom(voters);

@@ -1,4 +1,4 @@
-/** Messages and records as bytes: version 1 │ kind, its place in the table │ the fields in order. */
+/** Encoding of messages and records: version 1 │ kind (index in the table) │ fields in order. */
 import * as c from '@dsys/codec';
 import { readIdentity, writeIdentity } from '@dsys/core';
 import type { LogRecord, Message } from './types.js';

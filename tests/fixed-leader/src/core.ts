@@ -1,11 +1,12 @@
 /**
- * A replicated log with one fixed leader and no elections. The leader numbers the commands, and an entry is decided once a majority
- * has it on disk, the leader among them:
+ * A replicated log with a fixed leader and no elections. The leader orders the commands. An entry is committed once it
+ * is durable on a majority that includes the leader:
  *
  *     propose ──► leader's disk ──► append {entries} ──► follower's disk ──► stored {index} ──► apply, answer
  *
- * A follower is sent only what is on the leader's disk. So its log is always the beginning of the leader's, nothing is ever taken
- * back, and a late message is as true as a new one. While the leader is down nothing is decided; without its disk the log is over.
+ * The leader only sends entries that are on its own disk. A follower's log is therefore always a prefix of the
+ * leader's, no entry is ever truncated, and delayed messages remain valid. Nothing commits while the leader is down,
+ * and the log cannot survive the loss of the leader's disk.
  */
 import type { Command, CoreOf, Input, Protocol, Rename } from '@dsys/core';
 import * as snapshots from '@dsys/core/snapshots';
@@ -16,7 +17,7 @@ import type { FixedLeaderWords, LogEntry, LogRecord, Message, Outputs, Snapshot 
 
 const HEARTBEAT_MS = 50;
 const TERM = 1;
-/** Entries of one message have about so many bytes. */
+/** Approximate size limit for the entries of one message. */
 const APPEND_BYTES = 256 * 1024;
 const SIZES = { chunkBytes: APPEND_BYTES, retryMs: 200, keepBytes: APPEND_BYTES, snapshotAfterBytes: null };
 
@@ -51,7 +52,7 @@ export class FixedLeaderCore implements CoreOf<FixedLeaderWords> {
         if (s.isLeader) number(s, input.commands, now, out);
         else for (const { ref } of input.commands) out.push({ type: 'answer', ref, answer: elsewhere });
         break;
-      case 'read': // Everything that was ever answered is on the leader's disk.
+      case 'read': // Every acknowledged entry is on the leader's disk.
         if (s.isLeader) s.reads = [...s.reads, { ref: input.ref, index: s.durable.lastIndex }];
         else out.push({ type: 'answer', ref: input.ref, answer: elsewhere });
         break;
@@ -113,7 +114,7 @@ export class FixedLeaderCore implements CoreOf<FixedLeaderWords> {
     return new FixedLeaderCore({ ...this.state, followers }) as this;
   }
 
-  /** Ids of persists and times are relative, so that equal futures have equal texts. */
+  /** Persist IDs and times are relative, so that equivalent states have equal fingerprints. */
   fingerprint(now: number, rename: Rename = (id) => id): string {
     const { identity, leader, followers, inFlight, lastId, clock, heartbeatAt, refs, ...rest } = this.state;
     const peers = Array.from(followers, ([id, { sending, ...follower }]) => {
@@ -126,7 +127,7 @@ export class FixedLeaderCore implements CoreOf<FixedLeaderWords> {
   }
 }
 
-/** Follows from the state, whatever the step was: the disk learns of a snapshot; entries are sent on, decided and applied. */
+/** Runs after every step: persists a new snapshot's record, and replicates, commits and applies entries. */
 function goOn(s: State, out: Outputs): void {
   const { identity, snapshot, durable } = s;
   const base = baseIndex(s);
@@ -159,7 +160,7 @@ function goOn(s: State, out: Outputs): void {
   s.reads = s.reads.filter(({ index }) => index > s.appliedIndex);
 }
 
-/** Gives each command its place, and asks for the write. Followers get it when it is durable. */
+/** Assigns indexes to commands and persists them. They are replicated once durable. */
 function number(s: State, commands: readonly Command[], now: number, out: Outputs): void {
   const timeMs = s.clock.timeMs + now - s.clock.at;
   const first = lastIndex(s) + 1;
@@ -174,14 +175,14 @@ function append(s: State, entries: readonly LogEntry[], out: Outputs): void {
   persist(s, writes, newest(s).baseIndex, out);
 }
 
-/** `freeTo`: records up to this position are not needed behind it. */
+/** Records up to position `freeTo` become obsolete after this write. */
 function persist(s: State, writes: readonly LogRecord[], base: number, out: Outputs, freeTo = 0): void {
   s.inFlight = [...s.inFlight, { id: ++s.lastId, stored: { lastIndex: lastIndex(s), baseIndex: base } }];
   const compaction = freeTo > 0 && { compactTo: freeTo + 1 };
   out.push({ type: 'persist', id: s.lastId, writes, essential: writes[0]!.type === 'base', ...compaction });
 }
 
-/** The disk is full: the log ends before this write. No follower has seen the entries that are dropped. */
+/** Rolls the log back to before this write, because the disk is full. No follower has seen the dropped entries. */
 function forget(s: State, firstId: number, out: Outputs): void {
   s.inFlight = s.inFlight.filter(({ id }) => id < firstId);
   const end = Math.max(newest(s).lastIndex, s.startIndex);
@@ -194,9 +195,9 @@ function hearFollower(s: State, from: NodeId, message: Message, now: number, out
   const follower = s.followers.get(from);
   if (follower === undefined || message.type !== 'stored') return;
   const { index, snapshotIndex, offset } = message;
-  if (index > s.durable.lastIndex) return; // The log of another leader's disk: it counts for nothing here.
+  if (index > s.durable.lastIndex) return; // Ignore a log that came from a different leader disk.
   follower.isAsked = false;
-  follower.matchIndex = index; // Lower than before where it has joined anew, or where the message is late.
+  follower.matchIndex = index; // This can decrease if the follower rejoined or the message was delayed.
   if (index >= (follower.sending?.point.index ?? 0)) follower.sending = null;
   snapshots.goOnSending(s, follower, { index: snapshotIndex, term: TERM, offset }, SIZES, now, out);
 }
@@ -221,7 +222,7 @@ function sayStored({ isLeader, leader, durable, receiving }: State, out: Outputs
   if (!isLeader) out.push({ type: 'send', to: leader, message });
 }
 
-/** Sends the entries that the follower lacks; none before it has said which it has. */
+/** Sends the follower's missing entries, once it has reported its last index. */
 function feed(s: State, to: NodeId, follower: Follower, out: Outputs): void {
   const { startIndex, durable, decidedIndex } = s;
   const first = (follower.matchIndex < 0 ? durable.lastIndex : follower.matchIndex) - startIndex;
@@ -239,14 +240,14 @@ function takeSnapshot(s: State, out: Outputs): void {
   snapshots.takeSnapshot(s, { name: nameOf(s, 'taken', index), index, term: TERM, timeMs }, out);
 }
 
-/** A snapshot from the leader is whole: the log goes on behind it, and `goOn` has it named on the disk. */
+/** Installs a complete snapshot from the leader. The log continues after it, and `goOn` records it on disk. */
 function cover(s: State, snapshot: Snapshot, out: Outputs): void {
   if (snapshot.index <= lastIndex(s)) return void out.push({ type: 'removeSnapshot', name: snapshot.name });
   snapshots.coverLog(s, logOf(s), snapshot);
   s.decidedIndex = Math.max(s.decidedIndex, snapshot.index);
 }
 
-/** The log in memory, as `@dsys/core/snapshots` shortens it. */
+/** The in-memory log, in the form that `@dsys/core/snapshots` compacts. */
 const logOf = (s: State) => ({
   matches: (index: number) => index <= lastIndex(s),
   trimTo: (index: number) => beginAt(s, index, s.entries.slice(index - s.startIndex)),
@@ -259,13 +260,13 @@ const logOf = (s: State) => ({
   },
 });
 
-/** A follower that has told its index, and lacks what the log has no more, is sent a snapshot. */
+/** False if the follower needs a snapshot, because its next entry has been compacted. */
 const isFed = (s: State, { matchIndex }: Follower): boolean => matchIndex < 0 || matchIndex >= s.startIndex;
 const beginAt = (s: State, startIndex: number, entries: readonly LogEntry[]) =>
   void Object.assign(s, { startIndex, entries });
 const lastIndex = ({ startIndex, entries }: State): number => startIndex + entries.length;
 const baseIndex = ({ snapshot }: State): number => snapshot?.index ?? 0;
-/** The disk as it will be once all that was asked for is written. */
+/** The disk state after all pending writes complete. */
 const newest = ({ inFlight, durable }: State): State['durable'] => inFlight.at(-1)?.stored ?? durable;
 const sizeOf = ({ bytes }: LogEntry): number => bytes.length + 16;
 const nameOf = (s: State, what: 'taken' | 'received', index: number): string =>

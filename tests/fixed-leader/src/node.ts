@@ -1,4 +1,4 @@
-/** A fixed-leader node in a service: the face that all nodes with a log share, and what operators ask of this one. */
+/** A fixed-leader node: the common `LogNode` API plus admin routes. */
 import { type Beginning, beginLog, LogNode, type LogNodeOptions } from '@dsys/core/driver';
 import { jsonReply, probes, type Routes } from '@dsys/core/operator';
 import { type FixedLeaderCore, fixedLeader } from './core.js';

@@ -1,4 +1,6 @@
-/** A node as plain data, and how it comes back from its disk. Values are replaced and never changed, but for those of `followers`. */
+/**
+ * Node state as plain data, and its recovery from disk. Except in `followers`, values are replaced rather than mutated.
+ */
 import { outOfRange } from '@dsys/codec';
 import { type Identity, isSameIdentity, type Recovery, type Ref, WrongDisk } from '@dsys/core';
 import type { Fed, Keeper, Receiver, Sender } from '@dsys/core/snapshots';
@@ -9,13 +11,15 @@ import type { FixedLeaderOptions, LogEntry, LogRecord, Snapshot } from './types.
 
 export type State = ReturnType<typeof begin>;
 
-/** While it `isAsked`, the next message follows the answer or the heartbeat. */
+/** While `isAsked` is set, the next message waits for a response or a heartbeat. */
 export type Follower = Fed<Snapshot> & { matchIndex: number; isAsked: boolean };
 
-/** The end of the log on a disk, and the snapshot that its last `base` names: 0 for none, −1 where no node has begun. */
+/**
+ * The last index on disk, and the snapshot index in the last `base` record: 0 for none, −1 for an uninitialized disk.
+ */
 type Stored = Readonly<{ lastIndex: number; baseIndex: number }>;
 
-/** The last `base` counts, and the entries behind its snapshot. */
+/** Replays the last `base` record and the entries after its snapshot. */
 export function replay(records: readonly StoredRecord[]) {
   const all = records.map(({ bytes }) => decodeRecord(bytes));
   const base = all.findLast((record): record is LogRecord & { type: 'base' } => record.type === 'base');
@@ -51,7 +55,7 @@ export function begin(options: FixedLeaderOptions, recovery: Recovery, records: 
     durable: { lastIndex, baseIndex: base === undefined ? -1 : startIndex } as Stored,
     inFlight: [] as readonly { readonly id: number; readonly stored: Stored }[],
     lastId: 0,
-    /** Where on the disk the log up to an index ends. */
+    /** Maps log indexes to disk positions. */
     marks: [{ index: lastIndex, position: recovery.nextPosition - 1 }],
     decidedIndex: Math.max(appliedIndex, startIndex),
     handedIndex: appliedIndex,

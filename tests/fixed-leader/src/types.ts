@@ -1,9 +1,9 @@
-/** The words of the fixed-leader log. */
+/** Protocol types of the fixed-leader log. */
 import type { Entry, Identity, Output, Ref } from '@dsys/core';
 import type { SnapshotHead } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 
-/** The same on all nodes, but for `incarnation`. */
+/** Identical on all nodes, except for `incarnation`. */
 export interface FixedLeaderOptions {
   readonly cluster: string;
   readonly nodes: readonly NodeId[];
@@ -13,18 +13,18 @@ export interface FixedLeaderOptions {
   readonly snapshotAfter?: number;
 }
 
-/** `timeMs` is by the leader's clock and never falls, so client sessions expire by it. */
+/** `timeMs` is the leader's time and never decreases. Client sessions expire by it. */
 export type LogEntry = Entry & { readonly timeMs: number };
 export type Snapshot = SnapshotHead & { readonly timeMs: number };
 
 export type Message = Readonly<
   | { type: 'append'; decidedIndex: number; entries: readonly LogEntry[] }
   | { type: 'chunk'; snapshot: Snapshot; offset: number; bytes: Uint8Array }
-  /** The follower's disk has the log up to `index`, and so much of the snapshot up to `snapshotIndex`. */
+  /** The follower has stored the log up to `index`, and `offset` bytes of the snapshot at `snapshotIndex`. */
   | { type: 'stored'; index: number; snapshotIndex: number; offset: number }
 >;
 
-/** `base` takes the place of all records before it: whose disk it is, and where the log begins. */
+/** `base` supersedes all earlier records. It identifies the disk's owner and the start of the log. */
 export type LogRecord = Readonly<
   { type: 'base'; identity: Identity; snapshot: Snapshot | null } | { type: 'entry'; entry: LogEntry }
 >;

@@ -7,7 +7,7 @@ import { FixedLeaderNode } from '../src/node.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
-test('a follower that has lost its disk joins anew, and gets everything', async () => {
+test('a follower that lost its disk rejoins and catches up', async () => {
   const network = memoryNetwork();
   const words = new Map<string, string[]>();
   const start = (how: 'bootstrap' | 'join', id: string, incarnation = 1) => {

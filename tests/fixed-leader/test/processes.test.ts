@@ -11,7 +11,7 @@ const bytesOf = (text: string) => new TextEncoder().encode(text);
 
 testWith(
   NEEDS,
-  'three processes lose nothing that was acknowledged, whichever of them is killed',
+  'three processes lose no acknowledged write, whichever is killed',
   async () => {
     const started = new Map<string, number>();
     const cluster = await Cluster.create(['n1', 'n2', 'n3'], PROGRAM, (place, peers) => {

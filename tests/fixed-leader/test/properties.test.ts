@@ -7,7 +7,7 @@ import type { Message } from '../src/types.js';
 
 const options = (nodes: readonly string[]) => ({ cluster: 'laws', nodes, leader: nodes[0]!, snapshotAfter: 5 });
 
-describe('the laws of a protocol', () => {
+describe('protocol conformance', () => {
   for (const { name, run } of protocolCases({ protocol: fixedLeader, options, carriesTime: true }, { seeds: 1 }))
     test(name, run);
 });
@@ -23,7 +23,7 @@ describe('messages', () => {
   for (const { name, check } of codecLaws({ encode: encodeMessage, decode: decodeMessage, samples })) test(name, check);
 });
 
-test('a disk of another node is refused', () => {
+test("another node's disk is rejected", () => {
   const recovery = { boot: 1, appliedIndex: 0, nextPosition: 1, snapshots: [], damage: null };
   const begun = fixedLeader.recover(options(['n1', 'n2']), { ...recovery, id: 'n1' }, [], 0);
   const [first] = begun.outputs;

@@ -1,4 +1,6 @@
-/** The fixed-leader log in a world: clients write and read registers, and add tokens under sessions, each asked for twice. */
+/**
+ * The simulation definition. Clients read and write registers, and add tokens through sessions, sending each add twice.
+ */
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type Entry } from '@dsys/core';
 import { decodeResult, encodeCommand, type SessionMachine, sessionMachine } from '@dsys/core/sessions';
@@ -16,7 +18,7 @@ export type Op =
 const KEYS = 4;
 const SESSIONS = 8;
 
-/** Registers, and behind them the last token of each session. It throws where one comes twice, and a node that throws ends the run. */
+/** Registers, followed by each session's last token. A duplicate token throws, which fails the run. */
 class Registers implements Machine {
   values: Uint8Array = new Uint8Array(KEYS + SESSIONS + 1);
 
@@ -95,7 +97,7 @@ export const system: System<FixedLeaderWords, Op> = {
   monitors: [oneLog],
   workload: {
     next(random, client, count) {
-      // The second of a pair asks for the same command again, whatever became of the first.
+      // The second of a pair repeats the command, regardless of the first outcome.
       const pair = count >> 1;
       if (pair % 3 === 0) return { f: 'add', session: 1 + (client % SESSIONS), sequence: pair + 1 };
       const key = below(random, KEYS);

@@ -9,7 +9,7 @@ import { fixedLeader } from '../src/core.js';
 import type { FixedLeaderWords } from '../src/types.js';
 import { judge, system } from './system.js';
 
-test('keeps every promise in a world with faults', () => {
+test('all invariants hold in simulations with faults', () => {
   const size = { operations: 150, maxUs: 20_000_000, tailUs: 2_000_000 };
   const { failure, totals } = simulateSeeds(system, { seeds: 4, ...size, judge });
   expect(failure).toBeNull();
@@ -28,14 +28,14 @@ function exploreWith(protocol: Protocol<FixedLeaderWords>, writes: number) {
   return explore(worldSystem(world.boot()), { maxStates: 50_000 });
 }
 
-test('finds nothing in every order of a few events', () => {
+test('exhaustive exploration of short runs finds no violation', () => {
   const { violation, isComplete, states, sometimes } = exploreWith(fixedLeader, 1);
   expect({ violation, isComplete }).toEqual({ violation: null, isComplete: true });
   expect(states).toBeGreaterThan(100);
   expect(sometimes['an entry is applied']).toBeGreaterThan(0);
 });
 
-more('refutes a leader that sends entries before its own disk has them', () => {
+more('exploration detects a leader that replicates entries before they are durable', () => {
   const hasty = intercept<FixedLeaderWords, FixedLeaderCore>(fixedLeader, {
     step(core, input, now) {
       if (input.type === 'persisted' && core.state.inFlight.every(({ id }) => id > input.id)) return [];

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** What a kernel is. */
+/** Build settings for a WebAssembly kernel. */
 export interface KernelOptions {
   /** `import.meta.url` of the package's `kernel/kernel.ts`. */
   readonly url: string;
-  /** Its source is `assembly/NAME.ts` beside that. */
+  /** The source is `assembly/NAME.ts`, relative to `url`. */
   readonly name: string;
   /** 64 KiB each. */
   readonly memoryPages: number;
@@ -28,8 +28,8 @@ export class Kernel {
   }
 
   /**
-   * The module: the same bytes wherever the same compiler runs. The compiler is a program of its own here, since its types
-   * declare AssemblyScript's globals over TypeScript's.
+   * Compiles the module reproducibly. The compiler runs as a child process, because its types would override
+   * TypeScript's globals.
    */
   compile(): Buffer {
     const { url, name } = this.options;

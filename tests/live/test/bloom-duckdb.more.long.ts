@@ -47,7 +47,7 @@ describe('DuckDB', () => {
   });
 
   test.each(Object.entries(COLUMNS))(
-    'its filters of column %s are read, and say what it says',
+    "DuckDB's filters for column %s can be read and give the same results",
     async (name, { key }) => {
       const file = readFileSync(path);
       const places = findParquetBloomFilters(file).filter((place) => place.path[0] === name);
@@ -66,7 +66,7 @@ describe('DuckDB', () => {
     },
   );
 
-  test('it excludes by parquet_bloom_probe what we exclude', async () => {
+  test('parquet_bloom_probe excludes the same values as our filter', async () => {
     const file = readFileSync(path);
     const places = findParquetBloomFilters(file).filter((place) => place.path[0] === 'narrow');
     const filters = places.map(({ offset }) => readParquetBloomFilter(file.subarray(offset)));
@@ -78,7 +78,7 @@ describe('DuckDB', () => {
     }
   });
 
-  test('a filter that we wrote into its file is the one that it goes by', async () => {
+  test('DuckDB uses a filter that we wrote into its file', async () => {
     const file = readFileSync(path);
     const place = findParquetBloomFilters(file).find((one) => one.path[0] === 'narrow' && one.rowGroup === 0)!;
     const theirs = readParquetBloomFilter(file.subarray(place.offset));

@@ -30,7 +30,7 @@ describeWith([JAVA, JAVAC, GUAVA], 'Guava', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  test.each(Object.entries(KEYS))('reads what we wrote of %s, and writes the same', (kind, keyOf) => {
+  test.each(Object.entries(KEYS))('reads our filter of %s and writes identical bytes', (kind, keyOf) => {
     const fpp = 0.02;
     const ours = GuavaBloomFilter.create({ expectedInsertions: N, fpp });
     for (let i = 0; i < N; i++) ours.add(keyOf(i));

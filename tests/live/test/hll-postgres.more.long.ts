@@ -10,7 +10,7 @@ const of = (elements: readonly string[], parameters: Partial<PostgresParameters>
   return sketch;
 };
 const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-/** As a parameter of type bytea would come, which the extension casts. */
+/** Formats a sketch as a bytea literal cast to hll. */
 const literal = (sketch: PostgresHyperLogLog): string => `'\\x${toHex(sketch.toBytes())}'::bytea::hll`;
 const SHAPES: [parameters: PostgresParameters, sql: string][] = [
   [{ precision: 11, registerBits: 5, explicitThreshold: 'auto', sparse: true }, '11, 5, -1, 1'],
@@ -53,9 +53,9 @@ describeWith([POSTGRES, POSTGRES_HLL], 'PostgreSQL with hll', () => {
     }
   });
 
-  test('with six bits a register and more the extension runs over its own limit, and we do not', () => {
+  test('the estimate stays correct at register widths of six bits and more, where the extension overflows', () => {
     const sketch = of(keys(0, 60_000), { precision: 13, registerBits: 6, explicitThreshold: 0 });
-    // Version 2.17 answers NaN here: its 2^(2^width − 2 + log2m) has no room in 64 bits. The bytes are right.
+    // Version 2.17 returns NaN here, because 2^(2^width − 2 + log2m) overflows 64 bits. The bytes are correct.
     expect(postgres.query(`SELECT hll_cardinality(${literal(sketch)})`)).toHaveLength(1);
     expect(toHex(sketch.toBytes())).toBe(theirs(60_000, '13, 6, 0, 1'));
     expect(Math.abs(sketch.cardinality() / 60_000 - 1)).toBeLessThan(0.05);
@@ -80,7 +80,7 @@ describeWith([POSTGRES, POSTGRES_HLL], 'PostgreSQL with hll', () => {
     }
   });
 
-  test('every other representation of ours is taken, too', () => {
+  test('the extension accepts our other representations', () => {
     const sketch = of(keys(0, 100));
     for (const representation of ['explicit', 'sparse', 'full'] as const) {
       const [count] = postgres.query(
@@ -118,7 +118,7 @@ describeWith([POSTGRES, POSTGRES_HLL], 'PostgreSQL with hll', () => {
     ]);
   });
 
-  test('the database refuses to join what we refuse to join', () => {
+  test('the database rejects the same unions as we do', () => {
     const [a, b] = [of(['a']), of(['b'], { registerBits: 6 })];
     expect(() => postgres.query(`SELECT hll_union(${literal(a)}, ${literal(b)})`)).toThrow(/register width/);
     expect(() => a.merge(b)).toThrow(/registerBits/);

@@ -25,28 +25,25 @@ describeWith([REDIS], 'Redis', () => {
   const got = async (key: string): Promise<RedisHyperLogLog> =>
     RedisHyperLogLog.fromBytes((await redis.call('GET', key)) as Buffer);
 
-  test.each([0, 1, 7, 100, 1000, 1500, 3000, 50_000])(
-    '%i elements: PFCOUNT of our bytes, our count of theirs',
-    async (n) => {
-      const ours = of(keys(0, n));
-      await pfadd('theirs', keys(0, n));
-      const theirs = await got('theirs');
-      expect(theirs.registers()).toEqual(ours.registers());
-      const counted = await redis.call('PFCOUNT', 'theirs');
-      expect(Number(theirs.pfcount())).toBe(counted);
-      // With the count that we cached, without it, and in either form.
-      await redis.call('SET', 'ours', ours.toBytes());
-      expect(await redis.call('PFCOUNT', 'ours')).toBe(counted);
-      await redis.call('SET', 'ours', ours.toBytes({ cacheCount: false }));
-      expect(await redis.call('PFCOUNT', 'ours')).toBe(counted);
-      await redis.call('SET', 'ours', ours.toBytes({ encoding: 'dense', cacheCount: false }));
-      expect(await redis.call('PFCOUNT', 'ours')).toBe(counted);
-      await redis.call('SET', 'ours', ours.toBytes({ encoding: 'sparse', cacheCount: false }));
-      expect(await redis.call('PFCOUNT', 'ours')).toBe(counted);
-    },
-  );
+  test.each([0, 1, 7, 100, 1000, 1500, 3000, 50_000])("%i elements: each side counts the other's bytes", async (n) => {
+    const ours = of(keys(0, n));
+    await pfadd('theirs', keys(0, n));
+    const theirs = await got('theirs');
+    expect(theirs.registers()).toEqual(ours.registers());
+    const counted = await redis.call('PFCOUNT', 'theirs');
+    expect(Number(theirs.pfcount())).toBe(counted);
+    // With the count that we cached, without it, and in either form.
+    await redis.call('SET', 'ours', ours.toBytes());
+    expect(await redis.call('PFCOUNT', 'ours')).toBe(counted);
+    await redis.call('SET', 'ours', ours.toBytes({ cacheCount: false }));
+    expect(await redis.call('PFCOUNT', 'ours')).toBe(counted);
+    await redis.call('SET', 'ours', ours.toBytes({ encoding: 'dense', cacheCount: false }));
+    expect(await redis.call('PFCOUNT', 'ours')).toBe(counted);
+    await redis.call('SET', 'ours', ours.toBytes({ encoding: 'sparse', cacheCount: false }));
+    expect(await redis.call('PFCOUNT', 'ours')).toBe(counted);
+  });
 
-  test('elements go on being added to our bytes by PFADD', async () => {
+  test('PFADD can extend a sketch that we wrote', async () => {
     await redis.call('SET', 'mixed', of(keys(0, 900)).toBytes());
     expect(await redis.call('PFADD', 'mixed', ...keys(0, 900))).toBe(0);
     for (let i = 900; i < 4000; i += 500) await redis.call('PFADD', 'mixed', ...keys(i, Math.min(i + 500, 4000)));
@@ -57,7 +54,7 @@ describeWith([REDIS], 'Redis', () => {
     [500, 800],
     [500, 20_000],
     [20_000, 30_000],
-  ])('PFMERGE of our %i and their %i, and ours of both', async (n, k) => {
+  ])('PFMERGE matches our merge for %i and %i elements', async (n, k) => {
     const ours = of(keys(0, n));
     await redis.call('SET', 'ours', ours.toBytes());
     await pfadd('theirs', keys(n / 2, k));
@@ -69,7 +66,7 @@ describeWith([REDIS], 'Redis', () => {
     expect(await redis.call('PFCOUNT', 'ours', 'theirs')).toBe(Number(merged.pfcount()));
   });
 
-  test('Redis calls invalid what we refuse', async () => {
+  test('Redis rejects the same invalid bytes as we do', async () => {
     const bytes = of(keys(0, 10)).toBytes();
     await redis.call('SET', 'cut', bytes.subarray(0, bytes.length - 1));
     await redis.call(

@@ -1,4 +1,4 @@
-/** A PostgreSQL of the test's own: a cluster in a folder that goes away with it, on a socket there, run by another user when we are root. */
+/** A temporary PostgreSQL cluster on a Unix socket. If the tests run as root, it runs as another user. */
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, existsSync } from 'node:fs';
@@ -48,7 +48,7 @@ export class PostgresCluster {
     return cluster;
   }
 
-  /** Runs SQL, and gives its rows as lines of fields with | between them. */
+  /** Runs SQL and returns one line per row, with fields separated by `|`. */
   query(sql: string): string[] {
     const { status, stdout, stderr } = this.#psql(sql);
     if (status !== 0) throw new Error(stderr);

@@ -1,4 +1,4 @@
-/** A redis-server of the test's own, on a socket in a folder that goes away with it; and as much of its protocol as it takes. */
+/** A temporary redis-server on a Unix socket, with a minimal client. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -41,7 +41,7 @@ export class RedisServer {
     return new RedisServer(folder, child, socket);
   }
 
-  /** One command: PFADD, GET … Rejects for an error of the server's. */
+  /** Sends one command. Rejects on an error reply. */
   call(...words: (string | Uint8Array)[]): Promise<Reply> {
     const parts = words.flatMap((word) => {
       const bytes = Buffer.from(word);

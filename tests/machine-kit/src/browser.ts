@@ -1,4 +1,4 @@
-/** Chromium, and what a page of it is given. */
+/** Launches Chromium and bundles programs for it. */
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import type { Browser, BrowserServer } from 'playwright-core';
@@ -17,7 +17,7 @@ export type { Browser };
 
 /** For use inside of `describeWith([CHROMIUM], …)`. */
 export async function openBrowser(): Promise<Browser> {
-  const { chromium } = await import('playwright-core'); // Large, and most tests want no browser.
+  const { chromium } = await import('playwright-core'); // Loaded lazily, because it is large and rarely needed.
   return chromium.launch({ executablePath: pathOf(CHROMIUM), args: FLAGS });
 }
 
@@ -33,7 +33,7 @@ export async function joinBrowser(endpoint: string): Promise<Browser> {
   return chromium.connect(endpoint);
 }
 
-/** A program as a script for a page or a worker, without a polyfill; of packages what is built, unless `fromSources`. */
+/** Bundles a program for a page or worker, without polyfills. It uses built packages unless `fromSources` is set. */
 export async function bundleForBrowser(file: URL, { fromSources = false } = {}): Promise<string> {
   const built = await build({
     entryPoints: [fileURLToPath(file)],

@@ -1,22 +1,25 @@
-/** Programs from sources, bundled: Node starts such a file in a tenth of the time that a loader of TypeScript takes. */
+/** Bundles programs from source. A bundle starts in a tenth of the time that a TypeScript loader needs. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
 import { newFolder } from './scratch.js';
 
-/** A program may start others by the name of their source. So a bundle keeps its name, and Node takes `.ts` for JavaScript. */
+/**
+ * Programs may spawn each other by source file name, so bundles keep their `.ts` names and these hooks load them as
+ * JavaScript.
+ */
 const HOOKS = `
 export const load = async (url, context, next) =>
   url.endsWith('.ts') ? { format: 'module', source: await readFile(new URL(url)), shortCircuit: true } : next(url, context);
 import { readFile } from 'node:fs/promises';`;
 const REGISTER = `import { register } from 'node:module'; register('./hooks.mjs', import.meta.url);`;
 
-/** A few dependencies are CommonJS, and ask for Node's modules by `require`. */
+/** CommonJS dependencies load Node.js modules with `require`. */
 const REQUIRE = `import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);`;
 
 export class Bundles {
-  /** Where the programs lie, each in its place below `root`. */
+  /** The output directory, which mirrors the layout under `root`. */
   readonly folder: string = newFolder('dsys-programs-');
 
   /** `files` are below `root`. */
@@ -29,7 +32,7 @@ export class Bundles {
       bundle: true,
       platform: 'node',
       format: 'esm',
-      splitting: true, // Else each had the packages for itself.
+      splitting: true, // Share package code between the programs.
       conditions: ['@dsys/source'],
       banner: { js: REQUIRE },
       logLevel: 'warning',
@@ -38,7 +41,7 @@ export class Bundles {
     writeFileSync(join(this.folder, 'register.mjs'), REGISTER);
   }
 
-  /** What Node is given to run one of the files: flags, and the program. */
+  /** Returns the Node.js arguments that run one of the files. */
   argv(file: string): string[] {
     return [...this.flags, this.path(file)];
   }

@@ -1,10 +1,10 @@
-/** Certificates for tests, made by the openssl program in a folder that is thrown away. */
+/** Test certificates, generated with openssl in a temporary directory. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** In PEM: what a node shows, and whom it believes. */
+/** A node's certificate, key and trusted CA, in PEM format. */
 export interface Credentials {
   readonly cert: string;
   readonly key: string;
@@ -12,14 +12,14 @@ export interface Credentials {
 }
 
 export interface CertificateOptions {
-  /** Names of the subject alternative name, as openssl writes them: `DNS:n1`. None: there is no such extension. */
+  /** Subject alternative names in openssl syntax, such as `DNS:n1`. Without any, the extension is omitted. */
   readonly names?: readonly string[];
   readonly commonName?: string;
-  /** Valid until so many days from now; below 0 it has expired. */
+  /** Validity in days from now. A negative value creates an expired certificate. */
   readonly days?: number;
 }
 
-/** Who signs the nodes of one cluster. */
+/** The certificate authority of one cluster. */
 export class Authority {
   readonly folder: string;
   private count = 0;

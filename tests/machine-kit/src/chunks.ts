@@ -1,16 +1,16 @@
-/** Bytes as files and sockets give them: in chunks. */
+/** Helpers for chunked byte streams. */
 
 /** These bytes in chunks of this size. */
 export async function* inChunks(bytes: Uint8Array, size = 7): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
 }
 
-/** A node that gives its part of a backup. */
+/** A node that can produce its part of a backup. */
 interface BackedUp {
   backup(): Promise<{ readonly outcome: string; readonly bytes?: AsyncIterable<Uint8Array> }>;
 }
 
-/** The parts of these nodes as one file. Throws where a node gives none. */
+/** Concatenates the nodes' backup parts. Throws if a backup fails. */
 export async function backupOf(nodes: readonly BackedUp[]): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   for (const node of nodes) {

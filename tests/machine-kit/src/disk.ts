@@ -1,4 +1,4 @@
-/** A disk that fails, hangs, is slow or full, for one child: `disk.c`, preloaded and told by a file what to do. */
+/** Disk fault injection for one child process, through a preloaded library (`disk.c`) that reads a control file. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 let shim: Uint8Array | null = null;
 
-/** Once in a process. */
+/** Builds the library, once per process. */
 function buildShim(): Uint8Array {
   if (shim !== null) return shim;
   const folder = mkdtempSync(join(tmpdir(), 'shim-'));
@@ -24,7 +24,7 @@ export class FaultyDisk {
   /** For the child's environment. */
   readonly env: Readonly<Record<'LD_PRELOAD' | 'FAULTY_MODE' | 'FAULTY_TALLY', string>>;
 
-  /** `folder` is for the shim and the files that steer it, and may serve many disks; `name` is this one's. */
+  /** `folder` holds the library and control files, and can be shared. `name` identifies this disk. */
   constructor(folder: string, name: string) {
     const library = join(folder, 'faulty.so');
     mkdirSync(folder, { recursive: true });
@@ -37,9 +37,9 @@ export class FaultyDisk {
     this.set('ok');
   }
 
-  /** From now on. What hangs goes on. */
+  /** Sets the current fault, and releases hung operations. */
   set(fault: DiskFault): void {
-    // By a rename, so that the child never reads half of it.
+    // Rename, so that the child never reads a partial file.
     writeFileSync(`${this.env.FAULTY_MODE}.next`, fault);
     renameSync(`${this.env.FAULTY_MODE}.next`, this.env.FAULTY_MODE);
   }

@@ -1,4 +1,4 @@
-/** What tests want of the machine they run on. For programs that no test runner runs there is `/ports`. */
+/** Host-dependent test utilities. Programs that run outside a test runner can import `/ports`. */
 export { type Browser, bundleForBrowser, joinBrowser, openBrowser, shareBrowser } from './browser.js';
 export { Bundles } from './bundles.js';
 export { Authority, type CertificateOptions, type Credentials, certify } from './certificates.js';

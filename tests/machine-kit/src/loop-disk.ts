@@ -1,6 +1,6 @@
 /**
- * A file system of its own, in a file that is mounted: so a test can fill it, or look at it as a power cut would leave it.
- * Only root may mount, so tests name `MOUNTS` among the programs that they need.
+ * A loop-mounted file system that a test can fill, or inspect as it would be after a power cut. Mounting requires root,
+ * so tests must list `MOUNTS` as a prerequisite.
  *
  *     describeWith([MOUNTS, MKFS.btrfs], 'btrfs', () => { const disk = new LoopDisk(folder, 'btrfs'); … disk.remove(); });
  */
@@ -31,7 +31,7 @@ export class LoopDisk {
   private readonly home: string;
   private readonly parent: string;
 
-  /** Makes one of 320 MiB below `parent`; `image` is the file of another, to be taken as it is. */
+  /** Creates a 320 MiB disk under `parent`, or uses the existing `image`. */
   constructor(parent: string, kind: FileSystemKind, image?: string) {
     this.kind = kind;
     this.parent = parent;
@@ -51,7 +51,7 @@ export class LoopDisk {
     return join(this.home, 'image');
   }
 
-  /** The disk as it is now, without what is in the memory of the system only: what is there after a power cut. */
+  /** Returns a copy of the disk without unflushed data, as after a power cut. */
   afterPowerCut(): LoopDisk {
     return new LoopDisk(this.parent, this.kind, this.image);
   }

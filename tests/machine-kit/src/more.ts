@@ -1,6 +1,6 @@
 /**
- * The tests of one file in two parts. `npm test` runs those that are made by `test`; `more` makes those that it has no
- * time for. These are run by `npm run test:long -- --more`, which finds them by a file beside it:
+ * Splits a test file into regular and extended tests. `npm test` runs those defined with `test`. `npm run test:long --
+ * --more` runs those defined with `more`, which it finds through a companion file:
  *
  *     ring.built.ts              test('by mouse', …); more('by keyboard', …)
  *     ring.more.long.ts          import './ring.built.js';
@@ -9,7 +9,7 @@ import { test as made } from 'vitest';
 
 const none = Object.assign(() => undefined, { each: () => () => undefined }) as unknown as typeof made;
 
-/** Whether `more` is what runs: for a whole `describe`, and for what it needs. */
+/** Whether the extended tests are running. Use it to guard a whole `describe` or its setup. */
 export const isMore: boolean = process.env['DSYS_SCALE'] !== undefined;
 
 export const test: typeof made = isMore ? none : made;

@@ -1,4 +1,4 @@
-/** The versions of Node that things are tried on: the one that runs the tests, and whatever is below `.tools/`. */
+/** The Node.js versions under test: the current one, and any in `.tools/`. */
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

@@ -1,12 +1,12 @@
 import { createServer, type Server } from 'node:net';
 
-/** Below what systems take for outgoing connections: while its process is down, nobody else is given the port. */
+/** Below the ephemeral range, so the port of a stopped process is not reassigned. */
 const [FIRST, LAST] = [10_000, 32_000];
 
-/** Whoever got one may not listen on it yet. */
+/** Ports already returned, which may not be bound yet. */
 const given = new Set<number>();
 
-/** A port of this machine on which nobody listens, and which stays free until somebody asks for it by number. Never the same twice. */
+/** Returns a free, non-ephemeral local port. It never returns the same port twice. */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = FIRST + Math.floor(Math.random() * (LAST - FIRST));

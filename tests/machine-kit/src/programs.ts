@@ -1,6 +1,6 @@
 /**
- * The programs that tests talk to, and what to do where one is not installed: a test is skipped and says so, unless
- * `DSYS_DEMAND=1` demands it; then it fails.
+ * External programs that tests require. If one is missing, the test is reported as skipped, or fails with
+ * `DSYS_DEMAND=1`.
  *
  *     describeWith([JAVA, GUAVA], 'Guava', () => { test('reads our bytes', …) });
  */
@@ -8,7 +8,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, test } from 'vitest';
 
-/** A program or a file, and the Debian package that brings it. */
+/** A program or file, and the Debian package that provides it. */
 export interface Program {
   readonly name: string;
   readonly aptPackage: string;
@@ -16,7 +16,7 @@ export interface Program {
   readonly path: string | null;
 }
 
-/** Whichever of its names it goes by. */
+/** Chromium, under any of its command names. */
 export const CHROMIUM: Program =
   ['chromium', 'chromium-browser', 'google-chrome'].map((name) => command(name, 'chromium')).find(({ path }) => path) ??
   command('chromium', 'chromium');
@@ -39,12 +39,12 @@ export const POSTGRES_HLL: Program = file(
   `/usr/share/postgresql/${POSTGRES_VERSION}/extension/hll.control`,
 );
 
-/** A suite that needs programs: what `describe` does when they are all here. */
+/** Like `describe`, for a suite that requires programs. */
 export function describeWith(programs: readonly Program[], name: string, body: () => void): void {
   add(programs, name, (title, isSkipped) => describe.skipIf(isSkipped)(title, body));
 }
 
-/** A test that needs programs: what `test` does when they are all here. */
+/** Like `test`, for a test that requires programs. */
 export function testWith(
   programs: readonly Program[],
   name: string,

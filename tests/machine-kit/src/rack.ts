@@ -1,12 +1,12 @@
 /**
- * Disks that lose their power together. They are parts of one file, which lies on an XFS of its own:
+ * Disks that lose power simultaneously. They are regions of one file on a dedicated XFS file system:
  *
  *     scratch/host ──► XFS ──► disks ──┬─► ext4   at 0 MiB          copy-1   what the disks held at the first cut
  *     (a sparse file)                  ├─► xfs    at 340 MiB        copy-2   … at the second
  *                                      └─► btrfs  at 680 MiB
  *
- * A cut clones that file, which is one step for all of its bytes: "clones are atomic with regards to concurrent writes"
- * (ioctl_ficlone(2)). The file systems inside are not told: what they have not yet written is lost, as in a power cut.
+ * A cut clones that file atomically: "clones are atomic with regards to concurrent writes" (ioctl_ficlone(2)). The
+ * inner file systems are not notified, so their unflushed data is lost, as in a power cut.
  */
 import { execFileSync } from 'node:child_process';
 import { constants, mkdirSync, rmdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
@@ -56,14 +56,14 @@ export class Rack {
     }
   }
 
-  /** Nobody may use them any more. */
+  /** Unmounts the disks, which must no longer be in use. */
   unmount(): void {
     for (const folder of this.mounted.splice(0)) run('umount', folder);
-    // Else btrfs takes an older copy for a device that was left behind, and refuses it.
+    // Otherwise btrfs treats an older copy as a stale device and rejects it.
     if (this.kinds.includes('btrfs')) run('btrfs', 'device', 'scan', '--forget');
   }
 
-  /** Keeps what all disks hold at one moment between the call and its end. Gives its name for `mount`. */
+  /** Captures all disks at one instant during the call. Returns the copy's name for `mount`. */
   async cut(): Promise<string> {
     const copy = `copy-${++this.copies}`;
     await copyFile(this.path('now'), this.path(copy), constants.COPYFILE_FICLONE_FORCE);
@@ -80,7 +80,7 @@ export class Rack {
     return join(this.host, copy);
   }
 
-  /** A loop device over one disk of the file; it goes away with its last user. */
+  /** Attaches a loop device to one disk. It is detached when its last user closes it. */
   private withDevice(copy: string, disk: number, use: (device: string) => void): void {
     const part = ['--offset', `${disk * DISK_BYTES}`, '--sizelimit', `${DISK_BYTES}`];
     const device = run('losetup', '--find', '--show', ...part, this.path(copy)).trim();

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /**
- * A new folder for disks, in memory where there is room: a kill loses no less there, and the only slow disk is the one that a
- * test asks for. `TMPDIR` names another place.
+ * Creates a scratch directory, in memory if there is enough space. A killed process loses the same data there, and I/O
+ * is only slow if a test injects it. `TMPDIR` overrides the location.
  */
 export function newScratch(prefix: string): string {
   const memory = '/dev/shm';
@@ -21,13 +21,13 @@ function roomOn(folder: string): number {
 
 const folders = new Set<string>();
 
-/** A new folder that goes with this process: the files of tests that one worker runs can share it. */
+/** Creates a directory that is removed when this process exits. Test files in one worker can share it. */
 export function newFolder(prefix: string): string {
   if (folders.size === 0) {
     process.once('exit', () => {
       for (const folder of folders) rmSync(folder, { recursive: true, force: true });
     });
-    // So vitest ends its workers, and without this they would be gone at once.
+    // Vitest stops workers with this signal, which would otherwise skip the cleanup.
     process.once('SIGTERM', () => process.exit());
   }
   const folder = mkdtempSync(join(tmpdir(), prefix));

@@ -1,4 +1,4 @@
-/** What each `api.md` lists that can be called: functions, static methods, and the methods of an instance. */
+/** Lists the functions, static methods and instance methods in each `api.md`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';

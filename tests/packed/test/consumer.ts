@@ -5,20 +5,19 @@ import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
 
 export interface Project {
   readonly folder: string;
-  /** Runs a file of the project under one Node, and nothing of ours in the environment. */
+  /** Runs a project file with the given Node.js binary, without this repository's environment. */
   run(node: string, file: string, ...args: string[]): Promise<Ended>;
 }
 
-/** The packages that a project asks for: ours by name, and others with their versions. */
+/** A project's dependencies: @dsys packages by name, and others with versions. */
 export interface Wanted {
   readonly ours: readonly string[];
   readonly others?: Readonly<Record<string, string>>;
 }
 
 /**
- * Makes a project of each entry, by its name, and installs all of them at once. Without hoisting pnpm keeps a package that
- * another one did not declare out of its reach. Our own packages come from `tarballs` also where another one asks for them,
- * the rest from pnpm's store or the registry.
+ * Creates one project per entry and installs them together. Hoisting is disabled, so undeclared dependencies cannot be
+ * resolved. Our packages always come from `tarballs`, and others from pnpm's store or the registry.
  */
 export async function install<Name extends string>(
   folder: string,

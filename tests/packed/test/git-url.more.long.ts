@@ -1,4 +1,4 @@
-/** The repository's own URL, installed by npm into an empty project, as somebody would who waits for no release. */
+/** Installs the repository into an empty project with npm, from its Git URL. */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ const folder = mkdtempSync(join(tmpdir(), 'dsys-git-url-'));
 const repository = join(folder, 'repository');
 const project = join(folder, 'project');
 
-/** The lines with which a guide begins a project: the other tests find what these have installed. */
+/** The guide's project setup commands. The other tests use what they install. */
 const page = readFileSync(join(ROOT, 'apps/docs/guide/raft-three-machines.md'), 'utf8');
 const [, lines = ''] = /^```sh\n(npm init [\s\S]*?)^```/m.exec(page) ?? [];
 
@@ -38,7 +38,7 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('every entry point of every package is there', async () => {
+test('every entry point of every package can be imported', async () => {
   writeFileSync(join(project, 'import.mjs'), importAll(specifiers));
   const found = JSON.parse((await must(HERE.path, 'import.mjs')).stdout) as Record<string, Record<string, string>>;
   expect(Object.keys(found)).toEqual(specifiers);
@@ -52,12 +52,12 @@ test('the service that the guide copies runs in that project', async () => {
   expect((await must('npx', 'tsx', 'http-kv/main.ts')).stdout).toContain('everybody reads: 12,12,12');
 });
 
-test('the command runs', async () => {
+test('the CLI runs', async () => {
   const ended = await must(join(project, 'node_modules/.bin/dsys'), 'ring', 'ownership', '--nodes', 'a,b', '--json');
   expect(ended.stdout).toContain('"a"');
 });
 
-test('its types are those of the packages', async () => {
+test("the packages' types are available", async () => {
   const text = `import { Ring } from 'dsys/hashring';
 import { hashBatches } from 'dsys/hash/batch';
 export const owner: string = Ring.of(['a', 'b']).owner('user:42');

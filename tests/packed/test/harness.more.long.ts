@@ -1,4 +1,4 @@
-/** What the trial of the tarballs would notice, shown on packages that are broken on purpose. */
+/** Verifies the tarball checks with deliberately broken packages. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -56,38 +56,38 @@ async function inBrowser(key: string): Promise<Ended> {
   return project.run(HERE.path, 'browser.mjs', outfile);
 }
 
-describe('the trial of a tarball', () => {
-  test('finds nothing in a good one', async () => {
+describe('the tarball check', () => {
+  test('accepts a valid package', async () => {
     const found = { one: 'number', Two: 'function' };
     expect(JSON.parse((await imported('good')).stdout)).toEqual({ '@broken/good': found });
     expect(JSON.parse((await required('good')).stdout)).toEqual({ '@broken/good': found });
     expect(JSON.parse((await inBrowser('good')).stdout)).toEqual([found]);
   });
 
-  test('notices a top-level await, which require() cannot load', async () => {
+  test('detects a top-level await, which require() cannot load', async () => {
     expect((await imported('awaits')).status).toBe(0);
     const ended = await required('awaits');
     expect(ended.status).not.toBe(0);
     expect(ended.stderr).toContain('ERR_REQUIRE_ASYNC_MODULE');
   });
 
-  test('notices a dependency that was not declared', async () => {
+  test('detects an undeclared dependency', async () => {
     const ended = await imported('undeclared');
     expect(ended.status).not.toBe(0);
     expect(ended.stderr).toContain('ERR_MODULE_NOT_FOUND');
   });
 
-  test('notices an export that was never filled in', async () => {
+  test('detects an uninitialized export', async () => {
     expect(JSON.parse((await imported('unfilled')).stdout)).toEqual({ '@broken/unfilled': { one: 'undefined' } });
   });
 
-  test("notices a use of Node's globals in a browser", async () => {
+  test('detects a Node.js global in a browser', async () => {
     const ended = await inBrowser('needsnode');
     expect(ended.status).not.toBe(0);
     expect(ended.stderr).toContain('process is not defined');
   });
 
-  test("notices an import of Node's modules in a browser", async () => {
+  test('detects a Node.js import in a browser', async () => {
     await expect(inBrowser('needsfiles')).rejects.toThrow('node:fs');
   });
 });

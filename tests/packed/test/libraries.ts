@@ -1,4 +1,4 @@
-/** Codecs, checkers, logs and simulations: good values of their types, and what is not tried of them, with the reason. */
+/** Valid argument values for codecs, checkers, logs and simulations, and the excluded cases with reasons. */
 import { register, type TransitionSystem } from '@dsys/check';
 import { ByteReader, ByteWriter } from '@dsys/codec';
 import type { CodecUnderTest } from '@dsys/codec/testing';
@@ -27,7 +27,7 @@ const result = {
   history: [],
 };
 
-/** Made anew for each call, which may use them up. */
+/** Factories, because a call may consume its arguments. */
 export const GOOD_IN_LIBRARIES: readonly (readonly [type: RegExp, make: () => unknown])[] = [
   [/^ByteReader$/, () => new ByteReader(Uint8Array.of(3, 1, 1, 1))],
   [/^ByteWriter$/, () => new ByteWriter()],
@@ -56,26 +56,29 @@ export const GOOD_IN_LIBRARIES: readonly (readonly [type: RegExp, make: () => un
 /** Patterns of `call(parameter) value`. */
 const LEFT_OUT: readonly (readonly [reason: string, what: RegExp])[] = [
   [
-    'a codec names its reader, its writer, fields and limits in each line: a check there would be in every hot loop',
+    'codecs pass readers, writers, fields and limits on every line, so a check would be in every hot loop',
     /^@dsys\/codec (?:read\w+\(|write\w+\((?:writer|write|maxBytes|byteCount)\))/,
   ],
   [
-    'they make errors, or memory, for our packages',
+    'internal helpers that create errors or allocate memory',
     /^@dsys\/codec (?:assert|keepFrom|mustBe|outOfRange|wrongType|writers)\(/,
   ],
   [
-    'any value is true or false',
+    'any value is truthy or falsy',
     /^@dsys\/codec writeBool\(value\)|^@dsys\/wal \w+\.(?:setFull|crash)\((?:full|issuedSurvive)\)/,
   ],
-  ['any value may be there', /^@dsys\/codec writeNullable\(value\)/],
-  ['an array of numbers has always been taken for bytes', /^@dsys\/codec \w+\((?:value|payload)\) \[\]$/],
-  ['they lay records out, in the loops of the log itself', /^@dsys\/wal (?:bytesOnDisk|writeData|writeMark)\(/],
-  ['they name each frame and each action, in the loops of worlds', /^@dsys\/sim (?:digestOf|named)\(/],
+  ['any value is allowed', /^@dsys\/codec writeNullable\(value\)/],
+  ['an array of numbers is accepted as bytes', /^@dsys\/codec \w+\((?:value|payload)\) \[\]$/],
+  ['record layout helpers in the hot loops of the log', /^@dsys\/wal (?:bytesOnDisk|writeData|writeMark)\(/],
+  ['called for every frame and action of a simulation', /^@dsys\/sim (?:digestOf|named)\(/],
   ['a function has a name too', /^@dsys\/sim runOf\(system\) a function$/],
-  ['no judge may be null', /^@dsys\/sim reportOf\(judge\) null$/],
-  ['options that are left out have their defaults', /^@dsys\/sim \w+\((?:tolerated|show|countsFrom)\) {}$/],
-  ['a log without records is one', /^@dsys\/wal \w+\.\w+\((?:records|carry)\) \[\]$/],
-  ['a harness may be able to do nothing', /^@dsys\/wal\/testing storageCases\(able\) {}$/],
+  ['the checker may be null', /^@dsys\/sim reportOf\(judge\) null$/],
+  [
+    'options that are left out have their defaults',
+    /^@dsys\/sim \w+\((?:tolerated|show|countsFrom|minimumActivity)\) {}$/,
+  ],
+  ['an empty log is valid', /^@dsys\/wal \w+\.\w+\((?:records|carry)\) \[\]$/],
+  ['a harness may have no capabilities', /^@dsys\/wal\/testing storageCases\(able\) {}$/],
   ['text is a list of characters', /^@dsys\/codec writeList\(items\) "x"$/],
 ];
 

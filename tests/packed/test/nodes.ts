@@ -1,6 +1,6 @@
 /**
- * The parts of nodes, for the calls that take them. Nothing here opens a socket: transports and disks are in memory,
- * and the client's line leads nowhere.
+ * Node dependencies for the calls under test. No socket is opened: transports and disks are in memory, and the client
+ * transport is a stub.
  */
 import type * as Clients from '@dsys/core/clients';
 import type * as Driver from '@dsys/core/driver';
@@ -20,27 +20,30 @@ const keys = [1, 2, 3, 4].map((fill) => SigningKey.from(new Uint8Array(32).fill(
 const replicas = keys.map(({ publicKey }, i) => ({ id: `n${i + 1}`, publicKey: `${publicKey}` }));
 const ledger = { name: 'ledger', replicas };
 
-/** Calls that check nothing, and why. */
+/** Calls that do not validate their arguments, with reasons. */
 const UNCHECKED: readonly (readonly [calls: RegExp, reason: string])[] = [
   [/core (?:below|nextUint32|pick|shuffle|split|unit)$/, 'A simulated run draws millions of numbers.'],
   [/^@dsys\/(?:core|raft)\S* (?:encode\w+|decodeCommand)$/, 'Every message and every entry passes through these.'],
   [/^@dsys\/core\/snapshots /, 'Cores call these with fields of their own state, and each chunk passes through them.'],
   [/ EtcdTrace\.\w+$/, 'The trace sees every step of a simulated run.'],
   [/ check(?:edLimits|NodeId)$/, 'These are the checks that transports share.'],
-  [/ (?:Driver|LogNode|QuorumNode)\.close$/, 'A node closes, whatever an event hands to its listener.'],
+  [/ (?:Driver|LogNode|QuorumNode)\.close$/, 'A node must close even if `close` is used as an event listener.'],
 ];
 export const isUnchecked = (name: string): boolean => UNCHECKED.some(([calls]) => calls.test(name));
 
-/** Values of another type that give the right answer, and why. */
+/** Values of another type that still give a correct result, with reasons. */
 const RIGHT: readonly (readonly [what: RegExp, reason: string])[] = [
   [
     /^@dsys\/(?:core|transport|raft)\b.*: 7 as (?:options|limits)\b/,
-    '`commands.map(node.propose, node)` hands on each index.',
+    '`commands.map(node.propose, node)` passes each index.',
   ],
   [/ClientSession\.command: \[\]/, 'An array of bytes is as good as a Uint8Array.'],
   [/ jsonReply: (?:\{\}|\[\]) as value/, 'Any object can be JSON.'],
-  [/ intercept: {} as by\b/, 'Nothing need be between.'],
-  [/ (?:isOwnMachine|toldAddress): /, 'Another value than text leads to no machine, and is handed back.'],
+  [/ intercept: {} as by\b/, 'All hooks are optional.'],
+  [
+    / (?:isLocalAddress|advertisedAddress|isOwnMachine|toldAddress): /,
+    'A non-string is not a local address, and is returned unchanged.',
+  ],
 ];
 export const isRight = (what: string): boolean => RIGHT.some(([those]) => those.test(what));
 
@@ -53,7 +56,7 @@ export const stateMachine = {
 const transport = (): Transport.Transport => memoryNetwork().join('n1');
 const line: Clients.Line = { isAuthenticated: false, ask: async () => ({ type: 'unsent', reason: 'no node' }) };
 
-/** Good values, by the type of the parameter. */
+/** Valid values, by parameter type. */
 export const PARTS: readonly (readonly [type: RegExp, value: unknown])[] = [
   [/^NodeId$/, 'n1'],
   [/^Transport$/, { maxFrameBytes: 1 << 20, receive: () => () => undefined }],
@@ -75,10 +78,10 @@ export const PARTS: readonly (readonly [type: RegExp, value: unknown])[] = [
     /^Omit<Request|^Request$/,
     { client: 'c', timestamp: 1, operation: new Uint8Array(), signature: new Uint8Array(64) },
   ],
-  [/^Pick<Survived/, { records: [], snapshot: { name: 's', index: 1 } }],
+  [/^Pick<(?:RecoveryResult|Survived)/, { records: [], snapshot: { name: 's', index: 1 } }],
 ];
 
-/** One node for all calls: it leads, so that it says what is wrong. */
+/** One shared node. It is the leader, so it validates arguments. */
 let started: Promise<RaftNode> | undefined;
 async function leader(): Promise<RaftNode> {
   const members = [{ id: 'n1' }];
@@ -101,7 +104,10 @@ const storeOfOne = (): Quorum.QuorumNodeOptions => ({
   storage: openMemory(),
 });
 
-/** As `INSTANCES`. `Executor`, `RaftCore`, `RaftLog`, `FrameQueue` and `Ledger` have none: only other packages call them. */
+/**
+ * Like `INSTANCES`. `Executor`, `RaftCore`, `RaftLog`, `FrameQueue` and `TransportStats` are omitted, because only
+ * other packages call them.
+ */
 export const NODES: Readonly<Record<string, (exports: never) => unknown>> = {
   Client: ({ openClient }: typeof Clients) => openClient({ nodes: { n1: '' }, line, tryMs: 1 }),
   ClientSession: ({ ClientSession }: typeof Sessions) => new ClientSession(1),

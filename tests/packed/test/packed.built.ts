@@ -1,6 +1,6 @@
 /**
- * Every published package, as npm would get it, in an empty project of its own. A package joins by being there: its
- * entry points come from its manifest, and what it should do from its README, whose programs are run as a reader would.
+ * Installs each published package from its tarball into an empty project. Packages are discovered automatically: entry
+ * points come from the manifest, and test programs from the README.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,12 +43,12 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('there are packages to try', () => {
+test('published packages are found', () => {
   expect(members.length).toBeGreaterThan(0);
 });
 
-test('a newer Node is here to try them on', (context) => {
-  // Also without it every package is tried, on the Node that runs this; with DSYS_DEMAND=1 it has to be here.
+test('a newer Node.js version is available', (context) => {
+  // Without one, packages are still tested on the current version. DSYS_DEMAND=1 requires it.
   if (NEWER.length === 0 && process.env['DSYS_DEMAND'] !== '1')
     context.skip('tests/machine-kit/src/nodes.ts says how to get one');
   expect(NEWER).not.toEqual([]);
@@ -75,7 +75,7 @@ for (const member of members) {
       exportsBy(node, 'import.mjs', importAll(specifiers)) as Promise<Record<string, Record<string, string>>>;
 
     for (const node of [HERE, ...NEWER]) {
-      test(`is imported and required alike (${node.name})`, async () => {
+      test(`has the same exports through import and require (${node.name})`, async () => {
         const imported = await importedBy(node);
         expect(Object.keys(imported)).toEqual(specifiers);
         for (const [specifier, names] of Object.entries(imported)) {
@@ -86,7 +86,7 @@ for (const member of members) {
       });
 
       for (const program of programs) {
-        more(`does what its README shows, line ${program.line} (${node.name})`, async () => {
+        more(`runs the README program at line ${program.line} (${node.name})`, async () => {
           const file = `readme-${program.line}.${program.language === 'cjs' ? 'cjs' : 'mjs'}`;
           writeFileSync(join(project.folder, file), await withoutTypes(program));
           const ended = await project.run(node.path, file);
@@ -95,7 +95,7 @@ for (const member of members) {
       }
 
       for (const [command, path] of Object.entries(commands(member))) {
-        test(`has a command ${command} that explains itself (${node.name})`, async () => {
+        test(`has a command ${command} that prints help (${node.name})`, async () => {
           const ended = await project.run(node.path, join('node_modules', name, path), '--help');
           expect(ended.status, ended.output).toBe(0);
           expect(ended.stdout).toContain(command);
@@ -105,7 +105,7 @@ for (const member of members) {
 
     const forBrowsers = member.kind === 'library' ? specifiers.filter((specifier) => !isForNode(specifier)) : [];
     if (forBrowsers.length === 0) return;
-    test('is bundled for a browser, each entry point alone, and runs without anything of Node’s', async () => {
+    test('each entry point can be bundled for a browser and runs without Node.js APIs', async () => {
       const entryPoints = forBrowsers.map((specifier, i) => {
         const entry = join(project.folder, `browser-${i}.mjs`);
         writeFileSync(entry, bundleEntry(specifier));
@@ -139,7 +139,7 @@ if (isMore) {
   simInVitest(() => projects['sim-quick-start']!);
 }
 
-/** Of Raft the README shows a program that is started several times, in a shell. */
+/** Raft's README starts one program several times from a shell. */
 function raftQuickStart(): void {
   describeWith([CURL], 'the quick start of @dsys/raft', () => {
     let shell: Shell;

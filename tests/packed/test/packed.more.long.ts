@@ -1,2 +1,2 @@
-/** What `npm test` has no time for. */
+/** Runs the extended tests that `npm test` omits. */
 import './packed.built.js';

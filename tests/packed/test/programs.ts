@@ -1,6 +1,6 @@
 /** The small programs that a project runs, as text; each prints one line of JSON. */
 
-/** What every entry point exports, by `import`. An export that is `undefined` was never filled in. */
+/** Lists every entry point's exports through `import`. An `undefined` export was never initialized. */
 export function importAll(specifiers: readonly string[]): string {
   return `const found = {};
 for (const name of ${JSON.stringify(specifiers)}) found[name] = touch(await import(name));
@@ -35,8 +35,8 @@ export function bundleEntry(specifier: string): string {
 }
 
 /**
- * Runs bundles, one after the other, in a realm that has what browsers have and lacks what only Node has. (A fresh vm context would have
- * arrays of its own, which is another difference than the one we are after.)
+ * Runs bundles in sequence with browser globals and without Node.js-only ones. A fresh vm context is unsuitable,
+ * because it would have its own array constructors.
  */
 export const BROWSER = `import { readFileSync } from 'node:fs';
 const codes = process.argv.slice(2).map((path) => readFileSync(path, 'utf8'));

@@ -29,7 +29,7 @@ export function simInVitest(projectOf: () => Project): void {
       write('counter.test.ts', suite!);
     });
 
-    more('the suite of the README finds the fault, and prints a test that vitest runs', async () => {
+    more("the README's suite finds the bug and prints a runnable vitest test", async () => {
       const { status, output } = await vitest('counter.test.ts');
       expect(status, output).toBe(1);
       const [, seed] = /Seed (\d+): no count is answered twice/.exec(output) ?? [];
@@ -45,7 +45,7 @@ export function simInVitest(projectOf: () => Project): void {
       expect(kept.output).toMatch(/expected '1 after 1' to be undefined/);
     });
 
-    more('the suite passes once the fault is mended: an answer waits for its own write', async () => {
+    more('the suite passes once each response waits for its own write', async () => {
       const mended = replaced(readFileSync(join(projectOf().folder, 'counter.ts'), 'utf8'), [
         [
           '  private writes = 0;',

@@ -1,6 +1,6 @@
 /**
- * The doors of a node in plain JavaScript: each option is given values of other types, one at a time. The door opens or refuses
- * by an error with a `code`. Listeners keep to the loopback address, and no door has a peer to dial.
+ * Passes values of the wrong type to each constructor option, one at a time. The constructor must succeed or throw an
+ * error with a `code`. Listeners bind only to loopback, and no peers are configured.
  */
 import { type DoorOptions, doorOf, listenForClients, openClient } from '@dsys/core/clients';
 import { RaftNode } from '@dsys/raft/driver';
@@ -61,7 +61,7 @@ const DOORS: Readonly<Record<string, readonly [open: (options: never) => unknown
   ],
 };
 
-/** What came of it: `open`, a code, or an error without one. */
+/** Returns `open`, an error code, or an error without a code. */
 async function openWith(open: (options: never) => unknown, options: Options): Promise<string> {
   try {
     const opened = (await open(options as never)) as { close?(): unknown };
@@ -73,14 +73,14 @@ async function openWith(open: (options: never) => unknown, options: Options): Pr
 }
 
 test.each(Object.entries(DOORS))(
-  '%s opens, or names the option that is of another type',
+  '%s succeeds or names the option that has the wrong type',
   async (_name, [open, good]) => {
     expect(await openWith(open, good())).toBe('open');
     for (const option of Object.keys(good()))
       for (const value of VALUES) {
         const ended = await openWith(open, { ...good(), [option]: value });
         expect(`${option}: ${ended}`).toMatch(/: (?:open|[\w-]+)$/);
-        // Nobody would call it, or a call would fail much later.
+        // Otherwise it would never be called, or would fail much later.
         if (good()[option] === nothing && value !== null && typeof value !== 'function')
           expect(ended).toBe('bad-option');
       }

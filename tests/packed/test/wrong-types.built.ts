@@ -1,14 +1,13 @@
 /**
- * Plain JavaScript, where no compiler looks: each argument of each call is given values of other types. The call ends in
- * an error of ours, with its `code`, or the value was one that the parameter takes after all. What never ends is stopped by
- * the test's time.
+ * Passes values of the wrong type to every argument of every call, as untyped JavaScript can. The call must throw an
+ * error with a `code`, unless the parameter accepts the value. A call that hangs fails by timeout.
  */
 import { expect, test } from 'vitest';
 import { type Call, callsOf, type Parameter } from './calls.js';
 import { GOOD_IN_LIBRARIES, isTried } from './libraries.js';
 import { isRight, isUnchecked, PARTS } from './nodes.js';
 
-/** What the other arguments are: the first whose pattern fits the parameter's type. */
+/** Valid values for the other arguments. The first pattern that matches the parameter's type is used. */
 const GOOD: readonly (readonly [type: RegExp, value: unknown])[] = [
   ...PARTS,
   [/^(?:Key|RecordKey|RedisKey|string)\b/, 'user:42'],
@@ -20,7 +19,7 @@ const GOOD: readonly (readonly [type: RegExp, value: unknown])[] = [
   [/=>/, () => 0],
 ];
 
-/** Value → the types that take it. */
+/** Test values, and the types that accept each. */
 const OTHERS: readonly (readonly [name: string, value: unknown, takes: RegExp])[] = [
   ['null', null, /null/],
   ['true', true, /boolean/],
@@ -35,8 +34,8 @@ const OTHERS: readonly (readonly [name: string, value: unknown, takes: RegExp])[
 
 /** Types that a caller chooses, and calls that our packages make of each other. */
 const ANY = /^(?:any|unknown|never|[A-Z])$/;
-const INTERNAL = / (?:waits|settleKeys|withHashKernel|wasmExports|\w+\.(?:adopt|takeHashes))$/;
-/** A drop-in, which takes what the original takes. */
+const INTERNAL = / (?:deferKey|flushKeys|waits|settleKeys|withHashKernel|wasmExports|\w+\.(?:adopt|takeHashes))$/;
+/** A drop-in replacement, which accepts whatever the original does. */
 const DROP_IN = / npmHashring$/;
 
 function goodFor(type: string): unknown {
@@ -63,9 +62,9 @@ const describe = ({ name, type }: Parameter): string => `${name}: ${type}`.slice
 async function endOf(call: () => unknown): Promise<string | null> {
   try {
     const result = await call();
-    // A protocol says no by a value.
+    // Protocols report a rejection as a return value.
     if ((result as { outcome?: unknown } | undefined)?.outcome === 'refused') return null;
-    // A generator runs when it is asked.
+    // A generator only runs when iterated.
     if (typeof (result as Iterator<unknown> | undefined)?.next === 'function')
       await (result as Iterator<unknown>).next();
     return `gives ${typeof result}`;
@@ -92,7 +91,7 @@ test.each([
   'sim',
   'generals',
   'theorems',
-])('a value of another type is refused by every call of @dsys/%s', async (library) => {
+])('every call of @dsys/%s rejects a value of the wrong type', async (library) => {
   const isLeftOut = (name: string) => INTERNAL.test(name) || DROP_IN.test(name) || isUnchecked(name);
   const calls = (await callsOf(library)).filter(({ name }) => !isLeftOut(name));
   expect(calls.length).toBeGreaterThan(5);

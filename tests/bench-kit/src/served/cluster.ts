@@ -1,22 +1,22 @@
-/** The processes of a service, and a program that loads them: `lin-kv.ts` and `etcd.ts` are two of the kind. */
+/** A service's processes and its load generator. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 
-/** A command, and what it is given. */
+/** A program and its arguments. */
 export type Command = readonly [program: string, ...args: string[]];
 
-/** Requests a second, and how long they took, ms. */
+/** Requests per second, and latencies in ms. */
 export interface Pace {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
 }
 
-/** What a load program saw, and what it cost. */
+/** The load generator's results, and the CPU cost. */
 export interface Served extends Pace {
-  /** Processor time of all nodes for one request, µs; `null` where the system doesn't tell. */
+  /** CPU time of all nodes per request in µs, or `null` if unavailable. */
   readonly costUs: number | null;
 }
 
@@ -30,7 +30,7 @@ export class Cluster {
     this.load = load;
   }
 
-  /** So many callers, each with one request under way, for so long. Rejects when one of them is not answered. */
+  /** Runs a closed-loop load with one request in flight per caller. Rejects if a request fails. */
   async serve(what: 'put' | 'get', callers: number, seconds: number): Promise<Served> {
     const [program, ...args] = this.load(what, callers, seconds);
     const before = this.cpuUs();
@@ -55,7 +55,9 @@ export class Cluster {
   }
 }
 
-/** Of Linux: fields 14 and 15 of `stat`, in hundredths of a second. The name before them may have blanks. */
+/**
+ * Reads fields 14 and 15 of Linux's `stat`, in hundredths of a second. The preceding process name may contain spaces.
+ */
 function cpuUsOf(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ');
   return (Number(fields[11]) + Number(fields[12])) * 10_000;

@@ -5,7 +5,7 @@ const BYTES = 256;
 const RECORDS = 300;
 const sync = promisify(fdatasync);
 
-/** What the disk gives by itself: records written and synced one after the other, in a file that has its place already. Per second. */
+/** Measures the disk's sequential synced writes per second in a preallocated file. */
 export async function rawSyncs(file: string): Promise<number> {
   const handle = openSync(file, 'w');
   writeSync(handle, new Uint8Array(BYTES * RECORDS));

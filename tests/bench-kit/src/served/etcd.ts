@@ -1,6 +1,6 @@
 /**
- * etcd, by the packages of Debian: `apt-get install etcd-server golang-1.19-go golang-etcd-server-dev`. Its client for Go is
- * used, since the ones for Node are slower than the server.
+ * etcd from Debian's packages: `apt-get install etcd-server golang-1.19-go golang-etcd-server-dev`. The load generator
+ * uses the Go client, because the Node.js clients are slower than the server.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -14,7 +14,7 @@ const ETCD = '/usr/bin/etcd';
 const GO = '/usr/lib/go-1.19/bin/go';
 const SOURCES = '/usr/share/gocode/src/go.etcd.io/etcd/clientv3';
 
-/** Three nodes of etcd; none where it is not installed, which is said in a line. */
+/** Returns a three-node etcd service. If etcd is not installed, prints a notice and returns none. */
 export function etcd(): Service[] {
   const missing = [ETCD, GO, SOURCES].filter((path) => !existsSync(path));
   if (missing.length === 0) return [{ name: 'etcd', start }];
@@ -22,7 +22,7 @@ export function etcd(): Service[] {
   return [];
 }
 
-/** All is as it comes: each write is synced. */
+/** Uses the default settings, which sync every write. */
 async function start(folder: string): Promise<Cluster> {
   const loader = join(folder, 'etcd-load');
   execFileSync(GO, ['build', '-o', loader, '.'], {

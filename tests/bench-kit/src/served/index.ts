@@ -1,6 +1,5 @@
 /**
- * Services of three processes each, with disks that are synced, beside one another. They take turns within each round, under the same
- * load:
+ * Compares three-process services with fsync enabled. They are interleaved within each round and receive the same load:
  *
  *     await compareServed(bench, {
  *       title: 'three processes', loads: [{ what: 'put', clients: 64 }], rounds: 7, seconds: 2, baseline: 'etcd',
@@ -18,13 +17,13 @@ export { Cluster, type Command, type Pace, type Served } from './cluster.js';
 export { etcd } from './etcd.js';
 export { startLinKv } from './lin-kv.js';
 
-/** A service, which begins with its disks in an empty folder. */
+/** A service that starts with its data in an empty directory. */
 export interface Service {
   readonly name: string;
   readonly start: (folder: string) => Promise<Cluster>;
 }
 
-/** The requests of clients, which have one of 256 bytes under way each. */
+/** A closed-loop load. Each client has one 256-byte request in flight. */
 export interface Load {
   readonly what: 'put' | 'get';
   readonly clients: number;
@@ -35,16 +34,16 @@ export interface ServedComparison {
   readonly contenders: readonly Service[];
   readonly loads: readonly Load[];
   readonly rounds: number;
-  /** The time that each load has in a round. */
+  /** Duration of each load per round. */
   readonly seconds: number;
-  /** The contender beside which the others are shown, if it is there. */
+  /** The contender that ratios are relative to, if it is available. */
   readonly baseline: string;
 }
 
 /** Prints a table for each load. */
 export async function compareServed(bench: Bench, comparison: ServedComparison): Promise<void> {
   const { title, contenders, loads, rounds, seconds, baseline } = comparison;
-  // Beside the checkout, not in /tmp: that may be memory.
+  // Avoid /tmp, which may be in memory.
   const folder = await mkdtemp(join(process.cwd(), '.bench-'));
   const clusters: Cluster[] = [];
   const seen = loads.map(() => contenders.map((): Served[] => []));
@@ -94,7 +93,7 @@ function figuresOf(served: readonly Served[]): Record<string, unknown> {
   };
 }
 
-/** Ratios are taken within each round, since the machine has its moods. */
+/** Ratios are computed per round, because the machine's speed varies. */
 function ratiosOf(ours: readonly Served[], theirs: readonly Served[], baseline: string): Record<string, unknown> {
   const times = (pick: (round: Served) => number): string =>
     `${rounded(median(ours.map((round, i) => pick(round) / pick(theirs[i]!))))} x`;
