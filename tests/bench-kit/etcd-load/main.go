@@ -1,5 +1,5 @@
-// The same load as examples/lin-kv/load.ts, on etcd, by its own client for Go: so many callers, each with one request of 256
-// bytes under way, for so many seconds; then one line of JSON. `etcd.ts` builds and runs it.
+// The same load as examples/lin-kv/load.ts, using etcd's Go client. Each caller keeps one 256-byte request in flight
+// for the given number of seconds. Prints one line of JSON. `etcd.ts` builds and runs it.
 //
 //	etcd-load put|get CALLERS SECONDS ENDPOINT,...
 package main
@@ -19,7 +19,7 @@ import (
 	"go.etcd.io/etcd/clientv3"
 )
 
-// A connection carries so many callers well.
+// Number of callers that share a connection.
 const callersPerConnection = 16
 
 func main() {
@@ -56,7 +56,7 @@ func main() {
 	}))
 }
 
-// One caller until the end. How long each request took, in milliseconds.
+// Runs one caller until the deadline and returns its latencies in milliseconds.
 func call(client *clientv3.Client, what string, seed int64, end time.Time) (took []float64) {
 	random := rand.New(rand.NewSource(seed))
 	value := strings.Repeat("\x07", 256)
@@ -76,7 +76,7 @@ func call(client *clientv3.Client, what string, seed int64, end time.Time) (took
 	return took
 }
 
-// Whoever leads is asked, so that nothing is forwarded.
+// Use the leader, so that no request is forwarded.
 func leaderOf(endpoints []string) string {
 	client := connect(endpoints...)
 	defer client.Close()

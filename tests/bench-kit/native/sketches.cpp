@@ -1,5 +1,5 @@
 /**
- * What C++ does with the loops of our sketches: 1M distinct strings of 16 characters into a split-block Bloom filter
+ * C++ baselines for the sketches. Inserts 1M distinct strings of 16 characters into a split-block Bloom filter
  * (AVX2), a count-min sketch, a HyperLogLog. Hashes are libxxhash's XXH64 with seed 0, inlined.
  *
  *     g++ -std=c++17 -O3 -mavx2 sketches.cpp -o sketches
@@ -8,10 +8,10 @@
  *     ./sketches hll KEYS ROUNDS precision=14         a byte a register
  *     ./sketches hash KEYS ROUNDS                     nothing but the hash
  *
- * A line each for `strings` (std::string), `packed` (one array and offsets) and `words` (64-bit integers): name, keys a
- * second of processor time (median, slowest, fastest round), and a checksum, so that others can show that they do the same.
+ * Prints one line each for `strings` (std::string), `packed` (one array and offsets) and `words` (64-bit integers): name, keys per
+ * second of CPU time (median, slowest, fastest round), and a checksum, for comparison with other implementations.
  *
- * Characters are 'a' + x % 26 and words are two x, low first; x runs through xorshift32 from 12345, anew for each.
+ * Characters are 'a' + x % 26 and words are two x, low first; x runs through xorshift32 from 12345, restarted for each.
  */
 #define XXH_INLINE_ALL
 #include <xxhash.h>

@@ -48,7 +48,7 @@ const node = await QuorumNode[how]({ cluster: 'carts', nodes, id, transport, sto
 
 async function answer(asked: Asked | Wanted): Promise<object> {
   if ('nodes' in asked)
-    return node.changeNodes(Object.entries(asked.nodes).map(([peer, address]) => ({ id: peer, address })));
+    return node.changeMembers(Object.entries(asked.nodes).map(([peer, address]) => ({ id: peer, address })));
   const { key: name, copies, value, context } = asked;
   if (value === undefined) {
     const found = await node.get(name, { r: copies });

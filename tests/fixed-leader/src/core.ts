@@ -78,7 +78,7 @@ export class FixedLeaderCore implements CoreOf<FixedLeaderWords> {
         break;
       case 'snapshotted':
         if (snapshots.snapshotTaken(s, input, out) === 'taken')
-          logOf(s).trimTo(snapshots.keptBehind(logOf(s), s.snapshot!, s.followers.values(), SIZES));
+          logOf(s).trimTo(snapshots.retentionIndex(logOf(s), s.snapshot!, s.followers.values(), SIZES));
         break;
       case 'snapshotRead': {
         const sent = snapshots.chunkRead(s, s.followers, input, now);
@@ -199,7 +199,7 @@ function hearFollower(s: State, from: NodeId, message: Message, now: number, out
   follower.isAsked = false;
   follower.matchIndex = index; // This can decrease if the follower rejoined or the message was delayed.
   if (index >= (follower.sending?.point.index ?? 0)) follower.sending = null;
-  snapshots.goOnSending(s, follower, { index: snapshotIndex, term: TERM, offset }, SIZES, now, out);
+  snapshots.continueSending(s, follower, { index: snapshotIndex, term: TERM, offset }, SIZES, now, out);
 }
 
 function hearLeader(s: State, message: Message, out: Outputs): void {
@@ -211,7 +211,7 @@ function hearLeader(s: State, message: Message, out: Outputs): void {
   } else if (message.type === 'chunk' && message.snapshot.index > lastIndex(s)) {
     const { snapshot, offset, bytes } = message;
     const chunk = { ...message, term: TERM, isLast: offset + bytes.length === snapshot.bytes };
-    if (snapshots.takeChunk(s, chunk, { name: () => nameOf(s, 'received', snapshot.index) }, out) === null) return;
+    if (snapshots.receiveChunk(s, chunk, { name: () => nameOf(s, 'received', snapshot.index) }, out) === null) return;
   }
   if (s.inFlight.length === 0) sayStored(s, out); // Otherwise `persisted` does.
 }
@@ -243,7 +243,7 @@ function takeSnapshot(s: State, out: Outputs): void {
 /** Installs a complete snapshot from the leader. The log continues after it, and `goOn` records it on disk. */
 function cover(s: State, snapshot: Snapshot, out: Outputs): void {
   if (snapshot.index <= lastIndex(s)) return void out.push({ type: 'removeSnapshot', name: snapshot.name });
-  snapshots.coverLog(s, logOf(s), snapshot);
+  snapshots.compactLog(s, logOf(s), snapshot);
   s.decidedIndex = Math.max(s.decidedIndex, snapshot.index);
 }
 

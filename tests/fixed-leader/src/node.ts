@@ -1,5 +1,5 @@
 /** A fixed-leader node: the common `LogNode` API plus admin routes. */
-import { type Beginning, beginLog, LogNode, type LogNodeOptions } from '@dsys/core/driver';
+import { type StartOptions, startLogDriver, LogNode, type LogNodeOptions } from '@dsys/core/driver';
 import { jsonReply, probes, type Routes } from '@dsys/core/operator';
 import { type FixedLeaderCore, fixedLeader } from './core.js';
 import type { FixedLeaderOptions, FixedLeaderWords } from './types.js';
@@ -7,12 +7,18 @@ import type { FixedLeaderOptions, FixedLeaderWords } from './types.js';
 export class FixedLeaderNode extends LogNode<FixedLeaderWords> {
   /** `bootstrap` for each node of a new log, `restart` for one that has run, `join` for a follower that has lost its disk. */
   static async start(
-    how: Beginning<FixedLeaderWords>['how'],
+    how: StartOptions<FixedLeaderWords>['how'],
     options: FixedLeaderOptions & LogNodeOptions<FixedLeaderWords>,
   ): Promise<FixedLeaderNode> {
     if (how === 'join' && options.id === options.leader) throw new Error('Without its leader’s disk a log is over.');
-    const hasBegun = (core: unknown) => (core as FixedLeaderCore).state.durable.baseIndex >= 0;
-    const driver = await beginLog(options, { how, face: 'FixedLeaderNode', protocol: fixedLeader, options, hasBegun });
+    const isInitialized = (core: unknown) => (core as FixedLeaderCore).state.durable.baseIndex >= 0;
+    const driver = await startLogDriver(options, {
+      how,
+      className: 'FixedLeaderNode',
+      protocol: fixedLeader,
+      options,
+      isInitialized,
+    });
     return new FixedLeaderNode({ driver, stateMachine: options.stateMachine, events: [] });
   }
 

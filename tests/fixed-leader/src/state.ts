@@ -3,7 +3,7 @@
  */
 import { outOfRange } from '@dsys/codec';
 import { type Identity, isSameIdentity, type Recovery, type Ref, WrongDisk } from '@dsys/core';
-import type { Fed, Keeper, Receiver, Sender } from '@dsys/core/snapshots';
+import type { PeerProgress, SnapshotState, Receiver, Sender } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
 import { decodeRecord } from './bytes.js';
@@ -12,7 +12,7 @@ import type { FixedLeaderOptions, LogEntry, LogRecord, Snapshot } from './types.
 export type State = ReturnType<typeof begin>;
 
 /** While `isAsked` is set, the next message waits for a response or a heartbeat. */
-export type Follower = Fed<Snapshot> & { matchIndex: number; isAsked: boolean };
+export type Follower = PeerProgress<Snapshot> & { matchIndex: number; isAsked: boolean };
 
 /**
  * The last index on disk, and the snapshot index in the last `base` record: 0 for none, −1 for an uninitialized disk.
@@ -67,7 +67,7 @@ export function begin(options: FixedLeaderOptions, recovery: Recovery, records: 
     followers,
     snapshot: snapshot as Snapshot | null,
     outdated: recovery.snapshots.filter((name) => name !== snapshot?.name),
-    taking: null as Keeper<Snapshot>['taking'],
+    taking: null as SnapshotState<Snapshot>['taking'],
     receiving: null as Receiver<Snapshot>['receiving'],
     chunkReads: [] as Sender['chunkReads'],
     snapshotNumber: 0,

@@ -4,7 +4,7 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type Entry } from '@dsys/core';
 import { decodeResult, encodeCommand, type SessionMachine, sessionMachine } from '@dsys/core/sessions';
-import { coreBehind } from '@dsys/core/testing';
+import { unwrapCore } from '@dsys/core/testing';
 import type { HistoryEvent, Judgement, Machine, Monitor, System, World } from '@dsys/sim';
 import type { FixedLeaderCore } from '../src/core.js';
 import { fixedLeader } from '../src/core.js';
@@ -115,7 +115,7 @@ export const system: System<FixedLeaderWords, Op> = {
       return said.outcome === 'applied' ? { type: 'ok', value: said.result.join() } : { type: 'fail' };
     },
   },
-  atPeace(world) {
+  checkAfterRecovery(world) {
     const applied = statesOf(world).map(({ appliedIndex }) => appliedIndex);
     const behind = Math.max(...applied) - Math.min(...applied);
     return behind < 100 ? null : `a node is ${behind} entries behind`;
@@ -124,7 +124,7 @@ export const system: System<FixedLeaderWords, Op> = {
 
 export const statesOf = (world: World<FixedLeaderWords, Op>): FixedLeaderCore['state'][] =>
   [...world.nodes.values()].flatMap(({ executor }) =>
-    executor ? [(coreBehind(executor.core) as FixedLeaderCore).state] : [],
+    executor ? [(unwrapCore(executor.core) as FixedLeaderCore).state] : [],
   );
 
 export const judge = (history: readonly HistoryEvent[]): Judgement =>

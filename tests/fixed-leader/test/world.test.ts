@@ -10,7 +10,7 @@ import type { FixedLeaderWords } from '../src/types.js';
 import { judge, system } from './system.js';
 
 test('all invariants hold in simulations with faults', () => {
-  const size = { operations: 150, maxUs: 20_000_000, tailUs: 2_000_000 };
+  const size = { operations: 150, maxUs: 20_000_000, recoveryUs: 2_000_000 };
   const { failure, totals } = simulateSeeds(system, { seeds: 4, ...size, judge });
   expect(failure).toBeNull();
   expect(totals.acknowledged).toBeGreaterThan(1000);

@@ -1,12 +1,12 @@
-/* Preloaded into a child: what becomes of its writes is told by a file that the parent writes to.
+/* Preloaded into a child process to inject disk faults. The parent selects the fault through a control file.
  *
  *     eio        durable writes and syncs fail
- *     hang       they wait, until the file says something else
+ *     hang       they block until the control file changes
  *     slow 50    they take 50 ms longer
  *     full       no file grows
  *
- * Anything else lets them pass. Durable writes and fdatasync that met "eio" or "hang" are counted in a second file; fsync is
- * not: logs use it for files that they prepare. */
+ * Any other value disables faults. Durable writes and fdatasync calls that hit "eio" or "hang" are counted in a second file.
+ * fsync is not counted, because logs use it for preallocated files. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -37,7 +37,7 @@ static void count(void) {
   close(log);
 }
 
-/* What a durable write or a sync meets first: 0, or the error that it gives. */
+/* Applies the current fault to a durable write or sync. Returns 0 or an error number. */
 static int before(int is_counted) {
   int ms = 0;
   if (is_mode("slow", &ms)) usleep(ms * 1000);
