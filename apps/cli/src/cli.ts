@@ -19,10 +19,10 @@ async function run(): Promise<void> {
     interrupt.abort();
   };
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
-  // `main` handles errors of the streams while it runs. Later ones, when a reader has gone, are ignored.
+  // `main` handles stream errors while it runs. Later errors, such as a closed pipe, are ignored.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const io: Io = {
-    // The stream is made only when it is used, since an unread stdin would keep the process alive.
+    // The stream is created lazily, because an unread stdin would keep the process alive.
     get stdin() {
       return process.stdin;
     },
@@ -43,8 +43,8 @@ const SIGTERM = 143;
  * Whether stdin is a shell's pipe or a redirected file. It is false for a terminal, for /dev/null, and for a socket,
  * which a parent process may have left open for ever. In those cases only `--keys -` reads stdin.
  *
- * The call asks for `bigint`, since Node 20 keeps other results in one shared buffer. There the result for a pipe
- * misleads the next `realpathSync`, and with it the loading of modules.
+ * The call uses `bigint` because Node 20 keeps other stat results in one shared buffer, where the result for a pipe
+ * confuses the next `realpathSync` and breaks module loading.
  */
 function stdinIsPiped(): boolean {
   try {

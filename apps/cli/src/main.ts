@@ -37,7 +37,7 @@ function withCurrentFamilyName(argv: readonly string[]): readonly string[] {
 async function programFor(argv: readonly string[], context: Context, outcome: Outcome): Promise<Command> {
   const { stdout, stderr } = context.io;
   const program = new Command('dsys')
-    .description('Tools for distributed systems, from the shell. Each family belongs to one @dsys package.')
+    .description('Command-line tools for distributed systems. Each command family belongs to one @dsys package.')
     .version(version(), '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
     .helpCommand('help [command]', 'print the help of a family: dsys help ring')
@@ -68,11 +68,11 @@ async function programFor(argv: readonly string[], context: Context, outcome: Ou
   return program;
 }
 
-const ONE_WORD = 'A list is one word: a,b,c.';
+const ONE_WORD = 'Write a list without spaces: a,b,c.';
 
 const FOOTER = `
-Every command has --help with examples, and --json. Exit codes: 0 done, 1 done with a finding, 2 wrong call,
-3 wrong input, 130 interrupted. Output goes to stdout, everything else to stderr; NO_COLOR is respected.
+Every command has --help with examples, and --json. Exit codes: 0 success, 1 a check failed, 2 usage error,
+3 invalid input, 130 interrupted. Output goes to stdout, everything else to stderr; NO_COLOR is respected.
 `;
 
 function version(): string {
@@ -80,7 +80,7 @@ function version(): string {
   return (JSON.parse(manifest) as { version: string }).version;
 }
 
-/** Resolves when the system has taken all output, so that the caller may exit. */
+/** Resolves when all output has been flushed, so that the caller can exit. */
 async function flushed({ io, signal }: Context): Promise<void> {
   for (const stream of [io.stdout, io.stderr]) {
     if (stream.writableLength === 0 || signal.aborted) continue;
@@ -105,7 +105,7 @@ function exitCodeOf(error: unknown, context: Context): number {
     if (context.outputError !== undefined) {
       context.complain({
         message: `the output can't be written: ${context.outputError.message}`,
-        hint: 'Make room, or write elsewhere.',
+        hint: 'Free up disk space, or write to another location.',
       });
       return EXIT.badInput;
     }
@@ -115,14 +115,14 @@ function exitCodeOf(error: unknown, context: Context): number {
   const { stack, message } = error instanceof Error ? error : new Error(String(error));
   context.complain({
     message: `this is a bug in dsys: ${stack ?? message}`,
-    hint: 'Please report it with the call: https://github.com/dsys/dsys/issues',
+    hint: 'Please report it, with the command line: https://github.com/dsys/dsys/issues',
   });
   return EXIT.bug;
 }
 
 /**
- * Whether one of our packages refused a value, such as two rings that hash keys differently. It compares code and name,
- * since two installed copies break `instanceof`.
+ * Whether a @dsys package rejected a value, such as two rings that hash keys differently. Compares `code` and `name`,
+ * because `instanceof` fails when two copies of a package are installed.
  */
 function isRefusal(error: unknown): error is Error {
   return (

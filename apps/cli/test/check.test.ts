@@ -27,7 +27,7 @@ const stale = lines(
 );
 
 describe('dsys check', () => {
-  test('says that a history is linearizable', async () => {
+  test('reports a linearizable history', async () => {
     const { code, out } = await dsys(['check', file('honest.ndjson', honest)]);
     expect(code).toBe(0);
     expect(out).toMatch(/honest\.ndjson: linearizable, 2 operations on 1 key\n$/);
@@ -46,7 +46,7 @@ describe('dsys check', () => {
 `);
   });
 
-  test('says the verdict first, then looks for an explanation, in so many steps', async () => {
+  test('prints the verdict first, then minimizes the counterexample within the step limit', async () => {
     const explaining = vi.spyOn(LinearizabilitySearch.prototype, 'explain');
     const written: unknown[] = [];
     const stdout = new Writable({
@@ -63,7 +63,7 @@ describe('dsys check', () => {
     ]);
   });
 
-  test('explains nothing where nobody wants it', async () => {
+  test('skips minimization when it is not needed', async () => {
     const { code, out } = await dsys(['check', '--explain-steps', '0', '-'], { stdin: stale });
     expect([code, out]).toEqual([
       1,
@@ -71,7 +71,7 @@ describe('dsys check', () => {
     ]);
   });
 
-  test('draws the verdicts into a file that asks for nothing else', async () => {
+  test('--html writes a self-contained file', async () => {
     const out = file('verdict.html', '');
     const [good, bad] = [file('a.ndjson', honest), file('b<i>.ndjson', stale)];
     const { code, err } = await dsys(['check', '--html', out, good, bad]);
@@ -85,7 +85,7 @@ describe('dsys check', () => {
     expect(html).toContain('After “put 1” one copy of x is 1; that is not what “get → null” of process 2 got');
   });
 
-  test('of a long history draws the contradiction alone', async () => {
+  test('draws only the counterexample of a long history', async () => {
     const many = Array.from({ length: 400 }, (_, i) => [
       event(1, 'invoke', 'put', i, `k${i}`),
       event(1, 'ok', 'put', i, `k${i}`),
@@ -97,7 +97,7 @@ describe('dsys check', () => {
     expect(readFileSync(out, 'utf8').match(/class="line-bar/g)).toHaveLength(2);
   });
 
-  test('tells a program the same', async () => {
+  test('--json reports the same verdict', async () => {
     const { code, out } = await dsys(['check', '--json', '-'], { stdin: stale });
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({
@@ -117,7 +117,7 @@ describe('dsys check', () => {
     });
   });
 
-  test('ends with the worst of all files', async () => {
+  test('exits with the highest code of all files', async () => {
     const [good, bad] = [file('good.ndjson', honest), file('bad.ndjson', stale)];
     expect((await dsys(['check', good, bad, good])).code).toBe(1);
     const again = [event(1, 'invoke', 'put', 1, 'x'), event(1, 'ok', 'put', 1, 'x')];
@@ -132,7 +132,7 @@ describe('dsys check', () => {
 
   test.each([
     ['no JSON', 'nonsense\n', /stdin: line 1: not JSON/],
-    ['a history that was never written', '\n', /stdin: there is no event in it/],
+    ['a history that was never written', '\n', /stdin: the file contains no events/],
     [
       'an answer before its call',
       lines(event(1, 'ok', 'get', 1)),
@@ -146,22 +146,22 @@ describe('dsys check', () => {
     [
       'what the model does not have',
       lines(event(1, 'invoke', 'push', 1), event(1, 'ok', 'push')),
-      /stdin: model "kv" .* Is --model the right one/s,
+      /stdin: model "kv" .* Check --model/s,
     ],
-  ])('%s is bad input, with its place', async (_what, text, message) => {
+  ])('rejects %s with its location', async (_what, text, message) => {
     const { code, err } = await dsys(['check', '-'], { stdin: text });
     expect(code).toBe(3);
     expect(err).toMatch(message);
   });
 
-  test('a terminal obeys no name of a process', async () => {
+  test('escapes control characters in process names', async () => {
     const stdin = stale.replaceAll('"process":2', '"process":"\\u001b[2J"');
     const { code, out } = await dsys('check -', { stdin });
     expect(code).toBe(1);
     expect(out).toContain('process \\u{1b}[2J  get');
   });
 
-  test('knows the models by name, and no others', async () => {
+  test('rejects an unknown model', async () => {
     const history = lines(
       event(1, 'invoke', 'enqueue', 1),
       event(1, 'ok', 'enqueue'),
@@ -172,7 +172,7 @@ describe('dsys check', () => {
     expect((await dsys(['check', '--model', 'stack', '-'], { stdin: history })).code).toBe(2);
   });
 
-  test('Ctrl-C ends it', async () => {
+  test('stops on Ctrl-C', async () => {
     expect((await dsys(['check', '-'], { stdin: honest, signal: AbortSignal.abort() })).code).toBe(130);
   });
 

@@ -40,13 +40,13 @@ test('the file that npm links is executable and has a #! line', () => {
   expect(execFileSync(cli, ['--version'], { encoding: 'utf8' })).toMatch(/^\d+\.\d+\.\d+\n$/);
 });
 
-test('a shell pipe is read without being asked for', async () => {
+test('reads keys from a shell pipe by default', async () => {
   const { code, out, err } = await shell('seq 1 1000 | dsys ring ownership --nodes a,b,c --json');
   expect([code, err]).toEqual([0, '']);
   expect(JSON.parse(out).keys).toMatchObject({ source: 'stdin', count: 1_000 });
 });
 
-test('so is a redirected file, but neither /dev/null nor a socket that a parent left open', async () => {
+test('reads a redirected file by default, but not /dev/null or an inherited socket', async () => {
   writeFileSync(join(folder, 'keys.txt'), 'k1\nk2\n');
   expect(JSON.parse((await shell('dsys ring ownership --nodes a,b --json < keys.txt')).out).keys).toMatchObject({
     count: 2,
@@ -58,7 +58,7 @@ test('so is a redirected file, but neither /dev/null nor a socket that a parent 
   expect(JSON.parse(out).keys).toBeNull();
 });
 
-test('what a command substitution makes is a file of nodes or keys', async () => {
+test('accepts process substitution for nodes and keys', async () => {
   const { code, out } = await shell('dsys ring ownership --nodes <(printf "a\\nb 2\\n") --keys <(seq 1 50) --json');
   expect(code).toBe(0);
   expect(JSON.parse(out)).toMatchObject({ nodes: [{ id: 'a' }, { id: 'b', weight: 2 }], keys: { count: 50 } });
@@ -92,13 +92,13 @@ more('a million answers go through a pipe whole', async () => {
   expect(out).toMatch(/^1000000\t[abc]\n$/);
 });
 
-test('a reader that leaves early is no error, and the command does not go on for nobody', async () => {
+test('stops without an error when the output pipe is closed', async () => {
   const { code, out, err } = await shell('(yes || true) | dsys ring explain --nodes a,b --next 0 | head -2');
   expect([code, err]).toEqual([0, '']);
   expect(out).toMatch(/^y\t[ab]\ny\t[ab]\n$/);
 });
 
-test('a full disk is said and ends with 3', async () => {
+test('reports a full disk and exits with 3', async () => {
   const { code, err } = await shell('seq 1 100000 | dsys ring explain --nodes a,b > /dev/full');
   expect(code).toBe(3);
   expect(err).toContain("the output can't be written");
@@ -120,7 +120,7 @@ test.each([
   expect(err).toBe('dsys: the command was interrupted, and its output is not complete\n');
 });
 
-test('whoever forgets the keys is told after a moment what the command is waiting for', async () => {
+test('prints a note while waiting for keys on stdin', async () => {
   const child = dsys('ring', 'ownership', '--nodes', 'a,b', '--keys', '-');
   const end = ended(child);
   await once(child.stderr, 'data');

@@ -6,20 +6,20 @@ import { dsys, file } from './dsys.js';
 const servers = ['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:21211'];
 const nodes = servers.join(',');
 
-test('two clients that disagree, in full', async () => {
+test('prints the full report for two clients that disagree', async () => {
   const stdin = Array.from({ length: 1_000 }, (_, i) => `user:${i}`).join('\n');
   const { code, out, err } = await dsys(`ring compare --a libketama --b uhashring --nodes ${nodes}`, { stdin });
   expect([code, err]).toEqual([1, '']);
   await expect(out).toMatchFileSnapshot('golden/compare.txt');
 });
 
-test('two clients that agree end with 0', async () => {
+test('exits with 0 when two clients agree', async () => {
   const { code, out } = await dsys(`ring compare --a twemproxy:md5 --b libmemcached-weighted --nodes ${nodes}`);
   expect(code).toBe(0);
   expect(out).toContain('send none of all keys to different nodes (exact)');
 });
 
-test('--json is what the library finds', async () => {
+test('--json matches the library result', async () => {
   const { code, out } = await dsys(`ring compare --a libmemcached-weighted --b twemproxy --nodes ${nodes} --json`);
   expect(code).toBe(1);
   const found = compare(libmemcachedWeighted(), twemproxy(), servers);
@@ -33,7 +33,7 @@ test('--json is what the library finds', async () => {
   });
 });
 
-test('--b is our own ring when it is not named', async () => {
+test('--b defaults to the dsys dialect', async () => {
   const { out } = await dsys(`ring compare --a libmemcached-weighted --nodes ${nodes} --json`);
   expect(JSON.parse(out)).toMatchObject({
     b: 'dsys',
@@ -63,7 +63,7 @@ test('points are chosen where the dialect leaves the choice', async () => {
   expect(few.out).toContain('b  ring, dialect nginx-consistent, 480 points');
 });
 
-test('a name that is neither dialect nor strategy is answered with the nearest of both', async () => {
+test('suggests the closest dialect or strategy for an unknown name', async () => {
   const { code, err } = await dsys('ring compare --a maglv --nodes a,b');
   expect([code, err]).toEqual([
     2,
@@ -71,7 +71,7 @@ test('a name that is neither dialect nor strategy is answered with the nearest o
   ]);
 });
 
-test('what a strategy cannot hash is a wrong call, not a bug', async () => {
+test('a key that a strategy cannot hash is a usage error', async () => {
   const { code, err } = await dsys('ring compare --a kafka --b jump --nodes a,b --key-type integer', { stdin: '42\n' });
   expect(code).toBe(2);
   expect(err).toContain('key must be');

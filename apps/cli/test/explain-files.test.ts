@@ -12,7 +12,7 @@ const sketchOf = (precision: number): Uint8Array => {
   return sketch.toBytes();
 };
 
-test('a file that is unknown does not keep the others from being explained', async () => {
+test('continues after a file in an unknown format', async () => {
   const [first, last] = [file('p10.hll', sketchOf(10)), file('p14.hll', sketchOf(14))];
   const { code, out, err } = await dsys(['explain', '--json', first, file('keys.txt', 'user:1\n'), missing('x'), last]);
   expect(code).toBe(3);
@@ -22,17 +22,17 @@ test('a file that is unknown does not keep the others from being explained', asy
       .split('\n')
       .map((line) => JSON.parse(line).file),
   ).toEqual([first, last]);
-  expect(err).toMatch(/keys\.txt is no known sketch.*\n.*\n.*there is no file/);
+  expect(err).toMatch(/keys\.txt is not a known sketch format.*\n.*\n.*there is no file/);
 });
 
-test('what is said of joining two precisions is what dsys distinct does', async () => {
+test('the note on merging precisions matches dsys distinct', async () => {
   const [first, last] = [file('p10.hll', sketchOf(10)), file('p14.hll', sketchOf(14))];
   const { out } = await dsys(['explain', last]);
   expect(out.replace(/\s+/g, ' ')).toContain('the result has the lowest precision among them');
   expect(JSON.parse((await dsys(['distinct', '--json', last, first])).out)).toMatchObject({ precision: 10 });
 });
 
-test('the line end that redis-cli --raw puts behind a value is named, and the value is read', async () => {
+test('reads a value with the trailing newline from redis-cli --raw, and notes it', async () => {
   const sketch = RedisHyperLogLog.create();
   sketch.addMany(keys);
   const bytes = sketch.toBytes();
@@ -45,19 +45,19 @@ test('the line end that redis-cli --raw puts behind a value is named, and the va
   }
 });
 
-test('a damaged sketch gets advice that leads on, not back to the same command', async () => {
+test('the hint for a corrupted sketch does not suggest the same command', async () => {
   const { code, err } = await dsys(['explain', file('cut.hll', sketchOf(10).subarray(0, 50))]);
   expect(code).toBe(3);
   expect(err).not.toContain('dsys explain');
 });
 
-test('a sketch that gzip has packed is read', async () => {
+test('reads a gzipped sketch', async () => {
   const path = file('web.hll.gz', gzipSync(sketchOf(12)));
   expect((await dsys(['explain', path])).out).toContain('a HyperLogLog of @dsys/hll');
   expect((await dsys(['distinct', path])).code).toBe(0);
 });
 
-test('what can be no sketch is refused by its first bytes: a device has no end', async () => {
+test('rejects an endless non-sketch input by its first bytes', async () => {
   for (const call of ['explain -', 'distinct -']) {
     let served = 0;
     const endless = Readable.from(

@@ -74,7 +74,7 @@ test('the JSON of npm bloom-filters', async () => {
   );
 });
 
-test('a ring of any dialect, and what the ring commands then want to be told', async () => {
+test('a ring of any dialect, with the options that dsys ring needs for it', async () => {
   const ring = Ring.of(['a:1', 'b:1'], { dialect: twemproxy({ hash: 'md5', hashTag: '{}' }) });
   const found = await explained(file('proxy.bin', ring.toBytes()));
   expect(found['facts']).toMatchObject({ dialect: 'twemproxy(md5,tag={})', fingerprint: ring.fingerprint });
@@ -87,15 +87,15 @@ test('a ring of any dialect, and what the ring commands then want to be told', a
   });
 });
 
-test('other JSON is no sketch, whatever it says of its type', async () => {
+test('rejects other JSON regardless of its type field', async () => {
   for (const json of ['{"type":5}', '{"type":{"endsWith":1}}', '{"type":null}', '{"type":"module"}'])
     expect(await dsys('explain -', { stdin: json })).toMatchObject({
       code: 3,
-      err: expect.stringContaining('stdin is no known sketch'),
+      err: expect.stringContaining('stdin is not a known sketch format'),
     });
 });
 
-test('a terminal obeys no name of a column', async () => {
+test('escapes control characters in column names', async () => {
   const parquet = readFileSync(DUCKDB, 'latin1');
   const { code, out } = await dsys('explain -', {
     stdin: Buffer.from(parquet.replaceAll('\u0002bl', '\u0002\u001b['), 'latin1'),
@@ -153,7 +153,7 @@ test('everything that @dsys stores', async () => {
   }
 });
 
-test('for a person: a paragraph', async () => {
+test('prints a paragraph by default', async () => {
   const sketch = HyperLogLog.create({ precision: 10 });
   sketch.addMany(keys);
   const { out } = await dsys(['explain', file('visitors.hll', sketch.toBytes())]);
@@ -172,7 +172,7 @@ test('several files, and stdin', async () => {
 });
 
 test.each([
-  ['nothing', new Uint8Array(), /is no known sketch: the file is empty/],
+  ['nothing', new Uint8Array(), /is not a known sketch format: the file is empty/],
   ['a text', Buffer.from('hello world, how are you'), /the file begins 68 65 6c 6c 6f 20 77 6f/],
   ['one that is cut short', HyperLogLog.create().toBytes().slice(0, 20), /payload at byte 16/],
   ['one of a newer release', sealEnvelope({ kind: 'hll', version: 9 }, new Uint8Array(3)), /upgrade to read it/],

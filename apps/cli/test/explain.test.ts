@@ -18,7 +18,7 @@ test('with a node down, the owner is the first that is up', async () => {
   expect(JSON.parse(json.out)).toMatchObject({ owner: next, down: [owner] });
 });
 
-test('with every node down nobody owns the key', async () => {
+test('a key has no owner when all nodes are down', async () => {
   expect((await dsys('ring explain k --nodes a,b --down a,b')).out).toContain('owner     none');
   expect(JSON.parse((await dsys('ring explain k --nodes a,b --down a,b --json')).out)).toMatchObject({
     owner: null,
@@ -26,7 +26,7 @@ test('with every node down nobody owns the key', async () => {
   });
 });
 
-test('--json writes a line for each key, with what the ring says of it', async () => {
+test('--json writes one line per key', async () => {
   const ring = Ring.of(['a', 'b', 'c']);
   const { out } = await dsys('ring explain k1 k2 --nodes a,b,c --json');
   const lines = out
@@ -51,7 +51,7 @@ test('--json writes a line for each key, with what the ring says of it', async (
   );
 });
 
-test('keys from a pipe come out one a line, ready for cut and awk', async () => {
+test('prints one tab-separated line per piped key', async () => {
   const ring = Ring.of(['a', 'b', 'c']);
   const { out } = await dsys('ring explain --nodes a,b,c --next 1', { stdin: 'k1\nk2\r\n\nk3' });
   expect(out).toBe(['k1', 'k2', 'k3'].map((key) => `${[key, ...ring.owners(key, { n: 2 })].join('\t')}\n`).join(''));
@@ -63,7 +63,7 @@ test('for scripts, the name of a node is never cut short', async () => {
   expect(out).toBe(`k1\t${Ring.of([node(1), node(2)]).owner('k1')}\n`);
 });
 
-test('a key that is not UTF-8 keeps its bytes, and a terminal gets none of its escapes', async () => {
+test('preserves non-UTF-8 keys, and escapes them on a terminal', async () => {
   const bytes = Buffer.from([0x66, 0xff, 0x6f]);
   const { out } = await dsys('ring explain --nodes a,b --json', { stdin: bytes });
   expect(JSON.parse(out)).toMatchObject({ key: 'f\ufffdo', keyHex: '66ff6f', owner: Ring.of(['a', 'b']).owner(bytes) });
@@ -71,13 +71,13 @@ test('a key that is not UTF-8 keeps its bytes, and a terminal gets none of its e
   expect(escaped.out).toMatch(/^red\\u\{1b\}\[31m\t/);
 });
 
-test('strategies without a preference list name the owner and nobody else', async () => {
+test('strategies without a preference list print only the owner', async () => {
   const { out } = await dsys('ring explain k1 --nodes a,b,c --strategy jump');
   expect(out).toMatch(/^jump\n\nk1\n {2}owner {2}[abc]\n$/);
   expect((await dsys('ring explain k1 --nodes a,b,c --strategy jump --down a')).code).toBe(2);
 });
 
-test('a node that is not there is answered with the one that was meant', async () => {
+test('suggests the closest id for an unknown node', async () => {
   expect(await dsys('ring explain k --nodes cache-1,cache-2 --down cahce-2')).toEqual({
     code: 2,
     out: '',
@@ -85,7 +85,7 @@ test('a node that is not there is answered with the one that was meant', async (
   });
 });
 
-test('no key, or keys in two places, is a wrong call', async () => {
+test('no keys, or keys from two sources, is a usage error', async () => {
   expect((await dsys('ring explain --nodes a,b')).err).toContain('there is no key to explain');
   expect((await dsys('ring explain k --keys - --nodes a,b', { stdin: 'k' })).code).toBe(2);
 });

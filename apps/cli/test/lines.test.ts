@@ -13,7 +13,7 @@ async function linesOf(chunks: readonly Uint8Array[], reader = new LineReader('k
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 
-test('lines come out whole, wherever the stream is cut into chunks', async () => {
+test('lines are intact for any chunk boundaries', async () => {
   const line = fc.string({ unit: fc.constantFrom('a', 'b', 'é', '\t', ' ', '\0'), maxLength: 12 });
   await fc.assert(
     fc.asyncProperty(
@@ -42,23 +42,23 @@ test('a batch of lines is not disturbed by what is carried over from the same ch
   expect(Buffer.from(first[0]!).toString()).toBe('aaaaaa');
 });
 
-test('empty lines, and those of spaces and tabs alone, are counted and passed over', async () => {
+test('empty and whitespace-only lines are counted and skipped', async () => {
   const reader = new LineReader('keys.txt');
   expect(await linesOf([bytes('\na\n\r\n \t\nb\n')], reader)).toEqual(['a', 'b']);
   expect(reader).toMatchObject({ lineCount: 5, emptyCount: 3 });
 });
 
-test('a byte order mark at the beginning belongs to no line', async () => {
+test('strips a leading byte order mark', async () => {
   const marked = Buffer.from('\ufeffa\nb\n');
   for (let cut = 0; cut <= 4; cut++)
     expect(await linesOf([marked.subarray(0, cut), marked.subarray(cut)])).toEqual(['a', 'b']);
 });
 
-test('a byte order mark in the middle belongs to no line either: files were joined', async () => {
+test('strips a byte order mark between concatenated files', async () => {
   expect(await linesOf([Buffer.from('\ufeffa\n\ufeffb\n')])).toEqual(['a', 'b']);
 });
 
-test('a carriage return in the middle of a line is part of it, and is remarked on', async () => {
+test('keeps a carriage return inside a line, and warns', async () => {
   const reader = new LineReader('keys.txt');
   expect(await linesOf([bytes('x\na\rb\n')], reader)).toEqual(['x', 'a\rb']);
   expect(reader.remark).toBe('keys.txt:2: a carriage return within the line was taken as part of it');
@@ -82,11 +82,11 @@ test('lines that end in carriage returns alone are lines, wherever the stream is
   expect(reader.remark).toBeUndefined();
 });
 
-test('doubled carriage returns, and the ^Z with which DOS ends joined files, belong to no line', async () => {
+test('strips doubled carriage returns and a trailing DOS ^Z', async () => {
   expect(await linesOf([bytes('a\r\r\nb\r\n\x1a')])).toEqual(['a', 'b']);
 });
 
-test('the longest line is taken, also with CRLF and in pieces, and one byte more is refused with its number', async () => {
+test('accepts a line of the maximum length, and rejects a longer one with its line number', async () => {
   const longest = (): LineReader => new LineReader('keys.txt', 10);
   expect(await linesOf([bytes('0123456789\r\n0123456789')], longest())).toEqual(['0123456789', '0123456789']);
   expect(await linesOf([bytes('01234'), bytes('56789'), bytes('\r'), bytes('\n')], longest())).toEqual(['0123456789']);
@@ -95,7 +95,7 @@ test('the longest line is taken, also with CRLF and in pieces, and one byte more
   await expect(linesOf([bytes('a\n01234'), bytes('56789'), bytes('a')], longest())).rejects.toMatchObject(refused);
 });
 
-test('a line that never ends is refused when it is too long, not when memory is', async () => {
+test('rejects an endless line before memory runs out', async () => {
   let served = 0;
   async function* endless(): AsyncGenerator<Uint8Array> {
     for (;;) {

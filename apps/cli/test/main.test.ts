@@ -11,14 +11,14 @@ test('--version prints the version of the package', async () => {
   expect(await dsys('--version')).toEqual({ code: 0, out: `${version}\n`, err: '' });
 });
 
-test('--help lists every family and tells the exit codes', async () => {
+test('--help lists every family and the exit codes', async () => {
   const { code, out } = await dsys('--help');
   expect(code).toBe(0);
   for (const { name } of families) expect(out).toContain(`  ${name} `);
   expect(out).toContain('130 interrupted');
 });
 
-test('dsys alone, and a family alone, say what there is on stderr and end with 2', async () => {
+test('without a command, prints help on stderr and exits with 2', async () => {
   for (const call of ['', 'ring']) {
     const { code, out, err } = await dsys(call);
     expect([code, out]).toEqual([2, '']);
@@ -49,7 +49,7 @@ test.each(commands)(
   },
 );
 
-test('a word that is almost a command is answered with the command', async () => {
+test('suggests the closest command for a typo', async () => {
   expect(await dsys('ring explian')).toMatchObject({
     code: 2,
     out: '',
@@ -58,7 +58,7 @@ test('a word that is almost a command is answered with the command', async () =>
   expect((await dsys('rong plan')).err).toContain('(Did you mean ring?)');
 });
 
-test('a wrong option is refused with where to look', async () => {
+test('an unknown option points to --help', async () => {
   expect(await dsys('ring ownership --nodes a --colour')).toEqual({
     code: 2,
     out: '',
@@ -79,7 +79,7 @@ test('colours are for terminals, and NO_COLOR keeps them away', async () => {
   expect((await dsys(call, { env: { FORCE_COLOR: '1' } })).out).toContain(coloured);
 });
 
-test('a reader that has gone is no error: the command stops and ends with 0', async () => {
+test('exits with 0 when the output pipe is closed', async () => {
   let written = 0;
   const closed = new Writable({
     write(_chunk, _encoding, done) {
@@ -101,7 +101,7 @@ test('a reader that has gone is no error: the command stops and ends with 0', as
   expect(asked).toBeLessThan(100);
 });
 
-test('an output that cannot be written is said, and ends with 3', async () => {
+test('reports unwritable output and exits with 3', async () => {
   const full = new Writable({
     write(_chunk, _encoding, done) {
       done(Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' }));
@@ -117,7 +117,7 @@ test('an output that cannot be written is said, and ends with 3', async () => {
   expect(err).toContain("the output can't be written: ENOSPC");
 });
 
-test('Ctrl-C while keys are read ends with 130 and lets go of the input', async () => {
+test('Ctrl-C while reading keys exits with 130 and closes the input', async () => {
   const interrupt = new AbortController();
   let freed = false;
   const stdin = new Readable({
@@ -136,7 +136,7 @@ test('Ctrl-C while keys are read ends with 130 and lets go of the input', async 
   expect(freed).toBe(true);
 });
 
-test('what nobody foresaw is called a bug, with the place and where to report it', async () => {
+test('reports an unexpected error as a bug, with its stack and the issue tracker', async () => {
   const { code, err } = await dsys('ring ownership --nodes a,b', {
     stdin: 'key\n',
     isTTY: true,

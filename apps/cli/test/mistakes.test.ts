@@ -4,7 +4,7 @@ import { HyperLogLog } from '@dsys/hll';
 import { expect, test } from 'vitest';
 import { dsys, file, missing } from './dsys.js';
 
-test('a file of keys, histories or runs is never replaced by what comes out of it', async () => {
+test('output never overwrites an input file of keys, histories or runs', async () => {
   const event = (type: string): string =>
     `${JSON.stringify({ process: 1, type, f: 'put', value: 1, at: 0, node: 'a' })}\n`;
   const text = event('invoke') + event('ok');
@@ -23,7 +23,7 @@ test('a file of keys, histories or runs is never replaced by what comes out of i
   }
 });
 
-test('a sketch may be joined with lines and written back', async () => {
+test('a sketch can be merged with lines and written back', async () => {
   const path = file('all.hll', HyperLogLog.create().toBytes());
   expect((await dsys(['distinct', path, '--out', path], { stdin: 'a\nb\n' })).code).toBe(0);
   expect(HyperLogLog.fromBytes(readFileSync(path)).estimate()).toBe(2);
@@ -40,18 +40,18 @@ test('a history that is missing does not keep the others from being checked', as
   expect(err).toContain('there is no file');
 });
 
-test('keys that end in NULs, as find -print0 gives them, are remarked on', async () => {
+test('warns about NUL-terminated keys from find -print0', async () => {
   const { err } = await dsys('distinct', { stdin: 'a file\0another\0' });
   expect(err).toContain(
     "stdin:1: a NUL within the line was taken as part of it; do NULs end the keys (tr '\\0' '\\n')",
   );
 });
 
-test('a list with spaces behind its commas is told that it is one word', async () => {
-  expect((await dsys('ring ownership --nodes a, b, c')).err).toContain('A list is one word: a,b,c.');
+test('a list with spaces after its commas gets a hint', async () => {
+  expect((await dsys('ring ownership --nodes a, b, c')).err).toContain('Write a list without spaces: a,b,c.');
 });
 
-test('an option that is given twice says that the last one counts', async () => {
+test('warns about a repeated option', async () => {
   const [one, two] = [file('one.txt', 'a\nb\n'), file('two.txt', 'c\n')];
   const { code, out, err } = await dsys(['distinct', '--keys', one, '--keys', two]);
   expect([code, err]).toEqual([0, 'dsys: --keys is given more than once: the last one counts\n']);
@@ -59,13 +59,13 @@ test('an option that is given twice says that the last one counts', async () => 
   expect((await dsys('ring plan --nodes a,b --remove a --remove b --add c')).err).toBe('');
 });
 
-test('spaces round a weight on the command line are none of the id', async () => {
+test('spaces around a weight are not part of the id', async () => {
   expect((await dsys('ring ownership --json --nodes a,b=2')).out).toBe(
     (await dsys(['ring', 'ownership', '--json', '--nodes', 'a, b = 2'])).out,
   );
 });
 
-test('a history that is an array is met with the way to lines', async () => {
+test('a history given as an array gets a conversion hint', async () => {
   const { err } = await dsys('check -', { stdin: '[{"process":1,"type":"invoke","f":"get"},\n{}]' });
   expect(err).toContain("jq -c '.[]'");
 });
@@ -74,7 +74,7 @@ test('a ~ that no shell has replaced is explained', async () => {
   expect((await dsys('distinct --keys ~/keys.txt')).err).toMatch(/there is no file ~\/keys\.txt\n {6}A shell replaces/);
 });
 
-test('a sketch whose bytes a program has saved as text is said to be spoilt', async () => {
+test('detects a sketch that was saved as text', async () => {
   const bytes = Buffer.from(HyperLogLog.create().toBytes());
   const utf16 = Buffer.from(`\ufeff${bytes.toString('latin1')}`, 'utf16le');
   for (const spoilt of [utf16, Buffer.from(bytes.toString('utf8'))])
@@ -83,7 +83,7 @@ test('a sketch whose bytes a program has saved as text is said to be spoilt', as
     );
 });
 
-test('an archive is named where a sketch is wanted', async () => {
+test('identifies an archive passed as a sketch', async () => {
   const path = file('sketches.xz', Buffer.from('fd377a585a000004', 'hex'));
   expect((await dsys(['explain', path])).err).toContain('xz -dc');
 });

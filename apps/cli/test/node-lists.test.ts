@@ -15,7 +15,7 @@ async function nodesOf(list: string): Promise<string[]> {
 const FLEET = ['cache-1 1 east', 'cache-2 2 west'];
 const PLAIN = ['cache-1 1', 'cache-2 2', 'cache-3 1'];
 
-describe('a list of nodes is the same nodes, however it is written', () => {
+describe('all list syntaxes give the same nodes', () => {
   test.each([
     ['columns by commas', 'cache-1,1,east\ncache-2,2,west\n', FLEET],
     ['with a head', 'id,weight,zone\ncache-1,1,east\ncache-2,2,west\n', FLEET],
@@ -100,25 +100,29 @@ describe('the servers of a proxy have the ids that the proxy knows them by', () 
   });
 });
 
-test('what may mean two things, or is hardly meant, is refused with its line, the value and the fix', async () => {
+test('rejects ambiguous input with its line, the value and a fix', async () => {
   const cases: readonly (readonly [text: string, message: string, hint: string])[] = [
-    ['cache-1,east\ncache-2,west\n', 'odd.txt:1: the weight must be a number, got "east"', 'name the columns'],
-    ['1,2,3\n', 'odd.txt:1: "1,2,3" may be 3 nodes, or one with its weight', 'a node a line'],
+    ['cache-1,east\ncache-2,west\n', 'odd.txt:1: the weight must be a number, got "east"', 'names the columns'],
+    ['1,2,3\n', 'odd.txt:1: "1,2,3" may be 3 nodes, or one with its weight', 'one node per line'],
     ['server\ncache-1\n', 'odd.txt:1: "server" may be the title of the column, or a node', 'Put # before'],
     ['id,wieght\na,2\n', 'odd.txt:1: there is no column "wieght"', 'Did you mean weight?'],
     ["'cache-1'\n", `odd.txt:1: the id "'cache-1'" has a quote in it`, 'as JSON'],
     ['"cache 1",2\n', 'odd.txt:1: the id "cache 1" has a space in it', '["cache 1"]'],
     ['10.0.0.1:80\u200b\n', 'odd.txt:1: the id "10.0.0.1:80\\u{200b}" has a \\u{200b} in it', 'as JSON'],
     ['# fleet\n"cache-1,2\n', 'odd.txt:2: Quote Not Closed', 'A line is'],
-    ['id,weight\na,1\nb,2\nTotal,3\n', 'odd.txt:4: "Total" may be the sum of the table', 'Take a sum out'],
+    [
+      'id,weight\na,1\nb,2\nTotal,3\n',
+      'odd.txt:4: "Total" may be the sum of the table',
+      'Remove the row if it is a total',
+    ],
     ['id,weight,zone\n', 'there are no nodes in it', 'Give at least one'],
-    ['```json\n["a"]\n```\n', 'odd.txt:2: JSON begins here, behind other text', 'Take out the lines'],
+    ['```json\n["a"]\n```\n', 'odd.txt:2: JSON begins here, after other text', 'Remove the lines'],
     [
       '--SERVER=10.0.0.1:11211/?2\n',
       'odd.txt:1: the id "--SERVER=10.0.0.1:11211/?2" begins like an option',
-      'A node a line',
+      'one node per line',
     ],
-    ['tcp://10.0.0.1:11211?weight=1, tcp://10.0.0.2:11211?weight=1\n', 'has a ? in it', 'A node a line'],
+    ['tcp://10.0.0.1:11211?weight=1, tcp://10.0.0.2:11211?weight=1\n', 'has a ? in it', 'one node per line'],
     ['a 1 z1 more\n', 'odd.txt:1: a node has at most 3 fields', 'A line is'],
   ];
   for (const [text, message, hint] of cases) {
@@ -136,7 +140,7 @@ test('what may mean two things, or is hardly meant, is refused with its line, th
   expect(latin1.err).toMatch(/excel\.csv:1: "a,1,zürich" is not in UTF-8\n {6}Save the file as UTF-8/);
 });
 
-test('a list with spaces or quotes on the command line is no single node', async () => {
+test('a list with spaces or quotes is not parsed as one node', async () => {
   for (const [list, what] of [
     ['a b c', 'a space'],
     ['a;b', 'a semicolon'],
@@ -149,13 +153,13 @@ test('a list with spaces or quotes on the command line is no single node', async
   expect(await nodesOf('["a", { "id": "b", "weight": 2 }]')).toEqual(['a 1', 'b 2']);
 });
 
-test('servers by IPv6 addresses are no JSON, though they begin alike', async () => {
+test('IPv6 addresses are not mistaken for JSON', async () => {
   const wanted = ['[::1]:11211 1', '[2001:db8::2]:11211 2'].sort();
   expect((await nodesOf('[::1]:11211,[2001:db8::2]:11211=2')).sort()).toEqual(wanted);
   expect((await nodesOf(file('ipv6.txt', '[::1]:11211\n[2001:db8::2]:11211 2\n'))).sort()).toEqual(wanted);
 });
 
-test('no text, however garbled, is a bug', async () => {
+test('garbled text never causes an internal error', async () => {
   const pieces = [
     'a',
     'b-1',
@@ -200,7 +204,7 @@ test('no text, however garbled, is a bug', async () => {
   );
 });
 
-test('two zones or nodes that a reader takes for one are remarked on', async () => {
+test('warns about look-alike zones and nodes', async () => {
   const { code, err } = await dsys([
     'ring',
     'ownership',
@@ -223,7 +227,7 @@ test('JSON takes any id, and names a field that is misspelt', async () => {
   expect((await dsys(['ring', 'ownership', '--nodes', file('ids.json', '[{"Id":"a"}]')])).err).toContain('it has "Id"');
 });
 
-test('more nodes than a ring has points for are refused before any point is made, with what fits', async () => {
+test('rejects too many nodes before building the ring, and suggests a point count', async () => {
   const many = file('many.txt', Array.from({ length: 60_000 }, (_, i) => `node-${i}\n`).join(''));
   const refused = await dsys(['ring', 'ownership', '--nodes', many]);
   expect(refused).toMatchObject({ code: 3, out: '' });

@@ -25,7 +25,7 @@ test('nodes can be written in place, with weights', async () => {
   expect(await nodesOf('10.0.0.1:11211')).toEqual(['10.0.0.1:11211 1']);
 });
 
-test('a text file has a node a line: id, weight, zone; comments and empty lines are passed over', async () => {
+test('a text file has one node per line; comments and empty lines are skipped', async () => {
   expect(await nodesOf(file('nodes.txt', '# the fleet\na\n\n  b 2\tz1\nc 0.5 z2'))).toEqual(WANTED);
   expect(await nodesOf(file('crlf.txt', 'a\r\nb 2 z1\r\nc 0.5 z2\r\n'))).toEqual(WANTED);
   expect(await nodesOf(file('no-ending', '\ufeffa\nb 2 z1\nc 0.5 z2\n'))).toEqual(WANTED);
@@ -50,7 +50,7 @@ test("a ring's own JSON and bytes bring its nodes, points and dialect along", as
   expect(JSON.parse(out)).toMatchObject({ dialect: fleet.dialect.name, fingerprint: fleet.fingerprint });
 });
 
-test('the bytes of a ring of another dialect want its name, and --dialect gives it', async () => {
+test('a serialized ring of another dialect requires --dialect', async () => {
   const fleet = Ring.of(['10.0.0.1', '10.0.0.2'], { dialect: libmemcachedWeighted() });
   const path = file('fleet.bin', fleet.toBytes());
   const refused = await dsys(['ring', 'ownership', '--nodes', path]);
@@ -60,7 +60,7 @@ test('the bytes of a ring of another dialect want its name, and --dialect gives 
   expect(await nodesOf(path, '--dialect libmemcached-weighted')).toEqual(['10.0.0.1 1', '10.0.0.2 1']);
 });
 
-test('an option wins over what a snapshot says', async () => {
+test('options override a snapshot', async () => {
   const path = file('ring2.json', JSON.stringify(Ring.of(['10.0.0.1', '10.0.0.2'], { pointsPerNode: 100 })));
   const { out } = await dsys(['ring', 'ownership', '--json', '--nodes', path, '--points', '64']);
   expect(JSON.parse(out)).toMatchObject({ dialect: 'dsys', pointsPerNode: 64 });
@@ -77,10 +77,10 @@ test('nodes can come from stdin, and then keys come from a file', async () => {
   expect(JSON.parse(out).keys).toMatchObject({ source: keys, count: 2 });
   const both = await dsys('ring ownership --nodes - --keys -', { stdin: 'a\nb\n' });
   expect(both).toMatchObject({ code: 2, out: '' });
-  expect(both.err).toContain('two inputs are to come from it');
+  expect(both.err).toContain('two inputs use it');
 });
 
-test('what is wrong with a list of nodes is said with its place and what to do', async () => {
+test('an invalid node list is reported with its location and a hint', async () => {
   const cases: readonly (readonly [list: string, code: number, message: string])[] = [
     [missing('servers.txt'), 3, 'there is no file'],
     ['typo.txt', 3, 'there is no file typo.txt'],
@@ -125,7 +125,7 @@ test('what is wrong with a list of nodes is said with its place and what to do',
   }
 });
 
-test('a dialect that does not exist is answered with the one that was meant', async () => {
+test('suggests the closest name for an unknown dialect', async () => {
   for (const [written, meant] of [
     ['libmemcahced', 'libmemcached'],
     ['ketama', 'libketama'],
@@ -151,7 +151,7 @@ test('options of a dialect are checked', async () => {
   expect((await dsys('ring ownership --nodes a,b --dialect haproxy')).err).toContain('--dialect haproxy:listed');
 });
 
-test('a name under which rings store a dialect is a name of it, options and all', async () => {
+test('accepts the serialized name of a dialect, with its options', async () => {
   const { out } = await dsys('ring dialects --json');
   const { dialects } = JSON.parse(out) as { dialects: { name: string; storedAs: string }[] };
   expect(dialects.length).toBeGreaterThan(12);
@@ -174,12 +174,12 @@ test('a name under which rings store a dialect is a name of it, options and all'
   }
 });
 
-test('on the command line, options follow a colon, so that no shell minds them', async () => {
+test('dialect options follow a colon, so they need no shell quoting', async () => {
   const { out } = await dsys(['ring', 'ownership', '--json', '--nodes', 'a,b', '--dialect', 'twemproxy:md5,{}']);
   expect(JSON.parse(out).dialect).toBe('twemproxy(md5,tag={})');
 });
 
-test('strategies refuse what they have not', async () => {
+test('strategies reject unsupported options', async () => {
   expect((await dsys('ring ownership --nodes a,b=2 --strategy jump')).err).toContain(
     'node b has the weight 2, and this strategy has no weights',
   );

@@ -12,7 +12,7 @@ test('nodes and zones in a table', async () => {
   await expect(out).toMatchFileSnapshot('golden/ownership.txt');
 });
 
-test('columns stay straight under characters that are two wide, or none', async () => {
+test('aligns columns with double-width and zero-width characters', async () => {
   const nodes = file('wide.txt', '東京-1\ncafe\u0301\nplain\n');
   const { out } = await dsys(['ring', 'ownership', '--nodes', nodes]);
   const rows = out.split('\n').filter((line) => line.includes('33.33 %'));
@@ -122,7 +122,7 @@ test('a key is its bytes: integers, hexadecimal and text that looks like them ar
   }
 });
 
-test('keys that are not of their type are refused with their number', async () => {
+test('rejects a key of the wrong type with its number', async () => {
   const cases = [
     ['--key-type integer', '1\n2\nthree\n', 'stdin: key 3: "three" is not an integer'],
     ['--key-type integer', '18446744073709551616\n', 'stdin: key 1: 18446744073709551616 does not fit 64 bits'],
@@ -138,12 +138,12 @@ test('keys that are not of their type are refused with their number', async () =
   }
 });
 
-test('--sizes takes a key with tabs in it: the last one counts', async () => {
+test('--sizes splits at the last tab', async () => {
   const { out } = await dsys('ring ownership --nodes a --sizes --json', { stdin: 'x\ty\t7\nz\t5\n' });
   expect(JSON.parse(out).keys).toMatchObject({ count: 2, bytes: 12 });
 });
 
-test('an empty list of keys is an error when it was asked for, and no keys when it was not', async () => {
+test('empty key input is an error only with --keys', async () => {
   const asked = await dsys(['ring', 'ownership', '--nodes', 'a,b', '--keys', file('no-keys.txt', '\n\n')]);
   expect(asked.code).toBe(3);
   expect(asked.err).toContain('there are no keys in it');
@@ -153,7 +153,7 @@ test('an empty list of keys is an error when it was asked for, and no keys when 
   expect(JSON.parse(unasked.out).keys).toBeNull();
 });
 
-test('a missing file of keys and a folder are bad input; --sizes without keys is a wrong call', async () => {
+test('a missing key file or a folder is an input error; --sizes without keys is a usage error', async () => {
   expect((await dsys('ring ownership --nodes a,b --keys no/such/keys')).err).toContain('there is no file no/such/keys');
   expect(await dsys('ring ownership --nodes a,b --keys src')).toMatchObject({ code: 3, out: '' });
   expect((await dsys('ring ownership --nodes a,b --sizes')).code).toBe(2);

@@ -52,7 +52,7 @@ async function three<Node extends MultiPaxosNode | CasRegister>(
   return { nodes, urls, paxos };
 }
 
-test('a log: its leader and members, their change, and a backup from which another goes on', async () => {
+test('Multi-Paxos: status, members, membership changes, backup and restore', async () => {
   const members = IDS.map((id) => ({ id, address: `${id}:7000` }));
   // Nobody stands by himself: the machine may be busy for a moment.
   const patient = { electionTimeoutMs: { min: 2_000, max: 3_000 }, heartbeatMs: 20 };
@@ -99,7 +99,7 @@ test('a log: its leader and members, their change, and a backup from which anoth
   for await (const chunk of backup.bytes) text += Buffer.from(chunk).toString();
   expect(JSON.parse(text)).toEqual(['one', 'two']);
   const before = readFileSync(file);
-  expect(await paxos(`backup ${file}`)).toMatchObject({ code: 3, err: expect.stringContaining('is there already') });
+  expect(await paxos(`backup ${file}`)).toMatchObject({ code: 3, err: expect.stringContaining('already exists') });
   expect(readFileSync(file)).toEqual(before);
 
   // A member leaves, and a new cluster goes on from the backup.
@@ -107,14 +107,14 @@ test('a log: its leader and members, their change, and a backup from which anoth
   expect([removed.code, removed.err]).toEqual([0, '']);
   expect(removed.out).toMatch(/done, and chosen as slot \d+\n$/);
   const again = await paxos(`remove ${leader.id} --yes`);
-  expect(again).toMatchObject({ code: 2, err: expect.stringContaining(`${leader.id} is no member`) });
+  expect(again).toMatchObject({ code: 2, err: expect.stringContaining(`${leader.id} is not a member`) });
   const to = join(folder, 'restored');
   const anew = ['paxos', 'restore', file, to, '--cluster', 'orders-2', '--address', 'r1:7000', '--id'];
   expect(await dsys([...anew, ''])).toMatchObject({ code: 2, err: expect.stringContaining('dsys: --id must be 1 to') });
   const cut = join(folder, 'cut.backup');
   writeFileSync(cut, before.subarray(0, -1));
   const half = await paxos(`restore ${cut} ${to} --cluster orders-2 --id r1 --address r1:7000`);
-  expect(half).toMatchObject({ code: 3, err: expect.stringContaining(`${cut}: This is no whole backup`) });
+  expect(half).toMatchObject({ code: 3, err: expect.stringContaining(`${cut}: The backup is incomplete or invalid`) });
   const restored = await paxos(`restore ${file} ${to} --cluster orders-2 --id r1 --address r1:7000`);
   expect([restored.code, restored.err]).toEqual([0, '']);
   expect(restored.out).toMatch(/voters +n1, n2, n3 → r1 alone\n/);
@@ -131,7 +131,7 @@ test('a log: its leader and members, their change, and a backup from which anoth
   expect(list).toEqual(['one', 'two', 'three']);
 });
 
-test('a log with quorums of its own keeps them while its voters stay', async () => {
+test('a log keeps its custom quorums while its voters are unchanged', async () => {
   const members = IDS.map((id) => ({ id, address: `${id}:7000` }));
   const needing = (needed: number) => ({ kind: 'counted', members: IDS, needed }) as const;
   const quorums = { phase1: needing(3), phase2: needing(1) };
@@ -144,7 +144,7 @@ test('a log with quorums of its own keeps them while its voters stay', async () 
 
   // Nothing was said yet, so there is nothing to keep, and the disk is not to blame.
   const early = await paxos(`backup ${join(folder, 'early.backup')}`);
-  expect(early).toMatchObject({ code: 3, err: expect.stringContaining('there is nothing in the log yet') });
+  expect(early).toMatchObject({ code: 3, err: expect.stringContaining('the log is still empty') });
 
   const moved = await paxos('add n3=10.0.0.3:7000');
   expect([moved.code, moved.err]).toEqual([0, '']);
@@ -174,7 +174,7 @@ test('registers: which nodes vote, and the folder of one that has stopped', { ti
   const again = `${urls[0]},${urls[0]!.replace('127.0.0.1', 'localhost')}`;
   expect(await dsys(['paxos', 'backup', join(folder, 'one'), '--url', again])).toMatchObject({
     code: 3,
-    err: expect.stringMatching(/1 of 3 members can be asked.*\n.*Name more nodes/),
+    err: expect.stringMatching(/1 of 3 members are reachable.*\n.*Pass more nodes/),
   });
 
   // One of the nodes tells its status, and gives no backup.
@@ -191,9 +191,9 @@ test('registers: which nodes vote, and the folder of one that has stopped', { ti
     return ended;
   };
   const changing = await withOne((response) => response.writeHead(409).end('{"outcome":"change-under-way"}'));
-  expect(changing).toMatchObject({ code: 3, err: expect.stringContaining('the members change just now') });
+  expect(changing).toMatchObject({ code: 3, err: expect.stringContaining('a membership change is in progress') });
   const silent = await withOne(() => undefined);
-  expect(silent).toMatchObject({ code: 3, err: expect.stringContaining('gave no backup: no answer for 5 s') });
+  expect(silent).toMatchObject({ code: 3, err: expect.stringContaining('returned no backup: no answer for 5 s') });
 
   const file = join(folder, 'flags.backup');
   const saved = await paxos(`backup ${file}`);

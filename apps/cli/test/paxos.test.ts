@@ -69,14 +69,14 @@ describe.sequential('an instance, from nothing decided to its disks', () => {
     ]);
   });
 
-  test('status: a node that is down is a finding, and so is one of another protocol', async () => {
+  test('status: exits with 1 for a node that is down or runs another protocol', async () => {
     const gone = await dsys(['paxos', 'status', '--url', `${running.get('n1')!.url},http://127.0.0.1:1`]);
-    expect(gone).toMatchObject({ code: 1, out: expect.stringMatching(/:1 .* no program listens there\n$/) });
+    expect(gone).toMatchObject({ code: 1, out: expect.stringMatching(/:1 .* connection refused\n$/) });
     const other = await dsys(['raft', 'status', '--url', running.get('n1')!.url]);
     expect(other).toMatchObject({ code: 1, out: expect.stringContaining('see dsys paxos status') });
   });
 
-  test('inspect: refuses a disk that is in use, and tells what a stopped node has', async () => {
+  test('inspect: rejects a folder in use, and shows a stopped node', async () => {
     expect(await paxos(`inspect ${diskOf('n3')}`)).toMatchObject({
       code: 3,
       err: expect.stringContaining('a node is running on it'),
@@ -133,8 +133,8 @@ test('inspect: a node of a log', async () => {
   });
 });
 
-describe('folders of others', () => {
-  test('a folder of Raft is said to be one, and the other way round', async () => {
+describe('folders of other protocols', () => {
+  test('dsys paxos identifies a Raft folder, and vice versa', async () => {
     const nodes = new Nodes();
     try {
       await nodes.start('bootstrap', 'n1');
@@ -147,7 +147,7 @@ describe('folders of others', () => {
       const storage = await openLog(nodes.diskOf('n1'), { segmentBytes: 1 << 20 });
       const transport = memoryNetwork().join('n1');
       await expect(PaxosNode.restart({ name: 'x', acceptors: ['n1'], id: 'n1', transport, storage })).rejects.toThrow(
-        /This log was not written by a Paxos node: record 1 is of another program/,
+        /This log was not written by a Paxos node: record 1 belongs to another program/,
       );
       await storage.close();
       await transport.close();
@@ -162,7 +162,7 @@ describe('folders of others', () => {
     }
   });
 
-  test('a damaged disk is a finding', async () => {
+  test('exits with 1 for a corrupted disk', async () => {
     const path = join(diskOf('n3'), `${'1'.padStart(16, '0')}.wal`);
     const content = readFileSync(path);
     content[content.indexOf('leader of shard 7')]! ^= 1;

@@ -36,11 +36,11 @@ describe('dsys pbft keys', () => {
       publicKey: line!.slice(5),
       new: false,
     });
-    expect(again.err).toContain('is left as it was');
+    expect(again.err).toContain('was not changed');
     expect(readFileSync(path, 'utf8')).toBe(before);
   });
 
-  test('refuses names that are no file’s, and files that are no keys', async () => {
+  test('rejects invalid file names, and files that are not keys', async () => {
     const folder = scratch();
     expect((await dsys(['pbft', 'keys', '../acme', '--out', folder])).code).toBe(2);
     writeFileSync(join(folder, 'acme.key'), 'secret');

@@ -32,7 +32,7 @@ async function planOf(call: string, stdin?: string): Promise<PlanJson & { readon
   return JSON.parse(out);
 }
 
-test('one node more, in full', async () => {
+test('prints the full report for adding a node', async () => {
   const { code, out, err } = await dsys('ring plan --nodes a,b,c --add d --top 3', { stdin: asLines });
   expect([code, err]).toEqual([0, '']);
   await expect(out).toMatchFileSnapshot('golden/plan.txt');
@@ -135,7 +135,7 @@ test('a strategy without ranges counts keys: maglev moves a few between nodes th
   expect(summary.moved).toBe(moved / 3_000);
 });
 
-test('a strategy without ranges wants keys', async () => {
+test('a strategy without ranges requires keys', async () => {
   const { code, err } = await dsys('ring plan --nodes a,b,c --add d --strategy rendezvous');
   expect(code).toBe(2);
   expect(err).toContain('the moves can only be counted by keys');
@@ -162,7 +162,7 @@ test('before and after can be snapshots of rings', async () => {
   const other = file('ours.json', JSON.stringify(Ring.of(['10.0.0.1'])));
   const refused = await dsys(['ring', 'plan', '--before', before, '--after', other]);
   expect([refused.code, refused.out]).toEqual([2, '']);
-  expect(refused.err).toContain('hash keys alike');
+  expect(refused.err).toContain('must use the same dialect');
 });
 
 test('--fail-above turns a large move into exit code 1', async () => {
@@ -170,13 +170,13 @@ test('--fail-above turns a large move into exit code 1', async () => {
   expect((await dsys('ring plan --nodes a,b,c --add d --fail-above 0.3')).code).toBe(0);
 });
 
-test('a change that cannot be is refused with what to do', async () => {
+test('rejects an invalid change with a hint', async () => {
   const cases: readonly (readonly [call: string, code: number, message: string])[] = [
     ['--nodes a,b', 2, 'the nodes after the change are missing'],
-    ['--nodes a,b --after b,c --add d', 2, '--after is the whole list'],
+    ['--nodes a,b --after b,c --add d', 2, 'be combined with --add'],
     ['--nodes a,b --remove c', 2, '--remove: there is no node "c"'],
     ['--nodes cache-1,cache-2 --reweight cache1=2', 2, 'Did you mean cache-1?'],
-    ['--nodes a,b --add b', 2, '--add: node "b" is there already'],
+    ['--nodes a,b --add b', 2, '--add: node "b" already exists'],
     ['--nodes a,b --remove a,b', 3, 'no node is left after the change'],
     ['--nodes a,b --reweight a', 2, '--reweight "a" is not id=weight'],
     ['--nodes a,b --reweight a=0', 2, '--reweight: weight must be'],

@@ -29,7 +29,7 @@ test('a long file on a terminal shows a bar with percent on stderr, and takes it
   expect(out).toContain('100,000 keys');
 });
 
-test('a pipe, whose length nobody knows, shows a count and a rate', async () => {
+test('a pipe of unknown length shows a count and a rate', async () => {
   const { err } = await dsys('ring ownership --nodes a,b', {
     stdin: Readable.from(chunks()),
     isTTY: true,
@@ -39,7 +39,7 @@ test('a pipe, whose length nobody knows, shows a count and a rate', async () => 
   expect(err).not.toContain('%');
 });
 
-test('the name of a file is shown, and a terminal obeys nothing in it', async () => {
+test('escapes control characters in the file name', async () => {
   const keys = file('UNITS\u001b[2J.txt', 'key\n'.repeat(100_000));
   const { err } = await dsys(['ring', 'ownership', '--nodes', 'a,b', '--keys', keys], {
     isTTY: true,
@@ -49,7 +49,7 @@ test('the name of a file is shown, and a terminal obeys nothing in it', async ()
   expect(err).not.toContain('\u001b[2J');
 });
 
-test('short input shows nothing, and neither does a stderr that is no terminal', async () => {
+test('shows nothing for short input, or if stderr is not a terminal', async () => {
   expect((await dsys('ring ownership --nodes a,b', { stdin: 'a\nb\n', isTTY: true, now: jumping(1) })).err).toBe('');
   expect((await dsys('ring ownership --nodes a,b', { stdin: Readable.from(chunks()), now: jumping(600) })).err).toBe(
     '',

@@ -38,7 +38,7 @@ async function start(id: string, how: 'bootstrap' | 'join'): Promise<void> {
     id,
     transport: network.join(id),
     storage: await openLog(join(folder, id), { segmentBytes: 1 << 20, idleMs: 0 }),
-    patienceMs: 400,
+    requestTimeoutMs: 400,
   });
   const server = createServer(operatorListener(node));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -57,7 +57,7 @@ async function stop(): Promise<void> {
 const quorum = (command: string, ...more: string[]) =>
   dsys(['quorum', command, ...more, '--url', [...urls.values()].join()]);
 
-test('operators add a node, put another in its place, and see the ring and the disks', async () => {
+test('add, replace, ring and inspect work on a running store', async () => {
   await running[0]!.node.put('cart/1', new Uint8Array(3), { w: 3 });
   const status = await quorum('status');
   expect([status.code, status.err]).toEqual([0, '']);
@@ -92,7 +92,7 @@ test('operators add a node, put another in its place, and see the ring and the d
   expect((await dsys(['raft', 'inspect', join(folder, 'n2')])).err).toContain('dsys quorum inspect');
 });
 
-test('a node that dies for good while it joins can be left out again', async () => {
+test('a node that fails permanently while joining can be removed', async () => {
   await start('n4', 'join');
   const [{ node }] = running as [{ node: QuorumNode }];
   const isTaken = new Promise<void>((resolve) => void node.on('ring', ({ step }) => step === 'both' && resolve()));
@@ -107,7 +107,7 @@ test('a node that dies for good while it joins can be left out again', async () 
   expect(node.status().ring).toMatchObject({ nodes: ['n1', 'n2', 'n3'], step: 'rest' });
 });
 
-test('nodes that join stay where another one is left out that died for good', async () => {
+test('removing a lost node keeps the other joining nodes', async () => {
   await start('n4', 'join');
   await start('n5', 'join');
   const [{ node }] = running as [{ node: QuorumNode }];
@@ -124,7 +124,7 @@ test('nodes that join stay where another one is left out that died for good', as
   expect(removed.out).toContain('then  n1, n2, n3, n5\n');
 });
 
-test('a node that is added at the last step of a change does not take the place of the one that has joined', async () => {
+test('adding a node in the last step of a change keeps the node that just joined', async () => {
   const status = await (await fetch(`${urls.get('n1')}/status`)).json();
   const nextMembers = [...status.ring.members, { id: 'n4', address: 'n4:7000' }];
   // One of the others is away, so the change lasts.
@@ -159,7 +159,7 @@ test('a removal with --instead removes no node that only the other change was to
   server.close();
   await dead.close();
   const isKnown = new Promise((resolve) => void node.on('ring', resolve));
-  const other = node.changeNodes(node.status().ring.members.filter(({ id }) => id !== 'n3'));
+  const other = node.changeMembers(node.status().ring.members.filter(({ id }) => id !== 'n3'));
   await isKnown;
   const removed = await quorum('remove', 'n4', '--lost', '--instead', '--yes');
   expect(removed.out).toContain('then  n1, n2, n3\n');
@@ -177,7 +177,7 @@ test.each([
     await start('n5', 'join');
     const [, { node }] = running as [unknown, { node: QuorumNode }];
     const areKnown = running.slice(0, 3).map((each) => new Promise((resolve) => void each.node.on('ring', resolve)));
-    void node.changeNodes(['n2', 'n3', 'n4'].map((id) => ({ id, address: `${id}:7000` })));
+    void node.changeMembers(['n2', 'n3', 'n4'].map((id) => ({ id, address: `${id}:7000` })));
     await Promise.all(areKnown);
     urls.delete('n1'); // A node that leaves may answer unknown.
     const { out, code } = await quorum(command!, ...more, '--replace-pending', '--yes');
@@ -185,7 +185,7 @@ test.each([
   },
 );
 
-test('a backup has all keys, and a new store is made of it', async () => {
+test('a backup has all keys and restores into a new store', async () => {
   const [{ node }] = running as [{ node: QuorumNode }];
   await node.put('cart/1', new Uint8Array(3), { w: 3 });
   await node.put('cart/2', new Uint8Array(4), { w: 3 });
@@ -193,7 +193,7 @@ test('a backup has all keys, and a new store is made of it', async () => {
   const saved = await quorum('backup', file);
   expect([saved.code, saved.err]).toEqual([0, '']);
   expect(saved.out).toBe(`${file}: 2 keys of n1, n2, n3\n`);
-  expect((await quorum('backup', file)).err).toContain('is there already');
+  expect((await quorum('backup', file)).err).toContain('already exists');
 
   const two = ['backup', join(folder, 'two'), '--url', `${urls.get('n1')},${urls.get('n2')}`];
   const refused = await dsys(['quorum', ...two]);
@@ -220,10 +220,10 @@ test('a backup has all keys, and a new store is made of it', async () => {
   expect([...founder.keys()].sort()).toEqual(['cart/1', 'cart/2']);
   await founder.close();
   const other = ['restore', join(folder, 'new', 'dsys-wal'), join(folder, 'x'), '--id', 'n1', '--cluster', 'c'];
-  expect((await dsys(['quorum', ...other])).err).toContain('This is no whole backup');
+  expect((await dsys(['quorum', ...other])).err).toContain('The backup is incomplete or invalid');
 });
 
-test('a wrong name changes nothing, and says what was meant', async () => {
+test('an unknown id changes nothing and gets a suggestion', async () => {
   expect((await quorum('remove', 'n33', '--yes')).err).toContain('Did you mean n3?');
   expect((await quorum('add', 'n3=n3:7000')).err).toContain('in the store already');
   expect((await quorum('remove', 'n1')).code).toBe(2);

@@ -46,25 +46,25 @@ test.each(['transfer n2', 'add n2=n2:7000', 'backup never.backup'])(
   },
 );
 
-test('a backup that takes long says what it waits for, and ends when the node has gone', async () => {
+test('a slow backup prints a note, and fails when the node goes down', async () => {
   // It goes on taking the snapshot, and hears nobody else.
   const url = await nodeThat(() => void servers[0]!.close());
   const { code, err } = await dsys(`raft backup never.backup --url ${url}`);
   expect([code, err]).toEqual([
     3,
     expect.stringMatching(
-      /asks a quorum what the log has, and then takes a snapshot.*\n.*gave no backup: no program listens there/,
+      /is confirming its log with a quorum and taking a snapshot.*\n.*returned no backup: connection refused/,
     ),
   ]);
 });
 
-test('a node that finds no quorum gives no backup, and the command says why', async () => {
+test('a backup without a quorum fails with the reason', async () => {
   const url = await nodeThat((_, response) => response.writeHead(503).end('{"outcome":"unknown"}'));
   const { code, err } = await dsys(`raft backup never.backup --url ${url}`);
-  expect([code, err]).toEqual([3, expect.stringContaining('gave no backup: it has waited for a quorum, and too few')]);
+  expect([code, err]).toEqual([3, expect.stringContaining('returned no backup: it timed out waiting for a quorum')]);
 });
 
-test('nodes that lead at once, are of two clusters or name other voters are a finding', async () => {
+test('status exits with 1 for two leaders, two clusters or different voters', async () => {
   const n2 = { id: 'n2', incarnation: 1, address: '' };
   const members = { voters: [{ ...n2, id: 'n1' }, n2], outgoing: null, learners: [] };
   const url = await nodeThat(
@@ -81,7 +81,7 @@ test('nodes that lead at once, are of two clusters or name other voters are a fi
   expect(out).toMatch(/^the nodes name different voters: n1 names n1; n2 names n1, n2$/m);
 });
 
-test('what is advised when a new disk has not caught up asks for that disk, and not for the next one', async () => {
+test('the retry hint for a lagging new disk keeps its incarnation', async () => {
   const [n1, n2, n3] = ['n1', 'n2', 'n3'].map((id) => ({ id, incarnation: 1, address: `${id}:7000` }));
   let members: object = { voters: [n1, n2, n3], outgoing: null, learners: [] };
   const asked: { voters: object[] }[] = [];
@@ -102,7 +102,7 @@ test('what is advised when a new disk has not caught up asks for that disk, and 
   for (const { voters } of asked) expect(voters).toContainEqual({ ...n3, incarnation: 2 });
 });
 
-test('what the leader knows of a node that can not catch up is said, in the place of a guess', async () => {
+test('prints the reason from the leader when a node cannot catch up', async () => {
   const reasons = { n2: "n2 can't be reached at n2:7000: getaddrinfo ENOTFOUND n2" };
   const url = await nodeThat((_, response) =>
     response.end(JSON.stringify({ outcome: 'not-caught-up', members: ['n2'], reasons })),
@@ -110,11 +110,11 @@ test('what the leader knows of a node that can not catch up is said, in the plac
   const { code, err } = await dsys(`raft add n2=n2:7000 --url ${url}`);
   expect([code, err]).toEqual([
     1,
-    `dsys: n2 can't catch up, and goes on learning: ${reasons.n2}. Then ask for the same again\n`,
+    `dsys: n2 can't catch up, and remains a learner: ${reasons.n2}. Then ask for the same again\n`,
   ]);
 });
 
-test('status: says once what several nodes warn of, and who does; nodes of the first release warn of nothing', async () => {
+test('status: prints each warning once with its nodes, and accepts first-release nodes', async () => {
   const warnings = [
     { code: 'claimed-twice', detail: 'Two processes say that they are n3: from 10.0.0.3 and 10.0.0.9' },
   ];
@@ -132,7 +132,7 @@ test('status: says once what several nodes warn of, and who does; nodes of the f
   );
 });
 
-test('a backup stays what it is, though another call under the same name was not yet done', async () => {
+test('a concurrent backup to the same path does not alter a finished file', async () => {
   const bytes = new Uint8Array(await (await fetch(`${nodes.urls}/backup`)).arrayBuffer());
   let goOn = (): void => undefined;
   const url = await nodeThat((_, response) => {

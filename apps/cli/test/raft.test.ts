@@ -27,7 +27,7 @@ describe.sequential('one cluster, from one node to three and on', () => {
     for (const id of ['n2', 'n3']) await nodes.start('join', id);
   });
 
-  test('add: what joined learns, then votes', async () => {
+  test('add: a joining node catches up, then votes', async () => {
     const { code, out, err } = await raft('add n2=n2:7000 n3=n3:7000');
     expect([code, err]).toEqual([0, '']);
     expect(out).toContain('now       n1\n');
@@ -36,10 +36,10 @@ describe.sequential('one cluster, from one node to three and on', () => {
     expect(out).toMatch(/done, and committed as entry \d+\n$/);
   });
 
-  test('add: warns of a member that only its own machine reaches, and every interface is no address to tell', async () => {
+  test('add: warns about a loopback address, and does not advertise a wildcard address', async () => {
     const { out, err } = await raft('add n9=0.0.0.0:7000 --learner --json');
     expect(err).toMatch(
-      /^dsys: warning: Only the own machine reaches n9 \(127\.0\.0\.1:7000\), .*dsys raft add n9=HOST:PORT\n$/,
+      /^dsys: warning: Only the local machine can reach n9 \(127\.0\.0\.1:7000\), .*dsys raft add n9=HOST:PORT\n$/,
     );
     expect(JSON.parse(out)).toMatchObject({
       outcome: 'changed',
@@ -48,19 +48,19 @@ describe.sequential('one cluster, from one node to three and on', () => {
     expect((await raft('remove n9 --yes')).code).toBe(0);
   });
 
-  test('status: who leads, how far each has come, and what is not well', async () => {
+  test('status: shows the leader, progress and health', async () => {
     await until(async () => (await raft('status')).out.match(/ready/g)?.length === 3);
     const { out } = await raft('status');
     expect(out).toMatch(/^cluster words: n1 leads, 3 voters\n/);
     expect(out).toMatch(/n1 +leader +\d+ +\d+ +\d+ +\d+ +1 +ready\n/);
     const [all, gone] = [nodes.urls, 'http://127.0.0.1:1'];
     const partly = await dsys(['raft', 'status', '--url', `${all},${gone}`]);
-    expect(partly).toMatchObject({ code: 1, out: expect.stringMatching(/:1 .* no program listens there\n$/) });
+    expect(partly).toMatchObject({ code: 1, out: expect.stringMatching(/:1 .* connection refused\n$/) });
     const lines = (await raft('status --json')).out.trimEnd().split('\n');
     expect(lines.map((line) => (JSON.parse(line) as { id: string }).id)).toEqual(['n1', 'n2', 'n3']);
   });
 
-  test('members: who votes, and who answers', async () => {
+  test('members: shows roles and reachability', async () => {
     const { code, out } = await raft('members');
     expect(code).toBe(0);
     expect(out).toMatch(/n1 +votes +n1:7000 +1 +leads +yes\n/);
@@ -73,16 +73,19 @@ describe.sequential('one cluster, from one node to three and on', () => {
     });
   });
 
-  test('transfer: another one leads, wherever it is asked', async () => {
+  test('transfer: moves leadership to the given node', async () => {
     expect(await raft('transfer n2')).toEqual({ code: 0, out: 'n1 led, n2 leads now\n', err: '' });
     expect((await raft('transfer n2')).out).toBe('n2 leads already\n');
     const refused = await raft('transfer n9');
     expect([refused.code, refused.err]).toEqual([1, expect.stringContaining('refused: ')]);
     const one = await dsys(['raft', 'transfer', 'n1', '--url', nodes.running.get('n3')!.url]);
-    expect(one).toMatchObject({ code: 3, err: expect.stringContaining('n2 leads, and is not among the urls') });
+    expect(one).toMatchObject({
+      code: 3,
+      err: expect.stringContaining('the leader is n2, which is not among the URLs'),
+    });
   });
 
-  test('replace and remove ask first, and do nothing without a yes', async () => {
+  test('replace and remove require confirmation', async () => {
     const before = (await raft('members')).out;
     const unasked = await raft('remove n1');
     expect([unasked.code, unasked.err]).toEqual([2, expect.stringContaining('Add --yes')]);
@@ -91,7 +94,7 @@ describe.sequential('one cluster, from one node to three and on', () => {
     expect((await raft('members')).out).toBe(before);
   });
 
-  test('replace: a new node takes the place of an old one, and of a lost disk the next one', async () => {
+  test('replace: replaces a node, or a lost disk with the next incarnation', async () => {
     await nodes.start('join', 'n4');
     const replaced = await raft('replace n1 n4=n4:7000', typing('yes'));
     expect([replaced.code, replaced.err]).toEqual([0, 'Replace n1 by n4=n4:7000? [y/N] ']);
@@ -106,13 +109,13 @@ describe.sequential('one cluster, from one node to three and on', () => {
     await until(() => nodes.lists.get('n3')!.length === 2);
   });
 
-  test('backup: everything that is committed, verified, and never over another file', async () => {
+  test('backup: writes a verified file, and never overwrites one', async () => {
     const file = join(nodes.folder, 'first.backup');
     const { code, out, err } = await raft(`backup ${file}`);
     expect([code, err]).toEqual([0, '']);
     expect(out).toMatch(/: everything up to entry \d+, 13 B, by n[34]\n$/);
     const before = readFileSync(file);
-    expect(await raft(`backup ${file}`)).toMatchObject({ code: 3, err: expect.stringContaining('is there already') });
+    expect(await raft(`backup ${file}`)).toMatchObject({ code: 3, err: expect.stringContaining('already exists') });
     expect(readFileSync(file)).toEqual(before);
     expect(await raft('backup not-there/a')).toMatchObject({
       code: 3,
@@ -120,7 +123,7 @@ describe.sequential('one cluster, from one node to three and on', () => {
     });
   });
 
-  test('remove: the rest go on', async () => {
+  test('remove: the remaining nodes stay available', async () => {
     const removed = await raft('remove n4 --yes --json');
     expect(JSON.parse(removed.out)).toMatchObject({
       kind: 'dsys-raft-change',
@@ -133,7 +136,7 @@ describe.sequential('one cluster, from one node to three and on', () => {
     await nodes.say('three');
   });
 
-  test('inspect refuses a disk that is in use; of others it says whose they are, and changes nothing', async () => {
+  test('inspect: rejects a folder in use, and reads a stopped node without modifying it', async () => {
     const used = await raft(`inspect ${nodes.diskOf('n2')}`);
     expect([used.code, used.err]).toEqual([3, expect.stringContaining('a node is running on it')]);
     const folder = nodes.diskOf('n4');
@@ -150,7 +153,7 @@ describe.sequential('one cluster, from one node to three and on', () => {
     });
   });
 
-  test('restore: a backup is a new cluster of one node, to which others come', async () => {
+  test('restore: creates a single-node cluster that others can join', async () => {
     const [file, folder] = [join(nodes.folder, 'first.backup'), join(nodes.folder, 'restored')];
     const call = `restore ${file} ${folder} --id r1 --address r1:7000 --cluster`;
     expect(await raft(`${call} words`)).toMatchObject({ code: 2, err: expect.stringContaining('words') });
@@ -171,7 +174,7 @@ describe.sequential('one cluster, from one node to three and on', () => {
     expect(readdirSync(nodes.folder).filter((name) => name.startsWith('.'))).toEqual([]);
   });
 
-  test('recover-from-survivor: says what may be lost, asks, and leaves the survivor as it is', async () => {
+  test('recover-from-survivor: shows what may be lost, prompts, and does not modify the survivor', async () => {
     await nodes.stop('n2');
     await nodes.stop('n3');
     const survivor = nodes.diskOf('n2');
@@ -193,11 +196,11 @@ describe.sequential('one cluster, from one node to three and on', () => {
   });
 });
 
-describe('what is wrong', () => {
+describe('errors', () => {
   test.each([
-    ['status', 2, 'no node is named'],
-    ['status --url here', 2, 'here is no url'],
-    ['status --url http://127.0.0.1:1 --cert me.crt', 2, '--cert and --key belong together'],
+    ['status', 2, 'no node URL was given'],
+    ['status --url here', 2, 'here is not a URL'],
+    ['status --url http://127.0.0.1:1 --cert me.crt', 2, '--cert and --key must be used together'],
     ['status --url http://127.0.0.1:1 --cert package.json --key package.json', 3, 'the certificates can'],
     ['members --url http://127.0.0.1:1', 3, 'no node can be reached'],
     ['add n4 --url http://127.0.0.1:1', 3, 'no node can be reached'],
@@ -208,7 +211,7 @@ describe('what is wrong', () => {
     expect(await dsys(`raft ${call}`)).toMatchObject({ code, err: expect.stringContaining(says) });
   });
 
-  test('a damaged disk is a finding; as a survivor it is refused unless that is said', async () => {
+  test('a corrupted disk exits with 1, and needs --accept-damage as a survivor', async () => {
     const own = new Nodes();
     try {
       await own.start('bootstrap', 'n1');
@@ -228,7 +231,7 @@ describe('what is wrong', () => {
     }
   });
 
-  test('a log that is no node’s is said to be none', async () => {
+  test('rejects a log that Raft did not write', async () => {
     const folder = join(nodes.folder, 'other');
     mkdirSync(folder);
     const { openLog } = await import('@dsys/wal/file');

@@ -7,7 +7,7 @@ const KEYS = 'user:1\r\nuser:2\r\nuser:3\r\nuser:1\r\n';
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
 const swapped = (text: string): Buffer => utf16(text).swap16();
 
-describe('a list of keys, saved as programs save it, has the same keys', () => {
+describe('a key list gives the same keys in every encoding', () => {
   const forms: readonly (readonly [how: string, bytes: Uint8Array])[] = [
     ['in UTF-8 with a mark', Buffer.from(`\ufeff${KEYS}`)],
     ['in UTF-16, as by PowerShell', utf16(`\ufeff${KEYS}`)],
@@ -30,7 +30,7 @@ describe('a list of keys, saved as programs save it, has the same keys', () => {
     expect(placed.out).toContain((await dsys('ring explain --nodes a,b', { stdin: KEYS })).out);
   });
 
-  test('in UTF-16 without a mark, which is a guess and is said', async () => {
+  test('detects UTF-16 without a byte order mark, and warns', async () => {
     for (const bytes of [utf16(KEYS), swapped(KEYS)]) {
       const { out, err } = await dsys(['distinct', '--keys', file('unmarked.txt', bytes)]);
       expect(out).toMatch(/^3 different lines in 4 lines\n/);
@@ -73,7 +73,7 @@ test.each([
   }
 });
 
-test('a sketch that is named as keys is refused: its bytes are no lines', async () => {
+test('rejects a sketch passed as --keys', async () => {
   const path = file('web.hll', HyperLogLog.create().toBytes());
   expect(await dsys(['distinct', '--keys', path])).toMatchObject({
     code: 3,
@@ -81,14 +81,14 @@ test('a sketch that is named as keys is refused: its bytes are no lines', async 
   });
 });
 
-test('a packed file that is cut short is refused, not counted as far as it goes', async () => {
+test('rejects a truncated gzip file', async () => {
   const packed = gzipSync(KEYS);
   const { code, out, err } = await dsys(['distinct', '--keys', file('cut.gz', packed.subarray(0, -9))]);
   expect([code, out]).toEqual([3, '']);
   expect(err).toMatch(/cut\.gz can't be unpacked: .*\n {6}The file was cut short/);
 });
 
-test('what gzip unpacks to is bounded too', async () => {
+test('limits the decompressed size', async () => {
   const bomb = file('bomb.gz', gzipSync(Buffer.alloc(65 * 2 ** 20, 0x61)));
   expect(await dsys(['ring', 'ownership', '--nodes', bomb])).toMatchObject({
     code: 3,
@@ -107,7 +107,7 @@ test('histories and runs are read from packed files and UTF-16 as well', async (
   }
 });
 
-test('empty lines are said by every command that counts lines', async () => {
+test('every counting command reports empty lines', async () => {
   const stdin = 'a\n\nb\n  \n';
   for (const call of ['distinct', 'top', `bloom build --expected 9 --out ${file('f.bloom', '')}`]) {
     expect((await dsys(call, { stdin })).out).toContain(', 2 empty lines passed over');

@@ -32,7 +32,7 @@ describe('dsys trace', () => {
     expect(await dsys(['run', '-'], { stdin })).toMatchObject({ code: current.code, out: current.out });
     expect((await dsys(['--help'])).out).not.toMatch(/^ {2}run\b/m);
   });
-  test('shows a saved run as text, and says by its code that something is broken', async () => {
+  test('prints a saved run, and exits with 1 for a violated invariant', async () => {
     const { code, out } = await dsys(['run', file('run.json', JSON.stringify(run))]);
     expect(code).toBe(1);
     expect(out.split('\n')).toHaveLength(8);
@@ -40,14 +40,14 @@ describe('dsys trace', () => {
     expect(out).toContain('one is elected: there are two');
   });
 
-  test('takes a trace alone, as an array or a line an event', async () => {
+  test('accepts a bare trace, as an array or one event per line', async () => {
     const lines = trace.map((each) => `${JSON.stringify(each)}\n`).join('');
     const asLines = await dsys(['run', '-'], { stdin: lines });
     expect(asLines).toMatchObject({ code: 0, out: (await dsys(['run', '-'], { stdin: JSON.stringify(trace) })).out });
     expect((await dsys(['run', '-', '--last', '2', '--clocks'], { stdin: lines })).out.split('\n')).toHaveLength(3);
   });
 
-  test('tells a program the same', async () => {
+  test('--json reports the same run', async () => {
     const { code, out } = await dsys(['run', '--json', '-'], { stdin: JSON.stringify(run) });
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({
@@ -58,7 +58,7 @@ describe('dsys trace', () => {
     });
   });
 
-  test('draws it into a file that asks for nothing else', async () => {
+  test('--html writes a self-contained file', async () => {
     const out = file('run.html', '');
     const { code, err } = await dsys(['run', '--html', out, '-'], { stdin: JSON.stringify(run) });
     expect(code).toBe(1);
@@ -77,13 +77,13 @@ describe('dsys trace', () => {
     ['no JSON', '{"at":0}\nnonsense', /stdin:2: not JSON/],
     ['a file that was never written', '', /stdin is empty/],
     ['an event without a node', JSON.stringify([{ at: 0 }]), /event 1: "node" is a string/],
-  ])('%s is bad input, with its place', async (_what, stdin, message) => {
+  ])('rejects %s with its location', async (_what, stdin, message) => {
     const { code, err } = await dsys(['run', '-'], { stdin });
     expect(code).toBe(3);
     expect(err).toMatch(message);
   });
 
-  test('a terminal obeys nothing in it', async () => {
+  test('escapes control characters', async () => {
     const clearing = '\u001b[2J';
     const stdin = JSON.stringify([event(0, `n${clearing}`, 'start', { text: clearing })]);
     expect((await dsys('run -', { stdin, isTTY: true })).out).toContain('n\\u{1b}[2J');
@@ -97,7 +97,7 @@ describe('dsys trace', () => {
     }
   });
 
-  test('whoever reads a drawing while it is made anew has the one before, whole', async () => {
+  test('replaces a drawing atomically', async () => {
     const path = file('again.html', 'the one before');
     const reader = await open(path);
     await dsys(['run', '--html', path, '-'], { stdin: JSON.stringify(trace) });
@@ -105,7 +105,7 @@ describe('dsys trace', () => {
     await reader.close();
   });
 
-  test('a file that can’t be written is said', async () => {
+  test('reports an unwritable file', async () => {
     const { code, err } = await dsys(['run', '--html', missing('out.html'), '-'], { stdin: JSON.stringify(trace) });
     expect(code).toBe(3);
     expect(err).toContain("can't be written");

@@ -20,12 +20,12 @@ describe('dsys distinct', () => {
     expect(out).toBe('3 different lines in 4 lines, 1 empty line passed over\n  exact\n');
   });
 
-  test('many are estimated, with a band', async () => {
+  test('large counts are estimated with a confidence interval', async () => {
     const { out } = await dsys('distinct', { stdin: lines(0, 20_000) + lines(0, 20_000) });
     await expect(out).toMatchFileSnapshot('golden/distinct.txt');
   });
 
-  test('sketches of several machines are joined, what they share counts once; the answer is the library’s', async () => {
+  test('merges sketches, counts shared lines once, and matches the library', async () => {
     expect((await dsys(['distinct', '--out', at('1.hll')], { stdin: lines(0, 5000) })).code).toBe(0);
     await dsys(['distinct', '--out', at('2.hll')], { stdin: lines(4000, 9000) });
     const { code, out } = await dsys(['distinct', at('1.hll'), at('2.hll'), '--json'], { stdin: lines(8000, 10_000) });
@@ -56,14 +56,14 @@ describe('dsys distinct', () => {
     const { code, err } = await dsys('distinct');
     expect(code).toBe(2);
     expect(err).toBe(
-      'dsys: there is nothing to count\n      Pipe lines in, name a file by --keys, or name sketches.\n',
+      'dsys: there is nothing to count\n      Pipe lines to stdin, pass a file with --keys, or pass sketches to merge.\n',
     );
   });
 
-  test('a file that is no such sketch is named, with what to do', async () => {
+  test('rejects a file that is not a sketch, with a hint', async () => {
     const { code, err } = await dsys(['distinct', file('not.hll', 'something else')]);
     expect(code).toBe(3);
-    expect(err).toMatch(/not\.hll is no sketch of dsys: the file begins "something el"/);
+    expect(err).toMatch(/not\.hll is not a dsys sketch: the file begins "something el"/);
     expect(err).toMatch(/For the lines of a file, write dsys distinct --keys \S*not\.hll\. /);
     expect(err).toMatch(/dsys explain .*not\.hll\.$/m);
     expect((await dsys(['distinct', missing('x')])).err).toContain('there is no file');
@@ -90,13 +90,13 @@ describe('dsys distinct', () => {
     expect(HyperLogLog.fromBytes(readFileSync(at('monday.hll'))).estimate()).toBe(1);
   });
 
-  test('a file that only its owner may read stays so when it is written anew', async () => {
+  test('overwriting a file preserves its permissions', async () => {
     chmodSync(file('own.top', ''), 0o600);
     await dsys(['top', '--out', at('own.top')], { stdin: 'a\n' });
     expect(statSync(at('own.top')).mode & 0o777).toBe(0o600);
   });
 
-  test('the band never begins above the number of lines', async () => {
+  test('the lower bound never exceeds the number of lines', async () => {
     const stdin = Array.from({ length: 20_000 }, (_, i) => `s31:${i}\n`).join('');
     const { lower, estimate, upper } = JSON.parse((await dsys('distinct --json', { stdin })).out);
     expect([lower, estimate, upper]).toEqual([20_000, 20_000, 20_000]);
@@ -114,13 +114,13 @@ describe('dsys distinct', () => {
 describe('dsys top', () => {
   const visits = 'a\nb\na\nc\na\nb\nd\n';
 
-  test('the lines that come most, exactly while all fit', async () => {
+  test('counts are exact while all lines fit', async () => {
     const { code, out, err } = await dsys('top -n 3', { stdin: visits });
     expect([code, err]).toEqual([0, '']);
     await expect(out).toMatchFileSnapshot('golden/top.txt');
   });
 
-  test('with less room than lines, counts say what they may be too high by', async () => {
+  test('reports error bounds when lines exceed the capacity', async () => {
     const { out } = await dsys('top --capacity 2 -n 2', { stdin: visits });
     await expect(out).toMatchFileSnapshot('golden/top-full.txt');
   });
@@ -137,7 +137,7 @@ describe('dsys top', () => {
     });
   });
 
-  test('lists of several machines are joined', async () => {
+  test('merges sketches from several machines', async () => {
     await dsys(['top', '--out', at('1.top')], { stdin: visits });
     await dsys(['top', '--out', at('2.top')], { stdin: 'b\nb\nb\n' });
     const { out } = await dsys(['top', at('1.top'), at('2.top'), '--json', '-n', '2'], { stdin: 'b\n' });
@@ -156,7 +156,7 @@ describe('dsys top', () => {
     });
   });
 
-  test('lists of another capacity, or of another kind, are not', async () => {
+  test('rejects sketches of another capacity or kind', async () => {
     await dsys(['top', '--capacity', '5', '--out', at('5.top')], { stdin: visits });
     await dsys(['top', '--capacity', '6', '--out', at('6.top')], { stdin: visits });
     expect(await dsys(['top', at('5.top'), at('6.top')])).toMatchObject({
@@ -167,7 +167,7 @@ describe('dsys top', () => {
     expect((await dsys(['top', other])).err).toContain('not by SpaceSaving');
   });
 
-  test('a line that is too long to be watched is left out and said, and the others count', async () => {
+  test('skips and reports a line that is too long to track', async () => {
     const stdin = `a\n${'x'.repeat(65_537)}\na\n${'y'.repeat(65_536)}\n`;
     const { code, out } = await dsys('top', { stdin });
     expect(code).toBe(0);
@@ -177,7 +177,7 @@ describe('dsys top', () => {
     expect(JSON.parse((await dsys('top --json', { stdin: 'a\n' })).out)).not.toHaveProperty('longLines');
   });
 
-  test('keys that are not UTF-8 have their bytes, and a terminal obeys none', async () => {
+  test('preserves non-UTF-8 keys, and escapes them on a terminal', async () => {
     const { out } = await dsys('top --json', { stdin: Buffer.from([0xff, 0x0a]) });
     expect(JSON.parse(out).entries[0].keyHex).toBe('ff');
     expect((await dsys('top', { stdin: '\u001b[2J\n', isTTY: true })).out).toContain('\\u{1b}[2J');
@@ -226,7 +226,7 @@ describe('dsys bloom', () => {
     }
   });
 
-  test('filters of several machines are joined, and others refused with what differs', async () => {
+  test('merges compatible filters, and reports how others differ', async () => {
     for (const [name, from] of [
       ['a', 0],
       ['b', 50],
@@ -255,14 +255,14 @@ describe('dsys bloom', () => {
     expect(existsSync(at('never.bloom'))).toBe(false);
   });
 
-  test('what is missing is said', async () => {
+  test('reports missing arguments', async () => {
     expect((await dsys(['bloom', 'build', '--out', at('x')], { stdin: 'a\n' })).err).toContain('--expected is missing');
     expect((await dsys('bloom build --expected 5', { stdin: 'a\n' })).err).toContain("required option '--out <file>'");
     expect((await dsys(['bloom', 'filter', at('seen.bloom')])).err).toContain('there are no lines to filter');
     expect((await dsys('bloom build --expected 5 --rate 1 --out x', { stdin: 'a\n' })).code).toBe(2);
   });
 
-  test('a filter that is too full for its rate says so', async () => {
+  test('warns about an overfull filter', async () => {
     const { out } = await dsys(['bloom', 'build', '--expected', '10', '--out', at('full.bloom')], {
       stdin: lines(0, 500),
     });
@@ -282,7 +282,7 @@ test.each(['distinct', 'top', 'bloom build', 'bloom filter', 'explain'])(
     for (const call of calls.filter((line) => !line.includes('--out'))) {
       const [, argv] = /dsys (.*?)(?: > .*)?$/.exec(call)!;
       const { code: ended, err } = await dsys(argv!, call.includes('| dsys') ? { stdin: 'a\t1\n' } : {});
-      if (ended !== 0) expect(err).toMatch(/there is no file|is no known sketch/);
+      if (ended !== 0) expect(err).toMatch(/there is no file|is not a known sketch format/);
     }
   },
 );

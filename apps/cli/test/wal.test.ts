@@ -68,7 +68,7 @@ describe('dsys wal inspect', () => {
     expect(lines[2]).toBe('');
   });
 
-  test('--json has the same for a program, records one a line before it', async () => {
+  test('--json prints one line per record, then the overview', async () => {
     const folder = await logWith('json', { records: ['a', 'b'], snapshot: 10 });
     const { code, out } = await dsys(['wal', 'inspect', folder, '--json', '--records', '--hex']);
     expect(code).toBe(0);
@@ -100,7 +100,7 @@ describe('dsys wal inspect', () => {
     });
   });
 
-  test('of an empty log says so, and which position comes next', async () => {
+  test('shows the next position of an empty log', async () => {
     const { code, out } = await dsys(['wal', 'inspect', await logWith('empty', {})]);
     expect(code).toBe(0);
     expect(out).toContain('none; the next one gets position 1');
@@ -134,14 +134,14 @@ describe('dsys wal inspect', () => {
 });
 
 describe('dsys wal verify', () => {
-  test('says of a sound log that it is', async () => {
+  test('accepts an intact log', async () => {
     const folder = await logWith('sound', { records: ['a', 'b'], snapshot: 100_000 });
     const { code, out, err } = await dsys(['wal', 'verify', folder]);
     expect([code, err]).toEqual([0, '']);
     expect(steady(out)).toBe('ROOT/sound: sound, 2 records at 1..2, 1 snapshot\n');
   });
 
-  test('says of a damaged one where, and ends with 1', async () => {
+  test('locates corruption and exits with 1', async () => {
     const folder = await logWith('damaged', { records: ['a', 'marked', 'c'] });
     spoil(segment(folder), 'marked');
     const { code, out } = await dsys(['wal', 'verify', folder]);
@@ -160,7 +160,7 @@ describe('dsys wal verify', () => {
     expect(listed).toMatch(/^ +3 .* 63$/m);
   });
 
-  test('takes what a crash left of the last flush for torn: no finding, but with --strict', async () => {
+  test('a torn tail exits with 0, or with 1 under --strict', async () => {
     const folder = await logWith('torn', { records: ['a', 'marked'], killed: true });
     spoil(segment(folder), 'marked');
     const { code, out } = await dsys(['wal', 'verify', folder]);
@@ -196,12 +196,12 @@ describe('dsys wal verify', () => {
   });
 });
 
-describe('what is no log', () => {
-  test('is bad input, said with what to do', async () => {
+describe('a folder without a log', () => {
+  test('is an input error with a hint', async () => {
     expect(await dsys(['wal', 'verify', join(root, 'nowhere')])).toMatchObject({
       code: 3,
       out: '',
-      err: `dsys: ${join(root, 'nowhere')}: there is no log in it\n      Name the folder that openLog was given.\n`,
+      err: `dsys: ${join(root, 'nowhere')}: there is no log in it\n      Pass the folder that was passed to openLog.\n`,
     });
     const aFile = file('a.txt', 'text');
     expect((await dsys(['wal', 'inspect', aFile])).err).toContain('is a file, not a folder');
@@ -214,7 +214,7 @@ describe('what is no log', () => {
   });
 });
 
-test('a log whose own name tag is damaged is a finding, too', async () => {
+test('a corrupted manifest exits with 1', async () => {
   const folder = await logWith('untagged', { records: ['a'] });
   spoil(join(folder, 'dsys-wal'), ' 16384 ');
   expect(await dsys(['wal', 'verify', folder])).toMatchObject({
@@ -223,7 +223,7 @@ test('a log whose own name tag is damaged is a finding, too', async () => {
   });
 });
 
-test('Ctrl-C ends it', async () => {
+test('stops on Ctrl-C', async () => {
   const folder = await logWith('stopped', { records: ['a'] });
   const { code, err } = await dsys(['wal', 'verify', folder], { signal: AbortSignal.abort() });
   expect(code).toBe(130);

@@ -3,8 +3,7 @@ import type { Outcome } from '../shared/command.js';
 import type { Context } from '../shared/context.js';
 
 /**
- * The commands of one package. It is loaded only when one of them is called, so that no family slows the start of
- * another.
+ * The subcommands for one package. A family is loaded on demand, so it does not slow down the startup of the others.
  */
 export interface Family {
   readonly name: string;
@@ -15,7 +14,7 @@ export interface Family {
   load(): Promise<{ addTo(family: Command, context: Context, outcome: Outcome): void }>;
 }
 
-/** A new family is a folder beside this file and a line here. */
+/** To add a family, create a folder next to this file and add an entry here. */
 export const families: readonly Family[] = [
   {
     name: 'ring',
@@ -24,52 +23,52 @@ export const families: readonly Family[] = [
   },
   {
     name: 'wal',
-    summary: 'write-ahead logs: show what is in a log, and check that it is sound',
+    summary: 'write-ahead logs: inspect and verify',
     load: () => import('./wal/wal.js'),
   },
   {
     name: 'raft',
-    summary: 'operate clusters: status, members, leadership, backups; look at disks, and recover',
+    summary: 'Raft clusters: status, membership, leadership transfer, backup and recovery',
     load: () => import('./raft/raft.js'),
   },
   {
     name: 'paxos',
-    summary: 'operate nodes of Paxos: decisions, logs with their members and backups, registers; look at disks',
+    summary: 'Paxos, Multi-Paxos and CASPaxos: status, membership, backup and disk inspection',
     load: () => import('./paxos/paxos.js'),
   },
   {
     name: 'pbft',
-    summary: 'operate ledgers of organisations that need not trust each other: keys, status, disks',
+    summary: 'PBFT clusters: signing keys, status and disk inspection',
     load: () => import('./pbft/pbft.js'),
   },
   {
     name: 'quorum',
-    summary: 'operate stores that stay available: status, nodes that join and leave, disks',
+    summary: 'Dynamo-style quorum stores: status, membership, backup and disk inspection',
     load: () => import('./quorum/quorum.js'),
   },
   {
     name: 'distinct',
-    summary: 'count different lines in 12 kB of memory, also of several machines together',
+    summary: 'count distinct lines in 12 kB of memory (HyperLogLog)',
     load: () => import('./distinct/distinct.js'),
   },
   {
     name: 'top',
-    summary: 'list the most frequent lines in bounded memory, also of several machines together',
+    summary: 'list the most frequent lines in bounded memory (SpaceSaving)',
     load: () => import('./top/top.js'),
   },
   {
     name: 'bloom',
-    summary: 'Bloom filters of lines: build one, and print the lines that are in it, or are not',
+    summary: 'Bloom filters: build one from lines, or filter lines with one',
     load: () => import('./bloom/bloom.js'),
   },
   {
     name: 'explain',
-    summary: 'describe a file with a sketch of @dsys, Redis, Parquet, DataSketches, PostgreSQL or Guava',
+    summary: 'describe a sketch from @dsys, Redis, Parquet, DataSketches, PostgreSQL or Guava',
     load: () => import('./explain/explain.js'),
   },
   {
     name: 'check',
-    summary: 'check whether histories of clients are linearizable, and explain why not',
+    summary: 'check client histories for linearizability, and show counterexamples',
     load: () => import('./check/check.js'),
   },
   {

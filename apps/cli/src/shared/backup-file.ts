@@ -11,7 +11,7 @@ import { cannotRead, syncFolder } from './file.js';
 import { type Operators, reasonOf, type StatusAtLeast } from './operators.js';
 import { startProgress } from './progress.js';
 
-/** The node that is asked, the file to write, and the reader of such files; `S` says what is in it. */
+/** The node to back up, the output file, and a function that reads it. `S` describes the file's contents. */
 interface Wanted<S> {
   readonly url: string;
   readonly file: string;
@@ -20,37 +20,37 @@ interface Wanted<S> {
   ) => Promise<{ readonly snapshot: S; readonly bytes: AsyncIterable<Uint8Array> }>;
 }
 
-/** Throws an input error where the file is there already: a backup is never written over another. */
+/** Throws an input error if the file exists. A backup never overwrites a file. */
 export async function refuseExisting(file: string): Promise<void> {
-  if (await stat(file).catch(() => null)) throw inputError(`the file ${file} is there already`, 'Choose another name.');
+  if (await stat(file).catch(() => null)) throw inputError(`the file ${file} already exists`, 'Choose another name.');
 }
 
-/** The node is looked after so often while it makes no answer, in milliseconds; the first time sooner. */
+/** Interval between status checks while waiting for the node's response, in milliseconds. The first check is sooner. */
 const LOOK_MS = 5_000;
 const FIRST_LOOK_MS = 1_000;
 
-/** Outcomes of a node that gave no backup. */
+/** Messages for the outcomes with which a node can reject a backup request. */
 const REASONS: Readonly<Record<string, string>> = {
-  'no-snapshot': 'there is nothing in the log yet, or the node’s disk can’t take a snapshot, since it is full or fails',
-  unknown: 'it has waited for a quorum, and too few voters have answered in time',
-  'not-leader': 'it knows no leader just now',
-  'other-change': 'the nodes of the store change just now',
-  'change-under-way': 'the members change just now',
+  'no-snapshot': 'the log is still empty, or the node can’t write a snapshot because its disk is full or failing',
+  unknown: 'it timed out waiting for a quorum',
+  'not-leader': 'it does not currently know a leader',
+  'other-change': 'a membership change is in progress',
+  'change-under-way': 'a membership change is in progress',
   unavailable: 'it is not in the store',
 };
 
 type Asking = Pick<Operators<StatusAtLeast>, 'open' | 'ask'>;
 
 /**
- * Resolves to the node's answer, which comes once its snapshot is taken. That may take minutes, so this says what the command waits for,
- * and gives up only when the node no longer tells its status.
+ * Resolves to the node's response, which arrives after it has taken a snapshot. That can take minutes, so this prints a
+ * progress note and gives up only if the node stops responding to status requests.
  */
 async function answerOf(context: Context, operators: Asking, url: string): Promise<IncomingMessage> {
   const [request, over] = [new AbortController(), new AbortController()];
   const response = operators.open(url, 'backup', undefined, 0, request.signal);
   const standstill = (async (): Promise<never> => {
     await sleep(FIRST_LOOK_MS, undefined, over);
-    context.note(`${url} asks a quorum what the log has, and then takes a snapshot: waiting for that`);
+    context.note(`${url} is confirming its log with a quorum and taking a snapshot: waiting`);
     for (;;) {
       await operators.ask(url, 'status');
       await sleep(LOOK_MS, undefined, over);
@@ -61,19 +61,19 @@ async function answerOf(context: Context, operators: Asking, url: string): Promi
   } catch (error) {
     request.abort();
     context.throwIfStopped();
-    throw inputError(`${url} gave no backup: ${reasonOf(error)}`, 'Ask again, or another node.');
+    throw inputError(`${url} returned no backup: ${reasonOf(error)}`, 'Retry, or use another node.');
   } finally {
     over.abort();
   }
 }
 
-/** Throws where the node gave no backup, and says why. */
+/** Throws an error with the reason if the response is not a backup. */
 async function refuseOther(url: string, response: IncomingMessage): Promise<void> {
   if (response.statusCode === 200) return;
   let text = '';
   for await (const chunk of response) text = (text + String(chunk)).slice(0, 1000);
   const outcome = /"outcome":"([a-z-]+)"/.exec(text)?.[1] ?? `HTTP ${response.statusCode}`;
-  throw inputError(`${url} gave no backup: ${REASONS[outcome] ?? outcome}`, 'Ask again, or another node.');
+  throw inputError(`${url} returned no backup: ${REASONS[outcome] ?? outcome}`, 'Retry, or use another node.');
 }
 
 /** Writes a node's backup of everything that is decided. */
@@ -91,7 +91,7 @@ export async function saveBackup<S>(context: Context, operators: Asking, { url, 
   });
 }
 
-/** Writes what all these nodes have, asked for at the same time, one behind the other. */
+/** Requests backups from all nodes concurrently and concatenates them into one file. */
 export async function saveBackups<B extends { readonly from: readonly string[] }>(
   context: Context,
   operators: Pick<Asking, 'open'>,
@@ -105,9 +105,9 @@ export async function saveBackups<B extends { readonly from: readonly string[] }
   const answered = async (url: string): Promise<IncomingMessage> => {
     const response = await operators.open(url, 'backup', undefined, LOOK_MS, over.signal).catch((error: unknown) => {
       context.throwIfStopped();
-      throw inputError(`${url} gave no backup: ${reasonOf(error)}`, 'Ask again.');
+      throw inputError(`${url} returned no backup: ${reasonOf(error)}`, 'Retry the command.');
     });
-    response.setTimeout(0); // Its bytes wait until those of the nodes before it are written.
+    response.setTimeout(0); // This response is idle until the preceding ones are written.
     await refuseOther(url, response);
     return response;
   };
@@ -118,7 +118,8 @@ export async function saveBackups<B extends { readonly from: readonly string[] }
       async read(chunks) {
         const backup = await read(chunks);
         for (const [id, url] of nodes)
-          if (!backup.from.includes(id)) throw inputError(`${url} gave no backup: its answer was empty`, 'Ask again.');
+          if (!backup.from.includes(id))
+            throw inputError(`${url} returned no backup: the response was empty`, 'Retry the command.');
         return backup;
       },
     });
@@ -127,23 +128,23 @@ export async function saveBackups<B extends { readonly from: readonly string[] }
   }
 }
 
-/** The answers that make the file. `read` reads it to its last byte. */
+/** The responses that make up the file. `read` verifies the whole file. */
 interface Saved<B> {
   readonly file: string;
   readonly responses: readonly IncomingMessage[];
   readonly read: (chunks: AsyncIterable<Uint8Array>) => Promise<B>;
 }
 
-/** The file gets its name once it is on disk and was read again to its last byte. */
+/** Writes a temporary file, syncs and verifies it, and then links it to its final name. */
 async function saveFile<B>(context: Context, { file, responses, read }: Saved<B>): Promise<B> {
-  // Each call has a draft of its own, since another call may still be writing.
+  // Each call uses its own temporary file, because another call may still be writing.
   const draft = `${file}.${randomUUID().slice(0, 8)}.part`;
   const lengths = responses.map(({ headers }) => Number(headers['content-length']));
   const totalBytes = lengths.reduce((a, b) => a + b, 0) || undefined;
   const progress = startProgress(context.io, { name: file, unit: 'bytes', totalBytes });
   try {
     const target = await open(draft, 'w', 0o600).catch((error: Error) => {
-      throw inputError(`${file} can't be written: ${error.message}`, 'Name another place.');
+      throw inputError(`${file} can't be written: ${error.message}`, 'Choose another location.');
     });
     try {
       let done = 0;
@@ -166,7 +167,7 @@ async function saveFile<B>(context: Context, { file, responses, read }: Saved<B>
     if (error instanceof CommandError) throw error;
     throw inputError(
       `the backup could not be taken: ${reasonOf(error)}`,
-      'The unfinished file was removed. Ask again.',
+      'The incomplete file was removed. Retry the command.',
     );
   } finally {
     progress.stop();
@@ -175,7 +176,7 @@ async function saveFile<B>(context: Context, { file, responses, read }: Saved<B>
   }
 }
 
-/** Lets `use` read a backup. Files that are no backup have the error code `wrong`. */
+/** Passes a backup file to `use`. `wrong` is the error code for an invalid backup. */
 export async function fromBackup<T>(
   context: Context,
   { file, wrong }: { readonly file: string; readonly wrong: string },
@@ -187,7 +188,7 @@ export async function fromBackup<T>(
   } catch (error) {
     context.throwIfStopped();
     const { code, message } = error as { code?: unknown; message: string };
-    // The package names its own option: members[0].id.
+    // The library's message refers to its own option, members[0].id.
     if (code === 'bad-option') throw usageError(message.replace(/^[\w.[\]]*?(\w+) must /, '--$1 must '));
     throw code === wrong ? inputError(`${file}: ${message}`) : cannotRead(file, error);
   } finally {

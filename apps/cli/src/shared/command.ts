@@ -57,8 +57,8 @@ function fill<Options>(
   for (const [name, description] of spec.operands ?? []) command.argument(name, description);
   for (const option of spec.options) {
     command.addOption(option);
-    // If a file or a name is given twice, the last one counts, which may be a mistake. Lists and numbers have a parser
-    // of their own, and are not checked here.
+    // Warn if a file or name option is repeated, because only the last value is used. List and number options have
+    // their own parsers and are not checked here.
     if (option.required && option.parseArg === undefined) {
       let times = 0;
       command.on(`option:${option.name()}`, () => {

@@ -3,17 +3,14 @@ import type { Context } from './context.js';
 import { usageError } from './exit.js';
 
 /** The option `--yes`, for commands that ask before an irreversible change. */
-export const yesOption = (): Option => new Option('--yes', 'make the change without asking');
+export const yesOption = (): Option => new Option('--yes', 'skip the confirmation prompt');
 
-/**
- * Asks the person at the terminal. Only `y` and `yes` confirm. Throws a usage error when stderr is no terminal,
- * since nobody could read the question.
- */
+/** Prompts for confirmation. Only `y` and `yes` confirm. Throws a usage error if stderr is not a terminal. */
 export async function confirm(context: Context, question: string, yes: boolean): Promise<boolean> {
   if (yes) return true;
   const { stderr } = context.io;
   if (stderr.isTTY !== true)
-    throw usageError(`${question} There is no terminal to ask at`, 'Add --yes to make the change.');
+    throw usageError(`${question} Confirmation requires a terminal`, 'Add --yes to make the change.');
   stderr.write(`${question} [y/N] `);
   const isConfirmed = /^\s*y(?:es)?\s*$/i.test(await lineOf(context));
   if (!isConfirmed) context.note('nothing was done');

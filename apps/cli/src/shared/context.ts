@@ -5,12 +5,12 @@ import { CommandError, Stopped, usageError } from './exit.js';
 import type { Io, OutputStream } from './io.js';
 import { showLines } from './key.js';
 
-/** The streams and signals of a command, and its ways to print. */
+/** A command's streams, abort signal and output helpers. */
 export class Context {
   readonly io: Io;
-  /** Aborted by Ctrl-C, and when the reader of the output has gone. */
+  /** Aborted by Ctrl-C, or when the output pipe is closed. */
   readonly signal: AbortSignal;
-  /** Whether the reader of the output has gone (`… | head -1`). This is no error; the command just ends. */
+  /** Whether the output pipe was closed (`… | head -1`). This is not an error; the command just stops. */
   outputClosed = false;
   /** The error of stdout when it could not be written for another reason, such as a full disk. */
   outputError: Error | undefined;
@@ -27,7 +27,7 @@ export class Context {
     io.stderr.on('error', this.#onComplaintError);
   }
 
-  /** Lets go of the streams. */
+  /** Removes the listeners from the streams. */
   close(): void {
     this.io.stdout.off('error', this.#onOutputError);
     this.io.stderr.off('error', this.#onComplaintError);
@@ -63,7 +63,7 @@ export class Context {
     await this.write(`${JSON.stringify(value)}\n`);
   }
 
-  /** Writes a remark to stderr, so that it is never taken for output. */
+  /** Writes a note to stderr, so that it is not mixed with the output. */
   note(text: string): void {
     this.complain({ message: text });
   }
@@ -74,8 +74,8 @@ export class Context {
   }
 
   /**
-   * Returns the result of `work`. If `work` throws a `CommandError`, it reports the error and returns the exit code. So
-   * a command with several files goes on after one that can't be read.
+   * Returns the result of `work`. If `work` throws a `CommandError`, reports it and returns the exit code, so that a
+   * command can continue with its next file.
    */
   async unlessRefused<T extends object>(work: () => Promise<T>): Promise<T | number> {
     try {
@@ -90,10 +90,7 @@ export class Context {
   /** Returns stdin, once. The second call throws a usage error. */
   takeStdin(): Readable {
     if (this.stdinIsTaken)
-      throw usageError(
-        'stdin can be read only once, and two inputs are to come from it',
-        'Put one of them into a file.',
-      );
+      throw usageError('stdin can be read only once, but two inputs use it', 'Put one of them into a file.');
     this.stdinIsTaken = true;
     return this.io.stdin;
   }
@@ -102,7 +99,7 @@ export class Context {
     if (this.signal.aborted) throw new Stopped();
   }
 
-  /** A paragraph, two spaces in, broken at the width of the terminal (elsewhere at 100). */
+  /** Indents a paragraph by two spaces and wraps it at the terminal width (100 columns without a terminal). */
   wrapped(text: string): string {
     const width = Math.min(this.io.stdout.columns ?? 100, 100) - 2;
     return new Help().boxWrap(showLines(text), width).replace(/^/gm, '  ') + '\n';

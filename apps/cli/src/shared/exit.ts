@@ -1,11 +1,11 @@
 /**
  * The exit codes. They never change, since scripts branch on them:
  *
- *     0     done, nothing to report
- *     1     done, with a finding: placements differ, or a limit of --fail-above is passed
- *     2     the call is wrong: an unknown option, a value out of range; of `dsys check` also: undecided
- *     3     the input is wrong: a missing file, a bad line, an empty list; or the output can't be written
- *     70    the command itself is wrong: a bug, please report it
+ *     0     success
+ *     1     a check failed: for example, placements differ, or --fail-above is exceeded
+ *     2     usage error: an unknown option, a value out of range; for `dsys check`, also undecided
+ *     3     invalid input: a missing file, a bad line, an empty list; or the output can't be written
+ *     70    internal error: a bug, please report it
  *     130   interrupted by Ctrl-C (143: by SIGTERM)
  */
 export const EXIT = { ok: 0, finding: 1, usage: 2, badInput: 3, bug: 70, interrupted: 130 } as const;
@@ -23,10 +23,10 @@ export class CommandError extends Error {
   }
 }
 
-/** Makes the error for a wrong call. */
+/** Creates a usage error (exit code 2). */
 export const usageError = (message: string, hint?: string): CommandError => new CommandError(EXIT.usage, message, hint);
 
-/** Makes the error for a wrong input. Begin the message with the place (`nodes.txt:4`). */
+/** Creates an input error (exit code 3). Start the message with the location (`nodes.txt:4`). */
 export const inputError = (message: string, hint?: string): CommandError =>
   new CommandError(EXIT.badInput, message, hint);
 

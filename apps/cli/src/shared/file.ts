@@ -20,7 +20,9 @@ export async function writeWhole(path: string, content: string | Uint8Array): Pr
   }
 }
 
-/** Resolves when the names in a folder would survive a power cut. To sync a file keeps its content, and not its name. */
+/**
+ * Syncs a directory so that its entries survive a power failure. Syncing a file persists its contents but not its name.
+ */
 export async function syncFolder(path: string): Promise<void> {
   const folder = await open(path, 'r');
   await folder.sync().finally(() => folder.close());
@@ -53,7 +55,7 @@ export function cannotRead(path: string, error: unknown): unknown {
           : 'Check the path; relative paths begin at the current folder.',
       );
     case 'EISDIR':
-      return inputError(`${path} is a folder`, 'Name a file in it, or - for stdin.');
+      return inputError(`${path} is a folder`, 'Pass a file, or - for stdin.');
     case 'EACCES':
       return inputError(`${path} may not be read`, 'Check its permissions.');
     default:

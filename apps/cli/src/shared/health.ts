@@ -20,7 +20,7 @@ export function healthText({
   return `${live ? 'NOT READY' : 'DEAD'}: ${reasons.map(({ detail }) => detail).join('; ')}`;
 }
 
-/** Lists the warnings of all nodes, each once with the nodes that give it. Nodes of the first release give none. */
+/** Lists each distinct warning with the nodes that report it. Nodes from the first release report none. */
 export function warningsOf(found: readonly Found[]): string {
   const saidBy = new Map<string, string[]>();
   for (const { status } of found)

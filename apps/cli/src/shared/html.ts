@@ -8,15 +8,15 @@ import { writeWhole } from './file.js';
 export const htmlOption = (description: string): Option => new Option('--html <file>', description);
 
 /**
- * Writes a drawing completely or not at all, and says so on stderr. For `-` it goes to stdout. Throws `CommandError`
- * when the file can't be written.
+ * Writes a drawing atomically and reports the path on stderr. `-` means stdout. Throws `CommandError` if the file
+ * cannot be written.
  */
 export async function writeHtml(context: Context, path: string, html: string): Promise<void> {
   if (path === '-') return context.write(html);
   try {
     await writeWhole(path, html);
   } catch (error) {
-    throw inputError(`${path} can't be written: ${(error as Error).message}`, 'Name a file in a folder that exists.');
+    throw inputError(`${path} can't be written: ${(error as Error).message}`, 'Choose a path in an existing folder.');
   }
   context.note(`the drawing is in ${path}`);
 }

@@ -1,12 +1,12 @@
 import type { Readable, Writable } from 'node:stream';
 
 /**
- * Streams, environment, signal and clock for a command. They are handed in, so that tests can run commands in their own
- * process. `cli.ts` makes one from `process`.
+ * A command's streams, environment, abort signal and clock. They are injected so that tests can run commands
+ * in-process. The `dsys` executable builds them from `process`.
  */
 export interface Io {
   readonly stdin: Readable;
-  /** Whether stdin is a pipe or a redirected file. Then a command reads keys from it without being told to. */
+  /** Whether stdin is a pipe or a redirected file. If so, commands read keys from it by default. */
   readonly stdinIsPiped: boolean;
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;

@@ -41,8 +41,8 @@ export function keyOf(text: Uint8Array, type: KeyType, where: () => string): Key
 }
 
 /**
- * Shows a key to a person: as UTF-8 text, cut when it is long. Control characters are escaped, so that the terminal
- * doesn't obey them.
+ * Formats a key as UTF-8 text, truncated if it is long. Control characters are escaped so that the terminal does not
+ * interpret them.
  */
 export function showKey(key: KeyValue, maxLength = 60): string {
   return typeof key === 'bigint'
@@ -50,7 +50,7 @@ export function showKey(key: KeyValue, maxLength = 60): string {
     : showText(Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('utf8'), maxLength);
 }
 
-/** Shows any text from outside in the same way, such as a node's id. */
+/** Escapes and truncates untrusted text, such as a node ID. */
 export function showText(text: string, maxLength = 60): string {
   const cut = text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;
   return cut.replace(CONTROL, (c) => `\\u{${c.codePointAt(0)!.toString(16)}}`);

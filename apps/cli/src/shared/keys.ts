@@ -10,7 +10,7 @@ import { startProgress } from './progress.js';
 import { Source } from './source.js';
 import { plural } from './table.js';
 
-/** The options of every command that reads keys, from a file or a pipe, one a line. */
+/** The options of every command that reads keys, one per line, from a file or a pipe. */
 export interface KeyOptions {
   /** A file, or `-` for stdin. */
   readonly keys?: string | undefined;
@@ -24,7 +24,7 @@ export const keyOptions = (): Option[] =>
   grouped('Keys:', [
     new Option(
       '--keys <file>',
-      'a file of keys, one a line, also in UTF-16 or packed by gzip; empty lines are ignored; - for stdin (default: a ' +
+      'a file with one key per line; may be UTF-16 or gzipped; empty lines are ignored; - for stdin (default: a ' +
         'pipe, if there is one)',
     ),
     keyTypeOption(),
@@ -87,7 +87,7 @@ export async function openKeys(context: Context, options: KeyOptions): Promise<K
     if (sizes)
       throw usageError(
         '--sizes describes the lines of keys, but there are no keys',
-        'Name a file with --keys FILE, or pipe keys in.',
+        'Pass a file with --keys FILE, or pipe keys to stdin.',
       );
     return undefined;
   }
@@ -98,7 +98,7 @@ export async function openKeys(context: Context, options: KeyOptions): Promise<K
     each: async (onBatch) => {
       const read = await readBatches(context, { source, totalBytes, keyType, sizes }, onBatch);
       if (read.count === 0 && isAsked)
-        throw inputError(`${source.name}: there are no keys in it`, 'Write one key a line.');
+        throw inputError(`${source.name}: there are no keys in it`, 'Write one key per line.');
       return read;
     },
   };
@@ -131,7 +131,7 @@ async function readBatches(
   const { name } = source;
   const reader = new LineReader(name);
   const progress = startProgress(context.io, { name, unit: 'keys', totalBytes });
-  // A note tells that the command waits for stdin, since perhaps no program writes to it.
+  // Print a note while waiting for stdin, in case no program is writing to it.
   const hint = source.isStdin ? setTimeout(() => context.note(WAITING), WAITING_AFTER_MS) : undefined;
   let count = 0;
   try {

@@ -55,7 +55,7 @@ export class LineReader {
       this.#split(rest, last);
       rest = this.#completed(EMPTY);
     }
-    // The COPY command of DOS ends joined files with a ^Z.
+    // The DOS COPY command appends ^Z to concatenated files.
     if (rest.length > 0 && !(rest.length === 1 && rest[0] === CONTROL_Z)) this.#push(last, rest, isSuspect(rest));
     if (last.length > 0) yield last;
   }
@@ -70,7 +70,7 @@ export class LineReader {
     }
     if (start === chunk.length) return;
     const rest = chunk.subarray(start);
-    // The line may have the three bytes of a byte order mark and a \r beside its own, which don't count.
+    // Allow for a three-byte byte order mark and a \r, which do not count toward the limit.
     if (this.#carriedBytes + rest.length <= this.#maxBytes + 4) return this.#carry(rest);
     const long = this.#completed(rest);
     if (!this.#isOfOldMac(long)) throw this.#tooLong();
@@ -100,8 +100,8 @@ export class LineReader {
     let end = line.length;
     // A program that turned \n into \r\n may have found a \r there already.
     while (end > 0 && line[end - 1] === CARRIAGE_RETURN) end--;
-    // Some programs begin a UTF-8 file with U+FEFF, which belongs to no line. In joined files it can also stand in the
-    // middle.
+    // Some programs start a UTF-8 file with U+FEFF, which is not part of the line. In concatenated files it can also
+    // appear in the middle.
     const start = line[0] === 0xef && line[1] === 0xbb && line[2] === 0xbf ? 3 : 0;
     const bare = start === 0 && end === line.length ? line : line.subarray(start, end);
     if (bare.length > this.#maxBytes) throw this.#tooLong();
@@ -126,7 +126,7 @@ export class LineReader {
   #tooLong(): Error {
     return inputError(
       `${this.#name}:${this.lineCount + 1}: the line is longer than ${this.#maxBytes.toLocaleString('en-US')} bytes`,
-      'Write one key a line. Turn a file of another kind (JSON, an archive) into lines first.',
+      'Write one key per line. Convert other formats (JSON, archives) to lines first.',
     );
   }
 }

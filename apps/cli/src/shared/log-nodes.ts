@@ -1,4 +1,4 @@
-/** Nodes that keep a log together. Requests that only the leader can answer go to the one that leads. */
+/** Admin API client for a replicated log. Routes leader-only requests to the leader. */
 import type { Context } from './context.js';
 import { inputError } from './exit.js';
 import { showText } from './key.js';
@@ -19,7 +19,7 @@ export interface Reached<S extends LogStatus> {
   readonly status: S;
 }
 
-/** The node that knows most: one of the latest epoch, if possible its leader. Null when no node was reached. */
+/** Returns the most up-to-date node: one in the latest epoch, preferably the leader. Null if no node was reached. */
 export function bestOf<S extends LogStatus>(found: readonly Found<S>[], epochOf: (status: S) => number): S | null {
   const rank = (status: S): number => epochOf(status) * 2 + (status.role === 'leader' ? 1 : 0);
   return found.reduce<S | null>(
@@ -35,9 +35,9 @@ const reachedOf = <S extends LogStatus>(found: readonly Found<S>[]): Reached<S>[
 export interface LogKind<S extends LogStatus> {
   /** The family of commands, such as `raft`. */
   readonly family: string;
-  /** The protocol in the kind of a status, where that is not the family. */
+  /** The protocol name in the status's `kind` field, if it differs from the family name. */
   readonly status?: string;
-  /** Tells a later leader from an earlier one. */
+  /** Returns the term or ballot round, which is higher for a later leader. */
   epochOf(status: S): number;
 }
 
@@ -59,23 +59,23 @@ export class LogOperators<S extends LogStatus, A extends object = object> extend
     if (reached.length === 0)
       throw inputError(
         `no node can be reached: ${found.map((each) => `${each.url}: ${'problem' in each ? each.problem : ''}`).join('; ')}`,
-        'Is the operators’ face on, and are the urls right?',
+        'Check that the admin API is enabled and that the URLs are correct.',
       );
     const known = reached.find(
       ({ status }) => status.leader !== null && this.kind.epochOf(status) === this.kind.epochOf(best!),
     )?.status.leader;
     if (known == null)
       throw inputError(
-        'the cluster has no leader just now',
+        'the cluster currently has no leader',
         `Is a majority of the voters up? See dsys ${this.kind.family} status.`,
       );
-    throw inputError(`${showText(known)} leads, and is not among the urls`, 'Name its url too.');
+    throw inputError(`the leader is ${showText(known)}, which is not among the URLs`, 'Add its URL to --url.');
   }
 
-  /** The node to ask for something large: a healthy follower, or else the leader. */
+  /** Chooses the node for an expensive request: a healthy follower, or else the leader. */
   async source(): Promise<Reached<S>> {
     const found = await this.survey();
-    // A removed node may not know that it was removed, and would wait in vain for the leader.
+    // A removed node may not know that it was removed, and would wait for the leader indefinitely.
     const members = bestOf(found, this.kind.epochOf)?.members?.voters.map((member) => member.id) ?? [];
     const follower = reachedOf(found).find(
       ({ status }) => status.role === 'follower' && status.health.ready && members.includes(status.id),

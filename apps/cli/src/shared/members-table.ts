@@ -9,7 +9,7 @@ interface Member {
   readonly incarnation: number;
 }
 
-/** The leader's knowledge of its cluster. */
+/** The leader's view of its cluster. */
 interface Leader {
   readonly cluster: string;
   readonly leader: string;

@@ -1,4 +1,4 @@
-/** Recognizes files that are no text by their first bytes, and says how to make lines of them. */
+/** Detects non-text files by their magic bytes, and suggests how to convert them to lines. */
 import { type CommandError, inputError } from './exit.js';
 
 interface Kind {
@@ -51,7 +51,7 @@ const KINDS: readonly Kind[] = [
 ];
 
 function packed(begins: RegExp, program: string, call: string): Kind {
-  return { begins, what: `compressed by ${program}`, wayOut: `Unpack it on the way: ${call} | dsys …` };
+  return { begins, what: `compressed by ${program}`, wayOut: `Decompress it in a pipe: ${call} | dsys …` };
 }
 
 /** Returns the error for a file with these first bytes, or undefined when it may be text. */
@@ -62,5 +62,5 @@ export function notText(name: string, head: Uint8Array): CommandError | undefine
   return inputError(`${name} is ${kind.what}, not lines of text`, kind.wayOut.replaceAll('FILE', name));
 }
 
-/** The mark of a tar archive ends here. */
+/** Offset of the end of the tar magic string. */
 const HEAD_BYTES = 262;

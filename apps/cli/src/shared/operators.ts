@@ -1,4 +1,4 @@
-/** Asks running nodes through the operators' face of their protocol. Any of the named nodes may be down. */
+/** Admin API client for running nodes. Any of the listed nodes may be down. */
 import { readFileSync } from 'node:fs';
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http';
 import { type RequestOptions as HttpsOptions, request as httpsRequest } from 'node:https';
@@ -17,16 +17,13 @@ export interface OperatorOptions {
   readonly ca?: string;
 }
 
-/** The options of every command that asks running nodes of this protocol. */
+/** The options of every command that contacts running nodes of this protocol. */
 export const optionsToAsk = (protocol: string): Option[] =>
-  grouped('The nodes to ask:', [
-    listOption(
-      '--url <urls>',
-      `the urls of their operators’ faces, separated by commas (default: ${variableOf(protocol)})`,
-    ),
-    new Option('--cert <file>', 'the client certificate to show; needs --key'),
-    new Option('--key <file>', 'the key of --cert'),
-    new Option('--ca <file>', 'the authorities to trust (default: those of the web)'),
+  grouped('Connection options:', [
+    listOption('--url <urls>', `comma-separated admin API URLs (default: ${variableOf(protocol)})`),
+    new Option('--cert <file>', 'client certificate; requires --key'),
+    new Option('--key <file>', 'private key for --cert'),
+    new Option('--ca <file>', 'CA certificates to trust (default: the public root CAs)'),
   ]);
 
 const variableOf = (protocol: string): string => `DSYS_${protocol.toUpperCase()}_URL`;
@@ -35,22 +32,21 @@ const variableOf = (protocol: string): string => `DSYS_${protocol.toUpperCase()}
 export interface StatusAtLeast {
   readonly kind: string;
   readonly id: string;
-  /** The cluster to which the node belongs, or the name of its decision. */
+  /** The node's cluster, or the name of its Paxos instance. */
   readonly cluster?: string;
   readonly name?: string;
 }
 
-/** A node that answered, or why it didn't. */
+/** A node's status, or the reason why it did not respond. */
 export type Found<S extends StatusAtLeast> =
   | { readonly url: string; readonly status: S }
   | { readonly url: string; readonly status: null; readonly problem: string };
 
 /**
- * A node that gives no answer for this long counts as gone, in milliseconds. Requests that may take longer are marked
- * `isSlow`.
+ * Timeout in milliseconds after which a node is considered unreachable. It does not apply to requests marked `isSlow`.
  */
-const PATIENCE_MS = 5000;
-/** A decision of 16 MiB takes two digits a byte. */
+const TIMEOUT_MS = 5000;
+/** Large enough for a 16 MiB decision in hexadecimal. */
 const MAX_ANSWER_BYTES = 34 << 20;
 
 export class Operators<S extends StatusAtLeast, A extends object = object> {
@@ -58,12 +54,12 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
   private readonly context: Context;
   private readonly kinds: readonly string[];
   private readonly tls: HttpsOptions;
-  /** The names in the certificate that each url has shown. Another certificate is refused from then on. */
+  /** The certificate names first presented by each URL. A later certificate with different names is rejected. */
   private readonly names = new Map<string, string>();
 
   /**
-   * `protocol` is the name of the family, such as `raft`; `kinds` are those of the nodes that are wanted, by default that name. Throws
-   * `CommandError` for invalid urls, and for files that can't be read.
+   * `protocol` is the family name, such as `raft`. `kinds` lists the accepted kinds of node, and defaults to that name.
+   * Throws `CommandError` for invalid URLs and unreadable files.
    */
   constructor(
     context: Context,
@@ -74,11 +70,14 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
     const variable = variableOf(protocol);
     const urls = url ?? context.io.env[variable]?.split(',') ?? [];
     if (urls.length === 0)
-      throw usageError('no node is named', `Add --url http://localhost:9101,…, or set ${variable}.`);
+      throw usageError('no node URL was given', `Add --url http://localhost:9101,…, or set ${variable}.`);
     for (const each of urls)
       if (!URL.canParse(each) || !/^https?:/.test(each))
-        throw usageError(`${showText(each)} is no url`, `Write it with its scheme: https://10.0.0.1:9101/${protocol}.`);
-    if ((cert === undefined) !== (key === undefined)) throw usageError('--cert and --key belong together');
+        throw usageError(
+          `${showText(each)} is not a URL`,
+          `Write it with its scheme: https://10.0.0.1:9101/${protocol}.`,
+        );
+    if ((cert === undefined) !== (key === undefined)) throw usageError('--cert and --key must be used together');
     this.context = context;
     this.kinds = (kinds.length === 0 ? [protocol] : kinds).map((kind) => `dsys-${kind}-status`);
     this.urls = [...new Set(urls.map((each) => each.replace(/\/+$/, '')))];
@@ -87,7 +86,10 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
     try {
       createSecureContext(this.tls);
     } catch (error) {
-      throw inputError(`the certificates can't be used: ${(error as Error).message}`, 'Do --cert and --key fit?');
+      throw inputError(
+        `the certificates can't be used: ${(error as Error).message}`,
+        'Check that --cert and --key match.',
+      );
     }
   }
 
@@ -126,12 +128,12 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
     body?: object,
     { isSlow = false }: { readonly isSlow?: boolean } = {},
   ): Promise<A & { readonly httpStatus: number }> {
-    const response = await this.open(url, what, body, isSlow ? 0 : PATIENCE_MS);
+    const response = await this.open(url, what, body, isSlow ? 0 : TIMEOUT_MS);
     let text = '';
     response.setEncoding('utf8');
     for await (const chunk of response) {
       text += chunk as string;
-      if (text.length > MAX_ANSWER_BYTES) throw new Error('the answer is too long for a node');
+      if (text.length > MAX_ANSWER_BYTES) throw new Error('the response is too large');
     }
     try {
       return { ...(JSON.parse(text) as A), httpStatus: response.statusCode! };
@@ -146,18 +148,21 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
     return known === subjectaltname ? undefined : new Error('another node answers there now');
   }
 
-  /** Sends a request, and resolves to the response before its body has come. `signal` ends the request, as the command's own does. */
+  /**
+   * Sends a request, and resolves when the response headers arrive. Both `signal` and the command's own signal abort
+   * it.
+   */
   open(
     url: string,
     what: string,
     body?: object,
-    patienceMs = 0,
+    timeoutMs = 0,
     signal: AbortSignal = this.context.signal,
   ): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       const options: HttpsOptions = {
         ...this.tls,
-        // The cluster's own authority signs ids and not host names.
+        // A cluster's private CA issues certificates for node IDs, not host names.
         ...(this.tls.ca === undefined ? {} : { checkServerIdentity: (_, shown) => this.faultOf(url, shown) }),
         signal: AbortSignal.any([this.context.signal, signal]),
         method: body === undefined ? 'GET' : 'POST',
@@ -165,20 +170,20 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
       };
       const at = `${url}/${what}`;
       const request: ClientRequest = at.startsWith('https:') ? httpsRequest(at, options) : httpRequest(at, options);
-      // A machine that is gone sends nothing. Without keep-alive, a slow request would wait for it for ever.
-      request.on('socket', (socket) => socket.setKeepAlive(true, PATIENCE_MS));
-      if (patienceMs > 0)
-        request.setTimeout(patienceMs, () => request.destroy(new Error(`no answer for ${patienceMs / 1000} s`)));
+      // A dead machine sends nothing. Without TCP keep-alive, a slow request would wait forever.
+      request.on('socket', (socket) => socket.setKeepAlive(true, TIMEOUT_MS));
+      if (timeoutMs > 0)
+        request.setTimeout(timeoutMs, () => request.destroy(new Error(`no answer for ${timeoutMs / 1000} s`)));
       request.on('response', resolve).on('error', reject);
       request.end(body === undefined ? undefined : JSON.stringify(body));
     });
   }
 }
 
-/** Kinds of node that are asked by a family of another name. */
+/** Kinds of node whose command family has a different name. */
 const FAMILIES: Readonly<Record<string, string>> = { 'multi-paxos': 'paxos', 'cas-register': 'paxos' };
 
-/** Names the program that answered with a status of this kind. A node of another protocol can be asked by another command. */
+/** Describes a server that returned a status of an unexpected kind, and suggests the right command if there is one. */
 function otherThan(kind: unknown): string {
   const [, name = ''] = /^dsys-([\w-]+)-status$/.exec(String(kind)) ?? [];
   const other = name === '' ? undefined : (FAMILIES[name] ?? name);
@@ -195,7 +200,7 @@ export function reasonOf(error: unknown): string {
 }
 
 const REASONS: readonly [RegExp, string][] = [
-  [/^ECONNREFUSED/, 'no program listens there'],
+  [/^ECONNREFUSED/, 'connection refused'],
   [/^HPE_/, 'the server doesn’t speak HTTP: is this another port of the node?'],
   [/socket hang up/, 'the server hung up: does it expect https:?'],
   [/wrong version number/, 'the server doesn’t speak TLS: does it expect http:?'],

@@ -58,7 +58,7 @@ const LOOK: Options = {
   barCompleteChar: '█',
   barIncompleteChar: '░',
   fps: 5,
-  // Keys arrive faster than the bar is drawn, and a process that ends must not wait for a last drawing.
+  // Keys arrive faster than the bar is drawn, and an exiting process must not wait for a final redraw.
   synchronousUpdate: true,
 };
 

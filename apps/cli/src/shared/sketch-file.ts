@@ -12,11 +12,11 @@ export const MAX_SKETCH_BYTES: number = 1024 * 2 ** 20;
 
 /** The option `--out`, for a command to add. */
 export const outOption = (): Option =>
-  new Option('--out <file>', 'write the sketch to this file, for dsys on another machine and for programs');
+  new Option('--out <file>', 'write the sketch to this file, to merge later or load in a program');
 
 /**
- * Reads a sketch from a file (`-`: stdin). Throws an input error when `read` refuses it. `forLines` is the
- * call that reads lines; the error suggests it when the file has lines.
+ * Reads a sketch from a file (`-` for stdin). Throws an input error if `read` rejects it. `forLines` is the command
+ * that reads lines, which the error suggests for a text file.
  */
 export async function readSketch<S>(
   context: Context,
@@ -27,14 +27,14 @@ export async function readSketch<S>(
   const source = new Source(context, path);
   const { name } = source;
   const { head, all } = await begun(source.bytes(), MAGIC.length);
-  // A file that can't be a sketch is not read to its end, since a device has none.
+  // Reject a file early if it cannot be a sketch, because a device such as /dev/zero never ends.
   const isSketch = MAGIC.every((byte, i) => byte === head[i]);
   const bytes = isSketch ? await source.whole(all, MAX_SKETCH_BYTES) : head;
   await all.return();
   const whatItIs = `To see what the file is: dsys explain ${name}.`;
   if (!isSketch)
     throw inputError(
-      `${name} is no sketch of dsys: the file begins "${showKey(head.subarray(0, 12))}"`,
+      `${name} is not a dsys sketch: the file begins "${showKey(head.subarray(0, 12))}"`,
       `For the lines of a file, write ${forLines.replace('FILE', name)}. ${whatItIs}`,
     );
   return decoded(bytes, read, (error) => inputError(`${name}: ${error.message}`, whatItIs)).value;
@@ -61,7 +61,7 @@ export function decoded<T>(
       try {
         return { value: read(bytes.subarray(0, -cut)), hadLineEnd: true };
       } catch {
-        // The first error tells more than this one.
+        // The first error is more informative.
       }
     }
     throw refusal(error as DecodeError);
@@ -73,6 +73,9 @@ export async function writeSketch(path: string, bytes: Uint8Array): Promise<void
   try {
     await writeWhole(path, bytes);
   } catch (error) {
-    throw inputError(`${path} can't be written: ${(error as Error).message}`, 'Make room, or write elsewhere.');
+    throw inputError(
+      `${path} can't be written: ${(error as Error).message}`,
+      'Free up disk space, or write to another location.',
+    );
   }
 }

@@ -85,7 +85,10 @@ async function* unpacked(source: AsyncIterable<Uint8Array>, name: string): Async
   }
 }
 
-/** The only compression method of gzip. It tells a packed file from keys that happen to begin alike. */
+/**
+ * The only gzip compression method. It distinguishes a gzip file from keys that happen to start with the same magic
+ * bytes.
+ */
 const DEFLATE = 8;
 
 async function* gunzipped(

@@ -80,8 +80,8 @@ export interface Begun {
 }
 
 /**
- * Reads only as many bytes as tell the kind of a text, since a person may type lines and wait for each answer. With
- * `least`, it reads at least that many bytes, if there are.
+ * Reads only enough bytes to detect the encoding, because an interactive user may wait for output after each line.
+ * Reads at least `least` bytes if that many are available.
  */
 export async function begun(source: AsyncIterable<Uint8Array>, least = 0): Promise<Begun> {
   const chunks = source[Symbol.asyncIterator]();

@@ -18,21 +18,21 @@ interface Options {
   readonly layout: 'auto' | 'split-block' | 'classic';
 }
 
-/** `dsys bloom build`: makes a filter of the lines. */
+/** `dsys bloom build`: builds a Bloom filter from input lines. */
 export const buildCommand: CommandSpec<Options> = {
   name: 'build',
-  summary: 'put lines into a Bloom filter, or join filters',
+  summary: 'build a Bloom filter from lines, or merge filters',
   description:
-    'Puts all lines into a Bloom filter. Asked for a line that was not there, the filter answers "certainly not", or, for a ' +
-    'share --rate of them, "probably". Filters of several machines can be joined if they were made with the same options.',
-  operands: [['[filters...]', 'filters to join with each other and with the lines; all made with the same options']],
+    'Adds all lines to a Bloom filter. The filter has no false negatives, and its false positive rate is ' +
+    'set by --rate. Filters from several machines can be merged if they were built with the same options.',
+  operands: [['[filters...]', 'filters to merge with each other and with the input; all built with the same options']],
   options: [
     new Option('--out <file>', 'write the filter to this file').makeOptionMandatory(),
-    integerOption('--expected <lines>', 'how many different lines the filter has room for', 1, 2 ** 32 - 1),
-    numberOption('--rate <share>', 'share of false positives when the filter has --expected lines', 1e-9, 0.5).default(
+    integerOption('--expected <lines>', 'expected number of distinct lines', 1, 2 ** 32 - 1),
+    numberOption('--rate <share>', 'false positive rate when the filter holds --expected lines', 1e-9, 0.5).default(
       0.01,
     ),
-    new Option('--layout <layout>', 'arrangement of the bits; auto takes the smaller filter')
+    new Option('--layout <layout>', 'bit layout; auto chooses the smaller filter')
       .choices(['auto', 'split-block', 'classic'])
       .default('auto'),
     ...keyOptions().filter(({ long }) => long !== '--sizes'),
@@ -44,13 +44,13 @@ export const buildCommand: CommandSpec<Options> = {
       'seq 1 50000 | dsys bloom build --expected 50000 --rate 0.001 --out ids.bloom',
       'one false positive in a thousand',
     ],
-    ['dsys bloom build web-1.bloom web-2.bloom --out all.bloom', 'the lines of two machines'],
+    ['dsys bloom build web-1.bloom web-2.bloom --out all.bloom', 'merge the filters of two machines'],
   ],
   async run(context, options, operands) {
     await checkOutput(options.out, [options.keys]);
     const source = await openKeys(context, options);
     if (source === undefined && operands.length === 0)
-      throw usageError('there is nothing to put in', 'Pipe lines in, name a file by --keys, or name filters.');
+      throw usageError('there is no input', 'Pipe lines to stdin, pass a file with --keys, or pass filters to merge.');
     let filter: BloomFilter | undefined;
     for (const path of operands) {
       const other = await readSketch(context, path, 'dsys bloom build --keys FILE', (bytes) =>
@@ -83,7 +83,7 @@ export const buildCommand: CommandSpec<Options> = {
 
 function forExpected({ expected, rate, layout }: Options): BloomFilter {
   if (expected === undefined)
-    throw usageError('--expected is missing', 'Say for how many different lines the filter is to be made.');
+    throw usageError('--expected is missing', 'Pass the expected number of distinct lines with --expected.');
   return BloomFilter.forItems({ expected, falsePositiveRate: rate, layout });
 }
 

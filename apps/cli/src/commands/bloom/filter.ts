@@ -12,19 +12,19 @@ interface Options {
   readonly absent?: true;
 }
 
-/** `dsys bloom filter`: prints the lines that a filter has, or hasn't. */
+/** `dsys bloom filter`: prints the lines that are, or are not, in a filter. */
 export const filterCommand: CommandSpec<Options> = {
   name: 'filter',
   summary: 'print the lines that are in a filter, or that are not',
   description:
-    'Prints the lines that are in the filter, unchanged and in their order. Because of false positives, it also prints a few ' +
-    'lines that are not. With --absent, prints the lines that are certainly not in the filter, and misses as few of them.',
-  operands: [['<filter>', 'a file that dsys bloom build, or BloomFilter.toBytes, has written']],
+    'Prints the lines that are probably in the filter, unchanged and in input order. The output includes false ' +
+    'positives. With --absent, prints the lines that are definitely not in the filter, so false positives are omitted.',
+  operands: [['<filter>', 'a file written by dsys bloom build or BloomFilter.toBytes']],
   options: [
     new Option('--absent', 'print the lines that are certainly not in the filter'),
     ...keyOptions().filter(({ long }) => long !== '--sizes'),
   ],
-  json: 'one JSON object a line for each line let through: kind "dsys-bloom-line"',
+  json: 'one JSON object per selected line: kind "dsys-bloom-line"',
   examples: [
     ['dsys bloom filter seen.bloom --keys keys.txt', 'lines that were seen before'],
     ['cat keys.txt | dsys bloom filter seen.bloom --absent > new.txt', 'lines that are certainly new'],
@@ -35,7 +35,7 @@ export const filterCommand: CommandSpec<Options> = {
     );
     const source = await openKeys(context, options);
     if (source === undefined)
-      throw usageError('there are no lines to filter', 'Pipe them in, or name a file: --keys FILE.');
+      throw usageError('there are no lines to filter', 'Pipe lines to stdin, or pass a file with --keys FILE.');
     const wanted = options.absent ? 0 : 1;
     const isTerminal = context.io.stdout.isTTY === true;
     await source.each(async ({ keys, lines }) => {

@@ -34,7 +34,7 @@ interface Options {
   readonly html?: string;
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: each has a state of its own, which nobody here looks at.
+// biome-ignore lint/suspicious/noExplicitAny: each model has its own state type, which is not inspected here.
 const MODELS: Readonly<Record<string, Model<any>>> = {
   register,
   'cas-register': casRegister,
@@ -45,9 +45,9 @@ const MODELS: Readonly<Record<string, Model<any>>> = {
 };
 
 const DEFAULT_STEPS = 50_000_000;
-/** Takes a second or less. Most contradictions are found within a few thousand steps. */
+/** Runs for at most about a second. Most counterexamples are found within a few thousand steps. */
 const EXPLAIN_STEPS = 100_000;
-/** The exit code for an undecided history. 1 is an illegal one, and 3 a file that is no history. */
+/** Exit code for an undecided history. 1 means not linearizable, and 3 means an invalid file. */
 const UNKNOWN = 2;
 const SLICE = 200_000;
 
@@ -60,35 +60,33 @@ const checkCommand: CommandSpec<Options> = {
   name: 'check',
   summary: 'check whether histories are linearizable',
   description:
-    'Reads histories, one JSON event a line: { process, type: invoke|ok|fail|info, f, key, value }, and decides for each ' +
-    'whether one copy of the object could have given those answers. Each key is an object of its own. For a contradiction, ' +
-    'it prints the verdict, and then the operations that can’t all be true. Exit code: 0 a history is linearizable, 1 it is ' +
-    'not, 2 it could not be decided, 3 it could not be read; of several files, the highest.',
+    'Reads histories with one JSON event per line: { process, type: invoke|ok|fail|info, f, key, value }, and checks ' +
+    'whether each is linearizable. Each key is checked as an independent object. For a violation, ' +
+    'it prints the verdict and a counterexample. Exit code: 0 linearizable, 1 not ' +
+    'linearizable, 2 undecided, 3 unreadable input. With several files, the highest code is returned.',
   operands: [['<files...>', 'histories; - for stdin']],
   options: [
-    new Option('--model <name>', 'the kind of object that clients used').choices(Object.keys(MODELS)).default('kv'),
+    new Option('--model <name>', 'the sequential model to check against').choices(Object.keys(MODELS)).default('kv'),
     integerOption(
       '--steps <n>',
-      `give up after this many steps for each file (default ${count(DEFAULT_STEPS)})`,
+      `maximum number of search steps per file (default ${count(DEFAULT_STEPS)})`,
       1,
       Number.MAX_SAFE_INTEGER,
     ),
     integerOption(
       '--explain-steps <n>',
-      `search this many steps for the few operations that contradict each other; 0 skips the search (default ${count(EXPLAIN_STEPS)})`,
+      `maximum number of steps for minimizing a counterexample; 0 disables it (default ${count(EXPLAIN_STEPS)})`,
       0,
       Number.MAX_SAFE_INTEGER,
     ),
-    htmlOption(
-      'draw the verdicts into this self-contained file: the moments at which operations took effect, or the contradiction',
-    ),
+    htmlOption('write a self-contained HTML file that shows the linearization points or the counterexample'),
   ],
-  json: 'one JSON object a file: kind "dsys-check-verdict"',
+  json: 'one JSON object per file: kind "dsys-check-verdict"',
   examples: [
     ['dsys check history.ndjson', 'is this key-value store’s history linearizable?'],
-    ['dsys check --model cas-register runs/1.ndjson runs/2.ndjson', 'histories of registers with cas'],
-    ['dsys check --html verdict.html history.ndjson', 'the verdict, drawn into a file to be opened or sent'],
-    ['dsys check --model queue --json history.ndjson', 'the verdict, and the contradiction, for a program'],
+    ['dsys check --model cas-register runs/1.ndjson runs/2.ndjson', 'check histories of compare-and-set registers'],
+    ['dsys check --html verdict.html history.ndjson', 'draw the verdict into an HTML file'],
+    ['dsys check --model queue --json history.ndjson', 'print the verdict and counterexample as JSON'],
   ],
   async run(context, { model, steps = DEFAULT_STEPS, explainSteps = EXPLAIN_STEPS, html, json = false }, files) {
     await checkOutput(html, files);
@@ -116,7 +114,7 @@ const checkCommand: CommandSpec<Options> = {
   },
 };
 
-/** A verdict, and the function that adds an explanation of its contradiction. */
+/** A verdict, and a function that adds a minimized counterexample to it. */
 interface Decided {
   readonly verdict: Verdict;
   readonly history: readonly HistoryEvent[];
@@ -140,7 +138,7 @@ async function decide(context: Context, source: Source, model: Model<unknown>, s
       if (search.steps >= steps)
         return decided({ verdict: 'unknown', steps: search.steps, undecided: search.undecided });
       progress.update(0, search.steps);
-      await new Promise((resolve) => setImmediate(resolve)); // Ctrl-C is heard between slices.
+      await new Promise((resolve) => setImmediate(resolve)); // Lets the Ctrl-C handler run between slices.
       context.throwIfStopped();
     }
   } catch (error) {
@@ -148,13 +146,13 @@ async function decide(context: Context, source: Source, model: Model<unknown>, s
       throw inputError(
         `${name}: ${error.message}`,
         error.message.includes('not JSON: [')
-          ? `Of an array, write each event on a line of its own: jq -c '.[]' ${name}`
+          ? `Convert the array to one event per line: jq -c '.[]' ${name}`
           : 'Each line is one event, in order of time.',
       );
     if (error instanceof ModelError)
       throw inputError(
         `${name}: ${error.message}`,
-        `Is --model the right one? There are ${Object.keys(MODELS).join(', ')}.`,
+        `Check --model. The available models are ${Object.keys(MODELS).join(', ')}.`,
       );
     throw error;
   } finally {

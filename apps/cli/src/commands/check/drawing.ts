@@ -4,11 +4,11 @@ import { layOut, type Placed, pictureOf, type Section, timeLineShape, verdictSen
 import { count, plural } from '../../shared/table.js';
 import { witnessText } from './witness.js';
 
-/** Most operations in a drawing. More can't be made out. */
+/** Maximum number of operations in a drawing. More would be unreadable. */
 const MOST_DRAWN = 300;
 const WIDTH = 1_200;
 
-/** Makes the section of the page for one history. */
+/** Builds the page section for one history. */
 export function sectionOf(
   name: string,
   history: readonly HistoryEvent[],
@@ -50,8 +50,8 @@ function extent(all: readonly Operation[], shown: readonly Operation[], verdict:
 }
 
 /**
- * Draws the operations. Times become small numbers in the same order. A process that goes on after an operation without
- * an answer gets another lane.
+ * Draws the operations. Timestamps are replaced by their ranks. A process that continues after an operation with no
+ * response gets another lane.
  */
 function draw(operations: readonly Operation[], verdict: Verdict, model: Model<unknown>) {
   const times = [...new Set(operations.flatMap(({ start, end }) => [start, end]))]

@@ -8,8 +8,8 @@ const MAX_BYTES = 512 * 2 ** 20;
 const MAX_LINE_BYTES = 64 * 2 ** 20;
 
 /**
- * Reads the events of a file, one a line. It doesn't keep the text, which would double the memory of a long history.
- * Throws `HistoryError` with the line, and an input error for the file itself.
+ * Reads a file with one event per line. The text is not retained, because it would double the memory used by a long
+ * history. Throws `HistoryError` with the line number, or an input error if the file cannot be read.
  */
 export async function readHistory(source: Source): Promise<HistoryEvent[]> {
   const history: HistoryEvent[] = [];
@@ -31,7 +31,7 @@ export async function readHistory(source: Source): Promise<HistoryEvent[]> {
   }
   if (history.length > 0) return history;
   throw inputError(
-    `${source.name}: there is no event in it`,
-    'Was the history written at all? Without events, there is nothing to check.',
+    `${source.name}: the file contains no events`,
+    'Check that the history was written. At least one event is required.',
   );
 }

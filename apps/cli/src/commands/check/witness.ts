@@ -1,4 +1,4 @@
-/** Shows a contradiction to people and to programs. */
+/** Formats a counterexample as text and as JSON. */
 import type { Operation, Verdict, Witness } from '@dsys/check';
 import { showText } from '../../shared/key.js';
 import { plural } from '../../shared/table.js';
@@ -36,7 +36,7 @@ export function witnessText({ key, operations, prefix, refused, isMinimal }: Wit
   );
 }
 
-/** The text for a contradiction without an explanation. */
+/** The text for a violation whose counterexample was not minimized. */
 export function unexplainedText({ key, operations }: Witness): string {
   const where = key === '' ? '' : ` of key ${showText(key, 60)}`;
   return `  The ${plural(operations.length, 'operation')}${where} can’t all be true; --explain-steps finds those that matter.\n`;

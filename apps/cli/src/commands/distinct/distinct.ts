@@ -26,17 +26,17 @@ const SIGMAS = 2;
 
 const distinctCommand: CommandSpec<Options> = {
   name: 'distinct',
-  summary: 'count different lines',
+  summary: 'count distinct lines',
   description:
-    'Counts different lines without keeping them, in a HyperLogLog of 2^precision registers. Small counts are exact; larger ' +
-    'ones have a standard error of at most 1.04 / √(2^precision). Sketches of other machines or days can be added, and a ' +
-    'line that several of them have is counted once.',
-  operands: [['[sketches...]', 'files of --out, to join with each other and with the lines']],
+    'Counts distinct lines without storing them, using a HyperLogLog with 2^precision registers. Small counts are exact; larger ' +
+    'ones have a standard error of at most 1.04 / √(2^precision). Sketches from other machines or days can be merged, and a ' +
+    'line that occurs in several of them is counted once.',
+  operands: [['[sketches...]', 'files written with --out, to merge with each other and with the input']],
   options: [
     ...keyOptions().filter(({ long }) => long !== '--sizes'),
     integerOption(
       '--precision <p>',
-      `use 2^p registers: 14 takes 12 kB and errs by 0.8 % (default ${DEFAULT_PRECISION}, or that of the sketches)`,
+      `use 2^p registers: 14 needs 12 kB and has a standard error of 0.8 % (default ${DEFAULT_PRECISION}, or the precision of the sketches)`,
       4,
       18,
     ),
@@ -44,16 +44,19 @@ const distinctCommand: CommandSpec<Options> = {
   ],
   json: 'one JSON object: kind "dsys-distinct"',
   examples: [
-    ['cut -d" " -f1 access.log | dsys distinct', 'different addresses in a log'],
-    ['cut -d" " -f1 access.log | dsys distinct --out web-1.hll', 'the same, and its sketch for later'],
-    ['dsys distinct web-1.hll web-2.hll', 'two machines together: an address that both have seen counts once'],
-    ['dsys distinct --keys ids.txt --key-type integer --json', 'count numbers, hashed as a program would'],
+    ['cut -d" " -f1 access.log | dsys distinct', 'count distinct addresses in a log'],
+    ['cut -d" " -f1 access.log | dsys distinct --out web-1.hll', 'also save the sketch'],
+    ['dsys distinct web-1.hll web-2.hll', 'merge two machines: an address seen by both counts once'],
+    ['dsys distinct --keys ids.txt --key-type integer --json', 'count integers, hashed as the library hashes them'],
   ],
   async run(context, options, operands) {
     await checkOutput(options.out, [options.keys]);
     const source = await openKeys(context, options);
     if (source === undefined && operands.length === 0)
-      throw usageError('there is nothing to count', 'Pipe lines in, name a file by --keys, or name sketches.');
+      throw usageError(
+        'there is nothing to count',
+        'Pipe lines to stdin, pass a file with --keys, or pass sketches to merge.',
+      );
     const sketches: HyperLogLog[] = [];
     for (const path of operands)
       sketches.push(
@@ -77,13 +80,13 @@ interface Report extends LinesJson {
   readonly kind: 'dsys-distinct';
   readonly version: 1;
   readonly estimate: number;
-  /** The count is between these two, with about 95 % certainty. */
+  /** Bounds of the approximate 95 % confidence interval. */
   readonly lower: number;
   readonly upper: number;
-  /** Standard error, relative. */
+  /** Relative standard error. */
   readonly error: number;
   readonly precision: number;
-  /** How many sketches were joined. */
+  /** Number of sketches that were merged. */
   readonly sketches: number;
 }
 

@@ -54,8 +54,8 @@ const parquet: Format = {
 };
 
 /**
- * The output of DUMP begins with a type and ends in a footer of 10 bytes, whose checksum `fromDump` verifies. Type 7 is
- * a value of a module.
+ * DUMP output starts with a type byte (7 is a module value) and ends with a 10-byte footer, whose checksum `fromDump`
+ * verifies.
  */
 const redisDump: Format = {
   isLike: (bytes) => bytes.length > 20 && bytes[0] === 7 && bytes[1] === 0x81,
@@ -121,7 +121,7 @@ const postgresText = (bytes: Uint8Array): Buffer | null => {
 
 const postgres: Format = {
   mayBegin: (head) => beginsWith(head, '\\x1') || (head[0]! >= 0x11 && head[0]! <= 0x14),
-  // The first byte has schema version 1 in its upper half, and one of five types in its lower.
+  // The first byte holds schema version 1 in its high nibble and one of five types in its low nibble.
   isLike: (bytes) => postgresText(bytes) !== null || (bytes.length >= 3 && bytes[0]! >= 0x11 && bytes[0]! <= 0x14),
   explain(bytes) {
     const sketch = PostgresHyperLogLog.fromBytes(postgresText(bytes) ?? bytes);
@@ -199,7 +199,7 @@ function readNpm(json: NpmBloomFilterJson): NpmBloomFilter {
   }
 }
 
-/** A segment or a snapshot of a log. They are no sketches, but people pass them too. */
+/** A WAL segment or snapshot. These are not sketches, but users pass them too. */
 const wal: Format = {
   isLike: (bytes) => beginsWith(bytes, 'dsyswal\n') || beginsWith(bytes, 'dsyssnap'),
   explain: (bytes) => ({

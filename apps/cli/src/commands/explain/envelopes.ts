@@ -159,7 +159,7 @@ function dialectIn(bytes: Uint8Array): RingDialect {
   }
 }
 
-/** Reads the byte behind the head, which is the update rule. */
+/** Reads the update rule, which is the first byte after the header. */
 function updateOf(bytes: Uint8Array): number | undefined {
   return openEnvelope(bytes, { kind: 'cms', versions: [1], maxBytes: 2 ** 32 }).payload[10];
 }

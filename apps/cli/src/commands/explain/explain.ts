@@ -17,21 +17,21 @@ export function addTo(family: Command, context: Context, outcome: Outcome): void
   makeCommand(family, explainCommand, context, outcome);
 }
 
-/** The formats, in the order in which they are tried. Those that can't be mistaken come first. */
+/** The formats in detection order. Unambiguous formats come first. */
 const FORMATS: readonly Format[] = [...envelopes, ...engines];
 
 const explainCommand: CommandSpec<object> = {
   name: 'explain',
-  summary: 'describe a file with a sketch',
+  summary: 'describe a serialized sketch',
   description:
-    'Reads a sketch, and prints its format, its parameters, its count with the error, and what you can do with it. It knows ' +
-    'the stored structures of @dsys, HyperLogLogs of Redis and PostgreSQL, the DUMP of RedisBloom, sketches of Apache ' +
-    'DataSketches, and Bloom filters of Parquet files, Guava and npm bloom-filters.',
+    'Reads a sketch and prints its format, parameters, estimate, error bounds and supported operations. It recognizes ' +
+    'the serialized structures of @dsys, Redis and PostgreSQL HyperLogLogs, RedisBloom DUMP output, sketches from Apache ' +
+    'DataSketches, and Bloom filters from Parquet files, Guava and npm bloom-filters.',
   operands: [['<files...>', 'the files; - for stdin']],
   options: [],
-  json: 'one JSON object a line for each file: kind "dsys-explanation"',
+  json: 'one JSON object per file: kind "dsys-explanation"',
   examples: [
-    ['dsys explain seen.bloom', 'a file that dsys bloom build has written'],
+    ['dsys explain seen.bloom', 'a file written by dsys bloom build'],
     ['redis-cli --raw GET visitors | head -c -1 | dsys explain -', 'a HyperLogLog of Redis'],
     ['dsys explain *.parquet --json', 'the Bloom filters of some files'],
   ],
@@ -65,7 +65,7 @@ async function explain(context: Context, path: string): Promise<Explained> {
   const { name } = source;
   const { head, all } = await begun(source.bytes(), 64);
   if (!FORMATS.some((format) => format.mayBegin?.(head) ?? format.isLike(head))) {
-    // A file that can't be a sketch is not read to its end, since a device has none.
+    // Reject a file early if it cannot be a sketch, because a device such as /dev/zero never ends.
     await all.return();
     throw unknown(name, head);
   }
@@ -75,7 +75,7 @@ async function explain(context: Context, path: string): Promise<Explained> {
   const { value, hadLineEnd } = decoded(bytes, format.explain, ({ message }) =>
     inputError(
       `${name} begins like a sketch, but can't be read: ${message}`,
-      'Was the file cut short, or saved as text?',
+      'The file may be truncated, or may have been saved as text.',
     ),
   );
   const notes = hadLineEnd ? [LINE_END, ...value.notes] : value.notes;
@@ -84,7 +84,10 @@ async function explain(context: Context, path: string): Promise<Explained> {
 
 const LINE_END = 'The file ends in a line end, which redis-cli --raw has added: head -c -1 removes it.';
 
-/** Whether the bytes were saved as text: they have a mark of UTF-16, or U+FFFD in place of invalid UTF-8. */
+/**
+ * Whether the bytes were corrupted by being saved as text: they have a UTF-16 byte order mark, or U+FFFD in place of
+ * invalid UTF-8.
+ */
 const isSpoilt = (head: Uint8Array): boolean =>
   (head[0] === 0xff && head[1] === 0xfe) || Buffer.from(head.subarray(0, 64)).includes('\ufffd');
 
@@ -97,11 +100,11 @@ function unknown(name: string, head: Uint8Array): CommandError {
   if (kind !== undefined) return kind;
   if (isSpoilt(head))
     return inputError(
-      `${name} is no sketch any more: a program has saved its bytes as text`,
+      `${name} is not a valid sketch: a program has saved its bytes as text`,
       "PowerShell's > changes bytes before version 7.4. Write the sketch with --out, or through cmd /c.",
     );
   return inputError(
-    `${name} is no known sketch: ${what}`,
+    `${name} is not a known sketch format: ${what}`,
     'dsys explain --help lists the known formats. Bare registers (hash4j) and single chunks of SCANDUMP can’t be recognized.',
   );
 }

@@ -18,10 +18,13 @@ export interface Explanation {
 /** A format, recognized by its first bytes. */
 export interface Format {
   /**
-   * Whether a file with these first bytes may have this format. If it is absent, `isLike` can tell by the first bytes.
+   * Whether a file that starts with these bytes may have this format. If omitted, `isLike` needs only the first bytes.
    */
   mayBegin?(head: Uint8Array): boolean;
-  /** Whether the file may have this format. If so, `explain` reads it, and reports any fault as one of this format. */
+  /**
+   * Whether the file may have this format. If so, `explain` parses it and reports any error as corruption of this
+   * format.
+   */
   isLike(bytes: Uint8Array): boolean;
   /** Throws `DecodeError`. */
   explain(bytes: Uint8Array): Explanation;

@@ -1,5 +1,5 @@
-/** `add`, `remove` and `replace` of the families whose nodes keep a log. */
-import { addressTrouble } from '@dsys/raft';
+/** The `add`, `remove` and `replace` commands for replicated logs (Raft and Multi-Paxos). */
+import { checkAddresses } from '@dsys/raft';
 import { Option } from 'commander';
 import { type CommandSpec, integerOption } from '../../shared/command.js';
 import { confirm, yesOption } from '../../shared/confirm.js';
@@ -30,14 +30,14 @@ const jsonHelp = ({ kind }: LogFamily): string =>
 /** Adds nodes. */
 export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
   name: 'add',
-  summary: 'add nodes that were started on an empty disk: they learn the log, then vote',
+  summary: 'add nodes that were started on an empty disk; they catch up, then vote',
   description:
-    `Start each node with ${family.node}.join first. The leader sends it the whole log, and the node votes once it has caught up; ` +
-    `until then the others decide without it. The command ends when the change is ${family.decided}. A node that can’t keep up ` +
+    `Start each node with ${family.node}.join first. The leader replicates the log to it, and the node becomes a voter once it has caught up; ` +
+    `until then it does not count toward a quorum. The command returns when the change is ${family.decided}. A node that can’t keep up ` +
     `${family.late} (exit code 1): repeat the command.`,
   operands: [['<members...>', 'ID=ADDRESS, the address at which the other nodes reach it']],
   options: [
-    new Option('--learner', 'add them as learners: copies that never vote'),
+    new Option('--learner', 'add them as learners (non-voting replicas)'),
     integerOption('--incarnation <number>', 'incarnation that the nodes were started with (default: 1)', 1, 2 ** 31),
     ...optionsToAsk(family.name),
   ],
@@ -47,7 +47,7 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
     [`dsys ${family.name} add n4=10.0.0.4:7000 --url http://localhost:9101`, 'a fourth voter'],
     [
       `dsys ${family.name} add far=10.9.0.1:7000 --learner --url http://localhost:9101`,
-      'a copy far away that no commit waits for',
+      'a remote replica that does not delay commits',
     ],
   ],
   run: (context, options, specs) =>
@@ -62,15 +62,18 @@ export const addCommandOf = (family: LogFamily): CommandSpec<AddOptions> => ({
 /** Removes nodes. */
 export const removeCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> => ({
   name: 'remove',
-  summary: 'remove nodes, running or lost, so that they no longer vote or learn',
+  summary: 'remove running or failed nodes from the cluster',
   description:
-    `Asks first, since a removed node can come back only on an empty disk. The command ends when the removal is ${family.decided}; ` +
-    'from then on the nodes may be switched off. A leader that is removed hands over first.',
+    `Prompts for confirmation, because a removed node can rejoin only with an empty disk. The command returns when the removal is ${family.decided}; ` +
+    'the nodes can then be shut down. A leader transfers leadership before it is removed.',
   operands: [['<ids...>', 'the nodes to remove']],
   options: [yesOption(), ...optionsToAsk(family.name)],
   json: jsonHelp(family),
   examples: [
-    [`dsys ${family.name} remove n1 --url http://localhost:9101,http://localhost:9102`, 'before n1 is switched off'],
+    [
+      `dsys ${family.name} remove n1 --url http://localhost:9101,http://localhost:9102`,
+      'remove n1 before shutting it down',
+    ],
   ],
   run: (context, options, ids) =>
     change(
@@ -82,14 +85,14 @@ export const removeCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> =
     ),
 });
 
-/** Puts a node in the place of another. */
+/** Replaces a node. */
 export const replaceCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> => ({
   name: 'replace',
-  summary: 'put a node in the place of another, or give a node a new disk',
+  summary: 'replace a node, or replace a node’s disk',
   description:
-    `Start the new node with ${family.node}.join first. It learns, then votes in the place of the old one, in one step. With the same ` +
-    `id, it is the same node with a new disk: start it with the next incarnation, which dsys ${family.name} members shows as “disk”. ` +
-    'Asks first, since the old disk can’t be used afterwards.',
+    `Start the new node with ${family.node}.join first. It catches up as a learner, then replaces the old voter in one step. To replace only the disk, ` +
+    `keep the id and start the node with the next incarnation, which dsys ${family.name} members shows as “disk”. ` +
+    'Prompts for confirmation, because the old disk can’t be used afterwards.',
   operands: [
     ['<id>', 'the node to replace'],
     ['<member>', 'the new node: ID=ADDRESS'],
@@ -97,7 +100,7 @@ export const replaceCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> 
   options: [yesOption(), ...optionsToAsk(family.name)],
   json: jsonHelp(family),
   examples: [
-    [`dsys ${family.name} replace n3 n4=10.0.0.4:7000 --url http://localhost:9101`, 'a new machine for an old one'],
+    [`dsys ${family.name} replace n3 n4=10.0.0.4:7000 --url http://localhost:9101`, 'replace a machine'],
     [`dsys ${family.name} replace n3 n3=10.0.0.3:7000 --url http://localhost:9101`, 'n3 has lost its disk'],
   ],
   run: (context, options, [id, spec]) =>
@@ -111,7 +114,7 @@ export const replaceCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> 
 });
 
 /**
- * Shows the members now and after the change, asks the question if there is one, makes the change, and prints its
+ * Prints the current and the target membership, prompts for confirmation if needed, makes the change, and prints the
  * outcome.
  */
 async function change(
@@ -125,11 +128,11 @@ async function change(
   const operators = family.operators(context, options);
   const found = await operators.leader();
   const { members, cluster, id: leader } = found.status;
-  const from = members!; // A leader knows them.
+  const from = members!; // A leader always knows the members.
   const target = targetOf(new Change(from, family.name));
   const rest = family.restOf?.(from, target) ?? {};
   if (!json) await context.write(planText(context, { cluster, leader, from, target, hasQuorums: 'quorums' in rest }));
-  const trouble = addressTrouble([...target.voters, ...target.learners]);
+  const trouble = checkAddresses([...target.voters, ...target.learners]);
   if (trouble !== null) context.note(`warning: ${trouble.replace('dsys raft', `dsys ${family.name}`)}`);
   if (question !== undefined && !(await confirm(context, question, yes))) return EXIT.finding;
   const again = againText(family, from, target);
@@ -144,7 +147,7 @@ async function change(
     const head = { kind: `dsys-${family.kind}-change`, version: 1, cluster };
     await context.writeJson({ ...head, members: configuration ?? null, ...said });
   } else if (isDone) {
-    // Members that were there from the beginning were never an entry.
+    // The initial membership has no log entry.
     const place = answer.index === 0 ? '' : ` as ${family.place} ${count(answer.index!)}`;
     await context.write(`  done, and ${family.decided}${place}\n`);
   } else context.note(refusalText(family, answer, again));
@@ -152,8 +155,8 @@ async function change(
 }
 
 /**
- * Says how to go on with a change. To repeat `replace` for a new disk would ask for the disk after it, which doesn't
- * exist.
+ * Describes how to resume a change. Repeating `replace` for a new disk would request the incarnation after it, which
+ * does not exist.
  */
 function againText(family: LogFamily, from: Members, target: Members): string {
   const before = [...from.voters, ...from.learners];
@@ -163,7 +166,7 @@ function againText(family: LogFamily, from: Members, target: Members): string {
   if (anew === undefined) return sameAgain;
   const { id, address, incarnation } = anew;
   const asWhat = target.learners.includes(anew) ? ' --learner' : '';
-  return `go on with dsys ${family.name} add ${id}=${address} --incarnation ${incarnation}${asWhat}`;
+  return `continue with dsys ${family.name} add ${id}=${address} --incarnation ${incarnation}${asWhat}`;
 }
 
 interface Plan {
@@ -171,7 +174,9 @@ interface Plan {
   readonly leader: string;
   readonly from: Members;
   readonly target: Members;
-  /** The log goes by quorums of its own, and keeps them. Otherwise a majority of the voters is enough. */
+  /**
+   * Whether the log uses custom quorums, which the change preserves. Otherwise a quorum is a majority of the voters.
+   */
   readonly hasQuorums: boolean;
 }
 

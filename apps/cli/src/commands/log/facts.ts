@@ -1,6 +1,6 @@
 import type { Context } from '../../shared/context.js';
 
-/** Lists facts, one a line, each with its name in bold. */
+/** Formats name-value pairs, one per line, with the name in bold. */
 export function facts(context: Context, lines: readonly (readonly [string, string])[]): string {
   const width = Math.max(...lines.map(([name]) => name.length));
   return lines.map(([name, value]) => `  ${context.bold(name.padEnd(width))}  ${value}\n`).join('');

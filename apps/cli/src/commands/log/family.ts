@@ -1,23 +1,23 @@
-/** The families of commands for clusters whose nodes keep a log. Their commands differ in the words alone. */
+/** Types shared by the command families for replicated logs, which differ only in terminology. */
 import type { Context } from '../../shared/context.js';
 import type { LogOperators, LogStatus } from '../../shared/log-nodes.js';
 import type { OperatorOptions } from '../../shared/operators.js';
 import type { Members } from './target.js';
 
-/** The status of a node that can be asked for other members. */
+/** The status of a node that supports membership changes. */
 export interface NodeStatus extends LogStatus {
   readonly cluster: string;
   readonly members: Members | null;
 }
 
-/** A node's answer. */
+/** A node's response. */
 export interface Answered {
   readonly httpStatus: number;
   readonly outcome: string;
   readonly message?: string;
   readonly configuration?: Members;
   readonly members?: Members | readonly string[];
-  /** Why members can't catch up, as far as the leader knows. */
+  /** The reasons why members cannot catch up, as far as the leader knows. */
   readonly reasons?: Readonly<Record<string, string>>;
   readonly leader?: string | null;
   readonly hint?: string | null;
@@ -26,19 +26,22 @@ export interface Answered {
 }
 
 export interface LogFamily {
-  /** As it is called: `raft`. */
+  /** The name on the command line, such as `raft`. */
   readonly name: string;
-  /** The protocol in the kinds of JSON. */
+  /** The protocol name used in the `kind` field of JSON output. */
   readonly kind: string;
-  /** The class of a node. */
+  /** The name of the node class. */
   readonly node: string;
-  /** A change takes effect once it is so: `committed`, `chosen`. */
+  /** The protocol's term for a decided entry: `committed` or `chosen`. */
   readonly decided: string;
-  /** A place in the log: `entry`, `slot`. */
+  /** The protocol's term for a log position: `entry` or `slot`. */
   readonly place: string;
-  /** The end of a member that can't catch up: it `is left out`. */
+  /** What happens to a member that cannot catch up, such as `is left out`. */
   readonly late: string;
-  /** The rest of a wish for other members, which the operator doesn't name. Throws a usage error where the operator would have to. */
+  /**
+   * Returns the protocol-specific fields of a membership change request. Throws a usage error if they cannot be
+   * derived.
+   */
   readonly restOf?: (from: Members, target: Members) => { readonly quorums?: object };
   operators(context: Context, options: OperatorOptions): LogOperators<NodeStatus, Answered>;
 }

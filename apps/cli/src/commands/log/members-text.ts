@@ -11,7 +11,9 @@ export function memberText({ id, incarnation, address }: Member): string {
   return `${showText(id)}${where}${incarnation === 1 ? '' : `, disk ${incarnation}`}`;
 }
 
-/** Lists the voters and the learners, as lines for `facts`. `outgoing` are the voters that decide until now, during a change of Raft's. */
+/**
+ * Lists the voters and learners as lines for `facts`. `outgoing` holds the old voters during Raft's joint consensus.
+ */
 export function membershipLines({
   voters,
   outgoing = null,

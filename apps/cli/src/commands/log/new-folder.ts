@@ -8,9 +8,11 @@ import { integerOption } from '../../shared/command.js';
 import { inputError, Stopped, usageError } from '../../shared/exit.js';
 import { cannotRead, syncFolder } from '../../shared/file.js';
 
-/** The log of a new node, and the way to stop its making. */
+/** Log settings for a new node, and a signal that aborts its creation. */
 export interface Disk {
-  /** As the node's `openLog` has it. An existing log keeps its own, and so the largest record that it takes. */
+  /**
+   * Must match the node's `openLog` option. An existing log keeps its segment size, which also limits the record size.
+   */
   readonly segmentBytes?: number | undefined;
   readonly signal?: AbortSignal;
 }
@@ -18,18 +20,18 @@ export interface Disk {
 export const segmentOption = (): Option =>
   integerOption(
     '--segment-bytes <n>',
-    'the segmentBytes of its log, where the nodes set them: a multiple of 4096 (default: 16 MiB)',
+    'the log’s segmentBytes, if the nodes set it: a multiple of 4096 (default: 16 MiB)',
     16_384,
     2 ** 30,
   );
 
-/** A segment has so much beside the largest record, and a bit less. */
+/** Upper bound on the bytes that a segment needs in addition to its largest record. */
 const BESIDE_BYTES = 8_192;
 
 /**
- * Makes the folder of a new cluster's first node. The folder gets its name when all of it is on disk. If a step fails
- * before that, or `signal` aborts, nothing is left. Throws an input error for a folder that can't be written, and refusals of names and
- * backups as they are.
+ * Creates the data folder of a new cluster's first node. The folder is renamed into place once it is fully on disk. If
+ * a step fails earlier, or `signal` aborts, nothing is left behind. Throws an input error if the folder cannot be
+ * written; errors about invalid names or backups are rethrown unchanged.
  */
 export async function writeNodeDisk(
   folder: string,
@@ -55,14 +57,14 @@ export async function writeNodeDisk(
   } catch (error) {
     if (draft !== null) await rm(draft, { recursive: true, force: true });
     const { code, message } = error as NodeJS.ErrnoException;
-    // A wrong name or backup is no fault of the folder.
+    // An invalid name or backup is not a problem with the folder.
     if (code === undefined || code === 'bad-option' || code.endsWith('-wrong-backup')) throw error;
-    const hint = 'Name the segmentBytes of the old nodes’ logs with --segment-bytes.';
+    const hint = 'Pass the segmentBytes of the old nodes’ logs with --segment-bytes.';
     throw inputError(`${folder} can't be written: ${message}`, code === 'record-too-large' ? hint : undefined);
   }
 }
 
-/** Refuses the old cluster's name, since two clusters of one name would accept each other's nodes. */
+/** Rejects the old cluster's name, because two clusters with the same name would accept each other's nodes. */
 export function refuseSameName(old: string, name: string): void {
   if (old === name)
     throw usageError(
@@ -71,12 +73,12 @@ export function refuseSameName(old: string, name: string): void {
     );
 }
 
-/** Refuses a folder that is not empty, before the command reads or asks anything. */
+/** Rejects a non-empty folder before the command reads or prompts for anything. */
 export async function refuseFull(folder: string): Promise<void> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
     throw error.code === 'ENOTDIR' ? inputError(`${folder} is a file`) : cannotRead(folder, error);
   });
   if (names.length > 0)
-    throw inputError(`the folder ${folder} is not empty`, 'Name an empty folder, or one that is not there yet.');
+    throw inputError(`the folder ${folder} is not empty`, 'Choose a folder that is empty or does not exist.');
 }

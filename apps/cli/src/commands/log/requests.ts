@@ -1,4 +1,4 @@
-/** Asking a leader for something that may take long, and what its answers mean. */
+/** Sends long-running requests to the leader and interprets the responses. */
 import type { Context } from '../../shared/context.js';
 import { inputError } from '../../shared/exit.js';
 import type { LogOperators, Reached } from '../../shared/log-nodes.js';
@@ -8,13 +8,13 @@ import type { Answered, LogFamily, NodeStatus } from './family.js';
 interface Asking {
   readonly family: LogFamily;
   readonly operators: LogOperators<NodeStatus, Answered>;
-  /** How to go on where no answer comes. */
+  /** What the operator should do if there is no response. */
   readonly again?: string;
 }
 
-export const sameAgain = 'ask for the same again';
+export const sameAgain = 'repeat the command';
 
-/** Throws an input error when no answer comes, though the change may be done. */
+/** Throws an input error if there is no response. The change may still have been applied. */
 export async function askOrThrow(
   context: Context,
   { family, operators, again = sameAgain }: Asking,
@@ -27,8 +27,8 @@ export async function askOrThrow(
   } catch (error) {
     context.throwIfStopped();
     throw inputError(
-      `${status.id} gave no answer: ${reasonOf(error)}. The change may or may not be done`,
-      `See dsys ${family.name} members, and ${again}: a repeated change does no harm.`,
+      `${status.id} did not respond: ${reasonOf(error)}. The change may or may not be done`,
+      `See dsys ${family.name} members, and ${again}: it is safe to retry.`,
     );
   }
 }
@@ -44,7 +44,7 @@ export function refusalText(
     case 'bad-request':
       return `refused: ${message}`;
     case 'members-changed':
-      return `another operator has changed the members meanwhile: see dsys ${name} members, and ask again`;
+      return `another operator has changed the members concurrently: see dsys ${name} members, and retry`;
     case 'not-caught-up': {
       const why = Object.values(reasons).join('; ');
       return (
@@ -53,14 +53,14 @@ export function refusalText(
       );
     }
     case 'not-leader':
-      return `leadership has gone to ${hint ?? 'another node'} meanwhile: ask again`;
+      return `leadership has moved to ${hint ?? 'another node'}: retry the command`;
     case 'transferring':
-      return `leadership is going to ${to}: ask again in a moment`;
+      return `leadership is being transferred to ${to}: retry in a moment`;
     case 'cancelled':
       return 'another operator has cancelled the change';
     case 'busy':
-      return 'the cluster has too much to do, or no room: ask again later';
+      return 'the cluster is overloaded or out of space: retry later';
     default:
-      return `the change may or may not be done: see dsys ${name} members, and ${again}; a repeated change does no harm`;
+      return `the change may or may not be done: see dsys ${name} members, and ${again}; it is safe to retry`;
   }
 }

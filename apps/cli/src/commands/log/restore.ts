@@ -27,15 +27,15 @@ export interface Founder {
 export interface Restored {
   readonly from: { readonly cluster: string; readonly id: string };
   readonly voters: readonly Member[];
-  /** All that is in it: in words, and as fields of the JSON. */
+  /** The contents, as text and as JSON fields. */
   readonly holds: string;
   readonly said: Readonly<Record<string, number>>;
-  /** Where a backup is of another kind than others of the family: the protocol, and the class of a node. */
+  /** Overrides the protocol and node class for a family that has several kinds of backup. */
   readonly kind?: string;
   readonly node?: string;
 }
 
-/** All that the backup of a log holds, for `Restored`. */
+/** Describes the contents of a log backup, for `Restored`. */
 export const upTo = (
   place: string,
   { index, bytes }: { readonly index: number; readonly bytes: number },
@@ -44,21 +44,24 @@ export const upTo = (
   said: { index, bytes },
 });
 
-/** Makes the first node of a new cluster from a backup; `restore` writes its folder. Files that are no backup have the error code `wrong`. */
+/**
+ * Builds the `restore` command, which creates a new cluster's first node from a backup. `restore` writes the folder.
+ * `wrong` is the error code for an invalid backup.
+ */
 export const restoreCommandOf = (
   family: LogFamily,
   wrong: string,
   restore: (chunks: AsyncIterable<Uint8Array>, folder: string, founder: Founder, disk: Disk) => Promise<Restored>,
 ): CommandSpec<RestoreOptions> => ({
   name: 'restore',
-  summary: 'make a new cluster from a backup: writes the data folder of its first node',
+  summary: 'restore a backup into the data folder of a new cluster’s first node',
   description:
-    `Verifies the backup to its last byte, and makes a data folder from it. Start the node there with ${family.node}.restart; it is ` +
-    `the only voter. Further nodes join on empty disks, and are added with dsys ${family.name} add. The new cluster needs another ` +
+    `Verifies the whole backup and creates a data folder from it. Start the node on that folder with ${family.node}.restart; it is ` +
+    `the only voter. Start further nodes on empty disks and add them with dsys ${family.name} add. The new cluster needs a different ` +
     'name, so that nodes of the two clusters never talk to each other.',
   operands: [
-    ['<file>', `a file of dsys ${family.name} backup`],
-    ['<folder>', 'the data folder of the first node: empty, or not there yet'],
+    ['<file>', `a file written by dsys ${family.name} backup`],
+    ['<folder>', 'the first node’s data folder; must be empty or not exist'],
   ],
   options: grouped('The new cluster:', [
     new Option('--cluster <name>', 'the new name, which must differ from the old one').makeOptionMandatory(),
@@ -70,7 +73,7 @@ export const restoreCommandOf = (
   examples: [
     [
       `dsys ${family.name} restore monday.backup data/n1 --cluster shop-2 --id n1 --address 10.0.0.1:7000`,
-      'the shop as it was on Monday, as a cluster of its own',
+      'restore Monday’s backup as a separate cluster',
     ],
   ],
   async run(context, { cluster, id, address, segmentBytes, json = false }, [file, folder]) {

@@ -2,7 +2,7 @@
  * Computes the members after a change. These functions are pure, so that the result can be shown before the change is
  * made.
  */
-import { toldAddress } from '@dsys/raft';
+import { advertisedAddress } from '@dsys/raft';
 import { usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { nearest } from '../../shared/suggest.js';
@@ -14,7 +14,7 @@ export interface Member {
   readonly address: string;
 }
 
-/** The members of a log, those of now or those that are wanted. */
+/** The current or target membership of a log. */
 export interface Members {
   readonly voters: readonly Member[];
   readonly learners: readonly Member[];
@@ -24,11 +24,11 @@ export interface Members {
 export function memberOf(text: string, incarnation: number): Member {
   const at = text.lastIndexOf('=');
   if (at < 1 || at === text.length - 1)
-    throw usageError(`${showText(text)} is not a member with its address`, 'Write ID=ADDRESS: n4=10.0.0.4:7000.');
-  return { id: text.slice(0, at), address: toldAddress(text.slice(at + 1)), incarnation };
+    throw usageError(`${showText(text)} is not of the form ID=ADDRESS`, 'Write ID=ADDRESS: n4=10.0.0.4:7000.');
+  return { id: text.slice(0, at), address: advertisedAddress(text.slice(at + 1)), incarnation };
 }
 
-/** Changes of these members. `family` is named where another command would do. */
+/** Computes changes to a membership. `family` is used in hints that suggest another command. */
 export class Change {
   private readonly from: Members;
   private readonly family: string;
@@ -45,11 +45,11 @@ export class Change {
       const known = allOf(from).find((member) => member.id === id);
       if (known !== undefined && known.incarnation !== incarnation)
         throw usageError(
-          `${showText(id)} is a member already, with disk ${known.incarnation}`,
+          `${showText(id)} is already a member, with disk ${known.incarnation}`,
           `To give it another disk: dsys ${family} replace ${id} ${id}=ADDRESS.`,
         );
       if (as === 'learners' && from.voters.some((voter) => voter.id === id))
-        throw usageError(`${showText(id)} votes already`, 'To make it a learner, remove it first.');
+        throw usageError(`${showText(id)} is already a voter`, 'To make it a learner, remove it first.');
     }
     const rest = withoutIds(
       from,
@@ -58,11 +58,12 @@ export class Change {
     return { ...rest, [as]: [...rest[as], ...added] };
   }
 
-  /** Removes members. Throws a usage error for a node that is no member. */
+  /** Removes members. Throws a usage error if a node is not a member. */
   remove(ids: readonly string[]): Members {
     for (const id of ids) this.known(id);
     const target = withoutIds(this.from, ids);
-    if (target.voters.length === 0) throw usageError('no voter would be left', 'To end a cluster, stop its nodes.');
+    if (target.voters.length === 0)
+      throw usageError('no voter would be left', 'To shut down a cluster, stop its nodes.');
     return target;
   }
 
@@ -73,8 +74,8 @@ export class Change {
     const comes = memberOf(spec, 1);
     if (comes.id !== oldId && from.voters.some(({ id }) => id === comes.id))
       throw usageError(
-        `${showText(comes.id)} votes already`,
-        `To go on without ${oldId}: dsys ${family} remove ${oldId}.`,
+        `${showText(comes.id)} is already a voter`,
+        `To remove ${oldId} without a replacement: dsys ${family} remove ${oldId}.`,
       );
     const member = comes.id === oldId ? { ...comes, incarnation: old.incarnation + 1 } : comes;
     const as = from.voters.includes(old) ? 'voters' : 'learners';
@@ -91,7 +92,7 @@ export class Change {
       members.map((member) => member.id),
     );
     const hint = meant === undefined ? `dsys ${this.family} members lists all members.` : `Did you mean ${meant}?`;
-    throw usageError(`${showText(id)} is no member`, hint);
+    throw usageError(`${showText(id)} is not a member`, hint);
   }
 }
 

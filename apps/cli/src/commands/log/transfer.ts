@@ -8,14 +8,16 @@ import { askOrThrow, refusalText } from './requests.js';
 /** Makes another node the leader. */
 export const transferCommandOf = (family: LogFamily): CommandSpec<OperatorOptions> => ({
   name: 'transfer',
-  summary: 'hand leadership to another voter, before the machine that leads is restarted',
+  summary: 'transfer leadership to another voter, for example before restarting the leader',
   description:
-    'The leader stops taking commands, waits until the other node has the whole log, and lets it be elected. The command ' +
-    'doesn’t ask first, since another transfer can undo it.',
-  operands: [['<id>', 'the node that shall lead']],
+    'The leader stops accepting commands, waits until the target has caught up, and has it start an election. The command ' +
+    'does not prompt for confirmation, because another transfer can undo it.',
+  operands: [['<id>', 'the new leader']],
   options: optionsToAsk(family.name),
   json: `one JSON object: kind "dsys-${family.kind}-transfer", with "outcome"`,
-  examples: [[`dsys ${family.name} transfer n2 --url http://localhost:9101,http://localhost:9102`, 'n2 shall lead']],
+  examples: [
+    [`dsys ${family.name} transfer n2 --url http://localhost:9101,http://localhost:9102`, 'make n2 the leader'],
+  ],
   async run(context, { json = false, ...options }, [to]) {
     const operators = family.operators(context, options);
     const found = await operators.leader();

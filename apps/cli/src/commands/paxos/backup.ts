@@ -11,11 +11,11 @@ import { backUpRegisters, registersAmong } from './registers-backup.js';
 /** `dsys paxos backup`: writes everything that is chosen in a log, or all registers, into a file. */
 export const backupCommand: CommandSpec<OperatorOptions> = {
   name: 'backup',
-  summary: 'write everything that is chosen in a log, or all registers, into a file, while the nodes go on',
+  summary: 'take an online backup of a Multi-Paxos log or of CASPaxos registers',
   description:
-    'Of a log, a follower is asked if one is among the nodes, to spare the leader. The node takes a snapshot, which is the cost of a ' +
-    'backup. Of registers, all named nodes are asked, and a majority has to answer. ' +
-    'The file gets its name once it is on disk and was read again to its last byte. An existing file is never overwritten.',
+    'For a log, uses a follower if --url lists one, to reduce load on the leader. The node takes a snapshot, which is the main cost of a ' +
+    'backup. For registers, contacts all listed nodes, and a majority must respond. ' +
+    'The file is renamed into place after it has been synced and verified. An existing file is never overwritten.',
   operands: [['<file>', 'the file to write']],
   options: optionsToAsk('paxos'),
   json: 'one JSON object: kind "dsys-multi-paxos-backup" or "dsys-cas-register-backup"',

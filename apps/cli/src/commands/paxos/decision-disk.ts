@@ -1,4 +1,4 @@
-/** The disk of a node of a single decision, in the words of an operator. */
+/** Formats the data folder of a single-decree Paxos node. */
 import type { DiskState } from '@dsys/paxos';
 import type { Context } from '../../shared/context.js';
 import { showText } from '../../shared/key.js';

@@ -4,7 +4,7 @@ import { showText } from '../../shared/key.js';
 import { shownBallot, shownValue } from './shown.js';
 import type { View } from './view.js';
 
-/** The nodes of a single decision. */
+/** The status table for single-decree Paxos. */
 export function decisionView(nodes: readonly OperatorStatus[]): View<OperatorStatus> {
   const decisions = [...new Set(nodes.flatMap(({ decision }) => decision ?? []))];
   const values = decisions.map((hex) => shownValue(Buffer.from(hex, 'hex'), 200));

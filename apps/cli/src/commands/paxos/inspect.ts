@@ -11,17 +11,17 @@ import { registerJson, registerOverview } from './register-disk.js';
 /** `dsys paxos inspect`: shows the data folder of a node. */
 export const inspectCommand: CommandSpec<object> = {
   name: 'inspect',
-  summary: 'show the data folder of a stopped node: its promise, vote and decision, or its log, or its registers',
+  summary: 'show a stopped node’s data folder: its promise, vote and decision, log, or registers',
   description:
-    'Reads the folder as the node would at its start, and changes nothing. Damage is a finding (exit code 1): an acceptor that ' +
-    'has lost records never votes again, and still learns the decision, or serves requests; a node of a log is brought up to date. A torn ' +
-    'tail is no finding, since nobody has heard of it.',
-  operands: [['<folder>', 'the folder that openLog was given']],
+    'Reads the folder as the node would at startup, without modifying it. Exits with 1 if it is corrupted. An acceptor that ' +
+    'has lost records never votes again, but still learns the decision or serves requests; a Multi-Paxos node is repaired by the leader. A torn ' +
+    'tail is not an error, because it was never acknowledged.',
+  operands: [['<folder>', 'the folder passed to openLog']],
   options: [],
   json:
     'one JSON object: kind "dsys-paxos-disk", values in hexadecimal; for a log "dsys-multi-paxos-disk", for registers ' +
     '"dsys-cas-register-disk"',
-  examples: [['dsys paxos inspect data/n1', 'whose disk is this, and what has it promised?']],
+  examples: [['dsys paxos inspect data/n1', 'show the node’s identity and promises']],
   async run(context, { json = false }, [folder]) {
     const { text, said, isWell } = await readNodeDisk('paxos', context, folder!, (disk) =>
       shown(context, folder!, disk),
@@ -32,14 +32,17 @@ export const inspectCommand: CommandSpec<object> = {
   },
 };
 
-/** The contents of a node's data folder, for people and for programs. */
+/** The contents of a node's data folder, as text and as JSON. */
 interface Shown {
   readonly text: string;
   readonly said: object;
   readonly isWell: boolean;
 }
 
-/** The records say of which kind the node is. Those of a node that has only begun are alike for a decision and for registers. */
+/**
+ * Detects the kind of node from its records. A newly initialized folder looks the same for single-decree Paxos and
+ * CASPaxos.
+ */
 function shown(context: Context, folder: string, { log, records }: ClosedRecords): Shown {
   const isWhole = log.damage === null;
   const ofLog = orNull(() => readLogDisk(records));
@@ -54,12 +57,12 @@ function shown(context: Context, folder: string, { log, records }: ClosedRecords
     const isWell = isWhole && !ofRegisters.hasForgotten;
     return { text: registerOverview(context, folder, disk), said: registerJson(disk), isWell };
   }
-  const disk = { log, state: ofDecision ?? readDisk(records) }; // which says what is wrong with them
+  const disk = { log, state: ofDecision ?? readDisk(records) }; // throws an error that describes the invalid records
   const isWell = isWhole && !disk.state.hasForgotten;
   return { text: decisionOverview(context, folder, disk), said: decisionJson(disk), isWell };
 }
 
-/** Null for the records of another program. */
+/** Returns null if the records were written by another protocol. */
 function orNull<T>(read: () => T): T | null {
   try {
     return read();

@@ -5,12 +5,12 @@ import { count, plural } from '../../shared/table.js';
 import { shownBallot } from './shown.js';
 import type { View } from './view.js';
 
-/** The nodes of a log. `best` is the node that knows most. */
+/** The status table for Multi-Paxos. `best` is the most up-to-date node. */
 export function logView(nodes: readonly LogOperatorStatus[], best: LogOperatorStatus): View<LogOperatorStatus> {
   const { cluster, leader, members } = best;
   const voters = members === null ? 'members not known' : plural(members.voters.length, 'voter');
   const learning = members === null || members.learners.length === 0 ? '' : `, ${members.learners.length} learning`;
-  // A node that was asked by two urls is still one.
+  // Count a node once even if two URLs reach it.
   const leaders = [...new Set(nodes.flatMap(({ role, id }) => (role === 'leader' ? [id] : [])))];
   const led = leader === null ? 'NOBODY LEADS' : `${showText(leader)} leads`;
   return {

@@ -7,8 +7,8 @@ import { logOperators } from './operators.js';
 /** `dsys paxos members`: lists the members of a log. */
 export const membersCommand: CommandSpec<OperatorOptions> = {
   name: 'members',
-  summary: 'list the members of a log, with their role and how far they are behind',
-  description: 'Prints the leader’s list. A member that was lost but not removed is still in it, and doesn’t answer.',
+  summary: 'list the members of a log, with their roles and replication lag',
+  description: 'Prints the leader’s member list. A failed member stays in the list until it is removed.',
   options: optionsToAsk('paxos'),
   json: 'one JSON object: kind "dsys-multi-paxos-members"',
   examples: [['dsys paxos members --url http://localhost:9101,http://localhost:9102', 'list all members']],

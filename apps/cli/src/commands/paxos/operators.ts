@@ -6,26 +6,26 @@ import type { OperatorOptions } from '../../shared/operators.js';
 import type { Answered, LogFamily } from '../log/family.js';
 import type { Members } from '../log/target.js';
 
-/** The round of the ballot in which a node takes part: that of a later leader is higher. */
+/** The round of the node's current ballot. A later leader has a higher round. */
 export const epochOf = ({ ballot }: LogOperatorStatus): number => ballot?.round ?? 0;
 
-/** Asks nodes that keep a log. */
+/** Creates an admin API client for Multi-Paxos nodes. */
 export const logOperators = (context: Context, options: OperatorOptions): LogOperators<LogOperatorStatus, Answered> =>
   new LogOperators(context, options, { family: 'paxos', status: 'multi-paxos', epochOf });
 
-/** Quorums that are no majorities name the voters, so they hold as long as the voters keep their ids. */
+/** Custom quorums list voter IDs, so they stay valid only while those IDs are unchanged. */
 function quorumsOf(from: Members, target: Members): { readonly quorums?: object } {
   const { phase1, phase2 } = from as NonNullable<LogOperatorStatus['members']>;
   if (phase1.kind === 'majority' && phase2.kind === 'majority') return {};
   const idsOf = ({ voters }: Members): string => JSON.stringify(voters.map(({ id }) => id).sort());
   if (idsOf(from) === idsOf(target)) return { quorums: { phase1, phase2 } };
   throw usageError(
-    'this log has quorums of its own, and they name its voters',
-    'Name voters and quorums in a program: changeMembers({ voters, quorums }) of the node that leads.',
+    'this log uses custom quorums that list its voters',
+    'Change voters and quorums together by calling changeMembers({ voters, quorums }) on the leader.',
   );
 }
 
-/** `dsys paxos`, for the commands that it shares. */
+/** Configures the shared log commands for `dsys paxos`. */
 export const PAXOS: LogFamily = {
   name: 'paxos',
   kind: 'multi-paxos',

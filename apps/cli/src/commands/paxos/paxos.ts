@@ -12,8 +12,9 @@ import { restore } from './restore.js';
 import { statusCommand } from './status.js';
 
 /**
- * `dsys paxos …`: shows nodes of `@dsys/paxos`, running and stopped, and changes logs. A single decision has no backup: the value is all that is
- * worth keeping of it, and `status --json` has it. An acceptor that came back with an older copy of its folder would have forgotten promises.
+ * `dsys paxos …`: inspects running and stopped `@dsys/paxos` nodes, and administers Multi-Paxos logs. Single-decree
+ * Paxos has no backup: only the decided value is worth keeping, and `status --json` prints it. An acceptor restored
+ * from an older copy of its folder would have lost promises.
  */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {
   addCommand(family, statusCommand, context, outcome);

@@ -1,4 +1,4 @@
-/** The disk of a node that keeps registers, in the words of an operator. */
+/** Formats the data folder of a CASPaxos node. */
 import type { RegisterDiskState } from '@dsys/paxos';
 import type { Context } from '../../shared/context.js';
 import { showText } from '../../shared/key.js';

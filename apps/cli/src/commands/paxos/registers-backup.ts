@@ -1,4 +1,4 @@
-/** The backup of nodes that keep registers: all of them are asked at once, and merged when the file is read. */
+/** CASPaxos backups. All nodes are contacted concurrently, and their data is merged when the file is read. */
 import { openRegisterBackup } from '@dsys/paxos';
 import type { CasOperatorStatus, LogOperatorStatus } from '@dsys/paxos/operator';
 import { saveBackups } from '../../shared/backup-file.js';
@@ -16,26 +16,26 @@ interface Reached {
 const operatorsOf = (context: Context, options: OperatorOptions): Operators<CasOperatorStatus | LogOperatorStatus> =>
   new Operators(context, 'paxos', options, ['cas-register', 'multi-paxos']);
 
-/** The named nodes that keep registers. */
+/** Returns the CASPaxos nodes among the given URLs. */
 export async function registersAmong(context: Context, options: OperatorOptions): Promise<readonly Reached[]> {
   const isReached = (each: Found<CasOperatorStatus | LogOperatorStatus>): each is Reached =>
     each.status?.kind === 'dsys-cas-register-status';
   return (await operatorsOf(context, options).survey()).filter(isReached);
 }
 
-/** Throws an input error where fewer than a majority can be asked. */
+/** Throws an input error if fewer than a majority of the members are reachable. */
 export async function backUpRegisters(
   context: Context,
   options: OperatorOptions,
   { nodes, file, json }: { readonly nodes: readonly Reached[]; readonly file: string; readonly json: boolean },
 ): Promise<number> {
-  // A node may be named by two urls, and one that joins knows no members.
+  // Two URLs may reach the same node, and a joining node does not know the members yet.
   const voting = new Map(nodes.flatMap(({ url, status }) => (status.votes ? [[status.id, url] as const] : [])));
   const all = Math.max(...nodes.map(({ status }) => status.members?.voters.length ?? 0));
   if (2 * voting.size <= all)
     throw inputError(
-      `${count(voting.size)} of ${count(all)} members can be asked, and a backup needs a majority`,
-      'Name more nodes with --url. See dsys paxos status.',
+      `${count(voting.size)} of ${count(all)} members are reachable, and a backup needs a majority`,
+      'Pass more nodes with --url. See dsys paxos status.',
     );
   const wanted = { nodes: voting, file, read: openRegisterBackup };
   const { cluster, from, registers } = await saveBackups(context, operatorsOf(context, options), wanted);

@@ -4,7 +4,7 @@ import { showText } from '../../shared/key.js';
 import { count } from '../../shared/table.js';
 import type { View } from './view.js';
 
-/** The nodes of a group that keeps registers. */
+/** The status table for CASPaxos. */
 export function registersView(nodes: readonly CasOperatorStatus[]): View<CasOperatorStatus> {
   const voters = nodes.filter(({ votes }) => votes).length;
   return {

@@ -1,6 +1,6 @@
 import { peekEnvelope } from '@dsys/codec';
 import { openLogBackup, openRegisterBackup } from '@dsys/paxos';
-import { foundLog, foundRegisters } from '@dsys/paxos/driver';
+import { restoreLog, restoreRegisters } from '@dsys/paxos/driver';
 import { count } from '../../shared/table.js';
 import { type Disk, refuseSameName, writeNodeDisk } from '../log/new-folder.js';
 import { type Founder, type Restored, upTo } from '../log/restore.js';
@@ -18,10 +18,12 @@ export async function restore(
     for (let next = first; !next.done; next = await source.next()) yield next.value;
   }
   const isOfRegisters = !first.done && peekEnvelope(first.value)?.kind === 'creg';
-  return isOfRegisters ? restoreRegisters(all(), folder, founder, disk) : restoreLog(all(), folder, founder, disk);
+  return isOfRegisters
+    ? writeRegistersFolder(all(), folder, founder, disk)
+    : writeLogFolder(all(), folder, founder, disk);
 }
 
-async function restoreLog(
+async function writeLogFolder(
   chunks: AsyncIterable<Uint8Array>,
   folder: string,
   founder: Founder,
@@ -29,12 +31,12 @@ async function restoreLog(
 ): Promise<Restored> {
   const backup = await openLogBackup(chunks);
   refuseSameName(backup.from.cluster, founder.cluster);
-  await writeNodeDisk(folder, (storage) => foundLog(storage, founder, backup), disk);
+  await writeNodeDisk(folder, (storage) => restoreLog(storage, founder, backup), disk);
   const { from, snapshot } = backup;
   return { from, voters: snapshot.eras.at(-1)!.members.voters, ...upTo('slot', snapshot) };
 }
 
-async function restoreRegisters(
+async function writeRegistersFolder(
   chunks: AsyncIterable<Uint8Array>,
   folder: string,
   founder: Founder,
@@ -42,7 +44,7 @@ async function restoreRegisters(
 ): Promise<Restored> {
   const backup = await openRegisterBackup(chunks);
   refuseSameName(backup.cluster, founder.cluster);
-  await writeNodeDisk(folder, (storage) => foundRegisters(storage, founder, backup), disk);
+  await writeNodeDisk(folder, (storage) => restoreRegisters(storage, founder, backup), disk);
   const { cluster, from, voters, registers } = backup;
   return {
     from: { cluster, id: from.join(', ') },

@@ -4,7 +4,10 @@ import { byteSize, count } from '../../shared/table.js';
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
-/** A value as text where it is text, else its first bytes in hexadecimal; and its size if that doesn't say it. */
+/**
+ * Formats a value as text if possible, or else as leading bytes in hexadecimal. Adds the size if the value is
+ * truncated.
+ */
 export function shownValue(value: Uint8Array, maxLength = 60): string {
   if (value.length === 0) return 'the empty value';
   try {
@@ -16,7 +19,7 @@ export function shownValue(value: Uint8Array, maxLength = 60): string {
   }
 }
 
-/** A ballot in the words of an operator. */
+/** Formats a ballot. */
 export function shownBallot({ round, id }: Ballot): string {
   return round === 0 ? 'the fast round' : `${count(round)} of ${showText(id)}`;
 }

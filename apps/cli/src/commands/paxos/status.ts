@@ -16,19 +16,19 @@ type AnyStatus = OperatorStatus | LogOperatorStatus | CasOperatorStatus;
 /** `dsys paxos status`: shows the state of each node, of any kind. */
 export const statusCommand: CommandSpec<OperatorOptions> = {
   name: 'status',
-  summary: 'show the decision, the leader of a log, or the registers, and how far each node has come, with its health',
+  summary: 'show each node’s progress and health, and the decision, leader or registers',
   description:
-    'Asks all named nodes of one instance or cluster at once. These are findings (exit code 1): a node that can’t be reached or is not ' +
-    'ready, two nodes that name different decisions, two leaders, and two processes that claim to be one node. An instance without a decision ' +
-    'is no finding: perhaps nobody has proposed a value yet.',
+    'Queries all listed nodes of one instance or cluster concurrently. Exits with 1 if a node is unreachable or not ' +
+    'ready, if nodes report different decisions, if there are two leaders, or if two processes use the same node id. An undecided instance ' +
+    'is not an error, because a value may not have been proposed yet.',
   options: optionsToAsk('paxos'),
   json:
-    'one JSON object a node: kind "dsys-paxos-status", the decision in hexadecimal, or "dsys-multi-paxos-status" or ' +
+    'one JSON object per node: kind "dsys-paxos-status" (decision in hexadecimal), "dsys-multi-paxos-status" or ' +
     '"dsys-cas-register-status"; with "problem" for a node that can’t be reached',
   examples: [
     [
       'dsys paxos status --url http://localhost:9101,http://localhost:9102',
-      'what was decided, and does each node know?',
+      'show the decision and which nodes have learned it',
     ],
   ],
   async run(context, { json = false, ...options }) {
@@ -50,7 +50,10 @@ function viewOf(found: readonly Found<AnyStatus>[]): View<AnyStatus> {
   const nodes = found.flatMap(({ status }) => (status === null ? [] : [status]));
   const [kind, other] = new Set(nodes.map((node) => node.kind));
   if (other !== undefined)
-    throw usageError('the urls are of nodes that do different things', 'Ask those of one decision, log or group.');
+    throw usageError(
+      'the URLs belong to different kinds of Paxos node',
+      'Pass only the URLs of one instance, log or register group.',
+    );
   switch (kind) {
     case undefined:
       return {

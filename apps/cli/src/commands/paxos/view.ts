@@ -4,7 +4,7 @@ import { type Column, table } from '../../shared/table.js';
 
 /** How nodes of one kind are shown. */
 export interface View<S extends StatusAtLeast> {
-  /** The first line, and one for each thing that is wrong between the nodes. */
+  /** The heading, followed by one line per inconsistency between nodes. */
   readonly head: string;
   readonly isAgreed: boolean;
   readonly columns: readonly Column[];

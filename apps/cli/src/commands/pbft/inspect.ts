@@ -9,14 +9,14 @@ import { readNodeDisk } from '../wal/node-disk.js';
 /** `dsys pbft inspect`: shows the data folder of a replica. */
 export const inspectCommand: CommandSpec<object> = {
   name: 'inspect',
-  summary: 'show the data folder of a stopped replica: whose it is, its view, and how far it has come',
+  summary: 'show a stopped replica’s data folder: its identity, view and progress',
   description:
-    'Reads the folder as the replica would at its start, and changes nothing. Damage is a finding (exit code 1): the replica may have ' +
-    'forgotten what it signed, so it never votes again.',
-  operands: [['<folder>', 'the folder that openLog was given']],
+    'Reads the folder as the replica would at startup, without modifying it. Exits with 1 if it is corrupted: the replica may have ' +
+    'lost messages that it signed, so it never votes again.',
+  operands: [['<folder>', 'the folder passed to openLog']],
   options: [],
   json: 'one JSON object: kind "dsys-pbft-disk"',
-  examples: [['dsys pbft inspect data/acme', 'whose disk is this, and how far has it come?']],
+  examples: [['dsys pbft inspect data/acme', 'show the replica’s identity and progress']],
   async run(context, { json = false }, [folder]) {
     const { log, state } = await readNodeDisk('pbft', context, folder!, (disk) => ({
       log: disk.log,

@@ -20,20 +20,20 @@ interface KeyFile {
   readonly isNew: boolean;
 }
 
-/** `dsys pbft keys`: makes signing keys, and shows the public half of those that are there. */
+/** `dsys pbft keys`: generates signing keys, and prints the public keys of new and existing key files. */
 export const keysCommand: CommandSpec<KeysOptions> = {
   name: 'keys',
-  summary: 'make the key with which a replica or a client signs, and print its public half',
+  summary: 'generate a signing key for a replica or client, and print its public key',
   description:
-    'Writes NAME.key, an Ed25519 key in PEM that only you may read, and prints the name and the public key. The public key belongs ' +
-    'into the settings of all replicas; the file stays on its machine. A file that is there is never replaced: its public key is ' +
+    'Writes NAME.key, an Ed25519 private key in PEM format that only you can read, and prints the name and the public key. Add the public key ' +
+    'to every replica’s configuration, and keep the file on its machine. An existing file is never overwritten: its public key is ' +
     'printed again.',
   operands: [['<names...>', 'the replicas or clients that need a key']],
-  options: [new Option('--out <folder>', 'where the files go (default: the current folder)')],
-  json: 'one JSON object a key: kind "dsys-pbft-key"',
+  options: [new Option('--out <folder>', 'output folder (default: the current folder)')],
+  json: 'one JSON object per key: kind "dsys-pbft-key"',
   examples: [
-    ['dsys pbft keys acme', 'make the key of one organisation, on its own machine'],
-    ['dsys pbft keys n1 n2 n3 n4 --out keys', 'make all keys of a cluster for trials'],
+    ['dsys pbft keys acme', 'generate one organisation’s key on its own machine'],
+    ['dsys pbft keys n1 n2 n3 n4 --out keys', 'generate all keys for a test cluster'],
   ],
   async run(context, { json = false, out = '.' }, names) {
     for (const name of names)
@@ -43,7 +43,7 @@ export const keysCommand: CommandSpec<KeysOptions> = {
       const { file, publicKey, isNew } = await keyIn(context, join(out, `${name}.key`), name);
       if (json) await context.writeJson({ kind: 'dsys-pbft-key', version: 1, name, publicKey, file, new: isNew });
       else await context.write(`${name} ${publicKey}\n`);
-      if (!isNew) context.note(`${file} was there, and is left as it was`);
+      if (!isNew) context.note(`${file} already exists and was not changed`);
     }
     return EXIT.ok;
   },
@@ -56,15 +56,15 @@ async function keyIn(context: Context, file: string, name: string): Promise<KeyF
   try {
     const { publicKey } = SigningKey.from(isNew ? pem : await readFile(file, 'utf8'));
     if (!isNew && process.platform !== 'win32' && ((await stat(file)).mode & 0o077) !== 0)
-      context.note(`others may read ${file}: chmod 600 it, and replace the key if they may have done so`);
+      context.note(`other users can read ${file}: chmod 600 it, and replace the key if it may have been exposed`);
     return { name, file, isNew, publicKey: publicKey.toString() };
   } catch (error) {
     if ((error as { code?: string }).code !== 'bad-key') throw cannotRead(file, error);
-    throw inputError(`${file} is there, and is no Ed25519 key`, 'Move it away, or choose another name.');
+    throw inputError(`${file} already exists and is not an Ed25519 key`, 'Move it away, or choose another name.');
   }
 }
 
-/** False where there is such a file. The key is on the disk before anybody is told its public half. */
+/** Returns false if the file already exists. The key is durable before its public key is printed. */
 async function writeSecret(file: string, pem: string): Promise<boolean> {
   try {
     await mkdir(dirname(file), { recursive: true });

@@ -8,17 +8,17 @@ import { count, table } from '../../shared/table.js';
 /** `dsys pbft status`: shows the state of each replica. */
 export const statusCommand: CommandSpec<OperatorOptions> = {
   name: 'status',
-  summary: 'show the state of each replica: its view, how far it is, and its health',
+  summary: 'show each replica’s view, progress and health',
   description:
-    'Asks all named replicas at once, and each may lie: one owner can trust the answer of their own replica alone. These are findings ' +
-    '(exit code 1): a replica that can’t be reached or is not ready, and fewer than a quorum in one view.',
+    'Queries all listed replicas concurrently. Any replica may be Byzantine, so trust only the response of your own. Exits with 1 ' +
+    'if a replica is unreachable or not ready, or if no view has a quorum.',
   options: optionsToAsk('pbft'),
-  json: 'one JSON object a replica: kind "dsys-pbft-status"; with "problem" for a replica that can’t be reached',
+  json: 'one JSON object per replica: kind "dsys-pbft-status"; with "problem" for an unreachable replica',
   examples: [
-    ['dsys pbft status --url http://localhost:9101', 'how is my replica?'],
+    ['dsys pbft status --url http://localhost:9101', 'check your own replica'],
     [
       'dsys pbft status --url https://10.0.0.1:9101 --cert me.crt --key me.key --ca ca.crt',
-      'replicas that demand a client certificate',
+      'replicas that require a client certificate',
     ],
   ],
   async run(context, { json = false, ...options }) {
@@ -52,7 +52,7 @@ function headOf(found: readonly Found<OperatorStatus>[]): string {
   return `cluster ${showText(first.cluster)}: ${first.f} may lie, a decision takes ${first.quorum}`;
 }
 
-/** Only where so many were asked that a quorum should agree. */
+/** Reports that no view has a quorum, but only if enough replicas were queried to form one. */
 function splitOf(found: readonly Found<OperatorStatus>[]): string | null {
   const reached = reachedOf(found);
   const [first] = reached;

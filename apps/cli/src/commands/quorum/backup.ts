@@ -14,10 +14,10 @@ interface BackupOptions extends OperatorOptions {
 /** `dsys quorum backup`: writes all keys of a store into a file. */
 export const backupCommand: CommandSpec<BackupOptions> = {
   name: 'backup',
-  summary: 'write all keys of the store into a file, while clients go on',
+  summary: 'take an online backup of all keys in the store',
   description:
-    'Asks all nodes at the same time for what they have, and merges it when the file is read. So no key is missing that one of them has. ' +
-    'The file gets its name once it is on disk and was read again to its last byte. An existing ' +
+    'Fetches the data of all nodes concurrently. It is merged when the file is read, so the backup has every key that any node holds. ' +
+    'The file is renamed into place after it has been synced and verified. An existing ' +
     'file is never overwritten.',
   operands: [['<file>', 'the file to write']],
   options: [
@@ -38,8 +38,8 @@ export const backupCommand: CommandSpec<BackupOptions> = {
     const unsaid = missing.filter((id) => !skipNodes.includes(id));
     if (unsaid.length > 0)
       throw inputError(
-        `no answer of ${unsaid.map((id) => showText(id)).join(', ')}, and the backup would lack what is only there`,
-        'Name all nodes with --url. Name those that are down with --skip-nodes.',
+        `no response from ${unsaid.map((id) => showText(id)).join(', ')}; the backup would miss data stored only there`,
+        'Pass all nodes with --url. List those that are down with --skip-nodes.',
       );
     const backup = await saveBackups(context, operators, { nodes, file: file!, read: openStoreBackup });
     const { cluster, keys, from } = backup;

@@ -1,4 +1,4 @@
-/** `add`, `remove` and `replace`: each asks a node of the store for the nodes that there are to be. */
+/** `add`, `remove` and `replace`. Each sends the target membership to one node of the store. */
 import type { QuorumMember } from '@dsys/quorum';
 import { Option } from 'commander';
 import type { CommandSpec } from '../../shared/command.js';
@@ -31,19 +31,19 @@ interface LossOptions extends ChangeOptions {
 const replacePendingOption = (): Option =>
   new Option('--replace-pending', 'replace a pending or conflicting membership change');
 const lostOption = (): Option =>
-  new Option('--lost', 'the node is gone for good: nobody waits for it, and it can’t come back');
+  new Option('--lost', 'the node has failed permanently: do not wait for it; it can’t rejoin');
 const json = 'one JSON object: kind "dsys-quorum-change", with "outcome" and "nodes"';
 
 /** Adds nodes. */
 export const addNodesCommand: CommandSpec<NodeOptions> = {
   name: 'add',
-  summary: 'add nodes that were started on an empty disk: they take over their share of the keys',
+  summary: 'add nodes that were started on an empty disk, and rebalance keys onto them',
   description:
-    'Start each node with QuorumNode.join first. Clients go on while keys move. The command ends when the new nodes have all their ' +
+    'Start each node with QuorumNode.join first. The store stays available during rebalancing. The command returns when the new nodes have all their ' +
     'keys, and waits for nodes that are down.',
   operands: [['<nodes...>', 'ID=ADDRESS, the address at which the other nodes reach it']],
   options: [
-    new Option('--zone <name>', 'the zone of the new nodes, where the others have one'),
+    new Option('--zone <name>', 'the zone of the new nodes, if the store uses zones'),
     new Option('--weight <number>', 'their share of the keys, relative to others (default: 1)'),
     new Option('--client-url <url>', 'where clients reach the new node'),
     replacePendingOption(),
@@ -55,7 +55,7 @@ export const addNodesCommand: CommandSpec<NodeOptions> = {
   run: (context, options, specs) =>
     change(context, options, (members, next, step) => {
       const isRepeated = specs.every((spec) => next.some(({ id }) => id === memberOf(spec, 1).id));
-      // At its last step a change is done before this one begins.
+      // A change in its last step finishes before this one starts.
       const before = step === 'new' && !isRepeated ? next : members;
       return { nodes: [...before, ...specs.map((spec) => newNode(before, spec, options))] };
     }),
@@ -64,17 +64,17 @@ export const addNodesCommand: CommandSpec<NodeOptions> = {
 /** Removes nodes. */
 export const removeNodesCommand: CommandSpec<LossOptions> = {
   name: 'remove',
-  summary: 'remove nodes: the others take over their keys first',
+  summary: 'remove nodes after transferring their keys to the others',
   description:
-    'Asks first, since an id that was removed can’t come back. The command ends when the others have all keys; from then on the nodes ' +
-    'may be switched off. With --lost nobody waits for them, and writes that they alone have are lost.',
+    'Prompts for confirmation, because a removed id can’t be reused. The command returns when all keys are transferred; the nodes ' +
+    'can then be shut down. With --lost it does not wait for them, and writes stored only on them are lost.',
   operands: [['<ids...>', 'the nodes to remove']],
   options: [lostOption(), replacePendingOption(), yesOption(), ...optionsToAsk('quorum')],
   deprecatedFlags: { '--instead': '--replace-pending' },
   json,
   examples: [
-    ['dsys quorum remove n1 --url http://localhost:9102', 'before n1 is switched off'],
-    ['dsys quorum remove n1 --lost --url http://localhost:9102', 'n1 has burnt down'],
+    ['dsys quorum remove n1 --url http://localhost:9102', 'remove n1 before shutting it down'],
+    ['dsys quorum remove n1 --lost --url http://localhost:9102', 'remove n1 after a permanent failure'],
   ],
   run: (context, options, ids) =>
     change(
@@ -82,7 +82,7 @@ export const removeNodesCommand: CommandSpec<LossOptions> = {
       options,
       (members, next, step) => {
         const replacesPending = options.replacePending && step === 'known';
-        // A change that is given up removes no node. Its other new nodes still join where the command names one of them.
+        // Abandoning a change removes no node. Its other new nodes still join if the command lists one of them.
         const joining = next.filter(({ id }) => !has(members, id));
         const stay = ids.some((id) => has(joining, id)) ? [...members, ...joining] : [];
         return { nodes: without(members, replacesPending ? stay : next, ids), lost: options.lost ? ids : [] };
@@ -91,13 +91,13 @@ export const removeNodesCommand: CommandSpec<LossOptions> = {
     ),
 };
 
-/** Puts a node in the place of another. */
+/** Replaces a node. */
 export const replaceNodeCommand: CommandSpec<LossOptions> = {
   name: 'replace',
-  summary: 'put a node in the place of another, in one step',
+  summary: 'replace a node in one step',
   description:
-    'Start the new node with QuorumNode.join first. It gets the zone and the weight of the old one. Asks first, since the old id can’t ' +
-    'come back. A node that lost its disk needs no replacement: start it again with a higher incarnation, and the others refill it.',
+    'Start the new node with QuorumNode.join first. It inherits the old node’s zone and weight. Prompts for confirmation, because the old id can’t ' +
+    'be reused. A node that lost its disk needs no replacement: restart it with a higher incarnation, and the other replicas restore its data.',
   operands: [
     ['<id>', 'the node to replace'],
     ['<node>', 'the new one: ID=ADDRESS'],
@@ -105,7 +105,7 @@ export const replaceNodeCommand: CommandSpec<LossOptions> = {
   options: [lostOption(), replacePendingOption(), yesOption(), ...optionsToAsk('quorum')],
   deprecatedFlags: { '--instead': '--replace-pending' },
   json,
-  examples: [['dsys quorum replace n3 n4=10.0.0.4:7000 --url http://localhost:9101', 'a new machine for an old one']],
+  examples: [['dsys quorum replace n3 n4=10.0.0.4:7000 --url http://localhost:9101', 'replace a machine']],
   run: (context, options, [id, spec]) =>
     change(
       context,
@@ -121,7 +121,7 @@ export const replaceNodeCommand: CommandSpec<LossOptions> = {
     ),
 };
 
-/** The nodes that there are to be, and those that are gone for good. */
+/** The target membership, and the nodes that have failed permanently. */
 interface Wish {
   readonly nodes: readonly QuorumMember[];
   readonly lost?: readonly string[];
@@ -153,8 +153,8 @@ async function change(
   } catch (error) {
     context.throwIfStopped();
     throw inputError(
-      `${status.id} gave no answer: ${reasonOf(error)}. The change may go on`,
-      'See dsys quorum status, and ask for the same again: a repeated change does no harm.',
+      `${status.id} did not respond: ${reasonOf(error)}. The change may still be in progress`,
+      'See dsys quorum status, and repeat the command: it is safe to retry.',
     );
   }
   const { outcome, message } = answer;
@@ -170,13 +170,13 @@ function refusalText({ outcome, message }: Changed): string {
     case 'bad-request':
       return `refused: ${message}`;
     case 'other-change':
-      return 'another change is under way: see dsys quorum ring. Wait for it, or repeat the command with --replace-pending';
+      return 'another change is in progress: see dsys quorum ring. Wait for it, or repeat the command with --replace-pending';
     case 'unavailable':
-      return 'the node has left the store, or waits to join it: name another one with --url';
+      return 'the node has left the store or has not joined it yet: pass another node with --url';
     case 'busy':
-      return 'the node has too much to do: ask again later';
+      return 'the node is overloaded: retry later';
     default:
-      return 'the change may go on: see dsys quorum status, and ask for the same again; a repeated change does no harm';
+      return 'the change may still be in progress: see dsys quorum status, and repeat the command; it is safe to retry';
   }
 }
 
@@ -189,7 +189,10 @@ function newNode(
 ): QuorumMember {
   const { id, address } = memberOf(spec, 1);
   if (has(members, id))
-    throw usageError(`${showText(id)} is in the store already`, 'A new node needs an id that the store never had.');
+    throw usageError(
+      `${showText(id)} is in the store already`,
+      'A new node needs an id that the store has never used.',
+    );
   if (weight !== undefined && !(Number(weight) > 0))
     throw usageError(`--weight must be a number above 0, got ${showText(weight)}`);
   return {
@@ -202,8 +205,8 @@ function newNode(
 }
 
 /**
- * The other nodes. Where a change is to keep one of these, or to let it in, they are those of the ring that is to follow: else the nodes that
- * join meanwhile would have to leave again.
+ * Returns the remaining nodes. If a pending change keeps or adds one of the given nodes, the result is based on the
+ * pending ring. Otherwise the nodes that are joining would have to leave again.
  */
 function without(
   members: readonly QuorumMember[],
@@ -218,6 +221,6 @@ function without(
     throw usageError(`${showText(id)} is not in the store`, hint);
   }
   const rest = (next.some(({ id }) => ids.includes(id)) ? next : members).filter(({ id }) => !ids.includes(id));
-  if (rest.length === 0) throw usageError('no node would be left', 'To end a store, stop its nodes.');
+  if (rest.length === 0) throw usageError('no node would be left', 'To shut down a store, stop its nodes.');
   return rest;
 }

@@ -9,14 +9,14 @@ import { readNodeDisk } from '../wal/node-disk.js';
 /** `dsys quorum inspect`: shows the data folder of a node. */
 export const inspectCommand: CommandSpec<object> = {
   name: 'inspect',
-  summary: 'show the data folder of a stopped node: whose it is, its ring, and how many keys it has',
+  summary: 'show a stopped node’s data folder: its identity, ring and key count',
   description:
-    'Reads the folder as the node would at its start, and changes nothing. Damage is a finding (exit code 1): the node begins anew, and ' +
-    'the others refill it.',
-  operands: [['<folder>', 'the folder that openLog was given']],
+    'Reads the folder as the node would at startup, without modifying it. Exits with 1 if it is corrupted: the node then starts afresh, and ' +
+    'the other replicas restore its data.',
+  operands: [['<folder>', 'the folder passed to openLog']],
   options: [],
   json: 'one JSON object: kind "dsys-quorum-disk"',
-  examples: [['dsys quorum inspect data/n1', 'whose disk is this, and how many keys are on it?']],
+  examples: [['dsys quorum inspect data/n1', 'show the node’s identity and key count']],
   async run(context, { json = false }, [folder]) {
     const { log, state } = await readNodeDisk('quorum', context, folder!, (disk) => ({
       log: disk.log,

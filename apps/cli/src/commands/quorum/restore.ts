@@ -1,5 +1,5 @@
 import { openStoreBackup } from '@dsys/quorum';
-import { foundStore } from '@dsys/quorum/driver';
+import { restoreStore } from '@dsys/quorum/driver';
 import { Option } from 'commander';
 import { fromBackup } from '../../shared/backup-file.js';
 import { type CommandSpec, grouped } from '../../shared/command.js';
@@ -18,26 +18,26 @@ interface RestoreOptions {
 /** `dsys quorum restore`: makes the first node of a new store from a backup. */
 export const restoreCommand: CommandSpec<RestoreOptions> = {
   name: 'restore',
-  summary: 'make a new store from a backup: writes the data folder of its first node',
+  summary: 'restore a backup into the data folder of a new store’s first node',
   description:
-    'Verifies the backup to its last byte, and makes a data folder from it. Start the node there with QuorumNode.restart, with itself alone ' +
-    'in nodes, and with the n, the ranges and the valueBytes of the old store. Further nodes join on empty disks, and are added with dsys ' +
-    'quorum add. The new store needs another name, so that nodes of the two never talk to each other.',
+    'Verifies the whole backup and creates a data folder from it. Start the node on that folder with QuorumNode.restart, listing only itself ' +
+    'in nodes, and using the old store’s n, prefixes and maxValueBytes. Start further nodes on empty disks and add them with dsys ' +
+    'quorum add. The new store needs a different name, so that nodes of the two stores never talk to each other.',
   operands: [
-    ['<file>', 'a file of dsys quorum backup'],
-    ['<folder>', 'the data folder of the first node: empty, or not there yet'],
+    ['<file>', 'a file written by dsys quorum backup'],
+    ['<folder>', 'the first node’s data folder; must be empty or not exist'],
   ],
   options: grouped('The new store:', [
     new Option('--cluster <name>', 'the new name, which must differ from the old one').makeOptionMandatory(),
     new Option('--id <id>', 'the first node').makeOptionMandatory(),
-    new Option('--zone <name>', 'its zone, where nodes are to have one'),
+    new Option('--zone <name>', 'its zone, if the store uses zones'),
     segmentOption(),
   ]),
   json: 'one JSON object: kind "dsys-quorum-restored"',
   examples: [
     [
       'dsys quorum restore monday.backup data/n1 --cluster carts-2 --id n1',
-      'the carts as they were on Monday, as a store of their own',
+      'restore Monday’s backup as a separate store',
     ],
   ],
   async run(context, { cluster, id, zone, segmentBytes, json = false }, [file, folder]) {
@@ -46,14 +46,14 @@ export const restoreCommand: CommandSpec<RestoreOptions> = {
     const backup = await fromBackup(context, { file: file!, wrong: 'quorum-wrong-backup' }, async (chunks) => {
       const read = await openStoreBackup(chunks);
       refuseSameName(read.cluster, cluster);
-      await writeNodeDisk(folder!, (storage) => foundStore(storage, { cluster, member }, read), {
+      await writeNodeDisk(folder!, (storage) => restoreStore(storage, { cluster, member }, read), {
         segmentBytes,
         signal: context.signal,
       });
       return read;
     });
     const { cluster: from, keys } = backup;
-    // A node was down, or the file has lost its end.
+    // A node was down during the backup, or the file is truncated.
     const missing = backup.nodes.filter((each) => !backup.from.includes(each));
     if (json)
       await context.writeJson({ kind: 'dsys-quorum-restored', version: 1, folder, cluster, id, from, missing, keys });

@@ -9,12 +9,12 @@ import { latestOf, operatorsOf } from './store.js';
 /** `dsys quorum ring`: lists the nodes that share the keys. */
 export const ringCommand: CommandSpec<OperatorOptions> = {
   name: 'ring',
-  summary: 'list the nodes that share the keys, with their zones, weights and addresses',
+  summary: 'list the nodes in the ring, with their zones, weights and addresses',
   description:
-    'Prints the list of the node that knows of the latest ring. While nodes change, it says which of them come and which go.',
+    'Prints the latest ring known to the listed nodes. During a membership change, it shows which nodes are joining and leaving.',
   options: optionsToAsk('quorum'),
   json: 'one JSON object: kind "dsys-quorum-ring"',
-  examples: [['dsys quorum ring --url http://localhost:9101', 'which nodes are there?']],
+  examples: [['dsys quorum ring --url http://localhost:9101', 'list the nodes']],
   async run(context, { json = false, ...options }) {
     const { status } = await latestOf(operatorsOf(context, options));
     const { cluster, ring } = status;

@@ -9,13 +9,13 @@ import { membersOf, operatorsOf } from './store.js';
 /** `dsys quorum status`: shows the state of each node. */
 export const statusCommand: CommandSpec<OperatorOptions> = {
   name: 'status',
-  summary: 'show the state of each node: its ring, its keys, those that it keeps for others, and its health',
+  summary: 'show each node’s ring, key count, hint count and health',
   description:
-    'Asks all named nodes at once. These are findings (exit code 1): a node that can’t be reached or is not ready, and two rings that ' +
-    'were both to follow, between which an operator must choose.',
+    'Queries all listed nodes concurrently. Exits with 1 if a node is unreachable or not ready, or if two membership changes ' +
+    'conflict and an operator must choose between them.',
   options: optionsToAsk('quorum'),
-  json: 'one JSON object a node: kind "dsys-quorum-status"; with "problem" for a node that can’t be reached',
-  examples: [['dsys quorum status --url http://localhost:9101,http://localhost:9102', 'is all well?']],
+  json: 'one JSON object per node: kind "dsys-quorum-status"; with "problem" for an unreachable node',
+  examples: [['dsys quorum status --url http://localhost:9101,http://localhost:9102', 'check the store’s health']],
   async run(context, { json = false, ...options }) {
     const found = await operatorsOf(context, options).survey();
     const conflict = found.flatMap(({ status }) => status?.ring.conflicts ?? []).at(0);

@@ -9,10 +9,10 @@ import { type OperatorOptions, operatorOptions, operatorsOf } from './operators.
 /** `dsys raft backup`: writes all committed entries into a file. */
 export const backupCommand: CommandSpec<OperatorOptions> = {
   name: 'backup',
-  summary: 'write everything that is committed now into a file, while the cluster goes on',
+  summary: 'take an online backup of the committed state',
   description:
-    'Asks a follower if one is among the nodes, to spare the leader. The node takes a snapshot, which is the cost of a backup. ' +
-    'The file gets its name once it is on disk and was read again to its last byte. An existing file is never overwritten.',
+    'Uses a follower if --url lists one, to reduce load on the leader. The node takes a snapshot, which is the main cost of a backup. ' +
+    'The file is renamed into place after it has been synced and verified. An existing file is never overwritten.',
   operands: [['<file>', 'the file to write']],
   options: operatorOptions(),
   json: 'one JSON object: kind "dsys-raft-backup"',

@@ -2,18 +2,18 @@ import type { OperatorStatus } from '@dsys/raft/operator';
 import { showText } from '../../shared/key.js';
 import type { Found } from './operators.js';
 
-/** Returns a sentence for each contradiction among nodes that should be of one cluster. Empty when they agree. */
+/** Returns one sentence per inconsistency among nodes that should belong to one cluster. */
 export function contradictionsAmong(found: readonly Found[]): string[] {
   const nodes = found.flatMap(({ status }) => (status === null ? [] : [status]));
   const sentences: string[] = [];
-  // A node of the first release has no number, and neither has one that has just joined.
+  // Nodes from the first release, and nodes that have just joined, have no cluster UID.
   const clusters = grouped(
     nodes.filter(({ clusterNumber }) => typeof clusterNumber === 'number'),
     ({ clusterNumber }) => `number ${clusterNumber}`,
   );
   if (clusters.size > 1)
     sentences.push(`TWO CLUSTERS have this name, and their data differ: ${shown(clusters, 'belongs to', 'belong to')}`);
-  // A node that was asked by two urls is still one.
+  // Count a node once even if two URLs reach it.
   const leaders = nodes.filter(({ role }) => role === 'leader').map(({ id, term }) => `${showText(id)} (term ${term})`);
   if (new Set(leaders).size > 1) sentences.push(`${[...new Set(leaders)].join(' and ')} lead at once`);
   const members = grouped(

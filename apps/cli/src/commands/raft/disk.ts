@@ -13,7 +13,7 @@ export interface NodeDisk {
   readonly state: DiskState;
 }
 
-/** Reads a folder, and changes nothing. Throws an input error for a folder that is no node's, or is in use. */
+/** Reads a folder without modifying it. Throws an input error if it is not a Raft data folder, or is in use. */
 export const readRaftDisk = (context: Context, folder: string): Promise<NodeDisk> =>
   readNodeDisk('raft', context, folder, ({ log, records }) => ({
     log,

@@ -12,15 +12,15 @@ export const inspectCommand: CommandSpec<object> = {
   name: 'inspect',
   summary: 'show the data folder of a stopped node: its id, its log, its vote and the members',
   description:
-    'Reads the folder as the node would at its start, and changes nothing. Damage is a finding (exit code 1): the node will ' +
-    'not vote until a leader has sent it the missing entries. A torn tail is no finding, since it was never acknowledged. ' +
-    'The disk doesn’t say which entries are committed; ask the leader for that.',
-  operands: [['<folder>', 'the folder that openLog was given']],
+    'Reads the folder as the node would at startup, without modifying it. Exits with 1 if it is corrupted: the node will ' +
+    'not vote until a leader has sent it the missing entries. A torn tail is not an error, because it was never acknowledged. ' +
+    'The commit index is not stored on disk; query the leader for it.',
+  operands: [['<folder>', 'the folder passed to openLog']],
   options: [],
   json: 'one JSON object: kind "dsys-raft-disk"',
   examples: [
-    ['dsys raft inspect data/n1', 'whose disk is this, and how far has it come?'],
-    ['dsys raft inspect data/n1 --json', 'the same for a program'],
+    ['dsys raft inspect data/n1', 'show the node’s identity and log'],
+    ['dsys raft inspect data/n1 --json', 'the same as JSON'],
   ],
   async run(context, { json = false }, [folder]) {
     const disk = await readRaftDisk(context, folder!);

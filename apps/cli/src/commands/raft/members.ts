@@ -6,10 +6,10 @@ import { type OperatorOptions, operatorOptions, operatorsOf } from './operators.
 /** `dsys raft members`: lists the members. */
 export const membersCommand: CommandSpec<OperatorOptions> = {
   name: 'members',
-  summary: 'list the members, with their role and how far they are behind',
+  summary: 'list the members, with their roles and replication lag',
   description:
-    'Prints the leader’s list. A member that was lost but not removed is still in it, and doesn’t answer. A voter is “leaving” ' +
-    'during a change in which the earlier voters still decide too.',
+    'Prints the leader’s member list. A failed member stays in the list until it is removed. A voter is “leaving” ' +
+    'during joint consensus if it is only in the old configuration.',
   options: operatorOptions(),
   json: 'one JSON object: kind "dsys-raft-members"',
   examples: [['dsys raft members --url http://localhost:9101,http://localhost:9102', 'list all members']],

@@ -1,4 +1,4 @@
-/** Asks the nodes of a Raft cluster. */
+/** Admin API client for a Raft cluster. */
 import type { OperatorStatus } from '@dsys/raft/operator';
 import type { Option } from 'commander';
 import type { Context } from '../../shared/context.js';
@@ -8,28 +8,28 @@ import type { Answered, LogFamily } from '../log/family.js';
 
 export type { OperatorOptions } from '../../shared/operators.js';
 
-/** The options of every command that asks running nodes. */
+/** The options of every command that contacts running nodes. */
 export const operatorOptions = (): Option[] => optionsToAsk('raft');
 
-/** A node that answered, or why it didn't. */
+/** A node's status, or the reason why it did not respond. */
 export type Found = FoundOf<OperatorStatus>;
 
 const epochOf = ({ term }: OperatorStatus): number => term;
 
-/** The node that knows most: one of the latest term, if possible its leader. Null when no node was reached. */
+/** Returns the most up-to-date node: one in the latest term, preferably the leader. Null if no node was reached. */
 export const bestInformed = (found: readonly Found[]): OperatorStatus | null => bestOf(found, epochOf);
 
 /** Throws `CommandError` for invalid urls, and for files that can't be read. */
 export const operatorsOf = (context: Context, options: OperatorOptions): LogOperators<OperatorStatus, Answered> =>
   new LogOperators(context, options, { family: 'raft', epochOf });
 
-/** `dsys raft`, for the commands that it shares. */
+/** Configures the shared log commands for `dsys raft`. */
 export const RAFT: LogFamily = {
   name: 'raft',
   kind: 'raft',
   node: 'RaftNode',
   decided: 'committed',
   place: 'entry',
-  late: 'goes on learning',
+  late: 'remains a learner',
   operators: operatorsOf,
 };

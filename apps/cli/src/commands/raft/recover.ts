@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
-import { DamagedSurvivor, recoverFromSurvivor, type Survived } from '@dsys/raft';
-import { foundCluster } from '@dsys/raft/driver';
+import { DamagedSurvivor, recoverFromSurvivor, type RecoveryResult } from '@dsys/raft';
+import { restoreCluster } from '@dsys/raft/driver';
 import { Option } from 'commander';
 import { type CommandSpec, grouped, integerOption } from '../../shared/command.js';
 import { confirm, yesOption } from '../../shared/confirm.js';
@@ -23,53 +23,53 @@ interface RecoverOptions {
   readonly yes?: true;
 }
 
-/** `dsys raft recover-from-survivor`: makes a new cluster from one node's data when a majority is lost for good. */
+/** `dsys raft recover-from-survivor`: creates a new cluster from one node's data after permanent quorum loss. */
 export const recoverCommand: CommandSpec<RecoverOptions> = {
   name: 'recover-from-survivor',
-  summary: 'MAY LOSE DATA: make a new cluster from one node’s data, when a majority is lost for good',
+  summary: 'MAY LOSE DATA: create a new cluster from one node’s data after permanent quorum loss',
   description:
-    'Use it only when a majority of the disks is lost and there is no newer backup. Makes a new cluster of one voter from the ' +
-    'data of one node. Entries that were committed without this node are lost, even if clients were told that they were ' +
-    'done. Uncommitted entries of this node become committed. Among several survivors, take the one whose last entry has ' +
-    'the highest term, then the one with the longest log: see dsys raft inspect. The survivor’s folder is only read. Never ' +
-    'start the old cluster again beside the new one.',
-  operands: [['<folder>', 'the data folder of the survivor, which must not run']],
+    'Use this only when a majority of the disks is lost and there is no newer backup. Creates a single-voter cluster from the ' +
+    'data of one node. Entries that were committed without this node are lost, even if they were ' +
+    'acknowledged to clients. This node’s uncommitted entries become committed. Among several survivors, choose the one whose last entry has ' +
+    'the highest term, then the one with the longest log: see dsys raft inspect. The survivor’s folder is not modified. Never ' +
+    'restart the old cluster once the new one exists.',
+  operands: [['<folder>', 'the survivor’s data folder; the node must be stopped']],
   options: [
     ...grouped('The new cluster:', [
-      new Option('--into <folder>', 'the first data folder: empty, or not there yet').makeOptionMandatory(),
+      new Option('--into <folder>', 'the new data folder; must be empty or not exist').makeOptionMandatory(),
       new Option('--cluster <name>', 'the new name, which must differ from the old one').makeOptionMandatory(),
       new Option('--id <id>', 'the first node (default: the id of the survivor)'),
       new Option('--address <address>', 'the address at which others will reach it (default: that of the survivor)'),
     ]),
     integerOption(
       '--applied <index>',
-      'the last entry that the survivor’s own state machine has on disk, if it keeps its state there; it was surely committed',
+      'the last index that the survivor’s state machine has persisted, if it has its own storage; this entry is known to be committed',
       0,
       Number.MAX_SAFE_INTEGER,
     ),
-    new Option('--accept-damage', 'take the survivor although its disk is damaged: more may be lost'),
+    new Option('--accept-damage', 'use the survivor even if its disk is corrupted; more data may be lost'),
     yesOption(),
   ],
   json: 'one JSON object: kind "dsys-raft-recovered"',
   examples: [
     [
       'dsys raft recover-from-survivor data/n2 --into data/new --cluster shop-2',
-      'go on with the data of n2; prints what may be lost, and asks',
+      'recover from n2; prints what may be lost and prompts for confirmation',
     ],
   ],
   async run(context, options, [folder]) {
     const { into, cluster, acceptDamage = false, yes = false, json = false } = options;
     if (!relative(folder!, into).startsWith('..'))
-      throw usageError(`${into} is in the survivor’s folder, which is only read`, 'Name a folder outside it.');
+      throw usageError(`${into} is in the survivor’s folder, which is only read`, 'Choose a folder outside it.');
     await refuseFull(into);
     const disk = await readRaftDisk(context, folder!);
     const survived = survive(folder!, disk, options);
     await context.write(json ? '' : plan(context, folder!, options, disk, survived));
-    if (!(await confirm(context, `Go on as cluster ${showText(cluster)} with the data that is left?`, yes)))
+    if (!(await confirm(context, `Create cluster ${showText(cluster)} from the remaining data?`, yes)))
       return EXIT.finding;
     const { snapshot, kept, newlyCommitted, wasDamaged, from } = survived;
     await writeNodeDisk(into, (storage) =>
-      foundCluster(storage, survived, snapshot && disk.log.snapshots.read(snapshot.name)),
+      restoreCluster(storage, survived, snapshot && disk.log.snapshots.read(snapshot.name)),
     );
     if (json) {
       const said = { folder: into, cluster, from, kept, newlyCommitted, wasDamaged, acceptDamage };
@@ -82,9 +82,9 @@ export const recoverCommand: CommandSpec<RecoverOptions> = {
   },
 };
 
-function survive(folder: string, { log, records, state }: NodeDisk, options: RecoverOptions): Survived {
+function survive(folder: string, { log, records, state }: NodeDisk, options: RecoverOptions): RecoveryResult {
   if (state.identity === null)
-    throw inputError(`${folder}: the disk doesn’t name its node`, 'Take another survivor, or a backup.');
+    throw inputError(`${folder}: the disk has no node identity`, 'Use another survivor, or a backup.');
   const { id = state.identity.id, cluster, applied = 0, acceptDamage = false } = options;
   const { voters = [], learners = [] } = state.configuration ?? {};
   const address = options.address ?? [...voters, ...learners].find((member) => member.id === id)?.address;
@@ -101,8 +101,8 @@ function survive(folder: string, { log, records, state }: NodeDisk, options: Rec
   } catch (error) {
     if (!(error instanceof DamagedSurvivor)) throw error;
     throw inputError(
-      `${folder}: the disk is damaged, and may lack entries behind ${count(error.keptIndex)} that another node has`,
-      'Take another survivor; if there is none, add --accept-damage.',
+      `${folder}: the disk is damaged, and may be missing entries after ${count(error.keptIndex)} that another node has`,
+      'Use another survivor; if there is none, add --accept-damage.',
     );
   }
 }
@@ -112,7 +112,7 @@ function plan(
   folder: string,
   { cluster, id }: RecoverOptions,
   { state }: NodeDisk,
-  { kept, newlyCommitted, formerConfiguration, from }: Survived,
+  { kept, newlyCommitted, formerConfiguration, from }: RecoveryResult,
 ): string {
   const before = formerConfiguration === null ? 'not known' : namesOf(formerConfiguration.voters);
   const lines: [string, string][] = [

@@ -1,5 +1,5 @@
 import { openBackup, recoverFromSurvivor } from '@dsys/raft';
-import { foundCluster } from '@dsys/raft/driver';
+import { restoreCluster } from '@dsys/raft/driver';
 import { type Disk, refuseSameName, writeNodeDisk } from '../log/new-folder.js';
 import { type Founder, type Restored, upTo } from '../log/restore.js';
 
@@ -13,7 +13,7 @@ export async function restore(
   const backup = await openBackup(chunks);
   refuseSameName(backup.from.cluster, cluster);
   const survived = recoverFromSurvivor(backup.records, { to: { cluster }, member });
-  await writeNodeDisk(folder, (storage) => foundCluster(storage, survived, backup.bytes), disk);
+  await writeNodeDisk(folder, (storage) => restoreCluster(storage, survived, backup.bytes), disk);
   const { from, snapshot } = backup;
   return { from, voters: snapshot.configuration.voters, ...upTo('entry', snapshot) };
 }

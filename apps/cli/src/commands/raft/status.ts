@@ -10,18 +10,18 @@ import { bestInformed, type Found, type OperatorOptions, operatorOptions, operat
 /** `dsys raft status`: shows the state of each node. */
 export const statusCommand: CommandSpec<OperatorOptions> = {
   name: 'status',
-  summary: 'show the state of each node: its role, its log, the version that it speaks, and its health',
+  summary: 'show each node’s role, log, protocol version and health',
   description:
-    'Asks all named nodes at once. These are findings (exit code 1): a node that can’t be reached or is not ready, two leaders, ' +
-    'two processes that claim to be one node, nodes that name different members, and nodes of two clusters with one name ' +
+    'Queries all listed nodes concurrently. Exits with 1 if a node is unreachable or not ready, if there are two leaders, ' +
+    'if two processes use the same node id, if nodes disagree on the membership, or if two clusters have the same name ' +
     'but different data.',
   options: operatorOptions(),
-  json: 'one JSON object a node: kind "dsys-raft-status"; with "problem" for a node that can’t be reached',
+  json: 'one JSON object per node: kind "dsys-raft-status"; with "problem" for an unreachable node',
   examples: [
     ['dsys raft status --url http://localhost:9101,http://localhost:9102', 'is the cluster healthy?'],
     [
       'dsys raft status --url https://10.0.0.1:9101 --cert me.crt --key me.key --ca ca.crt',
-      'nodes that demand a client certificate',
+      'nodes that require a client certificate',
     ],
   ],
   async run(context, { json = false, ...options }) {
@@ -70,8 +70,8 @@ function rowOf(each: Found): string[] {
 }
 
 /**
- * The version that the node speaks. A higher version that it must be able to read is shown too, since older releases
- * can't be started any more then.
+ * Formats the protocol version in use. If the node must be able to read a higher version, that is shown too, because it
+ * can then no longer be downgraded.
  */
 const versionOf = ({ spoken, readable }: OperatorStatus['versions']): string =>
   spoken === readable ? `${spoken}` : `${spoken}, reads ${readable}`;

@@ -22,7 +22,7 @@ export const changeOptions = (): Option[] =>
     new Option('--after <nodes>', 'the nodes after the change; or instead:'),
     new Option('--add <nodes>', 'new nodes, written as in --nodes'),
     listOption('--remove <ids>', 'nodes to remove'),
-    listOption('--reweight <id=weight>', 'nodes that get another weight'),
+    listOption('--reweight <id=weight>', 'nodes whose weight changes'),
   ]);
 
 /** Reads the lists before and after the change. Throws `CommandError` unless either `--after` or changes are given. */
@@ -34,8 +34,8 @@ export async function readChange(
   const isChange = add !== undefined || remove.length > 0 || reweight.length > 0;
   if (after !== undefined && isChange) {
     throw usageError(
-      '--after is the whole list, and --add, --remove, --reweight change the one before',
-      'Use only one of the two ways.',
+      "--after can't be combined with --add, --remove or --reweight",
+      'Pass either the complete new list or the changes to the current list.',
     );
   }
   if (after === undefined && !isChange) {
@@ -53,8 +53,8 @@ export async function readChange(
   for (const { id } of added) {
     if (there.has(id))
       throw usageError(
-        `--add: node "${showText(id)}" is there already`,
-        'To replace it, name it in --remove too; for another weight use --reweight.',
+        `--add: node "${showText(id)}" already exists`,
+        'To replace it, also list it in --remove; to change its weight, use --reweight.',
       );
   }
   const all = [...changed, ...added];

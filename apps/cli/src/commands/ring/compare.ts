@@ -22,20 +22,23 @@ export const compareCommand: CommandSpec<Options> = {
   name: 'compare',
   summary: 'show the share of keys that two clients send to different nodes, and why',
   description:
-    'Places the same nodes by two sets of rules. The exit code is 1 when a key goes elsewhere, so that a script can check that ' +
-    'two clients agree. Name the nodes as the clients do, mostly as host:port.',
+    'Places the same nodes with two algorithms. Exits with 1 if any key has a different owner, so a script can check that ' +
+    'two clients agree. Use the node names that the clients use, usually host:port.',
   options: [
-    new Option('--a <name>', 'a dialect (dsys ring dialects lists them) or a strategy').makeOptionMandatory(),
-    new Option('--b <name>', 'the other one').default('dsys'),
+    new Option(
+      '--a <name>',
+      'a dialect (client compatibility mode; see dsys ring dialects) or a strategy',
+    ).makeOptionMandatory(),
+    new Option('--b <name>', 'the dialect or strategy to compare with').default('dsys'),
     nodesOption(),
-    integerOption('--points <n>', 'points of a node of weight 1, where the dialect lets one choose', 1, 65_536),
+    integerOption('--points <n>', 'virtual nodes per unit of weight, if the dialect allows a choice', 1, 65_536),
     ...keyOptions(),
   ],
   json: 'one JSON object: kind "dsys-ring-comparison"',
   examples: [
     [
       'dsys ring compare --a libmemcached --b dsys --nodes 10.0.0.1:11211,10.0.0.2:11211,10.0.0.3:11211',
-      'what would leaving libmemcached move?',
+      'show what a migration from libmemcached would move',
     ],
     [
       'dsys ring compare --a twemproxy:md5 --b libmemcached-weighted --nodes servers.txt',
@@ -70,7 +73,7 @@ interface Report {
   /** Share of all keys, 0..1. */
   readonly moved: number;
   readonly method: string;
-  /** Half the width of the 95 % interval round `moved`; 0 when exact. */
+  /** Half-width of the 95 % confidence interval for `moved`; 0 when exact. */
   readonly error: number;
   readonly sampleSize: number;
   readonly flows: Comparison['flows'];

@@ -19,14 +19,14 @@ import { usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { nearest } from '../../shared/suggest.js';
 
-/** A dialect with its name on the command line. */
+/** A dialect (a compatibility mode that reproduces another client's key placement) and its command-line name. */
 export interface NamedDialect {
   readonly name: string;
   /** The options that may follow the name after a colon, separated by commas; empty when it takes none. */
   readonly options: string;
   /** The client or proxy that has these rules. */
   readonly of: string;
-  /** The points of a node, in words, for a dialect that has no fixed number. */
+  /** Describes the number of points per node, for a dialect without a fixed number. */
   readonly points?: string;
   make(options: readonly string[]): RingDialect;
 }
@@ -97,7 +97,7 @@ function npmHashringOf([vnodeCount, replicas, defaultPort]: readonly string[]): 
   return npmHashringDialect({ ...options, defaultPort: numberOf(defaultPort) });
 }
 
-/** Other text becomes NaN, which the dialect refuses with the name of its option. */
+/** Invalid text becomes NaN, which the dialect rejects with an error that names the option. */
 const numberOf = (text: string | undefined): number | undefined => (text === undefined ? undefined : Number(text));
 
 /** The names to suggest when a name is unknown. */
@@ -109,8 +109,8 @@ export interface Among {
 const DIALECTS: Among = { what: 'dialect', names: dialects.map(({ name }) => name) };
 
 /**
- * Returns the dialect of a name, written as on the command line (`twemproxy:md5,{}`), or as rings store it
- * (`twemproxy(md5,tag={})`). Throws a usage error with the one that was probably meant.
+ * Parses a dialect name in command-line form (`twemproxy:md5,{}`) or in serialized form (`twemproxy(md5,tag={})`).
+ * Throws a usage error that suggests the closest name.
  */
 export function dialectOf(written: string, among: Among = DIALECTS): RingDialect {
   const [, name = written, list] = /^([^:(]+)(?:[:(](.*?)\)?)?$/.exec(written) ?? [];

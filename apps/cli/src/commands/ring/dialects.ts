@@ -6,12 +6,12 @@ import { dialects } from './dialect-names.js';
 /** `dsys ring dialects`: lists the rules that a ring can follow. */
 export const dialectsCommand: CommandSpec<object> = {
   name: 'dialects',
-  summary: 'list the dialects: the clients and proxies whose rules a ring can follow',
+  summary: 'list the dialects: compatibility modes for other clients and proxies',
   description:
-    'Lists the names that --dialect, --a and --b take. Options follow the name after a colon, by commas: twemproxy:md5,{}',
+    'Lists the names accepted by --dialect, --a and --b. Comma-separated options follow a colon: twemproxy:md5,{}',
   options: [],
   json: 'one JSON object: kind "dsys-ring-dialects"',
-  examples: [['dsys ring dialects', 'all of them']],
+  examples: [['dsys ring dialects', 'list all dialects']],
   async run(context, { json }) {
     const list = dialects.map((named) => ({ ...named, dialect: named.make([]) }));
     if (json) {

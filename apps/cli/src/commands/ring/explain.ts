@@ -22,17 +22,17 @@ export const explainCommand: CommandSpec<Options> = {
   name: 'explain',
   summary: 'explain why a key has its owner, and where it goes when nodes fail',
   description:
-    'Prints for each key its position, the point that owns it, the owner, and the nodes that follow when the owner is down. ' +
-    'For keys from a file or a pipe, it prints a line each, with tabs between key, owner and next nodes.',
+    'Prints each key’s ring position, the virtual node and node that own it, and the fallback nodes. ' +
+    'For keys from a file or a pipe, prints one tab-separated line per key: key, owner and fallback nodes.',
   operands: [['[keys...]', 'the keys; without any they are read from --keys or a pipe']],
   options: [
     nodesOption(),
     ...placementOptions(),
     ...keyOptions().filter(({ long }) => long !== '--sizes'),
-    integerOption('--next <n>', 'how many nodes to name behind the owner', 0, 1_000_000).default(2),
+    integerOption('--next <n>', 'number of fallback nodes to list after the owner', 0, 1_000_000).default(2),
     listOption('--down <ids>', 'nodes that are down; their keys go to other owners'),
   ],
-  json: 'one JSON object a line for each key: kind "dsys-ring-explanation"',
+  json: 'one JSON object per key: kind "dsys-ring-explanation"',
   examples: [
     ['dsys ring explain user:42 --nodes a,b,c', 'one key'],
     ['dsys ring explain user:42 --nodes a,b,c --down b', 'the same when b is down'],
@@ -52,7 +52,7 @@ export const explainCommand: CommandSpec<Options> = {
     }
     const source = await openKeys(context, options);
     if (source === undefined)
-      throw usageError('there is no key to explain', 'Write it behind `explain`, or use --keys FILE or a pipe.');
+      throw usageError('there is no key to explain', 'Pass it after `explain`, or use --keys FILE or a pipe.');
     await source.each(async ({ keys }) => {
       let text = '';
       for (const key of keys) text += options.json ? explainer.json(key) : explainer.line(key);
@@ -96,8 +96,8 @@ class Explainer {
     this.#down = new Set(down);
     if (this.#down.size > 0 && !placed.placement.capabilities.owners) {
       throw usageError(
-        `--strategy ${placed.strategy} knows no next node`,
-        'Leave --down out, or take the ring, rendezvous or maglev.',
+        `--strategy ${placed.strategy} has no fallback nodes`,
+        'Omit --down, or use the ring, rendezvous or maglev strategy.',
       );
     }
   }
@@ -114,7 +114,7 @@ class Explainer {
       .map(({ id }) => id);
   }
 
-  /** One line a key. No id is cut short, since scripts read it. */
+  /** Formats one line per key. IDs are not truncated, because scripts parse the output. */
   line(key: KeyValue): string {
     const owners = this.#owners(key).map((id) => showText(id, Number.POSITIVE_INFINITY));
     return `${[showKey(key, Number.POSITIVE_INFINITY), ...owners].join('\t')}\n`;
@@ -147,7 +147,7 @@ class Explainer {
     return `${JSON.stringify(json)}\n`;
   }
 
-  /** A paragraph for a person. */
+  /** Formats a human-readable paragraph. */
   text(key: KeyValue, context: Context): string {
     const rows = this.placed.ring === undefined ? this.#plainRows(key) : this.#ringRows(key);
     const width = Math.max(...rows.map(([label]) => label.length));

@@ -8,16 +8,16 @@ export interface ListedNode extends RingNodeObject {
   readonly slots?: readonly SlotRange[] | undefined;
 }
 
-/** Makes the error for a fault: bad input in a file, a wrong call on the command line. */
+/** Creates the error for an invalid list: an input error for a file, or a usage error for an argument. */
 export type Fail = (message: string, hint: string) => CommandError;
 
-/** A line that is not empty, trimmed, with its place: `servers.txt:4`. */
+/** A trimmed, non-empty line and its location, such as `servers.txt:4`. */
 export interface WrittenLine {
   readonly where: string;
   readonly text: string;
 }
 
-/** The nodes so far, each with its place, so that errors can name it. */
+/** Collects nodes with their source locations, for error messages. */
 export class Listing {
   readonly #nodes: ListedNode[] = [];
   readonly #places = new Map<string, string>();
@@ -27,14 +27,14 @@ export class Listing {
     this.#fail = fail;
   }
 
-  /** Adds a node with any id. In JSON, the extent of an id is certain. */
+  /** Adds a node without checking its ID for suspicious characters. JSON delimits IDs unambiguously. */
   add(where: string, node: ListedNode): void {
     const first = this.#places.get(node.id);
     if (first !== undefined) {
       const before = first === where ? '' : `, first at ${first}`;
       throw this.#fail(
         `${where}: node "${showText(node.id)}" is listed twice${before}`,
-        'Take one of the two out; more weight is a number behind the id.',
+        'Remove the duplicate. To give a node more keys, write a weight after its id.',
       );
     }
     this.#places.set(node.id, where);
@@ -42,15 +42,15 @@ export class Listing {
   }
 
   /**
-   * Adds a node from a text. A comma or a quote in an id is refused, since it nearly always belongs to another way to
-   * write lists.
+   * Adds a node parsed from text. Rejects an ID with a comma or a quote, which almost always indicates a different list
+   * syntax.
    */
   addWritten(where: string, node: ListedNode): void {
     const [odd] = /^-|[\s,;"'`“”‘’?\p{Cc}\p{Cf}]/u.exec(node.id) ?? [];
     if (odd !== undefined)
       throw this.#fail(
         `${where}: the id "${showText(node.id)}" ${ODDITIES.get(odd) ?? (/\s/.test(odd) ? 'has a space in it' : `has a ${showText(odd)} in it`)}`,
-        `A node a line, or a,b=2,c. If the id is right as it is, write it as JSON: [${JSON.stringify(node.id)}].`,
+        `Write one node per line, or a,b=2,c. If the id is correct, write it as JSON: [${JSON.stringify(node.id)}].`,
       );
     this.add(where, node);
   }
@@ -71,10 +71,7 @@ const ODDITIES = new Map([
   ["'", 'has a quote in it'],
 ]);
 
-/**
- * Finds the first node that placements refuse. It tries all nodes at once, then halves of them, since each try takes
- * time.
- */
+/** Finds the first invalid node by bisection, because each validation builds a placement. */
 function firstRefused(nodes: readonly ListedNode[]): ListedNode | undefined {
   if (nodes.length === 0 || problemIn(nodes) === undefined) return undefined;
   if (nodes.length === 1) return nodes[0];
@@ -91,7 +88,7 @@ function problemIn(nodes: readonly ListedNode[]): string | undefined {
   }
 }
 
-/** The reason why placements refuse this node, whatever the others are; undefined when they take it. */
+/** Returns the reason why this node is invalid on its own, or undefined if it is valid. */
 export const problemOf = (node: ListedNode): string | undefined => problemIn([node]);
 
 export const NODE_HINT = 'An id is text of 1 to 1,024 bytes, a weight a number above 0.';

@@ -1,6 +1,6 @@
 import { distance } from 'fastest-levenshtein';
 
-/** The fields that change where keys go, each with the number of wrong letters that still count as a slip. */
+/** The fields that affect placement, each with the maximum edit distance that counts as a typo. */
 const FIELDS = [
   ['weight', 2],
   ['zone', 1],

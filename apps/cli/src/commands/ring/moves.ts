@@ -14,7 +14,7 @@ export interface Summary {
   readonly moved: number;
   /** Share of the keys that must be copied. A key that is copied to two nodes counts twice. */
   readonly copied: number;
-  /** The least share that must be copied for the nodes to get their final shares. */
+  /** The minimum share that must be copied for the nodes to reach their final shares. */
   readonly leastCopied: number;
   /** The share that an ideally even placement would move; null with replicas. */
   readonly movedByWeights: number | null;
@@ -171,7 +171,7 @@ function movedByWeights(before: Placed, after: Placed): number {
 /** Adds up the shares that nodes copy to each other. */
 class Flows {
   readonly #flows = new Map<string, { from: string; to: string; share: number; keys: number; bytes: number }>();
-  /** The share that each node gets, less the share that it gives away. */
+  /** Each node's net gain: the share it receives minus the share it gives up. */
   readonly #gains = new Map<string, number>();
   copied = 0;
 
@@ -187,10 +187,7 @@ class Flows {
     flow.bytes += bytes;
   }
 
-  /**
-   * A node that ends up with more must have got the difference from others. The sum of these differences is the least
-   * that any plan must copy.
-   */
+  /** The sum of all positive net gains, which is a lower bound on what any plan must copy. */
   get leastCopied(): number {
     return [...this.#gains.values()].reduce((sum, gain) => sum + Math.max(0, gain), 0);
   }

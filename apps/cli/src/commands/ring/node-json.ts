@@ -28,7 +28,7 @@ export function nodesOfJson(
   } catch (error) {
     throw fail(
       `${source}: this is not valid JSON: ${(error as Error).message}`,
-      'Correct it, or write a text file with a node a line: id [weight] [zone].',
+      'Correct it, or use a text file with one node per line: id [weight] [zone].',
     );
   }
   if (!Array.isArray(json)) {
@@ -75,8 +75,8 @@ function ringOfJson(source: string, snapshot: RingJson): StoredRing {
 const WRITE_AGAIN = 'Write it again with JSON.stringify(ring) or ring.toBytes().';
 
 /**
- * Reads a ring from the bytes of `toBytes`. They hold only the name of the dialect; `dialect` is the one that the user
- * named.
+ * Reads a ring serialized with `toBytes`. The bytes hold only the dialect's name; `dialect` is the value of
+ * `--dialect`.
  */
 export function ringOfBytes(source: string, bytes: Uint8Array, dialect: string | undefined): StoredRing {
   try {

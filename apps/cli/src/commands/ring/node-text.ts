@@ -1,9 +1,8 @@
 /**
  * Reads lists of nodes as people write, save and paste them:
  *
- *     cache-1                    cache-1 2 eu-1a          cache-1=2             a node a line: id [weight] [zone]
- *     cache-1,2,eu-1a            "cache-1";2;"eu-1a"                            a table without a head, of the same columns
- *     zone,host,port,weight      …                                              a table with one, in any order
+ *     cache-1                    cache-1 2 eu-1a          cache-1=2             one node per line: id [weight] [zone]    cache-1,2,eu-1a            "cache-1";2;"eu-1a"                            CSV without a header, same columns
+ *     zone,host,port,weight      …                                              CSV with a header, any column order
  *     cache-1,cache-2=2,cache-3                                                 all on one line
  *     server 10.0.0.1:80 weight=2;                                              the lines of a proxy: proxy-config.ts
  */
@@ -25,7 +24,7 @@ export function addText(listing: Listing, source: string, lines: readonly string
   if (addServers(listing, written, fail)) return;
   const json = written.find(({ text }) => isJson(text));
   if (json !== undefined)
-    throw fail(`${json.where}: JSON begins here, behind other text`, 'Take out the lines that are not part of it.');
+    throw fail(`${json.where}: JSON begins here, after other text`, 'Remove the lines that are not part of the JSON.');
   const isTable = written.some(({ text }) => /[,;"]/.test(text));
   const rows = isTable ? cellsOf(written, fail) : wordsOf(written);
   const [first] = rows;
@@ -34,7 +33,10 @@ export function addText(listing: Listing, source: string, lines: readonly string
     rows.length > 1 || (first.cells.length > 1 && first.cells.every(isColumn)) ? headOf(first, fail) : undefined;
   const last = rows.at(-1)!;
   if (rows.length > 2 && /^(?:grand )?(?:total|sum)s?:?$/i.test(last.cells[0]!))
-    throw fail(`${last.where}: "${last.cells[0]}" may be the sum of the table, or a node`, 'Take a sum out.');
+    throw fail(
+      `${last.where}: "${last.cells[0]}" may be the sum of the table, or a node`,
+      'Remove the row if it is a total.',
+    );
   if (head !== undefined) for (const row of rows.slice(1)) addRow(listing, row, head, fail);
   else if (isTable && rows.length === 1 && isList(first, fail)) addItems(listing, first.where, first.cells, fail);
   else for (const row of rows) addRow(listing, row, NO_HEAD, fail);
@@ -51,15 +53,14 @@ const wordsOf = (lines: readonly WrittenLine[]): Row[] =>
     return { where, cells: weighted(cells) };
   });
 
-/** Splits `a=2` into `a` and `2`. In a file, an id may have a `=` with other text behind it. */
+/** Splits `a=2` into `a` and `2`. In a file, an ID may contain `=` followed by non-numeric text. */
 function weighted(cells: readonly string[]): readonly string[] {
   const [, id, weight] = (cells.length === 1 && /^(.+)=([\d.]+)$/.exec(cells[0]!)) || [];
   return id === undefined ? cells : [id, weight!];
 }
 
 /**
- * Reads the rows of a table. Cells are separated by commas, or by semicolons, which spreadsheets write in countries
- * where numbers have commas.
+ * Parses CSV rows. The separator is a comma, or a semicolon as written by spreadsheets in locales with a decimal comma.
  */
 function cellsOf(lines: readonly WrittenLine[], fail: Fail): Row[] {
   const [, separator] = /^sep=(.)$/i.exec(lines[0]!.text) ?? [];
@@ -139,7 +140,7 @@ function addRow(listing: Listing, { where, cells }: Row, head: readonly (Column 
 }
 
 const LINE_HINT =
-  'A line is: id [weight] [zone]. For a zone, write the weight too, 1 when in doubt; or name the columns in the first line.';
+  'A line is: id [weight] [zone]. A zone requires a weight (use 1 by default), or a header line that names the columns.';
 
 /** Whether the only row is a list of nodes, and not a node with its weight. */
 function isList({ where, cells }: Row, fail: Fail): boolean {
@@ -147,7 +148,7 @@ function isList({ where, cells }: Row, fail: Fail): boolean {
   if (cells.every((cell) => !Number.isNaN(Number(cell))))
     throw fail(
       `${where}: "${cells.join(',')}" may be ${cells.length} nodes, or one with its weight`,
-      'Write a node a line: id [weight] [zone].',
+      'Write one node per line: id [weight] [zone].',
     );
   return Number.isNaN(Number(cells[1]));
 }

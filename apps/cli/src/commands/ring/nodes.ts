@@ -52,14 +52,13 @@ export async function readNodes(context: Context, option: string, value: string,
     const [one, other] = lookAlikes(texts) ?? [];
     if (one !== undefined) context.note(`${list.source}: "${one}" and "${other}" are two ${what}`);
   }
-  // Placing many nodes takes a while, in which signals are not handled. A signal that came during the reading is
-  // handled here.
+  // Building a large placement blocks the event loop, so first handle any signal that arrived during reading.
   await new Promise((resolve) => setImmediate(resolve));
   context.throwIfStopped();
   return list;
 }
 
-/** Finds two texts that look alike: `East` and `east`, or an é of one character and one of two. */
+/** Finds two strings that differ only in case or Unicode normalization, such as `East` and `east`. */
 function lookAlikes(texts: readonly string[]): readonly [string, string] | undefined {
   const seen = new Map<string, string>();
   for (const text of texts) {
@@ -89,8 +88,7 @@ function inPlace(option: string, value: string): NodeList {
   if (/[\r\n]/.test(value.trim()) || isJson(value))
     return { source: option, ...nodesOfLines(option, value.split(/\r?\n|\r/), usageError) };
   const items = value.split(',').map((item) => item.trim());
-  if (items.includes(''))
-    throw usageError(`${option} "${value}" has an empty name`, 'Write a,b,c without a comma too many.');
+  if (items.includes('')) throw usageError(`${option} "${value}" has an empty name`, 'Remove the extra comma: a,b,c.');
   const listing = new Listing(usageError);
   addItems(listing, option, items, usageError);
   return { source: option, nodes: listing.nodes() };
@@ -105,7 +103,7 @@ async function readFile(context: Context, path: string, dialect: string | undefi
   return { source: name, ...nodesOfLines(name, await linesOf(context, name, bytes), inputError) };
 }
 
-/** 64 MiB, some hundred thousand nodes: more than any ring may have points for. */
+/** 64 MiB holds several hundred thousand nodes, which is more than a ring's point limit allows. */
 const MAX_FILE_BYTES = 64 << 20;
 
 async function linesOf(context: Context, name: string, bytes: Uint8Array): Promise<string[]> {

@@ -15,11 +15,11 @@ interface Options extends PlacementOptions, KeyOptions {
 /** `dsys ring ownership`: shows the share of each node. */
 export const ownershipCommand: CommandSpec<Options> = {
   name: 'ownership',
-  summary: 'show the share of each node and zone, of all keys and of yours',
+  summary: 'show each node’s and zone’s share of the key space and of your keys',
   description:
-    'Prints the share of the key space that each node and each zone owns, beside the share that its weight asks for. ' +
-    'If you give keys, it counts them too. The last line compares the fullest node with its fair share: 1.00 is perfect. ' +
-    'Size your machines by this figure.',
+    'Prints the share of the key space that each node and zone owns, next to the share expected from its weight. ' +
+    'If you pass keys, it counts them too. The last line compares the most loaded node with its fair share: 1.00 is perfect. ' +
+    'Use this ratio for capacity planning.',
   options: [
     nodesOption(),
     ...placementOptions(),
@@ -34,8 +34,11 @@ export const ownershipCommand: CommandSpec<Options> = {
   json: 'one JSON object: kind "dsys-ring-ownership"',
   examples: [
     ['dsys ring ownership --nodes a,b,c=2', 'three nodes, the last one twice as large'],
-    ['seq 1 1000000 | dsys ring ownership --nodes servers.txt', 'with real keys, one a line'],
-    ['dsys ring ownership --nodes servers.txt --dialect libmemcached-weighted', 'as the clients you have place them'],
+    ['seq 1 1000000 | dsys ring ownership --nodes servers.txt', 'with real keys, one per line'],
+    [
+      'dsys ring ownership --nodes servers.txt --dialect libmemcached-weighted',
+      'with the placement that your existing clients use',
+    ],
     [
       'dsys ring ownership --nodes servers.txt --fail-above 1.25 --json',
       'in a script: exit code 1 when the shares are too uneven',
@@ -87,7 +90,7 @@ interface Report {
   readonly dialect: string | null;
   readonly pointsPerNode: number | null;
   readonly fingerprint: string | null;
-  /** `expected` for a strategy without exact shares: those that its hash approaches over many keys. */
+  /** `expected` if the strategy has no exact shares. The shares are then the limit over many keys. */
   readonly sharesAre: 'exact' | 'expected';
   readonly nodes: readonly ({ readonly id: string; readonly weight: number; readonly zone: string } & Part)[];
   readonly zones: readonly ({ readonly zone: string } & Part)[];

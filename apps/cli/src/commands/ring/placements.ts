@@ -35,17 +35,17 @@ export interface PlacementOptions {
 
 export const placementOptions = (): Option[] =>
   grouped('Placement:', [
-    new Option('--dialect <name>', 'the rules that the ring follows; dsys ring dialects lists them (default: dsys)'),
+    new Option('--dialect <name>', 'client compatibility mode; see dsys ring dialects (default: dsys)'),
     integerOption(
       '--points <n>',
-      'points of a node of weight 1, where the dialect lets one choose (default: 512)',
+      'virtual nodes per unit of weight, if the dialect allows a choice (default: 512)',
       1,
       65_536,
     ),
-    new Option('--strategy <name>', 'the way to place keys').choices(Object.keys(STRATEGIES)).default('ring'),
+    new Option('--strategy <name>', 'placement algorithm').choices(Object.keys(STRATEGIES)).default('ring'),
     integerOption(
       '--table-size <n>',
-      'entries of the table of maglev and envoy-maglev: a prime (default: 65537)',
+      'lookup table size for maglev and envoy-maglev; must be prime (default: 65537)',
       2,
       5_000_011,
     ),
@@ -103,8 +103,8 @@ export function place(list: NodeList, options: PlacementOptions): Placed {
 }
 
 /**
- * Places the nodes by one name, as `compare` takes it: a strategy, or else a dialect with its options. `points` is used
- * if the dialect leaves the choice.
+ * Builds a placement from a name as `compare` accepts it: a strategy, or a dialect with options. `points` is used if
+ * the dialect allows a choice.
  */
 export function placeByName(list: NodeList, name: string, points: number | undefined): Placed {
   if (name !== 'ring' && Object.hasOwn(STRATEGIES, name)) return place(list, { strategy: name as StrategyName });
@@ -156,7 +156,8 @@ const STRATEGIES: Readonly<Record<StrategyName, (nodes: readonly ListedNode[], o
 };
 
 /**
- * Refuses more points than a ring has room for, before it makes them, which takes long. Throws an input error.
+ * Throws an input error if the ring would exceed the point limit. This check runs first because generating the points
+ * is slow.
  */
 function checkPointCount(nodes: readonly ListedNode[], dialect: RingDialect, points: number | undefined): void {
   const { min, max, default: usual } = dialect.pointsPerNode;
@@ -168,8 +169,8 @@ function checkPointCount(nodes: readonly ListedNode[], dialect: RingDialect, poi
   throw inputError(
     `${plural(nodes.length, 'node')} have ${count(Math.round(least))} points or more in the dialect ${dialect.name}, and a ring has room for ${count(MOST_POINTS)}`,
     isChoice && fitting >= min
-      ? `Take fewer for each: --points ${fitting}. --strategy rendezvous needs none.`
-      : 'Take fewer nodes, or --strategy rendezvous, which needs no points.',
+      ? `Use fewer points per node: --points ${fitting}. --strategy rendezvous needs none.`
+      : 'Use fewer nodes, or --strategy rendezvous, which needs no points.',
   );
 }
 
@@ -177,8 +178,8 @@ function checkPointCount(nodes: readonly ListedNode[], dialect: RingDialect, poi
 const MOST_POINTS = 2 ** 23;
 
 /**
- * The fewest points that these nodes take in a dialect with a fixed number. A sample of nodes with weight 1 tells it,
- * up to rounding.
+ * A lower bound on the points that these nodes need in a dialect with a fixed point count. It is estimated, up to
+ * rounding, from a sample of nodes with weight 1.
  */
 function leastPoints(nodes: readonly ListedNode[], dialect: RingDialect): number {
   const some = nodes.slice(0, 1_000).map(({ id }) => ({ id }));
@@ -202,7 +203,7 @@ function numbered(nodes: readonly ListedNode[]): (ListedNode & { readonly weight
     if (weight === 1) return node;
     throw usageError(
       `node ${node.id} has the weight ${weight}, and this strategy has no weights`,
-      'Leave the weights out, or take the ring, rendezvous or maglev.',
+      'Omit the weights, or use the ring, rendezvous or maglev strategy.',
     );
   });
 }
@@ -223,7 +224,7 @@ function checkOptions(strategy: StrategyName, { dialect, points, tableSize }: Pl
   if (strategy !== 'ring' && (dialect !== undefined || points !== undefined)) {
     const option = dialect === undefined ? '--points' : '--dialect';
     throw usageError(
-      `${option} is for rings, and --strategy ${strategy} is none`,
+      `${option} is for rings, and --strategy ${strategy} is not a ring`,
       `Leave out ${option} or --strategy.`,
     );
   }
@@ -235,7 +236,7 @@ function checkOptions(strategy: StrategyName, { dialect, points, tableSize }: Pl
 const HAPROXY_HINT =
   'HAProxy knows servers by number: name them 1, 2, 3 …, or number them in their order with --dialect haproxy:listed.';
 
-/** Builds a placement. Its errors get the name of the list. */
+/** Builds a placement, and prefixes its errors with the name of the list. */
 function guarded<T>({ source }: NodeList, hint: string | undefined, build: () => T): T {
   try {
     return build();

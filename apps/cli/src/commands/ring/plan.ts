@@ -20,7 +20,7 @@ interface Options extends ChangeOptions, PlacementOptions, KeyOptions {
 /** `dsys ring plan`: shows the keys that a change of nodes moves. */
 export const planCommand: CommandSpec<Options> = {
   name: 'plan',
-  summary: 'show the keys that a change of nodes moves, between which nodes, against the least possible',
+  summary: 'show which keys a membership change moves, compared with the minimum',
   description:
     'Compares the ring before and after a change. "least possible" is the share that any placement must move to give the nodes ' +
     'their new shares; "by weights" is the share that an ideally even placement would move. If you give keys, it also counts ' +
@@ -28,7 +28,7 @@ export const planCommand: CommandSpec<Options> = {
   options: [
     ...changeOptions(),
     ...placementOptions(),
-    integerOption('--replicas <n>', 'nodes that hold each key', 1, 1_000).default(1),
+    integerOption('--replicas <n>', 'replication factor', 1, 1_000).default(1),
     new Option('--spread <what>', 'spread replicas over zones').choices(['zone']),
     ...keyOptions(),
     integerOption('--top <n>', 'how many of the largest ranges to print', 0, 1_000_000).default(10),
@@ -36,13 +36,13 @@ export const planCommand: CommandSpec<Options> = {
   ],
   json: 'one JSON object: kind "dsys-ring-plan", which MigrationPlan.from reads, with a "summary"; without ranges kind "dsys-ring-moves"',
   examples: [
-    ['dsys ring plan --nodes a,b,c --add d', 'one node more'],
+    ['dsys ring plan --nodes a,b,c --add d', 'add one node'],
     ['dsys ring plan --before old.txt --after new.json --keys keys.txt', 'two lists, and how many of these keys move'],
     [
       'dsys ring plan --nodes servers.txt --remove cache-7 --replicas 3 --spread zone',
       'with three copies of each key in distinct zones',
     ],
-    ['dsys ring plan --nodes a,b,c --reweight b=2 --json > plan.json', 'a plan for a program to carry out'],
+    ['dsys ring plan --nodes a,b,c --reweight b=2 --json > plan.json', 'save a plan for a program to execute'],
     ['dsys ring plan --nodes a,b,c --add d --strategy maglev --keys keys.txt', 'what another strategy would move'],
   ],
   async run(context, options) {

@@ -24,7 +24,7 @@ export function addServers(listing: Listing, lines: readonly WrittenLine[], fail
       if (server.idle !== undefined)
         throw fail(
           `${where}: the server is marked "${server.idle}"`,
-          'Such a server gets no keys while others are up: take it out.',
+          'Such a server gets no keys while others are up. Remove it from the list.',
         );
       const { idle: _, ...written } = server;
       listing.addWritten(where, nodesOf([written])[0]!);
@@ -33,10 +33,13 @@ export function addServers(listing: Listing, lines: readonly WrittenLine[], fail
     if (GROUP.test(text) && ++groups > 1)
       throw fail(
         `${where}: a second group of servers begins`,
-        'A ring has one group: write each into a file of its own.',
+        'A ring is built from one group. Put each group in a separate file.',
       );
     if (!GROUP.test(text) && !SETTING.test(text))
-      throw fail(`${where}: the line has no server of a proxy, unlike other lines`, 'Write all nodes in one way.');
+      throw fail(
+        `${where}: the line has no server of a proxy, unlike other lines`,
+        'Use the same syntax for all nodes.',
+      );
   }
   return true;
 }

@@ -18,7 +18,7 @@ interface Options {
 }
 
 const MAX_BYTES = 256 * 2 ** 20;
-/** Most rows in a drawing. More make a browser slow. */
+/** Maximum number of rows in a drawing. More would slow down the browser. */
 const MOST_DRAWN = 1_500;
 const WIDTH = 1_100;
 
@@ -31,9 +31,9 @@ const runCommand: CommandSpec<Options> = {
   name: 'trace',
   summary: 'show the events of a saved simulation run',
   description:
-    'Reads a run that was saved with its trace, or a trace alone (the output of traceOf of @dsys/sim, as JSON or an event a ' +
-    'line). Prints an event a line, or draws a space-time diagram into a file. Exit code: 0 all invariants held, 1 an ' +
-    'invariant is broken, 3 the file is no such run.',
+    'Reads a run that was saved with its trace, or a bare trace (the output of traceOf from @dsys/sim, as a JSON array or one event per ' +
+    'line). Prints one event per line, or writes a space-time diagram to a file. Exit code: 0 all invariants held, 1 an ' +
+    'invariant was violated, 3 invalid input.',
   operands: [['<file>', 'a saved run or trace; - for stdin']],
   options: [
     htmlOption('draw the run into this self-contained file'),
@@ -47,8 +47,8 @@ const runCommand: CommandSpec<Options> = {
   ],
   json: 'one JSON object: kind "dsys-run", with its events',
   examples: [
-    ['dsys trace .sim/raft-4711.json', 'what happened, event by event'],
-    ['dsys trace .sim/raft-4711.json --html run.html', 'the same as a picture to be opened or sent'],
+    ['dsys trace .sim/raft-4711.json', 'list the events'],
+    ['dsys trace .sim/raft-4711.json --html run.html', 'draw the run into an HTML file'],
     ['dsys trace trace.ndjson --last 40 --clocks', 'the end of the run, with vector clocks'],
   ],
   async run(context, { html, clocks = false, last, json = false }, [path]) {

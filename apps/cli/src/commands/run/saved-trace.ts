@@ -3,7 +3,7 @@ import type { TracedEvent } from '@dsys/drawing';
 import { inputError } from '../../shared/exit.js';
 
 export interface SavedTrace {
-  /** Null where the file doesn't say. */
+  /** Null if the file does not specify it. */
   readonly system: string | null;
   readonly seed: number | null;
   readonly events: readonly TracedEvent[];
@@ -17,12 +17,12 @@ export function readSavedTrace(text: string, name: string): SavedTrace {
   if (!Array.isArray(trace)) {
     if (Array.isArray(actions))
       throw inputError(
-        `${name} is a run without its trace: only its system can tell the events of its ${actions.length} actions`,
+        `${name} is a run without its trace: its ${actions.length} actions must be replayed to produce events`,
         'Replay it: `traceOf(system, run)` of @dsys/sim gives the events; save them as JSON, alone or as "trace" of the run.',
       );
     throw inputError(
       `${name} is neither a saved run nor a trace`,
-      'A run has "actions" and "trace"; a trace is an array of events, or one a line.',
+      'A run has "actions" and "trace"; a trace is an array of events, or one event per line.',
     );
   }
   return {
@@ -33,13 +33,13 @@ export function readSavedTrace(text: string, name: string): SavedTrace {
 }
 
 function parse(text: string, name: string): object {
-  if (text.trim() === '') throw inputError(`${name} is empty`, 'Was the file written to its end?');
+  if (text.trim() === '') throw inputError(`${name} is empty`, 'Check that the file was written completely.');
   try {
     const value: unknown = JSON.parse(text);
     // One event alone is a trace of one line.
     if (typeof value === 'object' && value !== null) return 'node' in value ? [value] : value;
   } catch {
-    // Each line may still be JSON of its own.
+    // The file may still be newline-delimited JSON.
   }
   return text.split('\n').flatMap((line, i) => {
     if (line.trim() === '') return [];
@@ -48,7 +48,7 @@ function parse(text: string, name: string): object {
     } catch {
       throw inputError(
         `${name}:${i + 1}: not JSON: ${line.slice(0, 60)}`,
-        'A trace is JSON: an array of events, or one a line.',
+        'A trace is JSON: an array of events, or one event per line.',
       );
     }
   });
@@ -56,7 +56,7 @@ function parse(text: string, name: string): object {
 
 function eventOf(value: unknown, i: number, name: string): TracedEvent {
   const refuse = (field: string, expected: string) => inputError(`${name}: event ${i + 1}: "${field}" is ${expected}`);
-  if (typeof value !== 'object' || value === null) throw inputError(`${name}: event ${i + 1} is no object`);
+  if (typeof value !== 'object' || value === null) throw inputError(`${name}: event ${i + 1} is not an object`);
   const { at, node, type, peers = [], text = '', state = null, clock = null } = value as Record<string, unknown>;
   if (typeof at !== 'number' || !Number.isFinite(at)) throw refuse('at', 'a number of microseconds');
   if (typeof node !== 'string') throw refuse('node', 'a string');

@@ -37,15 +37,15 @@ const topCommand: CommandSpec<Options> = {
   name: 'top',
   summary: 'list the most frequent lines',
   description:
-    'Lists the most frequent lines without keeping all of them (SpaceSaving). It watches --capacity lines. A line whose share ' +
-    'is above 1 / capacity is always among them. A count is never too low, and the column "at least" shows how much too ' +
-    'high it may be. Sketches of other machines or days can be added.',
-  operands: [['[sketches...]', 'files of --out, to join with each other and with the lines']],
+    'Lists the most frequent lines in bounded memory (SpaceSaving). It tracks --capacity lines, which include every line whose share ' +
+    'is above 1 / capacity. Counts are never underestimated, and the "at least" column gives a lower ' +
+    'bound. Sketches from other machines or days can be merged.',
+  operands: [['[sketches...]', 'files written with --out, to merge with each other and with the input']],
   options: [
     integerOption('-n, --number <n>', 'how many lines to list', 1, 1_000_000).default(10),
     integerOption(
       '--capacity <lines>',
-      `how many lines to watch (default ${count(DEFAULT_CAPACITY)}, or that of the sketches)`,
+      `number of lines to track (default ${count(DEFAULT_CAPACITY)}, or the capacity of the sketches)`,
       1,
       4_194_304,
     ),
@@ -56,14 +56,17 @@ const topCommand: CommandSpec<Options> = {
   examples: [
     ['cut -d" " -f7 access.log | dsys top', 'the ten most requested pages'],
     ['cut -f1,5 sizes.tsv | dsys top --sizes -n 3', 'the keys with most bytes: lines are KEY<TAB>BYTES'],
-    ['cut -d" " -f7 access.log | dsys top --out web-1.top', 'the same, and its sketch for later'],
-    ['dsys top web-1.top web-2.top --json', 'two machines together'],
+    ['cut -d" " -f7 access.log | dsys top --out web-1.top', 'also save the sketch'],
+    ['dsys top web-1.top web-2.top --json', 'merge two machines'],
   ],
   async run(context, options, operands) {
     await checkOutput(options.out, [options.keys]);
     const source = await openKeys(context, options);
     if (source === undefined && operands.length === 0)
-      throw usageError('there is nothing to count', 'Pipe lines in, name a file by --keys, or name sketches.');
+      throw usageError(
+        'there is nothing to count',
+        'Pipe lines to stdin, pass a file with --keys, or pass sketches to merge.',
+      );
     const sketches: SpaceSaving[] = [];
     for (const path of operands) sketches.push(await readTop(context, path, sketches[0]?.capacity ?? options.capacity));
     const capacity = sketches[0]?.capacity ?? options.capacity ?? DEFAULT_CAPACITY;
@@ -81,7 +84,7 @@ const topCommand: CommandSpec<Options> = {
   },
 };
 
-/** Counts the lines. Returns how many were too long to be watched, and are in no count. */
+/** Counts the lines. Returns the number that were skipped because they are too long to track. */
 function addLines(top: SpaceSaving, { keys, sizes }: KeyBatch): number {
   let longLines = 0;
   const isShort = (key: KeyValue): boolean => typeof key === 'bigint' || key.length <= MAX_WATCHED_BYTES;
@@ -102,12 +105,12 @@ async function readTop(context: Context, path: string, capacity: number | undefi
   if (top.algorithm !== 'space-saving')
     throw inputError(
       `${path} is a list by a count-min sketch, not by SpaceSaving`,
-      'dsys top joins only files of dsys top.',
+      'dsys top can merge only files written by dsys top.',
     );
   if (capacity !== undefined && top.capacity !== capacity)
     throw inputError(
-      `${path} watches ${plural(top.capacity, 'line')}, the others watch ${count(capacity)}`,
-      `Only lists of one --capacity can be joined: make them anew with --capacity ${Math.max(capacity, top.capacity)}.`,
+      `${path} tracks ${plural(top.capacity, 'line')}, the others track ${count(capacity)}`,
+      `Only sketches with the same --capacity can be merged: rebuild them with --capacity ${Math.max(capacity, top.capacity)}.`,
     );
   return top;
 }
@@ -119,9 +122,9 @@ interface Report extends LinesJson {
   /** Sum of all counts: lines, or bytes with `--sizes`. */
   readonly total: number;
   readonly capacity: number;
-  /** A line that is not watched came at most this often. */
+  /** Upper bound on the count of any untracked line. */
   readonly maxError: number;
-  /** Lines of more than 64 KiB, which are in no count; absent when there were none. */
+  /** Number of lines skipped because they exceed 64 KiB; absent if there were none. */
   readonly longLines?: number;
   readonly sketches: number;
   readonly entries: readonly {
@@ -129,7 +132,7 @@ interface Report extends LinesJson {
     readonly keyHex?: string;
     /** The estimated count, which is never too low. */
     readonly estimate: number;
-    /** The line surely came at least this often. */
+    /** Lower bound on the count. */
     readonly lower: number;
   }[];
 }
@@ -146,7 +149,9 @@ function reportOf(
   return { kind: 'dsys-top', version: 1, total, capacity, maxError, ...lines, sketches, entries };
 }
 
-/** Writes a key as it would stand in a file, since programs may have put text and numbers into a sketch. */
+/**
+ * Converts a key to the form it would have in a file, because programs may have added strings and numbers to a sketch.
+ */
 function asRead(key: string | Uint8Array | number | bigint): KeyValue {
   if (typeof key === 'object' || typeof key === 'bigint') return key;
   return Buffer.from(String(key));

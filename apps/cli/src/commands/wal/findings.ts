@@ -2,7 +2,7 @@ import { showText } from '../../shared/key.js';
 import { count } from '../../shared/table.js';
 import type { LogSurvey } from './survey.js';
 
-/** A fault of a log, or a trace of a crash. */
+/** Corruption in a log, or a torn write left by a crash. */
 export interface Finding {
   /** False for the rest of an unfinished write, which a crash leaves and which was never acknowledged. */
   readonly isFault: boolean;

@@ -21,23 +21,23 @@ const SHOWN_BYTES = 32;
 /** `dsys wal inspect`: shows the contents of a log. */
 export const inspectCommand: CommandSpec<InspectOptions> = {
   name: 'inspect',
-  summary: 'show what is in a log: its segments, records, end and snapshots',
+  summary: 'show a log’s segments, records, tail and snapshots',
   description:
-    'Reads a log and changes nothing. It takes no lock, so the log may be in use; then the last flushes may be missing or ' +
-    'look torn. It shows all records that verify, also behind damage. It lists snapshots without reading them; ' +
+    'Reads a log without modifying it. It takes no lock, so the log may be in use; the last flushes may then be missing or ' +
+    'appear torn. It shows all valid records, including those after a corrupted region. It lists snapshots without reading them; ' +
     'dsys wal verify reads them.',
-  operands: [['<folder>', 'the folder that openLog was given']],
+  operands: [['<folder>', 'the folder passed to openLog']],
   options: grouped('Records:', [
-    new Option('--records', 'list the records too, one a line'),
+    new Option('--records', 'also list the records, one per line'),
     integerOption('--from <position>', 'from this position on', 1, MOST),
     integerOption('--to <position>', 'up to this position', 1, MOST),
     new Option('--hex', 'show their bytes in hexadecimal'),
   ]),
-  json: 'one JSON object: kind "dsys-wal-log"; with --records before it one a record: kind "dsys-wal-record"',
+  json: 'one JSON object: kind "dsys-wal-log"; with --records, preceded by one per record: kind "dsys-wal-record"',
   examples: [
     ['dsys wal inspect data/log', 'an overview'],
     ['dsys wal inspect data/log --records --from 1000 --to 1010 --hex', 'these records, with their bytes'],
-    ['dsys wal inspect data/log --json', 'the overview for a program'],
+    ['dsys wal inspect data/log --json', 'the overview as JSON'],
   ],
   async run(context, { records = false, from = 1, to = MOST, hex = false, json = false }, [folder]) {
     if (!records && (hex || from > 1 || to < MOST))

@@ -5,8 +5,8 @@ import { notOf, PROTOCOLS, type ProtocolName } from './owner.js';
 import { cannotReadLog } from './survey.js';
 
 /**
- * Reads the data folder of a stopped node as its protocol does, and changes nothing. Throws an input error for a folder that is no such
- * node's, or is in use.
+ * Reads a stopped node's data folder with its protocol's reader, without modifying it. Throws an input error if the
+ * folder belongs to another protocol or is in use.
  */
 export async function readNodeDisk<T>(
   protocol: ProtocolName,

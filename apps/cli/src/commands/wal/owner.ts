@@ -2,7 +2,7 @@ import type { Context } from '../../shared/context.js';
 import { type CommandError, inputError } from '../../shared/exit.js';
 import { readClosedLog } from './closed-log.js';
 
-/** The protocols whose nodes keep a log: as `dsys` calls them, and as people do. */
+/** The protocols that use a write-ahead log: command name and display name. */
 export const PROTOCOLS = {
   raft: 'a Raft node',
   paxos: 'a Paxos node',
@@ -13,8 +13,7 @@ export const PROTOCOLS = {
 export type ProtocolName = keyof typeof PROTOCOLS;
 
 /**
- * The refusal of a folder whose records this protocol can't read. It names the protocol that can, so it reads the folder once
- * more.
+ * Builds the error for a folder that this protocol cannot read. It rereads the folder to find the protocol that can.
  */
 export async function notOf(
   protocol: ProtocolName,

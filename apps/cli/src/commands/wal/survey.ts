@@ -104,16 +104,13 @@ export async function surveyLog(context: Context, folder: string, options: Surve
   return { log: log!, segments: [...segments.values()], faults, end: end!, snapshots };
 }
 
-/**
- * Turns the error of a folder without a log into bad input, and that of a log whose manifest is damaged into a finding.
- * Returns other errors as they are.
- */
+/** Maps a missing log to an input error, and a corrupted manifest to exit code 1. Returns other errors unchanged. */
 export function cannotReadLog(folder: string, error: unknown): unknown {
   switch ((error as { code?: unknown } | null)?.code) {
     case 'log-missing':
-      return inputError(`${folder}: there is no log in it`, 'Name the folder that openLog was given.');
+      return inputError(`${folder}: there is no log in it`, 'Pass the folder that was passed to openLog.');
     case 'log-other-kind':
-      return inputError((error as Error).message, 'Name the folder that openLog was given.');
+      return inputError((error as Error).message, 'Pass the folder that was passed to openLog.');
     case 'log-damaged':
       return new CommandError(EXIT.finding, (error as Error).message, 'Bring the node up to date from its peers.');
     case 'log-newer-version':

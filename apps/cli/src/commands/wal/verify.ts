@@ -13,15 +13,15 @@ interface VerifyOptions {
 /** `dsys wal verify`: checks a log. */
 export const verifyCommand: CommandSpec<VerifyOptions> = {
   name: 'verify',
-  summary: 'check that logs are sound: every record and snapshot to its last byte',
+  summary: 'verify the checksums of all records and snapshots',
   description:
-    'Reads everything in each folder, verifies every checksum, and changes nothing. Damage is a finding (exit code 1). A ' +
-    'torn tail is none: a crash leaves it, and its records were never acknowledged. Run it best while the log is not in use.',
-  operands: [['<folders...>', 'the folders that openLog was given']],
-  options: [new Option('--strict', 'count a torn tail as a finding too')],
-  json: 'one JSON object a folder: kind "dsys-wal-verdict"',
+    'Reads each folder without modifying it and verifies every checksum. Exits with 1 if it finds corruption. A ' +
+    'torn tail is not an error: a crash leaves one, and its records were never acknowledged. Stop the node first if you can.',
+  operands: [['<folders...>', 'the folders passed to openLog']],
+  options: [new Option('--strict', 'also exit with 1 for a torn tail')],
+  json: 'one JSON object per folder: kind "dsys-wal-verdict"',
   examples: [
-    ['dsys wal verify data/log', 'is this log sound?'],
+    ['dsys wal verify data/log', 'verify one log'],
     ['dsys wal verify backup/n1 backup/n2 --strict', 'backups of logs that were closed'],
   ],
   async run(context, { strict = false, json = false }, folders) {
