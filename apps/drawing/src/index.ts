@@ -1,8 +1,7 @@
 /**
- * Pictures of what distributed systems did: a history with its verdict as a time line, a run as a space-time diagram. A
- * picture is plain data (`Shape`); the site makes elements of it, and the command `dsys` one file that stands alone.
- *
- * Start reading at `shape.ts`, then `time-line.ts` and `sequence.ts`.
+ * Renders a history and its linearizability verdict as a timeline, and a simulation run as a space-time diagram. A
+ * picture is plain data (`Shape`): the documentation site turns it into DOM elements, and the `dsys` command into a
+ * self-contained HTML file.
  */
 
 export { callText, listed, valueText } from './labels.js';

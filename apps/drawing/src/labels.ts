@@ -1,9 +1,9 @@
-/** Operations and values in a few words. */
+/** Short labels for operations and values. */
 import type { Operation } from '@dsys/check';
 
 const LONGEST = 28;
 
-/** A value as a person writes it: texts without their quotes when that can't be mistaken. */
+/** Formats a value. Strings are unquoted unless that would be ambiguous. */
 export function valueText(value: unknown): string {
   if (value === undefined || value === null) return 'null';
   if (typeof value === 'string' && /^[\p{L}_][\p{L}\p{N}_.-]*$/u.test(value) && !RESERVED.includes(value))
@@ -15,7 +15,7 @@ const RESERVED = ['null', 'true', 'false'];
 
 const short = (text: string): string => (text.length > LONGEST ? `${text.slice(0, LONGEST - 1)}…` : text);
 
-/** `write 3`, `read → 3`, `cas 1 → 2`, `acquire → false`; of several objects with the key: `put x 3`. */
+/** Formats an operation: `write 3`, `read → 3`, `cas 1 → 2`, `acquire → false`, or with a key, `put x 3`. */
 export function callText({ f, key, input, output, end }: Omit<Operation, 'id' | 'start' | 'process'>): string {
   const words = [f];
   if (key !== '') words.push(short(key));
@@ -27,7 +27,7 @@ export function callText({ f, key, input, output, end }: Omit<Operation, 'id' | 
   return words.join(' ');
 }
 
-/** Whether what comes back tells more than that it was done. */
+/** Whether the operation's output carries more than an acknowledgement. */
 const gives = (f: string, input: unknown): boolean =>
   /^(read|get|dequeue|contains)$/.test(f) ||
   ((input === undefined || input === null) && !/^(acquire|release|delete)$/.test(f));

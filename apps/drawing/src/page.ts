@@ -1,24 +1,24 @@
-/** A picture in one file: no request leaves it, and it says so to the browser that opens it. */
+/** Builds a self-contained HTML page. Its content security policy forbids network requests. */
 import { paletteCss } from './palette.js';
 import { escaped, type Shape, shapeText } from './shape.js';
 import { SEQUENCE_CSS, TIME_LINE_CSS } from './style.js';
 
-/** One part of the file. */
+/** One section of the page. */
 export interface Section {
   readonly title: string;
   readonly tone: 'holds' | 'broken' | 'plain';
-  /** The text, a paragraph each. The first stands out. */
+  /** One paragraph per entry. The first is highlighted. */
   readonly sentences: readonly string[];
   readonly picture: Shape | null;
-  /** The picture in words, for readers who can't see it. */
+  /** Alternative text for the picture. */
   readonly alt: string;
-  /** Said below the picture as long as nothing in it is chosen. */
+  /** Shown below the picture while nothing is selected. */
   readonly hint: string;
-  /** Lines to be shown as they are. */
+  /** Preformatted text. */
   readonly text: string | null;
 }
 
-/** The whole file. */
+/** Returns the complete HTML document. */
 export function htmlPage({
   title,
   sections,
@@ -87,7 +87,7 @@ pre { margin: .5rem 0 0; border: 1px solid var(--line); border-radius: 6px; back
 @media print { .picture { max-height: none; } }
 `;
 
-/** Begins where something broke. Says what is pointed at or has the focus; arrow keys go on, as do Home and End. */
+/** Scrolls to the violation, describes the hovered or focused element, and handles the arrow, Home and End keys. */
 const SCRIPT = `for (const picture of document.querySelectorAll('.picture')) {
   const said = picture.nextElementSibling;
   const items = [...picture.querySelectorAll('[data-say]')];

@@ -1,4 +1,4 @@
-/** The colours of the site by role, for a file that stands alone. A test holds them against the site's own. */
+/** The site's colours by role, for self-contained pages. A test checks that they match the site's stylesheet. */
 
 const LIGHT = {
   'role-action': '#2450a8',
@@ -58,7 +58,7 @@ const DARK: Readonly<Record<keyof typeof LIGHT, string>> = {
   'line-strong': '#757c88',
 };
 
-/** By name, `--` left out. */
+/** Colours by CSS variable name, without the leading `--`. */
 export const PALETTE: {
   readonly light: Readonly<Record<string, string>>;
   readonly dark: Readonly<Record<string, string>>;
@@ -67,7 +67,7 @@ export const PALETTE: {
   dark: DARK,
 };
 
-/** The variables of both, chosen by what the reader's system prefers. */
+/** Returns CSS variables for the light and dark themes, selected by `prefers-color-scheme`. */
 export function paletteCss(): string {
   const variables = (colours: Readonly<Record<string, string>>): string =>
     Object.entries(colours)

@@ -1,4 +1,4 @@
-/** From operations and a verdict to a time line, and to one sentence that says the same. */
+/** Converts operations and a verdict into a timeline and a one-sentence summary. */
 import type { Model, Operation, Verdict } from '@dsys/check';
 import { callText, listed, valueText } from './labels.js';
 import type { Bar, Copy, Point, TimeLine, Tone } from './time-line.js';
@@ -6,10 +6,10 @@ import type { Bar, Copy, Point, TimeLine, Tone } from './time-line.js';
 /** An operation with its place in the picture. */
 export interface Placed {
   readonly operation: Operation;
-  /** The bar's name; no other bar has it. */
+  /** Unique ID of the bar. */
   readonly id: string;
   readonly lane: number;
-  /** Where it is drawn; `to` is null without an answer. */
+  /** Horizontal extent; `to` is null if the operation has no response. */
   readonly from: number;
   readonly to: number | null;
 }
@@ -126,7 +126,7 @@ function roleOf({ id, end }: Operation, verdict: Verdict | null, point: Point | 
   return ['plain', Number.isFinite(end) ? null : 'no answer'];
 }
 
-/** A model's state in words. */
+/** Formats a model's state. */
 function stateText(model: Model<unknown>, state: unknown): string {
   if (model.name === 'lock') return state === null ? 'free' : `held by ${String(state)}`;
   if (model.name === 'queue' && Array.isArray(state) && state.length === 0) return 'empty';
@@ -144,8 +144,9 @@ function statesOf(model: Model<unknown>, order: readonly Operation[]): string[] 
 }
 
 /**
- * A moment for each of an order, inside its bar, later than the one before it. Each could be as early as `max` of the calls
- * up to it, and as late as `min` of the answers from it on; the middle is where one sees it best.
+ * Chooses strictly increasing linearization points, each inside its operation's bar. A point can be no earlier than the
+ * latest invocation up to it, and no later than the earliest response from it onward. The middle of that interval is
+ * easiest to see.
  */
 export function moments(order: readonly Pick<Placed, 'from' | 'to'>[], horizon: number): number[] {
   const early: number[] = [];
@@ -157,12 +158,12 @@ export function moments(order: readonly Pick<Placed, 'from' | 'to'>[], horizon: 
   const found: number[] = [];
   for (let i = 0; i < order.length; ) {
     let end = i + 1;
-    // Those that share their limits share the room between them.
+    // Operations with the same bounds are spread evenly between them.
     while (end < order.length && early[end] === early[i] && late[end] === late[i]) end++;
     for (let j = i; j < end; j++) found.push(early[i]! + ((j - i + 1) / (end - i + 1)) * (late[i]! - early[i]!));
     i = end;
   }
-  // Groups may still reach into each other: then what is later moves on, within its limits.
+  // Groups may still overlap. If so, move the later points forward within their bounds.
   for (let i = 1; i < found.length; i++)
     if (found[i]! <= found[i - 1]!)
       found[i] = found[i - 1]! + Math.max(0, late[i]! - found[i - 1]!) / (found.length - i + 1);

@@ -1,31 +1,32 @@
 /**
- * A run as a space-time diagram (Lamport, 1978): a lane a node, a row an event, an arrow a message. Time goes down.
+ * Draws a run as a space-time diagram (Lamport, 1978), with one lane per node, one row per event and one arrow per
+ * message. Time flows downward.
  *
- *            n1        n2
- *     1      ●──ask──╮              n1 sends
- *     2              ╰►●            n2 gets it
+ *                n1        n2
+ *         1      ●──req──╮              n1 sends
+ *         2              ╰►●            n2 receives
  */
 import { type Shape, shape } from './shape.js';
 
 /** One row, and the event in it. */
 export interface Row {
-  /** From 1. */
+  /** Event number, starting at 1. */
   readonly event: number;
-  /** Null for what happens to none of them: a message is lost, a link is cut. */
+  /** Null for network events, such as a lost message or a cut link. */
   readonly node: string | null;
-  /** Beside its dot: `times out`, `crashes`. Null where an arrow says it. */
+  /** Label next to the dot, such as `times out` or `crashes`. Null if an arrow already describes the event. */
   readonly mark: string | null;
-  /** The whole of it in one sentence. */
+  /** One-sentence description of the event. */
   readonly title?: string;
 }
 
-/** A message from the row in which it was sent to the row in which it came, or was lost. */
+/** A message, from the row in which it was sent to the row in which it was delivered or lost. */
 export interface Arrow {
   readonly key: string;
   readonly from: string;
   readonly to: string;
   readonly sentAt: number;
-  /** Null while it is on its way. */
+  /** Null while the message is in flight. */
   readonly endedAt: number | null;
   readonly isLost: boolean;
   readonly label: string;
@@ -44,34 +45,34 @@ export interface Diagram {
   readonly downs: readonly Down[];
 }
 
-/** How it is shown. */
+/** Display options. */
 export interface SequenceOptions {
   readonly nodes: readonly string[];
-  /** The number of each one's colour. Default: its place. */
+  /** Colour index of each node. Defaults to the node's position. */
   readonly colours?: readonly number[];
-  /** The event that is looked at; what comes later is faint. */
+  /** The current event. Later events are dimmed. */
   readonly at: number;
-  /** Pixels for all lanes together. */
+  /** Total width available for the lanes, in pixels. */
   readonly room: number;
-  /** The row in which something broke. */
+  /** The row in which an invariant was violated. */
   readonly brokenAt?: number | null;
-  /** Rows take the focus one by one, in a file that has no player round it. */
+  /** Makes each row focusable, for a standalone page without playback controls. */
   readonly rowsTakeFocus?: boolean;
 }
 
 const ROW = 30;
 const TOP = 44;
 const LEFT = 54;
-/** Rows that a window has room for. */
+/** Number of rows that fit in a window. */
 const LONG = 18;
-/** About what a letter takes. */
+/** Approximate character width, in pixels. */
 const LETTER = 6.6;
 const LABEL_HEIGHT = 13;
 /** The height of a dot in its lane. */
 const DOT = 13;
-/** How far along its arrow a label may stand, the best first. */
+/** Candidate label positions as fractions of the arrow's length, best first. */
 const SHARES = [0.38, 0.55, 0.7, 0.25, 0.85, 0.48, 0.62] as const;
-/** A label's base line from there: over the arrow, or under it. */
+/** Candidate baseline offsets for a label: above or below the arrow. */
 const OFFSETS = [-4, 13] as const;
 
 /** The picture. Rows carry `data-event`, 0 for the start. */
@@ -85,19 +86,19 @@ export function sequenceShape(
   const y = (event: number): number => TOP + event * ROW;
   const length = rows.length;
   const width = LEFT + gap * (nodes.length - 0.5) + 60;
-  // Where the heads are out of sight, they stand below the lanes too.
+  // In a long diagram the lane headers scroll out of view, so repeat them at the bottom.
   const isLong = length > LONG;
   const height = TOP + ROW * (length + 1) + (isLong ? 34 : 12);
   const later = (event: number): string => (event > at ? ' later' : '');
 
-  /** Left of its dot, or right of it where there is no room; what happens to no node stands in the first gap. */
+  /** Places a mark left of its dot, or right if it does not fit. Network events go in the first gap between lanes. */
   const beside = (node: string | null, mark: string): { x: number; 'text-anchor': string } => {
     if (node === null) return { x: LEFT, 'text-anchor': 'start' };
     const fits = x(node) - 10 - mark.length * LETTER > LEFT - 14;
     return fits ? { x: x(node) - 10, 'text-anchor': 'end' } : { x: x(node) + 10, 'text-anchor': 'start' };
   };
 
-  /** Where words are, by their middle: labels make way for them, and for those before. */
+  /** Centres and widths of the text placed so far, which later labels must avoid. */
   const taken: { readonly x: number; readonly y: number; readonly width: number }[] = rows.flatMap(
     ({ event, node, mark }) => {
       const dot = node === null ? [] : [{ x: x(node), y: y(event) + 4, width: DOT }];
@@ -107,7 +108,7 @@ export function sequenceShape(
       return [...dot, { x: edge + (anchor === 'end' ? -width : width) / 2, y: y(event) + 4, width }];
     },
   );
-  /** The first of these places where nothing is; null where something is everywhere: words over words can't be read. */
+  /** Returns the first candidate position that overlaps no other text, or null if there is none. */
   const free = (
     places: readonly (readonly [x: number, y: number])[],
     label: string,

@@ -1,6 +1,6 @@
 /**
- * A picture as a tree of SVG elements, plain data: a page turns it into elements of its own, a command into text. Nothing
- * in it knows where it will be seen.
+ * A picture as a plain-data tree of SVG elements. It is independent of the renderer: the site turns it into DOM
+ * elements, and the CLI into text.
  */
 
 /** One element. Attributes that are null or false are left out; text among the children is escaped where it is written. */
@@ -12,7 +12,7 @@ export interface Shape {
 
 export type Attribute = string | number | boolean | null;
 
-/** An element. Numbers are rounded to a tenth of a pixel. */
+/** Creates an element. Numbers are rounded to a tenth of a pixel. */
 export function shape(
   tag: string,
   attrs: Readonly<Record<string, Attribute>> = {},
@@ -25,7 +25,7 @@ export function shape(
   return { tag, attrs: Object.fromEntries(kept), children: children.filter((child) => child !== null) };
 }
 
-/** The tree as text of an HTML or SVG file. */
+/** Serializes the tree as HTML or SVG markup. */
 export function shapeText({ tag, attrs, children }: Shape): string {
   const written = Object.entries(attrs).map(([name, value]) =>
     value === true ? ` ${name}=""` : ` ${name}="${escaped(String(value))}"`,
@@ -34,7 +34,7 @@ export function shapeText({ tag, attrs, children }: Shape): string {
   return `<${tag}${written.join('')}>${inner}</${tag}>`;
 }
 
-/** Text that may stand in an element or in an attribute. Characters that XML can't hold become boxes. */
+/** Escapes text for an element or attribute. Characters that are invalid in XML become boxes. */
 export function escaped(text: string): string {
   return text
     .replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '\ufffd')

@@ -1,4 +1,7 @@
-/** How pictures look, by the roles of the palette. Never colour alone: a shape, a number or a word says the same. */
+/**
+ * Styles that use the palette's roles. Colour is never the only cue: a shape, number or label conveys the same
+ * information.
+ */
 
 /** The styles of time lines. */
 export const TIME_LINE_CSS: string = `

@@ -1,6 +1,6 @@
 /**
- * A history as a picture: a lane a client, a bar an operation, from its call to its answer. Where one copy of the object
- * could have done it, a numbered point says when; below, what that copy held from then on.
+ * Draws a history with one lane per client and one bar per operation, from invocation to response. Numbered points
+ * mark the linearization points, and the bottom lane shows the object's state after each.
  *
  *     client 1   ├──①────┤                      write 1
  *     client 2        ├────────②───┤            read → 1
@@ -8,52 +8,52 @@
  */
 import { type Shape, shape } from './shape.js';
 
-/** How an operation is shown, beside its words. */
+/** The visual style of an operation. */
 export type Tone =
   | 'plain'
-  /** Part of a contradiction. */
+  /** Part of the counterexample. */
   | 'involved'
-  /** What can't come next. */
+  /** Cannot be linearized next. */
   | 'refused'
-  /** Plays no part. */
+  /** Not part of the counterexample. */
   | 'aside';
 
 /** One bar. */
 export interface Bar {
   readonly id: string;
-  /** Place of its lane, from 0. */
+  /** Lane index, starting at 0. */
   readonly lane: number;
   readonly label: string;
   readonly start: number;
-  /** Null: no answer. */
+  /** Null if the operation has no response. */
   readonly end: number | null;
   readonly tone: Tone;
-  /** When it took effect, and as which of all. */
+  /** The linearization point. */
   readonly point: Point | null;
-  /** A few words behind the label. */
+  /** A short note after the label. */
   readonly note: string | null;
-  /** The whole of it in one sentence, for who can't see it. */
+  /** One-sentence description, for screen readers. */
   readonly title: string;
 }
 
-/** A moment at which something took effect. */
+/** A linearization point. */
 export interface Point {
   readonly at: number;
-  /** From 1. */
+  /** Position in the linearization order, starting at 1. */
   readonly nth: number;
 }
 
-/** The values of one copy, each from a point on. */
+/** The states of the sequential object, each starting at a linearization point. */
 export interface Copy {
   readonly name: string;
   /** The copy's value before the first operation. */
   readonly initial: string;
   readonly states: readonly (Point & { readonly text: string })[];
-  /** After the last of them nothing can come. */
+  /** Whether no operation can be linearized after the last point. */
   readonly isStuck: boolean;
 }
 
-/** All of it. Times are whole numbers from 0 to `horizon`. */
+/** A complete timeline. Times are integers from 0 to `horizon`. */
 export interface TimeLine {
   readonly lanes: readonly string[];
   readonly horizon: number;
@@ -66,7 +66,7 @@ export interface TimeLineLayout {
   readonly left: number;
   readonly width: number;
   readonly height: number;
-  /** Pixels of one unit of time. */
+  /** Pixels per unit of time. */
   readonly unit: number;
 }
 
@@ -77,7 +77,7 @@ const BAR = 20;
 const LEFT = 84;
 const RIGHT = 18;
 
-/** As wide as there is room for, and never so narrow that a unit can't be hit. */
+/** Fills the available width, but keeps each time unit wide enough to click. */
 export function layOut({ lanes, horizon, copies }: TimeLine, room: number, leastUnit = 20): TimeLineLayout {
   const unit = Math.max(leastUnit, Math.min(60, (room - LEFT - RIGHT) / horizon));
   return {
@@ -88,14 +88,14 @@ export function layOut({ lanes, horizon, copies }: TimeLine, room: number, least
   };
 }
 
-/** The time at this place, and the lane: what a pointer points at. Fractions; may lie outside. */
+/** Converts pointer coordinates to a time and a lane. Both are fractional and may be out of range. */
 export function placeAt({ left, unit }: TimeLineLayout, x: number, y: number): { time: number; lane: number } {
   return { time: (x - left) / unit, lane: (y - TOP) / LANE };
 }
 
-/** The parts that can be chosen, and the chosen one. */
+/** Selection state. */
 export interface Interaction {
-  /** Bars take the focus and pressing. */
+  /** Whether bars can be focused and clicked. */
   readonly isLive: boolean;
   readonly selected: string | null;
 }
@@ -151,7 +151,7 @@ interface BarPlace {
   readonly isSelected: boolean;
 }
 
-/** About what a letter takes. */
+/** Approximate character width, in pixels. */
 const LETTER = 7.1;
 
 function barShape(bar: Bar, { x, y, room, isLive, isSelected }: BarPlace): Shape {
@@ -231,7 +231,7 @@ function pointShape(x: number, y: number, nth: number): Shape {
 function outline(from: number, to: number, top: number, isOpen: boolean): string {
   const bottom = top + BAR;
   const r = Math.min(4, (to - from) / 2);
-  // The call is a straight edge, as is the answer; without one the bar stays open.
+  // The invocation and the response are straight edges. Without a response, the bar is open-ended.
   if (isOpen)
     return `M${p(to)} ${p(top)}H${p(from + r)}Q${p(from)} ${p(top)} ${p(from)} ${p(top + r)}V${p(bottom - r)}Q${p(from)} ${p(bottom)} ${p(from + r)} ${p(bottom)}H${p(to)}`;
   return `M${p(from + r)} ${p(top)}H${p(to - r)}Q${p(to)} ${p(top)} ${p(to)} ${p(top + r)}V${p(bottom - r)}Q${p(to)} ${p(bottom)} ${p(to - r)} ${p(bottom)}H${p(from + r)}Q${p(from)} ${p(bottom)} ${p(from)} ${p(bottom - r)}V${p(top + r)}Q${p(from)} ${p(top)} ${p(from + r)} ${p(top)}Z`;

@@ -1,4 +1,4 @@
-/** From the events of a trace to a space-time diagram. */
+/** Converts trace events into a space-time diagram. */
 import type { Arrow, Diagram, Down, Row } from './sequence.js';
 
 /** An event as `@dsys/sim` writes it in its traces. */
@@ -12,7 +12,7 @@ export interface TracedEvent {
   readonly clock: Readonly<Record<string, number>> | null;
 }
 
-/** The diagram, its lanes in the order of `nodes`, and the row in which something broke. */
+/** The diagram, with lanes in the order of `nodes`, and the row in which an invariant was violated. */
 export interface TraceDiagram {
   readonly diagram: Diagram;
   readonly nodes: readonly string[];
@@ -20,8 +20,8 @@ export interface TraceDiagram {
 }
 
 /**
- * Draws a row an event; `nodes` are by default those of the events, as they appear. Which sending a receipt is of, the vector clocks say: that of a message to this node which the
- * receiver's clock has seen, the latest one with the same words.
+ * Draws one row per event. `nodes` defaults to the events' nodes in order of appearance. Vector clocks match each
+ * receive to its send: the latest send to this node that has the same text and that the receiver's clock includes.
  */
 export function diagramOfTrace(
   events: readonly TracedEvent[],
@@ -77,7 +77,7 @@ interface Sending {
   readonly from: string;
   readonly to: string;
   readonly text: string;
-  /** The sender's own count when it sent. */
+  /** The sender's own vector clock entry at the time of sending. */
   readonly mine: number;
   isDone: boolean;
 }
@@ -89,7 +89,7 @@ function sendingOf(
   const fits = sendings.filter(
     (each) => each.from === from && each.to === to && each.text === text && (seen === null || each.mine <= seen),
   );
-  // A copy may come after the message itself.
+  // A duplicate may arrive after the original.
   return fits.findLast(({ isDone }) => !isDone) ?? fits.at(-1);
 }
 
@@ -103,13 +103,13 @@ const arrowOf = ({ event, from, to, text }: Sending, endedAt: number | null, isL
   label: cut(spoken(text), 24),
 });
 
-/** The words beside a dot; none where an arrow says it already. */
+/** The label next to a dot, or null if an arrow already describes the event. */
 function markOf({ type, text }: TracedEvent): string | null {
   if (type === 'send' || type === 'receive' || type === 'lost') return null;
   return cut(text === '' || type === 'broken' ? type : `${type} ${spoken(text)}`, 26);
 }
 
-/** A message that nobody has found words for is JSON: then its values say most. */
+/** A message without a custom description is JSON. Summarize it by its values. */
 function spoken(text: string): string {
   if (!text.startsWith('{')) return text;
   try {

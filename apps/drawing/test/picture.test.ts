@@ -12,7 +12,7 @@ const stale = [
   event(2, 'ok', 'read', null),
 ];
 
-describe('a history that one copy could have made', () => {
+describe('a linearizable history', () => {
   const overlapping = [
     event(1, 'invoke', 'write', 1),
     event(2, 'invoke', 'read'),
@@ -20,7 +20,7 @@ describe('a history that one copy could have made', () => {
     event(1, 'ok', 'write'),
   ];
 
-  test('has a point in each bar, in the order of the copy', () => {
+  test('has a point in each bar, in linearization order', () => {
     const { bars, copies } = drawn(overlapping, register);
     const points = bars.map(({ point }) => point!);
     expect(points.map(({ nth }) => nth)).toEqual([1, 2]);
@@ -40,7 +40,7 @@ describe('a history that one copy could have made', () => {
     expect(copies.map(({ name }) => name)).toEqual(['copy of x', 'copy of y']);
   });
 
-  test('says of an open operation whether it must have happened', () => {
+  test('shows whether a pending operation must have taken effect', () => {
     const open = event(1, 'invoke', 'enqueue', 7);
     const { bars } = drawn([open, event(2, 'invoke', 'dequeue'), event(2, 'ok', 'dequeue', 7)], queue);
     expect(bars[0]).toMatchObject({ end: null, point: { nth: 1 }, note: 'no answer' });
@@ -48,21 +48,21 @@ describe('a history that one copy could have made', () => {
   });
 });
 
-describe('a contradiction', () => {
-  test('shows what is part of it, and what can’t come next', () => {
+describe('a counterexample', () => {
+  test('marks its operations, and those that cannot be linearized next', () => {
     const { bars, copies } = drawn([event(3, 'invoke', 'read'), event(3, 'ok', 'read', null), ...stale], register);
     expect(bars.map(({ tone }) => tone)).toEqual(['aside', 'involved', 'involved', 'refused']);
     expect(copies[0]).toMatchObject({ isStuck: true, states: [{ text: '1' }, { text: '1' }] });
   });
 
-  test('is said in one sentence', () => {
+  test('is summarized in one sentence', () => {
     const { verdict } = pictured(stale, register);
     expect(verdictSentence(verdict, register, (process) => `client ${process}`)).toBe(
       'After “write 1” and “read → 1” one copy is 1; that is not what “read → null” of client 2 got, so it can’t come next, and by its time nothing else can.',
     );
   });
 
-  test('of a lock names who holds it', () => {
+  test('names the holder of a lock', () => {
     const { verdict } = pictured(
       [1, 2].flatMap((who) => [event(who, 'invoke', 'acquire'), event(who, 'ok', 'acquire', true)]),
       lock,
@@ -71,7 +71,7 @@ describe('a contradiction', () => {
   });
 });
 
-test('moments rise, each inside its bar, however bars overlap', () => {
+test('linearization points increase and stay inside overlapping bars', () => {
   let seed = 1;
   const draw = (below: number): number => (seed = (seed * 48_271) % 2_147_483_647) % below;
   for (let trial = 0; trial < 300; trial++) {
@@ -89,7 +89,7 @@ test('moments rise, each inside its bar, however bars overlap', () => {
   }
 });
 
-test('operations in words', () => {
+test('formats operation labels', () => {
   const call = { key: '', input: undefined, output: undefined, end: 1 };
   expect(callText({ ...call, f: 'write', input: 3, output: 3 })).toBe('write 3');
   expect(callText({ ...call, f: 'read', output: 'a b' })).toBe('read → "a b"');

@@ -19,7 +19,7 @@ const hostile = '<script>alert("1")</script>&\u0000';
 const texts = ({ children }: Shape): string[] =>
   children.flatMap((child) => (typeof child === 'string' ? [child] : texts(child)));
 
-test('text is text wherever it stands', () => {
+test('escapes text in elements and attributes', () => {
   expect(shapeText(shape('text', { title: hostile, hidden: false, x: 1.26 }, [hostile]))).toBe(
     '<text title="&lt;script&gt;alert(&quot;1&quot;)&lt;/script&gt;&amp;\ufffd" x="1.3">&lt;script&gt;alert(&quot;1&quot;)&lt;/script&gt;&amp;\ufffd</text>',
   );
@@ -28,19 +28,19 @@ test('text is text wherever it stands', () => {
 describe('a time line', () => {
   const timeLine = drawn([event(1, 'invoke', 'write', hostile), event(1, 'ok', 'write')], register);
 
-  test('is as wide as there is room for, and wider where a unit could not be hit', () => {
+  test('fills the available width, and grows if a unit would be too small to click', () => {
     expect(layOut({ ...timeLine, horizon: 20 }, 1_000).width).toBe(1_000);
     expect(layOut({ ...timeLine, horizon: 100 }, 300, 20).unit).toBe(20);
   });
 
-  test('finds the time and the lane again that it drew something at', () => {
+  test('maps coordinates back to time and lane', () => {
     const layout = layOut({ ...timeLine, horizon: 20 }, 1_000);
     const { time, lane } = placeAt(layout, layout.left + 3 * layout.unit, 8 + 54 * 1.5);
     expect(time).toBeCloseTo(3);
     expect(lane).toBeCloseTo(1.5);
   });
 
-  test('says in words what it shows', () => {
+  test('has a text description', () => {
     const text = shapeText(timeLineShape(timeLine, layOut(timeLine, 600)));
     expect(text).toContain('takes effect as number 1');
     expect(text).not.toContain('<script');
@@ -62,7 +62,7 @@ describe('a space-time diagram', () => {
     downs: [{ node: 'b', from: 3, to: null }],
   };
 
-  test('has a lane a node, a row an event and one for the start', () => {
+  test('has one lane per node, one row per event and a start row', () => {
     const drawing = sequenceShape(diagram, { nodes: ['a', 'b'], at: 2, room: 600 });
     const rows = drawing.children.filter((child) => typeof child !== 'string' && child.attrs['class'] === 'row');
     expect(rows).toHaveLength(4);
@@ -79,7 +79,7 @@ describe('a space-time diagram', () => {
     expect(lanes).toEqual(['stroke: var(--node-0)', 'stroke: var(--node-4)']);
   });
 
-  test('in a file stands alone: no address is in it, and no request may leave it', () => {
+  test('is self-contained as a file, with no URLs and no network access', () => {
     const picture = sequenceShape(diagram, { nodes: ['a', 'b'], at: 3, room: 600, rowsTakeFocus: true });
     const section = {
       title: hostile,

@@ -15,7 +15,7 @@ const send = (count: number): TracedEvent => event('a', 'send', { peers: ['b'], 
 const receive = (seen: number, mine: number): TracedEvent =>
   event('b', 'receive', { peers: ['a'], text: 'ping', clock: { a: seen, b: mine } });
 
-test('an arrow ends where its message came, which the clocks say when two say the same', () => {
+test('vector clocks match receives to sends when messages are identical', () => {
   const { diagram } = diagramOfTrace([send(1), send(2), receive(1, 1), receive(2, 2)]);
   expect(diagram.arrows.map(({ sentAt, endedAt }) => [sentAt, endedAt])).toEqual([
     [1, 3],
@@ -23,7 +23,7 @@ test('an arrow ends where its message came, which the clocks say when two say th
   ]);
 });
 
-test('a copy comes from the same sending; what did not come is on its way, or lost', () => {
+test('a duplicate starts at the same send; undelivered messages are in flight or lost', () => {
   const lost = event('a', 'lost', { peers: ['b'], text: 'ping' });
   const { diagram } = diagramOfTrace([send(1), receive(1, 1), receive(1, 2), send(2), lost, send(3)]);
   expect(diagram.arrows.map(({ sentAt, endedAt, isLost }) => [sentAt, endedAt, isLost])).toEqual([
@@ -34,7 +34,7 @@ test('a copy comes from the same sending; what did not come is on its way, or lo
   ]);
 });
 
-test('a node is down from its crash to its next start; what broke is marked', () => {
+test('a node is down from crash to restart, and a violation is marked', () => {
   const { diagram, brokenAt, nodes } = diagramOfTrace([
     event('b', 'start'),
     event('a', 'start'),
@@ -48,7 +48,7 @@ test('a node is down from its crash to its next start; what broke is marked', ()
   expect(diagram.rows[3]!.title).toBe('1.500 ms: a start; now waiting; clock a:3');
 });
 
-test('a message as JSON is told by its values', () => {
+test('a JSON message is labelled with its values', () => {
   const said = event('a', 'send', { peers: ['b'], text: '{"type":"yes","tx":"t1"}' });
   const { diagram } = diagramOfTrace([event('b', 'start'), said]);
   expect(diagram.arrows[0]!.label).toBe('yes t1');
