@@ -32,7 +32,7 @@ async function grow(
     rows.push({
       size: `${TIMES[i]} × (${size.toLocaleString('en')})`,
       'µs a piece': us.toFixed(2),
-      'beside the first': (us / first).toFixed(2),
+      'relative to the first': (us / first).toFixed(2),
     });
   }
   bench.table(title, rows);

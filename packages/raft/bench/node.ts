@@ -86,7 +86,7 @@ async function comingBack(): Promise<Record<string, unknown>[]> {
       const figure = (pick: (stretch: Stretch) => number): number =>
         rounded(of(rounds, (round) => pick(round[stretch])));
       const beside = of(rounds, (round) => round[stretch].perSecond / round.withAll.perSecond);
-      const took = { 'requests/s': figure(({ perSecond }) => perSecond), 'beside with all': `${rounded(beside)} x` };
+      const took = { 'requests/s': figure(({ perSecond }) => perSecond), 'relative to all up': `${rounded(beside)} x` };
       return { name, ...took, 'leader µs/request': figure(({ costUs }) => costUs), ms: figure(({ tookMs }) => tookMs) };
     });
   } finally {

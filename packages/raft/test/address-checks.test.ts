@@ -47,6 +47,6 @@ test('all-local and all-remote members are accepted; a mixture is reported with 
   expect(at('10.0.0.1:1', 'n2:1')).toBeNull();
   expect(at('', '127.0.0.1:1')).toBeNull();
   expect(at('10.0.0.1:1', '127.0.0.1:1')).toMatch(
-    /reaches n2 \(127\.0\.0\.1:1\), and n1 .*dsys raft add n2=HOST:PORT$/,
+    /can reach n2 \(127\.0\.0\.1:1\), but n1 .*dsys raft add n2=HOST:PORT$/,
   );
 });

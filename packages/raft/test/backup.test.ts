@@ -153,5 +153,5 @@ test('a truncated, corrupted, extended or foreign file is rejected by the end of
     spoilt[at]! ^= 0x10;
     await expect(reading(spoilt), `byte ${at}`).rejects.toThrow(WrongBackup);
   }
-  await expect(reading(Buffer.concat([file, file]))).rejects.toThrow('there is more behind it');
+  await expect(reading(Buffer.concat([file, file]))).rejects.toThrow('it has trailing bytes');
 });

@@ -15,7 +15,7 @@ export interface Crashes {
 }
 
 /** Runs one seed for `forUs` µs of virtual time. */
-export const crashEverywhere = (system: RaftSystem, run: Run, seed: number, forUs: number): Crashes =>
+export const crashEverywhere = (system: RaftSystem, { judge: _, ...run }: Run, seed: number, forUs: number): Crashes =>
   new CrashesEverywhere(system, {
     ...run,
     seed,

@@ -109,7 +109,7 @@ describe('a starting node', () => {
     const records = stored(identity, term(1));
     expect(() => recover(records, { id: 'n2' })).toThrow(WrongDisk);
     expect(() => recover(records, { cluster: 'other' })).toThrow(
-      'belongs to node n1 (incarnation 1) of cluster c, group 0, and was given to node n1 (incarnation 1) of cluster other',
+      'belongs to node n1 (incarnation 1) of cluster c, group 0, but was given to node n1 (incarnation 1) of cluster other',
     );
   });
 

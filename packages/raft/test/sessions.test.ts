@@ -164,7 +164,7 @@ describe('expiry', () => {
   test('entries without a time are rejected for sessions', () => {
     const machine = sessionMachine(new Diary());
     const open: Entry = { index: 1, bytes: encodeCommand({ type: 'open' }) };
-    expect(() => machine.apply([open])).toThrow('entry 1 has none');
+    expect(() => machine.apply([open])).toThrow('Entry 1 has no timestamp');
     expect(machine.apply([{ index: 2, bytes: bytesOf('plain') }])).toEqual([bytesOf('1')]);
   });
 });
@@ -239,7 +239,7 @@ describe('R44: the session table is in the snapshot and consistent with its stat
   test('a snapshot from a node with different session options is rejected', () => {
     const log = new Log({ maxSessions: 5 });
     expect(() => new Log().machine.restore(log.machine.snapshot())).toThrow(
-      'maxSessions 5, and this node is set to 10000: set all nodes alike',
+      'maxSessions 5, but this node is set to 10000',
     );
   });
 
@@ -300,7 +300,7 @@ describe('a command without a session', () => {
 describe('misuse', () => {
   test('a durable state machine is rejected, because it must store its own sessions', () => {
     const durable: StateMachine = { ...asStateMachine(new Diary()), appliedIndex: () => 7 };
-    expect(() => withSessions(durable)).toThrow('stateMachine must be one without appliedIndex');
+    expect(() => withSessions(durable)).toThrow('stateMachine must be a state machine without appliedIndex');
   });
 
   for (const [options, message] of [
@@ -312,7 +312,7 @@ describe('misuse', () => {
 
   test('a state machine that returns too few results is detected', () => {
     const machine = withSessions({ ...asStateMachine(new Diary()), apply: () => [] });
-    expect(() => machine.apply([{ index: 1, bytes: bytesOf('a') }])).toThrow('one result for each entry');
+    expect(() => machine.apply([{ index: 1, bytes: bytesOf('a') }])).toThrow('one result per entry');
   });
 });
 
