@@ -38,7 +38,7 @@ function firstFailure(system: System<never>): SimulationResult {
 }
 
 bench.table(
-  'a planted fault, shrunk (wanted: at most 20 decisions, 60 s)',
+  'an injected bug, shrunk (wanted: at most 20 decisions, 60 s)',
   BROKEN.map((system) => {
     const found = firstFailure(system as never);
     let replays = 0;

@@ -28,7 +28,7 @@ const BRIEF = { operations: 1_000, maxUs: 3_000_000, recoveryUs: 2_000_000, clie
 describe('a single kind of fault', () => {
   test.each([
     ['stalled link', { stalledLink: often }, ['stalled link']],
-    // All that is sent to a node and by it comes late, in peace at the latest.
+    // Messages to and from the node are delayed, at most until the fault-free phase.
     ['stalled link', { stalledLink: { ...often, ofNode: true } }, ['stalled link']],
     ['slow link', { slowLink: { ...often, byUs: [10_000, 50_000] } }, ['slow link']],
     ['frames garbled', { garbleOneIn: 20 }, ['frames garbled']],
