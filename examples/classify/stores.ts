@@ -1,7 +1,7 @@
 /** Single-register adapters for `classify` from `@dsys/theorems`, backed by `@dsys/quorum`, Raft and Multi-Paxos. */
 import type { Entry } from '@dsys/core';
 import { type MultiPaxosTypes, multiPaxos } from '@dsys/paxos';
-import { type QuorumTypes, quorum, type ConflictPolicy } from '@dsys/quorum';
+import { type ConflictPolicy, type QuorumTypes, quorum } from '@dsys/quorum';
 import { type RaftTypes, raft } from '@dsys/raft';
 import type { Machine, Workload } from '@dsys/sim';
 import type { Store } from '@dsys/theorems';

@@ -3,7 +3,7 @@
  * -- ping-counter`.
  */
 import type { CoreOf, Protocol } from '@dsys/core';
-import { unwrapCore, intercept } from '@dsys/core/testing';
+import { intercept, unwrapCore } from '@dsys/core/testing';
 import type { Machine, Monitor, Show, SimulateOptions, System } from '@dsys/sim';
 import { PingCounter } from './core.js';
 import { PING_DEFAULTS, type PingOptions, type PingWords, pingCounter } from './protocol.js';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { PbftCluster } from '@dsys/pbft';
-import { serveClients, PbftNode } from '@dsys/pbft/driver';
+import { PbftNode, serveClients } from '@dsys/pbft/driver';
 import type { Transport } from '@dsys/transport';
 import { openTcp } from '@dsys/transport/tcp';
 import { openWebSocket } from '@dsys/transport/websocket';

@@ -1,5 +1,5 @@
 /** A fixed-leader node: the common `LogNode` API plus admin routes. */
-import { type StartOptions, startLogDriver, LogNode, type LogNodeOptions } from '@dsys/core/driver';
+import { LogNode, type LogNodeOptions, type StartOptions, startLogDriver } from '@dsys/core/driver';
 import { jsonReply, probes, type Routes } from '@dsys/core/operator';
 import { type FixedLeaderCore, fixedLeader } from './core.js';
 import type { FixedLeaderOptions, FixedLeaderWords } from './types.js';

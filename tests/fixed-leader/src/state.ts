@@ -3,7 +3,7 @@
  */
 import { outOfRange } from '@dsys/codec';
 import { type Identity, isSameIdentity, type Recovery, type Ref, WrongDisk } from '@dsys/core';
-import type { PeerProgress, SnapshotState, Receiver, Sender } from '@dsys/core/snapshots';
+import type { PeerProgress, Receiver, Sender, SnapshotState } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
 import { decodeRecord } from './bytes.js';
