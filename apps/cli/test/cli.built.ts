@@ -1,4 +1,4 @@
-/** The built command in processes of its own: pipes, signals, exit codes, memory. */
+/** Runs the built command in child processes: pipes, signals, exit codes, memory. */
 
 import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,8 +14,8 @@ const folder = mkdtempSync(join(tmpdir(), 'dsys-built-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /**
- * A line of shell in which `dsys` is the built command, with what it printed and how it ended: badly when any part of a
- * pipe did.
+ * Runs a shell line in which `dsys` is the built command, and returns its output and exit code. It fails if any
+ * stage of a pipeline fails.
  */
 async function shell(line: string): Promise<{ code: number; out: string; err: string }> {
   return ended(
@@ -74,7 +74,7 @@ test('exit codes reach the shell', async () => {
 });
 
 more('a million keys are read in a hundred megabytes, give or take, and each is counted', async () => {
-  // A line of /usr/bin/time is not everywhere; the process tells its own peak as it ends.
+  // /usr/bin/time is not always installed, so the process reports its own peak memory on exit.
   const peak = join(folder, 'peak.mjs');
   writeFileSync(peak, `process.on('exit', () => process.stderr.write(String(process.resourceUsage().maxRSS)));`);
   const { code, out, err } = await shell(

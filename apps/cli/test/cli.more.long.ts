@@ -1,2 +1,2 @@
-/** What `npm test` has no time for. */
+/** Tests that are too slow for `npm test`. */
 import './cli.built.js';

@@ -1,4 +1,4 @@
-/** Runs the command in this process, with a world of strings. */
+/** Runs the command in this process, with in-memory streams. */
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { newFolder } from '@dsys/machine-kit';
 import { type Io, main } from '../src/index.js';
 
 export interface Given {
-  /** What is piped in; nothing is when absent. */
+  /** The contents of stdin. If omitted, stdin is not a pipe. */
   readonly stdin?: string | Uint8Array | Readable;
   readonly env?: Record<string, string>;
   /** Both outputs are a terminal. */
@@ -64,7 +64,7 @@ class Sink extends Writable {
 
 let folder: string | undefined;
 
-/** A file with this content in a temporary folder, which goes with this process: test files share it. */
+/** Creates a file in a temporary folder, which test files share and which is removed on exit. */
 export function file(name: string, content: string | Uint8Array): string {
   folder ??= newFolder('dsys-cli-');
   const path = join(folder, name);
@@ -72,5 +72,5 @@ export function file(name: string, content: string | Uint8Array): string {
   return path;
 }
 
-/** The same, but a name that is not there. */
+/** Returns an unused path in the same folder. */
 export const missing = (name: string): string => join(folder ?? tmpdir(), 'not-there', name);

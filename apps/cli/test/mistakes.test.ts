@@ -1,4 +1,4 @@
-/** Calls as people get them wrong. */
+/** Common usage mistakes. */
 import { readFileSync, symlinkSync } from 'node:fs';
 import { HyperLogLog } from '@dsys/hll';
 import { expect, test } from 'vitest';

@@ -17,7 +17,7 @@ test('aligns columns with double-width and zero-width characters', async () => {
   const { out } = await dsys(['ring', 'ownership', '--nodes', nodes]);
   const rows = out.split('\n').filter((line) => line.includes('33.33 %'));
   expect(rows).toHaveLength(3);
-  // 東京 takes four places in two characters, é here one place in two.
+  // 東京 is two characters and four columns wide; this é is two code points and one column wide.
   const ends = rows.map((row) => row.length + (row.includes('東京') ? 2 : row.includes('\u0301') ? -1 : 0));
   expect(new Set(ends).size).toBe(1);
 });

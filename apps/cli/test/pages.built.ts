@@ -1,5 +1,5 @@
 /**
- * What the pages show is what the command does: every `console` block of the README and the guide is run in `fixtures/`
+ * Checks the documented output: every `console` block of the README and the guide is run in `fixtures/`
  * by a shell, line by line, and compared with what the page says it prints.
  */
 import { spawnSync } from 'node:child_process';

@@ -23,7 +23,7 @@ afterAll(async () => {
 
 const IDS = ['n1', 'n2', 'n3'];
 
-/** Three nodes of any kind, and the way to ask `dsys paxos` about them. */
+/** Three nodes of any kind, and a function that runs `dsys paxos` against them. */
 async function three<Node extends MultiPaxosNode | CasRegister>(
   name: string,
   begin: (parts: { id: string; transport: Transport; storage: Storage }) => Promise<Node>,
@@ -54,7 +54,7 @@ async function three<Node extends MultiPaxosNode | CasRegister>(
 
 test('Multi-Paxos: status, members, membership changes, backup and restore', async () => {
   const members = IDS.map((id) => ({ id, address: `${id}:7000` }));
-  // Nobody stands by himself: the machine may be busy for a moment.
+  // Prevent spontaneous elections, even if the machine is busy.
   const patient = { electionTimeoutMs: { min: 2_000, max: 3_000 }, heartbeatMs: 20 };
   const { nodes, urls, paxos } = await three('log', (parts) =>
     MultiPaxosNode.bootstrap({ ...parts, ...patient, cluster: 'orders', members, stateMachine: words([]) }),
@@ -102,7 +102,7 @@ test('Multi-Paxos: status, members, membership changes, backup and restore', asy
   expect(await paxos(`backup ${file}`)).toMatchObject({ code: 3, err: expect.stringContaining('already exists') });
   expect(readFileSync(file)).toEqual(before);
 
-  // A member leaves, and a new cluster goes on from the backup.
+  // A member leaves, and a new cluster is restored from the backup.
   const removed = await paxos(`remove ${leader.id} --yes`);
   expect([removed.code, removed.err]).toEqual([0, '']);
   expect(removed.out).toMatch(/done, and chosen as slot \d+\n$/);
@@ -142,7 +142,7 @@ test('a log keeps its custom quorums while its voters are unchanged', async () =
   await until(() => nodes.every((node) => node.health().ready));
   const leader = nodes.find((node) => node.status().role === 'leader')!;
 
-  // Nothing was said yet, so there is nothing to keep, and the disk is not to blame.
+  // The log is still empty, so there is nothing to back up. This is not a disk failure.
   const early = await paxos(`backup ${join(folder, 'early.backup')}`);
   expect(early).toMatchObject({ code: 3, err: expect.stringContaining('the log is still empty') });
 
@@ -152,7 +152,7 @@ test('a log keeps its custom quorums while its voters are unchanged', async () =
   expect(leader.status().members).toMatchObject({ ...quorums, voters: [{}, {}, { address: '10.0.0.3:7000' }] });
   expect(await paxos('remove n3 --yes')).toMatchObject({ code: 2, err: expect.stringContaining('changeMembers({') });
 
-  // By two names it is still one leader.
+  // A leader reached through two URLs counts once.
   const url = urls[nodes.indexOf(leader)]!;
   const twice = await dsys(['paxos', 'status', '--url', `${url},${url.replace('127.0.0.1', 'localhost')}`]);
   expect([twice.code, twice.out]).toEqual([0, expect.not.stringContaining('at once')]);
@@ -170,14 +170,14 @@ test('registers: which nodes vote, and the folder of one that has stopped', { ti
   expect(out).toContain('registers flags: 3 of the 3 nodes here vote\n');
   expect(out).toMatch(/n1 +yes +2 +0 +0 +ready\n/);
 
-  // By two names it is still one node.
+  // A node reached through two URLs counts once.
   const again = `${urls[0]},${urls[0]!.replace('127.0.0.1', 'localhost')}`;
   expect(await dsys(['paxos', 'backup', join(folder, 'one'), '--url', again])).toMatchObject({
     code: 3,
     err: expect.stringMatching(/1 of 3 members are reachable.*\n.*Pass more nodes/),
   });
 
-  // One of the nodes tells its status, and gives no backup.
+  // One of the nodes reports its status but returns no backup.
   const told = await (await fetch(`${urls[2]}/status`)).text();
   const withOne = async (answer: (response: ServerResponse) => void) => {
     const server = createServer(

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { dsys, file } from './dsys.js';
 
-/** A clock that jumps at each look. */
+/** A clock that advances on every read. */
 const jumping = (stepMs: number): (() => number) => {
   let now = 0;
   return () => (now += stepMs);

@@ -10,7 +10,7 @@ import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { dsys } from './dsys.js';
 
-/** Ends a test that hangs: no machine is so slow. */
+/** Timeout for a hung test, long enough for any machine. */
 const PATIENT = { timeout: 500_000 };
 
 let folder: string;
@@ -127,7 +127,7 @@ test('removing a lost node keeps the other joining nodes', async () => {
 test('adding a node in the last step of a change keeps the node that just joined', async () => {
   const status = await (await fetch(`${urls.get('n1')}/status`)).json();
   const nextMembers = [...status.ring.members, { id: 'n4', address: 'n4:7000' }];
-  // One of the others is away, so the change lasts.
+  // Another node is down, so the change stays pending.
   const ring = { ...status.ring, step: 'new', next: ['n1', 'n2', 'n3', 'n4'], nextMembers };
   const asked: string[][] = [];
   const server = createServer(async (request, response) => {
@@ -154,7 +154,7 @@ test('a removal with --instead removes no node that only the other change was to
   await quorum('add', 'n4=n4:7000');
   const [{ node }] = running as [{ node: QuorumNode }];
   await expect.poll(() => running.every((each) => each.node.status().ring.step === 'rest'), PATIENT).toBe(true);
-  // The node n4 is down, so the change lasts.
+  // The node n4 is down, so the change stays pending.
   const { node: dead, server } = running.pop()!;
   server.close();
   await dead.close();

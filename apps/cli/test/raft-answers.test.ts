@@ -1,4 +1,4 @@
-/** `dsys raft` on nodes that answer late, half, or not at all. */
+/** `dsys raft` on nodes that respond late, partially, or not at all. */
 import { createReadStream, readdirSync, statSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -22,7 +22,7 @@ afterEach(() => {
   }
 });
 
-/** Has the status of n1, changed perhaps, and answers all else by itself. */
+/** A mock node that serves n1's status, optionally modified, and handles other requests itself. */
 async function nodeThat(answers: RequestListener, changed: () => object = () => ({})): Promise<string> {
   const server = createServer(async (request, response) => {
     if (!request.url!.endsWith('/status')) return answers(request, response);
@@ -41,13 +41,13 @@ test.each(['transfer n2', 'add n2=n2:7000', 'backup never.backup'])(
     const { code, err } = await dsys(`raft ${call} --url ${url}`);
     expect([code, err]).toEqual([
       3,
-      expect.stringMatching(/gave no (?:answer|backup): the server hung up.*\n.*[Aa]sk/),
+      expect.stringMatching(/(?:did not respond|returned no backup): the server hung up.*\n.*(?:Retry|repeat)/),
     ]);
   },
 );
 
 test('a slow backup prints a note, and fails when the node goes down', async () => {
-  // It goes on taking the snapshot, and hears nobody else.
+  // It keeps taking the snapshot, and accepts no further connections.
   const url = await nodeThat(() => void servers[0]!.close());
   const { code, err } = await dsys(`raft backup never.backup --url ${url}`);
   expect([code, err]).toEqual([

@@ -1,6 +1,6 @@
 /**
- * Nodes of a cluster in this process, each with a log in files and an operators' face of its own. The first begins alone, so it
- * leads until somebody is asked to take over: timeouts are so long that nobody else stands by himself.
+ * An in-process cluster in which each node has a file-backed log and an admin API. The first node bootstraps alone
+ * and leads until leadership is transferred, because the election timeouts are too long to expire.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -62,7 +62,7 @@ export class Nodes {
     return [...this.running.values()].map(({ url }) => url).join(',');
   }
 
-  /** Proposes it where the leader is. */
+  /** Proposes a command on the leader. */
   async say(...said: readonly string[]): Promise<void> {
     for (const word of said)
       await until(async () => {
@@ -86,7 +86,7 @@ export class Nodes {
   }
 }
 
-/** Looks again and again, up to some seconds. */
+/** Polls a condition for up to a few seconds. */
 export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
   for (let tries = 0; !(await holds()); tries++) {
     if (tries > 2000) throw new Error(`it does not come: ${holds}`);

@@ -8,10 +8,10 @@ import { Nodes, until } from './raft-nodes.js';
 const nodes = new Nodes();
 afterAll(() => nodes.close());
 
-/** Asks all nodes that run. */
+/** Runs `dsys raft` against all running nodes. */
 const raft = (call: string, given: Given = {}) =>
   dsys(['raft', ...call.split(' ')], { env: { DSYS_RAFT_URL: nodes.urls }, ...given });
-/** Somebody at a terminal. */
+/** Simulates a user at a terminal. */
 const typing = (answer: string): Given => ({
   stdin: `${answer}\n`,
   isTTY: true,

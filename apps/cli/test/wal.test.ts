@@ -155,7 +155,7 @@ describe('dsys wal verify', () => {
       records: 2,
       damage: [{ first: 2, last: 2, segment: '0000000000000001.wal' }],
     });
-    // What is behind the damage can still be seen.
+    // Records after the corruption are still shown.
     const { out: listed } = await dsys(['wal', 'inspect', folder, '--records', '--from', '3', '--hex']);
     expect(listed).toMatch(/^ +3 .* 63$/m);
   });
