@@ -15,7 +15,7 @@ const isTried = process.env['DSYS_TRIED_PAGES'] === '1';
 /** The packages as they are written, so that no build has to come before. */
 const SOURCES = ['@dsys/source', 'module', 'development|production'];
 
-/** The log on whose keys some demos begin, made anew with each build. */
+/** The access log that supplies the initial keys of some demos. Each build regenerates it. */
 function bundledLog() {
   const id = 'virtual:access-log';
   return {
@@ -60,7 +60,7 @@ export default defineConfig({
     plugins: [bundledLog()],
     resolve: { conditions: [...SOURCES, 'browser'] },
     ssr: { resolve: { conditions: [...SOURCES, 'node'] } },
-    // The theme and the search index are large and known; what a demo adds is loaded on its page.
+    // The theme and the search index are expected to be large. Each demo's code loads only on its page.
     build: { chunkSizeWarningLimit: 1500 },
   },
 });

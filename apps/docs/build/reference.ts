@@ -1,10 +1,10 @@
 /**
- * Generates what the site shows but nobody writes: the API reference of every package in `packages/`, and the
- * glossary. An undocumented export, or a link to nothing, is an error here.
+ * Generates the API reference of every package in `packages/`, and the glossary. An undocumented export or a broken
+ * link is an error.
  *
- *     tsx build/reference.ts [--lenient]        lenient: gaps are told and forgiven, for `dev`
+ *     tsx build/reference.ts [--lenient]        lenient: report gaps without failing, for `dev`
  *
- * git ignores both: reference/ and guide/glossary.md
+ * Both outputs (reference/ and guide/glossary.md) are ignored by git.
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -21,7 +21,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   process.exitCode = process.argv.includes('--lenient') ? 0 : status;
 }
 
-/** Writes `reference/`, of every package or of those that are named, and `guide/glossary.md`; gives the exit code. */
+/** Writes `reference/` (for all packages, or the named ones) and `guide/glossary.md`. Returns the exit code. */
 export async function generate(packages: readonly string[] = ['*']): Promise<number> {
   glossary();
   const began = Date.now();
@@ -48,7 +48,7 @@ export async function generate(packages: readonly string[] = ['*']): Promise<num
   return 0;
 }
 
-/** What must be documented stands in the root `typedoc.json`; here is how it becomes pages. */
+/** The root `typedoc.json` defines what must be documented. These options control page generation. */
 async function typedoc(packages: readonly string[]): Promise<Application> {
   const require = createRequire(import.meta.url);
   const app = await Application.bootstrapWithPlugins(
@@ -84,7 +84,7 @@ async function typedoc(packages: readonly string[]): Promise<Application> {
   return app;
 }
 
-/** The README of each package is its manual: the site shows it beside what the package exports. */
+/** Each package's README is its manual, which the site shows with the package's exports. */
 function writeManuals(): void {
   for (const folder of readdirSync(join(root, 'packages'))) {
     const source = join(root, 'packages', folder, 'README.md');

@@ -19,7 +19,10 @@ export interface ServeOptions {
 export interface Served {
   /** Address of the folder, with the slash at its end. */
   readonly url: string;
-  /** Serves this folder from now on. What only the folders before it have stays in reach: open pages ask for it. */
+  /**
+   * Switches to this folder. Files that exist only in earlier folders stay available, because open pages still request
+   * them.
+   */
   change(folder: string): void;
   /** Stops listening and drops what is still open. */
   close(): Promise<void>;

@@ -1,8 +1,9 @@
 /**
- * Builds the site into `.vitepress/dist`: the reference, then the pages. `--first` builds into `.vitepress/first` what people
- * have written, guides and demos, without the reference: that takes seconds, and `npm start` shows it meanwhile.
+ * Builds the site into `.vitepress/dist`: the reference, then the pages. `--first` builds only the guides and demos,
+ * into `.vitepress/first`. That takes seconds, and `npm start` serves it until the full build is ready.
  *
- * `--tried` builds into `.vitepress/tried` what the browser tests look at: guides, demos, and the reference of one package.
+ * `--tried` builds the site for the browser tests into `.vitepress/tried`: guides, demos, and the reference of one
+ * package.
  *
  *     tsx --conditions=@dsys/source build/site.ts [--first | --tried] [--lenient]
  *
@@ -20,7 +21,7 @@ if (isFirst) {
 }
 if (isTried) process.env['DSYS_TRIED_PAGES'] = '1'; // Read by the config.
 const status = isFirst ? 0 : await generate(isTried ? ['hash', 'hashring'] : undefined);
-// What is not documented is a fault of the sources: there is a site all the same for those who mend something else.
+// Missing documentation is an error, but the site is still built so that unrelated work is not blocked.
 if (status === 0 || process.argv.includes('--lenient')) {
   const began = Date.now();
   const target = isFirst ? 'first' : isTried ? 'tried' : 'dist';

@@ -1,6 +1,6 @@
 /**
- * What TypeDoc has to be told about this repository: where a package's entry points are, what they are called,
- * what begins its page, and what Vue would do to that. The rules themselves (what must be documented) are in the root `typedoc.json`.
+ * Adapts TypeDoc to this repository: entry points, module names, page introductions and escaping for Vue. The
+ * validation rules (what must be documented) are in the root `typedoc.json`.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -50,8 +50,8 @@ function hideDeprecated({ project }: Context): void {
 }
 
 /**
- * A package's `exports` already say what it publishes, so nobody lists entry points a second time: a new package,
- * or a new subpath, is in the reference once it can be imported.
+ * Entry points are derived from each package's `exports`, so a new package or subpath appears in the reference as soon
+ * as it can be imported.
  */
 const entryPointsFromExports: OptionsReader = {
   name: 'entry-points-from-exports',
@@ -91,7 +91,7 @@ const entryPointsFromExports: OptionsReader = {
  */
 function welcomeComments({ project, converter }: Context): void {
   const modules = project.getReflectionsByKind(ReflectionKind.Module);
-  // A package with one entry point has no module: what it exports is the project's own.
+  // A package with one entry point has no module: its exports belong directly to the project.
   for (const reflection of modules.length > 0 ? (modules as DeclarationReflection[]) : [project]) {
     const file =
       ('sources' in reflection ? reflection.sources?.[0]?.fullFileName : undefined) ??
@@ -107,8 +107,8 @@ function welcomeComments({ project, converter }: Context): void {
 }
 
 /**
- * Modules are called as in an import: `compat` of `@dsys/hashring`, not `src/compat`. What `@dsys/hashring` itself
- * exports stands on the package's own page, beside its subpaths.
+ * Names modules by import path: `compat`, not `src/compat`. Root exports appear on the package's page, with its
+ * subpaths.
  */
 function nameModulesByImport(project: ProjectReflection): void {
   for (const entry of importNames()) {
@@ -137,7 +137,7 @@ function importNames(): { package: string; subpath: string; source: string }[] {
   });
 }
 
-/** A subpath's page is headed by the whole specifier; its name alone would say little. */
+/** A subpath's page uses the full specifier as its heading, because the name alone is ambiguous. */
 function titleByImport(model: unknown, markdown: string): string {
   if (!(model instanceof DeclarationReflection) || !model.kindOf(ReflectionKind.Module)) return markdown;
   const isSubpath = model.parent?.kindOf(ReflectionKind.Module) ?? false;
@@ -150,8 +150,8 @@ function manifestOf(directory: string): Manifest | undefined {
 }
 
 /**
- * Vue reads `{{ x }}` in prose as an expression; in code VitePress already tells it not to. TypeDoc, the other way
- * round, escapes braces and angle brackets in drawings (indented code), where they then show.
+ * Vue evaluates `{{ x }}` in prose, although VitePress disables that in code. Conversely, TypeDoc escapes braces and
+ * angle brackets in diagrams (indented code), where the escapes would be visible.
  */
 export function forVue(markdown: string): string {
   let fenced = false;

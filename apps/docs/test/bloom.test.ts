@@ -37,7 +37,7 @@ describe('the picture', () => {
 });
 
 describe('a run', () => {
-  test('says what a word set, and what it found set', () => {
+  test('reports which bits a word set and which were already set', () => {
     const { sentence } = play(add('lamport'));
     const set = new Set(bitsOf(filterOf(DEFAULTS.shape, DEFAULTS.words)));
     const fresh = bitsOfWord(DEFAULTS.shape, 'lamport').filter((bit) => !set.has(bit)).length;
@@ -54,7 +54,7 @@ describe('a run', () => {
     expect(play({ type: 'more', count: 50 }, { type: 'hunt' }, add(state.asked!)).reached).toContain('nothing-new');
   });
 
-  test('a hunt in a filter with room finds nothing and says so', () => {
+  test('reports that a search of a sparse filter found no false positive', () => {
     const roomy = step(start(DEFAULTS), shape({ bitCount: 1024, hashCount: 12 }));
     expect(() => step(roomy, { type: 'hunt' })).toThrow('None of 10,000 other words');
   });

@@ -1,6 +1,5 @@
 /**
- * A page of the built site in Debian's Chromium, watched: whatever it says on the console, and whatever it asks of
- * another host, fails the test that opened it.
+ * Opens a page of the built site in Debian's Chromium. Any console output or request to another host fails the test.
  */
 import { joinBrowser } from '@dsys/machine-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
@@ -25,7 +24,9 @@ export interface Watched {
   readonly page: Page;
   /** Paths asked for, below the site's address. */
   readonly requests: readonly string[];
-  /** Closes it. Fails when the page said something on the console, threw, asked another host, or sent more than the name of a file. */
+  /**
+   * Closes the page. Fails if it logged to the console, threw, contacted another host, or sent more than a file name.
+   */
   close(): Promise<void>;
 }
 
@@ -43,7 +44,7 @@ export async function openPage({ browser, url }: Site, options: BrowserContextOp
   page.on('pageerror', (error) => said.push(`thrown: ${error.message}`));
   page.on('requestfailed', (request) => {
     const why = request.failure()?.errorText;
-    // 'csp' is how a script fails in a page without JavaScript; aborted is what was under way when one left the page.
+    // 'csp' is how a script fails with JavaScript disabled. Aborted requests were in flight during navigation.
     if (why !== 'csp' && why !== 'net::ERR_ABORTED') said.push(`failed: ${request.url()} ${why}`);
   });
   page.on('response', (response) => {

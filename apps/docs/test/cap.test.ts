@@ -31,7 +31,7 @@ const lost = (trial: StoreTrial): string =>
 
 const goal = (id: string) => goals.find((each) => each.id === id)!;
 
-test('the first press ends with an old value beside no answer, the second with a line that is mended', () => {
+test('the first press ends with a stale read and an unavailable store, the second with a healed partition', () => {
   const first = pressPlay(start({ r: 1, w: 1 }));
   expect(first.said).toEqual([
     'A client beside n1 writes 1. Both stores confirm it.',
@@ -109,7 +109,7 @@ test('a number is called old when one copy could not have given it, and the foot
   expect(said.at(-1)).toBe('The line to n3 is mended, and the one to n1 is cut: one node is alone at a time.');
 });
 
-test('a link gives the same run again, and one that holds anything else is refused', () => {
+test('a link reproduces the run, and an invalid link is rejected', () => {
   const { actions } = goal('quorums').solution!();
   const history = { steps: actions.map((action, i) => ({ action, parent: i - 1 })), at: actions.length - 1 };
   const run = decodeRun(encodeRun({ demo: 'cap', version: 1, options: { r: 1, w: 1 }, history }), capDemo);

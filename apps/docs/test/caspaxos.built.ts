@@ -20,7 +20,7 @@ describeWith([CHROMIUM], 'CASPaxos in a browser', () => {
     await close();
   });
 
-  more('two nodes are asked at once, by mouse and by keyboard, and both additions count', async () => {
+  more('concurrent increments on two nodes both count, by mouse and by keyboard', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await page.getByRole('button', { name: 'Add 1 n1' }).click();

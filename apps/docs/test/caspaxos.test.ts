@@ -55,7 +55,7 @@ test('one node alone answers no sum, and only a node with a request can time out
   expect(played(alone.stage).said).toEqual([]);
 });
 
-test('nodes that forget their votes lose an addition, and that is said', () => {
+test('nodes that lose their votes lose an increment, and the page reports it', () => {
   const wishes = [
     add('n1'),
     'quiet',
@@ -72,5 +72,5 @@ test('nodes that forget their votes lose an addition, and that is said', () => {
   );
 });
 
-test('a person who chooses at random breaks nothing, and Play goes on from there', () => holdAtRandom(scene, 3));
+test('random actions violate no invariant, and Play continues afterwards', () => holdAtRandom(scene, 3));
 more('so it is with many seeds', () => holdAtRandom(scene, 60));

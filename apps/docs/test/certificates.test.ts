@@ -51,7 +51,7 @@ describeWith([OPENSSL], 'the commands of the page on certificates', () => {
     return outcome;
   }
 
-  test('are there, and print what the page says to look at', () => {
+  test('exist, and print the output that the page describes', () => {
     expect(commands).toHaveLength(8);
     expect(said).toContain('n3.crt: OK');
     expect(said).toContain('DNS:n1');
@@ -69,7 +69,7 @@ describeWith([OPENSSL], 'the commands of the page on certificates', () => {
     expect(await meet(gone, await node('n2', credentials('n2')))).toMatch(/^certificate /);
   });
 
-  test('make a list that keeps a stolen certificate out, and nobody else', async () => {
+  test('create a revocation list that rejects only the stolen certificate', async () => {
     const listed = (id: string): Credentials => credentials(id, { crl: read('ca.crl') });
     expect(await meet(await node('n1', listed('n1')), await node('n2', listed('n2')))).toBe('up');
     expect(await meet(await node('n1', listed('n1')), await node('n3', listed('n3')))).toMatch(

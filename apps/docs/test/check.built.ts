@@ -51,7 +51,7 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
     await close();
   });
 
-  more('a pasted history is drawn, and what is none says where', async () => {
+  more('a pasted history is drawn, and invalid input reports the error position', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     const lines = ['invoke', 'ok'].map((type) => JSON.stringify({ process: 'p', type, f: 'dequeue', value: 7 }));

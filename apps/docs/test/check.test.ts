@@ -33,7 +33,7 @@ function change(example: string, id: number, fields: object): Action {
 const verdictsOf = (example: string): (boolean | null)[] => lines(play(load(example)).state).map(({ holds }) => holds);
 
 describe('check a history', () => {
-  test('the examples are what they say', () => {
+  test('the examples match their descriptions', () => {
     expect(Object.fromEntries(EXAMPLES.map(({ id }) => [id, verdictsOf(id)]))).toEqual({
       overlap: [true, true, true, true],
       stale: [false, false, true, false],
@@ -46,7 +46,7 @@ describe('check a history', () => {
     });
   });
 
-  test('whatever one copy could have said keeps its sessions’ guarantees, also where smaller numbers are written later', () => {
+  test('any single-copy history satisfies the session guarantees, even if smaller numbers are written later', () => {
     const smaller = (read: number): Action => ({
       type: 'bring',
       kind: 'register',
@@ -87,13 +87,13 @@ describe('check a history', () => {
     expect(judge(state).linear.verdict).toBe('ok');
   });
 
-  test('what failed is drawn, and plays no part', () => {
+  test('a failed operation is drawn but ignored by the checker', () => {
     const { state } = play(change('overlap', 1, { answer: 'fail' }));
     expect(judge(state).linear.verdict).toBe('illegal');
     expect(timeLineOf(state, 12).bars[1]).toMatchObject({ tone: 'aside', note: 'failed: did not happen' });
   });
 
-  test('another object begins with an example of its own, unless it knows all that is drawn', () => {
+  test('switching models loads an example, unless the new model supports all drawn operations', () => {
     expect(play({ type: 'kind', kind: 'cas-register' }).state.drawn).toHaveLength(5);
     expect(play({ type: 'kind', kind: 'lock' }).state.example).toBe('holders');
   });
@@ -109,13 +109,13 @@ describe('check a history', () => {
     [{ type: 'add', operation: [0, 'write', null, {}, null, 'ok', 1, 2] }, /A value is/],
     [{ type: 'bring', kind: 'stack', operations: [] }, /An object is one of/],
     [{ type: 'load', example: 'nothing' }, /An example is one of/],
-  ])('a stranger’s link can’t hold %j', (action, message) => {
+  ])('rejects a link that contains %j', (action, message) => {
     expect(() => checkDemo.readAction(action)).toThrow(message);
   });
 });
 
 describe('histories in and out', () => {
-  test('what is saved as ndjson is read again as the same verdict', () => {
+  test('a history saved as ndjson has the same verdict after import', () => {
     for (const { id, kind } of EXAMPLES) {
       const { state } = play(load(id));
       const text = ndjsonOf(state.drawn);
@@ -141,7 +141,7 @@ describe('histories in and out', () => {
     );
   });
 
-  test('who goes on without an answer is drawn in another lane', () => {
+  test('a client that continues without a response is drawn in another lane', () => {
     const text = ['invoke', 'info', 'invoke', 'ok']
       .map((type, i) => JSON.stringify({ process: 1, type, f: 'write', value: i }))
       .join('\n');

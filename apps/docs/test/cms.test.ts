@@ -19,7 +19,7 @@ const conservative: Action = { type: 'update', update: 'conservative' };
 const play = player(demo);
 
 describe('the table', () => {
-  test('shows the package’s own counters: each row adds up to all that was counted', () => {
+  test('shows the package’s counters, and each row sums to the total count', () => {
     const { state } = play(all, shape(128, 5));
     const cells = report.cells(state);
     for (let row = 0; row < 5; row++)
@@ -67,7 +67,7 @@ describe('errors', () => {
 });
 
 describe('a run', () => {
-  test('says what a key was counted, and how often it came', () => {
+  test('reports a key’s estimated and exact counts', () => {
     const { state, sentence } = play(all, ask('/cart'));
     const { estimate } = report.sketch(state).count('/cart');
     expect(sentence).toContain(`the least of its 4 cells is ${estimate}`);

@@ -52,7 +52,7 @@ describe('samples', () => {
 });
 
 describe('parts', () => {
-  test('of Redis say the registers that the package reads, in both forms', () => {
+  test('of Redis match the registers that the package reads, in both encodings', () => {
     for (const id of ['redis-sparse', 'redis-dense']) {
       const registers: number[] = [];
       for (const { kind, name, value } of explain(sample(id)).parts) {
@@ -67,7 +67,7 @@ describe('parts', () => {
     }
   });
 
-  test('of PostgreSQL’s FULL say the registers that the package reads', () => {
+  test('of PostgreSQL’s FULL match the registers that the package reads', () => {
     const values = explain(sample('postgres-full')).parts.flatMap(({ kind, value }) =>
       kind === 'data' ? value.split(' ').map(Number) : [],
     );
@@ -92,14 +92,14 @@ describe('a run', () => {
     );
   });
 
-  test('makes a filter of Parquet one of ours, half as large, and one of Parquet again', () => {
+  test('converts a Parquet filter to the native format, halves it, and converts it back', () => {
     const { state } = play(open('parquet-duckdb'), turn('bloom'), turn('half'), turn('parquet'));
     const folded = readParquetBloomFilter(sample('parquet-duckdb')).fold(2);
     expect(readParquetBloomFilter(bytesOf(state.data)).words).toEqual(folded.words);
     expect(explainedOf(play(open('parquet-duckdb'), turn('bloom')).state).engine).toBe('@dsys/bloom');
   });
 
-  test('says what can’t be, in the package’s own words', () => {
+  test('reports unsupported operations with the package’s error message', () => {
     const { refusals } = explainedOf(start(DEFAULTS));
     expect(() => HyperLogLog.create().merge(RedisHyperLogLog.create() as never)).toThrow(refusals[0]!.why);
     expect(() => step(start(DEFAULTS), turn('gold'))).toThrow('can’t be turned into “gold”');
@@ -133,8 +133,8 @@ describe('a run', () => {
   });
 });
 
-describe('what is no sketch', () => {
-  test('is told what it begins with and what is understood', () => {
+describe('input that is not a sketch', () => {
+  test('is rejected with its leading bytes and the supported formats', () => {
     expect(() => explain(new TextEncoder().encode('hello'))).toThrow('It begins with 68 65 6c 6c.');
     expect(() => explain(new Uint8Array())).toThrow('There is nothing in it.');
   });

@@ -12,7 +12,7 @@ describeWith([CHROMIUM], 'explore, in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  test('a double click asks once, and crashes nobody', async () => {
+  test('a double click sends one request and crashes no node', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await page.getByRole('button', { name: 'Commit t1 coordinator' }).dblclick();
@@ -31,7 +31,7 @@ describeWith([CHROMIUM], 'explore, in a browser', () => {
     await close();
   });
 
-  more('the shortest way to the fault is found beside the page, and taken', async () => {
+  more('the shortest trace to the violation is found in a worker and replayed', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);

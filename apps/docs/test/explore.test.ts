@@ -16,7 +16,10 @@ describe('explore', () => {
   more('finds the shortest way to the fault, which the player can go', () => {
     const { violation, levels, isDone } = new Search({ variant: 'forgetful', actions: [] }).run(50_000);
     expect(isDone).toBe(true);
-    expect(violation).toMatchObject({ invariant: 'a transaction ends alike everywhere', path: { length: 15 } });
+    expect(violation).toMatchObject({
+      invariant: 'a transaction has the same outcome on all nodes',
+      path: { length: 15 },
+    });
     expect(levels.slice(0, 5)).toEqual([1, 4, 7, 20, 54]);
     const run = new Replay(demo, { variant: 'forgetful' });
     const history = violation!.path.reduce(record<string>, emptyHistory<string>());
@@ -27,7 +30,7 @@ describe('explore', () => {
     expect(replay(system, { options: { fused: false, clocks: {} }, actions }).violation).not.toBeNull();
   });
 
-  test('goes on from where one is, and to nothing that can’t happen', () => {
+  test('continues from the current state and finds no unreachable state', () => {
     const first = choices(twoPhaseScene, demo.start(demo.defaults)).map(({ id }) => id);
     expect(first).toContain('ask coordinator 1 "t1"');
     const { levels } = new Search({ variant: 'right', actions: [first.find((id) => id.startsWith('ask'))!] }).run(1);

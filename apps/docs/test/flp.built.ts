@@ -12,7 +12,7 @@ describeWith([CHROMIUM], 'FLP, in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  test('a click delivers a message, and Play has the next one on its way at once', async () => {
+  test('a click delivers a message, and Play immediately starts the next delivery', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await page.click('.flp-link:has-text("prepare 1")');

@@ -11,7 +11,7 @@ const play = player(flpDemo);
 const [dance, withPause] = flpDemo.goals.map(({ solution }) => solution!().actions);
 const under = (what: Escape): Action => ({ type: 'under', under: what });
 
-/** Goes on as Play does, until they decide: the state, and the last sentence. */
+/** Continues as Play does until a decision. Returns the state and the last sentence. */
 function playOn(...before: Action[]) {
   let { state, sentence } = play(...before);
   for (let next = rules.next(state); next !== null; next = rules.next(state)) {
@@ -22,7 +22,7 @@ function playOn(...before: Action[]) {
   return { state, sentence };
 }
 
-test('the loop of two proposers with the core of Paxos is eight deliveries long, and can go on for ever', () => {
+test('the livelock of two Paxos proposers is eight deliveries long and can repeat forever', () => {
   const { state, sentence, reached } = play(...dance!);
   expect(state.loop).toBe(8);
   expect(sentence).toContain('All is as it was 8 deliveries ago');

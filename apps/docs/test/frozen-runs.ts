@@ -22,7 +22,7 @@ export function shownBy<V extends Vocabulary>(scene: Scene<V>, link: string): Fr
   return { link: encodeRun(run), nodes, sentence: replay.sayAt(run.history) };
 }
 
-/** Links that were sent once must mean the same for good: that holds a protocol’s bytes, its steps and these words. */
+/** Shared links must keep their meaning. This pins a protocol’s bytes, its steps and the narration. */
 export function holdRuns<V extends Vocabulary>(scene: Scene<V>, folder: URL): void {
   test.each(readdirSync(folder))('the run %s plays as it did when it was written down', (name) => {
     const fixture = JSON.parse(readFileSync(new URL(name, folder), 'utf8')) as FrozenRun;

@@ -12,7 +12,7 @@ describeWith([CHROMIUM], 'the generals, in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  more('Play sends the commander’s orders at once, and goes on to the decision', async () => {
+  more('Play sends the commander’s orders immediately and continues to the decision', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await page.click('.kit-play');

@@ -20,7 +20,7 @@ test('four generals withstand one traitor, and three do not', () => {
   expect(reached).toEqual(['disobey']);
 });
 
-test('without traitors nobody is said to have done no harm', () => {
+test('without traitors, the verdict does not mention harmless traitors', () => {
   expect(play(turn(2), ...decide).sentence).toBe('All 3 loyal lieutenants attack, as ordered.');
 });
 
@@ -32,7 +32,7 @@ test('each goal is reached by its solution, and not by the last step before', ()
   }
 });
 
-test('a change begins the war anew, and after the decision there is no round', () => {
+test('a change restarts the run, and no round follows the decision', () => {
   expect(play(...decide, turn(3)).state.round).toBe(0);
   expect(() => play(...decide, round)).toThrow(/All have decided/);
   expect(() => play(turn(0), turn(1), turn(3))).toThrow('One general must stay loyal.');

@@ -28,7 +28,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     return watched;
   }
 
-  test('by mouse: taking a node away says what the package says', async () => {
+  test('by mouse: removing a node shows the package’s result', async () => {
     const { page, close } = await open();
     await page.click('[aria-label="Remove cache-3"]');
     const before = Ring.of(DEFAULTS.nodes, { pointsPerNode: DEFAULTS.pointsPerNode });
@@ -123,7 +123,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('a damaged link says so and leaves the demo usable', async () => {
+  more('a corrupt link shows an error and leaves the demo usable', async () => {
     const { page, close } = await open({}, '#run=abc%00');
     expect(await textOf(page, '.kit-complaint')).toContain('This link is damaged');
     await page.click('[aria-label="Remove cache-1"]');
@@ -160,7 +160,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('what a strategy can’t do is switched off, with the reason', async () => {
+  more('actions that a strategy does not support are disabled, with the reason', async () => {
     const { page, close } = await open();
     await page.check('input[value=jump]');
     expect(await page.locator('[aria-label="Remove cache-2"]').isDisabled()).toBe(true);

@@ -17,8 +17,8 @@ const add = (id: string, weight = 1): Action => ({ type: 'add', id, weight });
 const points = (pointsPerNode: number): Action => ({ type: 'points', pointsPerNode });
 const strategy = (name: StrategyName): Action => ({ type: 'strategy', strategy: name });
 
-describe('what is measured', () => {
-  test('is what the package says: every moved key has another owner in the ring after', () => {
+describe('measurements', () => {
+  test('match the package: every moved key has a different owner in the new ring', () => {
     const { history, replay, state } = play([remove('cache-3')]);
     const before = Ring.of(DEFAULTS.nodes, { pointsPerNode: 32 });
     const after = before.without('cache-3');
@@ -47,12 +47,12 @@ describe('what is measured', () => {
     ['jump', false],
     ['jumpBack', false],
     ['modulo', true],
-  ])('%s moves keys between nodes that nobody touched: %s', (name, needless) => {
+  ])('%s moves keys between unchanged nodes: %s', (name, needless) => {
     const { history, replay, state } = play([add('cache-6')], { strategy: name });
     expect(measure.movement(replay.stateAt(history, -1), state, 'keys').needless > 0).toBe(needless);
   });
 
-  test('what had to move follows from the weights alone', () => {
+  test('the minimum movement depends only on the weights', () => {
     const from = start(DEFAULTS);
     expect(due(from, play([remove('cache-1')]).state)).toBeCloseTo(1 / 5);
     expect(due(from, play([add('cache-6')]).state)).toBeCloseTo(1 / 6);
@@ -69,7 +69,7 @@ describe('what is measured', () => {
   });
 });
 
-describe('what is said', () => {
+describe('narration', () => {
   test('a node that leaves: its keys, its share, and who bore it', () => {
     expect(play([remove('cache-3')]).sentence).toMatch(
       /^cache-3 left: 518 keys of 2,385 moved \(21\.7 %\); its share was 1\/5, 20\.0 %\. Its load spread over 4 nodes; cache-\d took the most, \d+\.\d % of it\.$/,
@@ -86,7 +86,7 @@ describe('what is said', () => {
     );
   });
 
-  test('a node that joins takes keys and disturbs nobody', () => {
+  test('a joining node receives keys, and no keys move between other nodes', () => {
     expect(play([add('cache-6', 2)]).sentence).toMatch(
       /^cache-6 joined with weight 2: .* Nothing moved between the others\.$/,
     );
@@ -105,7 +105,7 @@ describe('what is said', () => {
   });
 });
 
-describe('what can’t be done is refused with its reason', () => {
+describe('an invalid action is rejected with a reason', () => {
   test.each<[string, Action[], Action, string | undefined]>([
     ['two nodes of one name', [], add('cache-1'), 'There is a node called cache-1 already.'],
     ['a node that is not there', [], remove('nobody'), 'There is no node called nobody.'],
@@ -226,7 +226,7 @@ describe('the same change, three ways', () => {
 });
 
 describe('the code to copy', () => {
-  /** Runs a program of the demo; what it printed, line by line. */
+  /** Runs a demo program and returns its output lines. */
   function run(code: string): unknown[][] {
     const printed: unknown[][] = [];
     const body = code.replace(/^import (\{[^}]+\}) from '([^']+)';$/gm, "const $1 = modules['$2'];");

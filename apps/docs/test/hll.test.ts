@@ -19,7 +19,7 @@ const row = (state: State, name: string): ReturnType<typeof rowsOf>[number] =>
   rowsOf(state).find((one) => one.name === name)!;
 
 describe('the sketches', () => {
-  test('of both days share the visitors of both, and their union has everybody', () => {
+  test('of both days share the common visitors, and their union contains all visitors', () => {
     const { state } = play(precision(12), add('a', 1_000), add('b', 1_000), add('both', 1_000), {
       type: 'word',
       word: 'ada',
@@ -32,7 +32,7 @@ describe('the sketches', () => {
     }
   });
 
-  test('a union is never said to have fewer visitors than one of its days', () => {
+  test('a union’s estimate is never lower than either day’s', () => {
     let smaller = 0;
     for (let seed = 1; seed <= 12; seed++) {
       const { state } = play({ type: 'seed', seed }, add('a', 1_000), add('b', 10));
@@ -50,7 +50,7 @@ describe('the sketches', () => {
     expect(sentence).toContain('It says 22 (to the last one); 22 is right');
   });
 
-  test('a word lands where its hash says: the first bits are the register, then zeros up to a 1', () => {
+  test('a word’s hash determines its register (the first bits) and its rank (zeros up to a 1)', () => {
     for (const word of ['ada', 'grace', 'barbara']) {
       const { bits, index, rank } = landingOf(word, 6);
       expect(Number.parseInt(bits.slice(0, 6), 2)).toBe(index);
@@ -60,7 +60,7 @@ describe('the sketches', () => {
 });
 
 describe('a run', () => {
-  test('says how many registers rose, and that nothing does when everybody comes again', () => {
+  test('reports how many registers rose, and that none rises for repeat visitors', () => {
     const first = play(add('a', 1_000));
     const rose = sketchOf(first.state, 'a')
       .registers()
@@ -110,7 +110,7 @@ describe('the trials', () => {
     throw new Error('too few trials');
   };
 
-  test.each(['improved', 'best'] as const)('of the %s estimator err as much as theory says', (estimator) => {
+  test.each(['improved', 'best'] as const)('of the %s estimator have the predicted error', (estimator) => {
     const { rmse, band } = after(400, 8, estimator, 1);
     // The root mean square of 400 errors is itself known to 1 / √800, or 3.5 %: four of these.
     expect(Math.abs(rmse / predictedError(8, estimator) - 1)).toBeLessThan(0.14);

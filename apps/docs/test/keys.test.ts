@@ -22,13 +22,13 @@ describe('the keys of a list', () => {
     expect(keysOf('__proto__\nconstructor\n__proto__').keys).toEqual(['__proto__', 'constructor']);
   });
 
-  test('end at a bound, and it is said', () => {
+  test('are truncated at the limit, with a notice', () => {
     const { lines, note } = keysOf('k\n'.repeat(MAX_LINES + 5));
     expect(lines).toBe(MAX_LINES);
     expect(note).toBe('Only the first 100,000 lines are used.');
   });
 
-  test('leave out what is too long, and it is said', () => {
+  test('omit overlong keys, with a notice', () => {
     const { keys, note } = keysOf(`short\n${'x'.repeat(1001)}`);
     expect(keys).toEqual(['short']);
     expect(note).toBe('1 lines were left out: too long, or no log line.');
@@ -52,7 +52,7 @@ describe('the keys of an access log', () => {
   });
 });
 
-test('the bundled log is the same for good', () => {
+test('the bundled log is stable', () => {
   expect(createHash('sha256').update(accessLog()).digest('hex')).toBe(
     '4a4af35b9c1793750a21cbb2efc489ceafbd007fd637e092389dfc251b9ca045',
   );

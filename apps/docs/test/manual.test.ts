@@ -13,7 +13,7 @@ test('links to files lead into the repository, others stay', () => {
   );
 });
 
-test('what Vue would take for an element or an expression is text', () => {
+test('escapes text that Vue would parse as an element or an expression', () => {
   expect(page('a Map<K, V> of {{ x }}, 1 < 2, <https://a.example>, x<br>y</T>')).toBe(
     'a Map&lt;K, V> of &#123;&#123; x }}, 1 < 2, <https://a.example>, x<br>y&lt;/T>',
   );

@@ -66,11 +66,11 @@ test('the run as a test moves the clocks too, and so ends where the page does', 
   expect(slotsOf({ world })).toEqual(slotsOf(stage));
 });
 
-test('Play has nothing to go on with while only one node is up', () => {
+test('Play has no next event while only one node is up', () => {
   expect(played(wished(scene, ['crash n1 0', 'crash n2 0']).stage).said).toEqual([]);
 });
 
-test('nodes that forget their votes break the invariant, and that is said', () => {
+test('nodes that lose their votes violate the invariant, and the page reports it', () => {
   const first = ['crash n3 0', 'timeout n1', 'quiet', 'ask n1 1 "A"', 'quiet', 'crash n1 0', 'crash n2 0'];
   const second = ['cut n1>n3', 'restart n2', 'restart n3', 'timeout n3', 'quiet', 'ask n3 1 "B"', 'on'];
   expect(wished(changed(scene, forgets), [...first, ...second]).said.at(-1)).toBe(
@@ -78,5 +78,5 @@ test('nodes that forget their votes break the invariant, and that is said', () =
   );
 });
 
-test('a person who chooses at random breaks nothing, and Play goes on from there', () => holdAtRandom(scene, 3));
+test('random actions violate no invariant, and Play continues afterwards', () => holdAtRandom(scene, 3));
 more('so it is with many seeds', () => holdAtRandom(scene, 60));

@@ -7,7 +7,7 @@ import { figuresOf, ORDER, requestMs, type State } from '../demos/pacelc/state.j
 
 const { step, say, goals, start, defaults } = pacelcDemo;
 
-test('Play measures every setting: who waits for more copies reads less that is old', () => {
+test('Play measures every setting, and waiting for more replicas gives fewer stale reads', () => {
   let state: State = start(defaults);
   for (let action = rules.next(state); action !== null; action = rules.next(state)) state = step(state, action);
   const { points } = state;
@@ -30,7 +30,7 @@ test('a read counts as old when it misses the write right before it', () => {
   expect(figuresOf(requests)).toEqual({ readMs: 3, writeMs: 20, old: 0.5 });
 });
 
-test('each way that is shown reaches its goal with its last step, and says so in figures', () => {
+test('each solution reaches its goal on its last step and reports the measurements', () => {
   const said = goals.map(({ id, solution, reachedBy }) => {
     const { options, actions } = solution!();
     let state = start(pacelcDemo.readOptions(options));

@@ -23,7 +23,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     await close();
   });
 
-  test('the first press of Play marks the node that is asked at once; it pulses, unless the reader wants no motion', async () => {
+  test('the first press of Play immediately highlights the target node, which pulses unless motion is reduced', async () => {
     const { page, close } = await openPage(site);
     await visitWithoutTime(page, site.url + PATH);
     await page.getByRole('button', { name: 'Play' }).press('Enter');
@@ -51,7 +51,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     await close();
   });
 
-  more('the costs beside Raft are counted when they are looked at, by keyboard too', async () => {
+  more('the cost comparison with Raft is computed when opened, also by keyboard', async () => {
     const { page, requests, close } = await openPage(site);
     await visit(page, site.url + PATH);
     const before = requests.length;
@@ -83,7 +83,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     },
   );
 
-  more('an acceptor that forgets has two values chosen, and the page says so', async () => {
+  more('an acceptor that loses its state lets two values be chosen, and the page reports it', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}${PATH}#goal-forget`);
     await page.getByRole('button', { name: 'Play' }).focus();

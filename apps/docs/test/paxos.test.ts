@@ -11,7 +11,7 @@ const rules = rulesOf(paxosScene);
 const played = playOf(paxosScene);
 
 describe('Play', () => {
-  test('shows one decision, until all know it, and says why at each step', () => {
+  test('shows one decision until all nodes learn it, and explains each step', () => {
     const { said } = played(demo.start(demo.defaults));
     expect(said).toHaveLength(15);
     expect(said[0]).toBe(
@@ -24,7 +24,7 @@ describe('Play', () => {
     expect(said[13]).toBe('l1 gets “red is chosen” from p1. l1 is now sure of red.');
   });
 
-  test('pressed again, another client wants blue and hears red; then there is nothing to go on with', () => {
+  test('on a second press, another client proposes blue and receives red; then no events remain', () => {
     const second = played(played(demo.start(demo.defaults)).stage);
     expect(second.said.at(-1)).toBe('A client asks p2: Propose blue. The client hears: red.');
     const { stage } = second;
@@ -34,7 +34,7 @@ describe('Play', () => {
 
 holdGoals(paxosScene);
 
-test('two values are chosen only by an acceptor that forgets, and that is said', () => {
+test('two values are chosen only if an acceptor loses its state, and the page reports it', () => {
   const { options, actions } = demo.goals.find(({ id }) => id === 'forget').solution();
   const end = (variant) =>
     actions.reduce(
@@ -45,7 +45,7 @@ test('two values are chosen only by an acceptor that forgets, and that is said',
       { stage: demo.start(variant) },
     );
   expect(end(options).said).toBe('Broken: One value is chosen. p2 is sure of blue, and red was chosen before.');
-  // The right acceptor tells of its vote: what it says is another message than the one of that run.
+  // A correct acceptor reports its vote, so its message differs from the one in that run.
   expect(() => end(demo.defaults)).toThrow('can’t happen now');
 });
 
@@ -59,7 +59,7 @@ test('a person who chooses at random breaks nothing that is right, whatever is l
   expect(decided).toBeGreaterThan(6);
 });
 
-test('what a decision costs is counted by running the protocols: a fast round saves a round trip', () => {
+test('decision costs are measured by running the protocols: a fast round saves a round trip', () => {
   expect(costs().map(({ way, roundTrips, messages }) => [way, roundTrips, messages])).toEqual([
     ['Paxos', 2, 8],
     ['Paxos, fast round', 1, 8],

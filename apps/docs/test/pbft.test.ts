@@ -74,8 +74,8 @@ function seatsAt(state: State, to: string, kind: string): string[] {
 }
 
 /**
- * Delivers whatever a seed picks, and lets time pass now and then. `isSplit`: bolt hears from traitors that it is Ann, and the others that it
- * is Bob. Else both stories come as they may.
+ * Delivers random messages and occasionally advances time. With `isSplit`, the traitors send Ann to bolt and Bob to the
+ * others. Otherwise both versions arrive in any order.
  */
 function wander(scene: Scene, seed: number, isSplit: boolean): State {
   let state = step(start({ scene }), { type: 'ask' });
@@ -142,7 +142,7 @@ test('two signed PRE-PREPAREs name the primary, and the code that is shown convi
   ]);
   expect(convictedBy(codeFor(state))).toEqual(['acme true', 'dune true']);
   expect(convictedBy(codeFor(start({ scene: 'two' })))).toEqual([]);
-  // A signature that is altered convicts nobody.
+  // An altered signature proves no equivocation.
   expect(convictedBy(codeFor(state).replace(/bytes\('..../g, "bytes('0000"))).toEqual([]);
 });
 
@@ -157,7 +157,7 @@ function convictedBy(code: string): string[] {
   return printed;
 }
 
-test('a silent primary: the others lose patience one after the other, and go on in the next view', () => {
+test('a silent primary: the others time out in turn and continue in the next view', () => {
   const { state, said } = pressPlay(start({ scene: 'silent' }));
   expect(ledgersOf(state)).toEqual(['Ann', 'Ann', 'Ann']);
   expect(said).toContain(
@@ -170,7 +170,7 @@ test('a silent primary: the others lose patience one after the other, and go on 
   expect(rowsOf(state, 'corn').map(({ done }) => done)).toEqual(['prepared', 'committed', 'view 1']);
 });
 
-test('each goal is reached by its solution, and not by the last step before; one traitor is told why it is in vain', () => {
+test('each solution reaches its goal on its last step, and a failed attempt with one traitor is explained', () => {
   for (const { solution, reachedBy, id, scene } of goals) {
     if (solution === undefined) continue;
     const { actions } = solution();

@@ -1,4 +1,4 @@
-/** What happens when one presses Play, by a clock that the test moves. */
+/** Tests Play with a fake clock. */
 import type { Vocabulary } from '@dsys/core';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createSSRApp, shallowRef } from 'vue';
@@ -56,7 +56,7 @@ describe('Play', () => {
     expect(player.run.history.value.steps).toHaveLength(said.length);
   });
 
-  test('pressed again it goes on until all is quiet, and then with the timer that runs out first', async () => {
+  test('a second press continues until idle, then fires the earliest timer', async () => {
     const player = await playerOf(raftScene);
     played(player);
     expect(played(player).length).toBeGreaterThan(5);
@@ -65,7 +65,7 @@ describe('Play', () => {
     expect(player.play.coming.value).toBe('timeout n1'); // The leader's heartbeat.
   });
 
-  test('plays what was laid out to its end, whoever is elected on the way', async () => {
+  test('plays a loaded solution to its end, even if a leader is elected midway', async () => {
     const { run, play } = await playerOf(raftScene);
     const { options, actions } = demoOf(raftScene).goals.find(({ id }) => id === 'figure-8')!.solution!();
     run.load(options, actions);
@@ -79,7 +79,7 @@ describe('Play', () => {
       play.toggle();
       vi.advanceTimersByTime(BEAT_MS);
       interfere();
-      await Promise.resolve(); // Vue tells watchers then.
+      await Promise.resolve(); // Vue notifies watchers at this point.
       const { at } = run.history.value;
       vi.advanceTimersByTime(10 * BEAT_MS);
       expect(run.history.value.at).toBe(at);
@@ -107,7 +107,7 @@ test('a second press on the same spot never does something else: buttons keep th
   expect(after.slice(0, before.length).map(({ key }) => key)).toEqual(before.map(({ key }) => key));
 });
 
-test('timers that run beside the first have as much less to wait', () => {
+test('the other timers advance by the time that elapsed until the first timeout', () => {
   const demo = demoOf(raftScene);
   const start = demo.start(demo.defaults);
   const left = (stage: typeof start, id: string): number => stage.timers.get(id)!.leftMs;

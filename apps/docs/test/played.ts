@@ -2,7 +2,7 @@ import { emptyHistory, type History, record } from '../demos/kit/history.js';
 import { Replay } from '../demos/kit/replay.js';
 import type { Demo } from '../demos/kit/run.js';
 
-/** Where a demo stands after some actions, what it says of the last, and the ids of the goals reached on the way. */
+/** A demo's state after some actions, the narration of the last action, and the IDs of the goals reached. */
 export interface Played<State> {
   readonly state: State;
   readonly sentence: string;

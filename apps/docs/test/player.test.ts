@@ -14,7 +14,7 @@ const demo = demoOf(raftScene);
 const after = (...acts: readonly string[]) => acts.reduce(demo.step, demo.start(demo.defaults));
 
 describe('cutting links', () => {
-  test('a partition is one event, and so is mending it', () => {
+  test('creating and healing a partition are one event each', () => {
     const cut = after(severing(linksBetween(['n1'], ['n2', 'n3'], 'both')));
     expect(cut.events).toBe(1);
     expect(cutLinks(cut.world)).toHaveLength(4);
@@ -45,7 +45,7 @@ describe('cutting links', () => {
       ],
       'Nothing gets through any more from n1 to n2 and n2 to n3.',
     ],
-  ])('it is said in the words of the field: %#', (links, sentence) => {
+  ])('narration uses standard terms: %#', (links, sentence) => {
     expect(cutSentence(links)).toBe(sentence);
   });
 

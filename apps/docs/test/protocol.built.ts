@@ -55,23 +55,20 @@ describeWith([CHROMIUM], 'a protocol step by step, in a browser', () => {
     expect(sentences[0]).toBe(sentences[1]);
   });
 
-  more(
-    'on a phone that is turned the diagram is as wide as there is room, and the event that is shown stays in sight',
-    async () => {
-      const { page, close } = await openPage(site, { viewport: { width: 844, height: 390 } });
-      await visit(page, site.url + PATH);
-      await openParts(page);
-      await press(page, 'Ten');
-      const diagram = page.locator('.player-sequence svg');
-      const wide = (await diagram.boundingBox())!.width;
-      await page.setViewportSize({ width: 390, height: 844 });
-      await expect.poll(async () => (await diagram.boundingBox())!.width).toBeLessThan(wide - 100);
-      await press(page, 'Ten');
-      const step = page.locator('.kit-step[aria-current]');
-      await expect.poll(async () => (await step.boundingBox())!.x).toBeLessThan(390);
-      await close();
-    },
-  );
+  more('on a rotated phone, the diagram fills the width and the current event stays visible', async () => {
+    const { page, close } = await openPage(site, { viewport: { width: 844, height: 390 } });
+    await visit(page, site.url + PATH);
+    await openParts(page);
+    await press(page, 'Ten');
+    const diagram = page.locator('.player-sequence svg');
+    const wide = (await diagram.boundingBox())!.width;
+    await page.setViewportSize({ width: 390, height: 844 });
+    await expect.poll(async () => (await diagram.boundingBox())!.width).toBeLessThan(wide - 100);
+    await press(page, 'Ten');
+    const step = page.locator('.kit-step[aria-current]');
+    await expect.poll(async () => (await step.boundingBox())!.x).toBeLessThan(390);
+    await close();
+  });
 
   test('the keyboard alone is enough', async () => {
     const { page, close } = await openPage(site);

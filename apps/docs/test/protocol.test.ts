@@ -12,7 +12,7 @@ import { pingScene } from '../demos/protocol/scene.js';
 
 const demo = demoOf(pingScene);
 
-/** What happens when a person does these things; each names an action, or the frame that is on its way from a to b. */
+/** Plays these steps. Each names an action, or an in-flight frame from a to b. */
 function play(wishes: readonly string[], options: SceneOptions = demo.defaults) {
   let history = emptyHistory<string>();
   const run = new Replay(demo, options);
@@ -25,7 +25,7 @@ function play(wishes: readonly string[], options: SceneOptions = demo.defaults) 
   };
 }
 
-/** `deliver n1>n2 ping 1` is the frame on that link that says so. */
+/** `deliver n1>n2 ping 1` selects the frame on that link with that label. */
 function resolve(stage: Stage<PingWords>, wish: string): string {
   const [, type, link, label] = /^(deliver|drop|repeat) (\S+) (.*)$/.exec(wish) ?? [];
   if (type === undefined) return wish;
@@ -44,7 +44,7 @@ const COUNT = [
 ];
 
 describe('the ping counter in the player', () => {
-  test('nothing is said before it is on disk: the asking waits for the flush', () => {
+  test('nothing is sent before it is durable: requests wait for the flush', () => {
     const { run, history } = play(ELECT.slice(0, 2));
     expect(run.stateAt(history, 0).world.network.inOrder()).toEqual([]);
     expect(
@@ -84,7 +84,7 @@ describe('the ping counter in the player', () => {
     );
     expect(choices(pingScene, broken.stage)).toEqual([]);
     expect(() => demo.step(broken.stage, 'timeout n1')).toThrow('An invariant is broken');
-    // The simulator alone says the same.
+    // The simulator alone gives the same result.
     const { violation } = replay(pingSystem({ ...PING_DEFAULTS, spreadMs: 0 }, forgetful), {
       options: { fused: false, clocks: {} },
       actions: broken.actions.map((id) => [0, id]),
@@ -92,7 +92,7 @@ describe('the ping counter in the player', () => {
     expect(violation?.invariant).toBe('at most one node is elected in a term');
   });
 
-  test('what can’t happen is refused in a sentence', () => {
+  test('an impossible action is rejected with a message', () => {
     expect(() => play(['applied n1'])).toThrow('“applied n1” can’t happen now.');
     expect(() => demo.readAction('explode n1')).toThrow(RangeError);
     expect(() => demo.readAction({})).toThrow(TypeError);
@@ -105,7 +105,7 @@ describe('the ping counter in the player', () => {
     expect(digestOf(demo, decodeRun(link, demo))).toBe(demo.digest(run.stateAt(history)));
   });
 
-  test('the diagram has an arrow for each message, from where it was said to where it came or was lost', () => {
+  test('the diagram has an arrow for each message, from its send to its delivery or loss', () => {
     const { run, history, actions } = play([...ELECT, 'drop n1>n3 ask, term 1', 'crash n3 0']);
     const stages = [run.stateAt(history, -1), ...line(history).map((step) => run.stateAt(history, step))];
     const { rows, arrows, downs } = diagramOf(pingScene, stages, actions);

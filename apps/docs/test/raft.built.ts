@@ -20,7 +20,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
 
   const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
 
-  test('on a phone one press of a key plays an election, an event a second, beside the picture', async () => {
+  test('on a phone, one key press plays an election at one event per second, next to the picture', async () => {
     const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
     await visitWithoutTime(page, site.url + PATH);
     const picture = (await page.locator('.player-picture svg').boundingBox())!;
@@ -42,7 +42,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  more('who wants no motion gets the events of Play, and nothing that moves', async () => {
+  more('with reduced motion, Play shows the events without animation', async () => {
     const { page, close } = await openPage(site, { reducedMotion: 'reduce' });
     await visitWithoutTime(page, site.url + PATH);
     await page.getByRole('button', { name: 'Play' }).click();
@@ -53,7 +53,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  more('five clicks elect a leader; another variant begins anew', async () => {
+  more('five clicks elect a leader, and switching variants restarts the run', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -119,7 +119,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  more('a finger draws, too, once it is told to', async () => {
+  more('touch input draws a cut once drawing mode is on', async () => {
     const { page, close } = await openPage(site, {
       viewport: { width: 360, height: 800 },
       hasTouch: true,
@@ -134,7 +134,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     const client = await page.context().newCDPSession(page);
     const touch = (type: string, points: readonly { x: number; y: number }[]) =>
       client.send('Input.dispatchTouchEvent', { type, touchPoints: points } as never);
-    // From above between n1 and n2, down to the left of n2: what leads to n2 is cut.
+    // Draw from above, between n1 and n2, down to the left of n2. This cuts the links to n2.
     const [top, bottom] = [
       { x: x + width * 0.5, y: y + height * 0.98 },
       { x: x + width * 0.97, y: y + height * 0.3 },
@@ -165,7 +165,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  more('a link that can’t be read is said to be one, and the run goes on', async () => {
+  more('an unreadable link shows an error, and the run continues', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}${PATH}#run=%`);
     expect(await textOf(page, '.kit-complaint')).toContain('This link is damaged');
@@ -221,7 +221,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  more('a disk that has rotted puts its node in doubt, and a leader makes it whole', async () => {
+  more('disk corruption puts a node in recovery, and a leader repairs it', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -236,7 +236,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
-  more('a guide leads to a way that is laid out; what was a good try is said to be one', async () => {
+  more('a guide links to a loaded solution, and a plausible failed attempt is explained', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}guide/raft-members.html`);
     await page.getByRole('link', { name: 'Step through it' }).click();

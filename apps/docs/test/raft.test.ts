@@ -39,7 +39,7 @@ import { raftScene } from '../demos/raft/scene.js';
 
 const demo = demoOf(raftScene);
 
-/** What happens when a person does these things; see `scenario.ts` for how they are named. */
+/** Plays these steps. `scenario.ts` describes their names. */
 function play(wishes: readonly string[], options: SceneOptions = demo.defaults) {
   const run = new Replay(demo, options);
   const history = actsOf(raftScene, demo.start(options), wishes, demo.step).reduce(record, emptyHistory<string>());
@@ -57,7 +57,7 @@ function play(wishes: readonly string[], options: SceneOptions = demo.defaults) 
 const played = ({ variant, wishes }: Scenario) => play(wishes, { variant });
 
 describe('Raft in the player', () => {
-  test('five events elect a leader, and each is told in a sentence', () => {
+  test('five events elect a leader, and each is narrated', () => {
     const { run, history, goals } = played(election);
     expect(goals).toEqual(['elect']);
     expect(line(history).map((step) => run.sayAt(history, step))).toMatchInlineSnapshot(`
@@ -80,7 +80,7 @@ describe('Raft in the player', () => {
     }
   });
 
-  test('with pre-vote nobody’s term rises for the asking', () => {
+  test('pre-vote requests do not increase any node’s term', () => {
     const { stage } = play(['timeout n1', 'deliver n1>n2 PreVote, term 2'], { variant: 'pre-vote' });
     expect([...statesOf(stage).values()].map(({ term }) => term)).toEqual([1, 1, 1]);
   });
@@ -104,7 +104,7 @@ describe('Raft in the player', () => {
     expect(play([...idle, ...split.wishes]).goals).toEqual([]);
   });
 
-  test('everybody may be down, and goals are reached after it', () => {
+  test('goals are still reachable after all nodes were down', () => {
     const all = ['n1', 'n2', 'n3'];
     const wishes = [...all.map((id) => `crash ${id} 0`), ...all.map((id) => `restart ${id}`)];
     expect(play([...wishes, 'timeout n1', 'quiet']).goals).toEqual(['elect']);
@@ -145,7 +145,7 @@ describe('Raft in the player', () => {
     expect(broken.stage.world.violation()).toMatchObject({ invariant: 'Election Safety' });
     expect(broken.goals).toContain('break');
     expect(() => play([...askedTwice, 'deliver n2>n3 vote, term 2'])).toThrow('no vote, term 2');
-    // What the page offers as a test says the same, with the simulator alone.
+    // The test that the page generates gives the same result with the simulator alone.
     const { system, opening } = broken.stage.variant;
     const { violation } = replay(system, {
       options: { fused: false, clocks: {} },
@@ -154,7 +154,7 @@ describe('Raft in the player', () => {
     expect(violation?.invariant).toBe('Election Safety');
   });
 
-  test('what the page offers as a test repeats a partition, too', () => {
+  test('the generated test also reproduces a partition', () => {
     const { run, history, stage } = played(healed);
     const actions = line(history).flatMap((step) => {
       const { action, parent } = history.steps[step]!;
@@ -221,7 +221,10 @@ describe('Raft in the player', () => {
     expect(seen.repaired).toBeGreaterThan(0);
   });
 
-  /** Mostly what happens by itself; now and then a crash, which damages the disk if all others are whole; else a request. */
+  /**
+   * Mostly automatic events; occasionally a crash, which corrupts the disk if all others are intact; otherwise a
+   * request.
+   */
   function wishes(stage: ReturnType<typeof demo.start>, i: number): readonly string[] {
     const can = choices(raftScene, stage).map(({ id }) => id);
     const ofType = (type: string): string[] => can.filter((id) => id.startsWith(`${type} `));
@@ -249,8 +252,8 @@ describe('Raft in the player', () => {
   });
 });
 
-describe('who takes part', () => {
-  test('nodes that wait are out of sight until somebody is asked to take them in', () => {
+describe('membership', () => {
+  test('spare nodes are hidden until a membership change adds them', () => {
     const { run, history } = played(moved);
     const shown = (step: number) => shownNodes(raftScene, run.stateAt(history, step)).map(({ id }) => id);
     const asked = history.steps.findIndex(({ action }) => action.includes('voters'));
@@ -312,7 +315,7 @@ describe('who takes part', () => {
 });
 
 describe('a damaged disk', () => {
-  test('its node says that it is in doubt, votes for nobody, and is made whole by a leader', () => {
+  test('its node reports the corruption, does not vote, and is repaired by a leader', () => {
     const { run, history, goals, stage } = played(repaired);
     expect(goals).toContain('repair');
     const said = history.steps.map((_, step) => run.sayAt(history, step)).join('\n');
@@ -339,7 +342,7 @@ describe('a damaged disk', () => {
     }
   });
 
-  test('of a flush under way a crash may leave a part, which is said', () => {
+  test('a crash during a flush may leave a partial write, which is narrated', () => {
     const { stage } = played({
       variant: 'three',
       wishes: repaired.wishes.slice(0, repaired.wishes.indexOf('flushed n2')),
@@ -354,7 +357,7 @@ describe('a damaged disk', () => {
     ]);
   });
 
-  test('what was never known to be durable can’t be damaged: that is a torn tail', () => {
+  test('a record never known to be durable counts as a torn tail, not as corruption', () => {
     const rots = choices(raftScene, play(['crash n1 0']).stage).filter(({ type }) => type === 'rot');
     expect(rots).toEqual([]);
   });
@@ -393,7 +396,7 @@ describe('two releases side by side', () => {
   });
 });
 
-test('whoever tries to lose a committed entry with the real core is told why that was in vain', () => {
+test('a failed attempt to lose a committed entry with the real core is explained', () => {
   const { tries, goals } = played(keptForGood);
   expect(goals).not.toContain('lose');
   expect(tries).toEqual([['lose', expect.stringContaining('n3 was elected after an entry had been committed')]]);

@@ -11,7 +11,7 @@ export const source: KeySource = new KeySource(accessLog(), 'log', false);
 export const measure: Measure = source.measure('path');
 export const demo: HashRingDemo = hashRingDemo(source);
 
-/** What came of doing these things in this order. */
+/** The result of applying these actions in order. */
 export interface Played {
   readonly history: History<Action>;
   readonly replay: Replay<Options, Action, State>;

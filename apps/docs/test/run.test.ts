@@ -51,7 +51,7 @@ describe('a link', () => {
   });
 });
 
-describe('a stranger’s link is refused with a sentence', () => {
+describe('an invalid link is rejected with a message', () => {
   const good = { d: 'plain', v: 3, o: { seed: 1 }, s: [['a'], ['b'], ['c', 0]] };
 
   test.each([

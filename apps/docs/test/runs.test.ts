@@ -5,7 +5,7 @@ import { decodeRun, encodeRun } from '../demos/kit/run.js';
 import { demo } from './ring-demo.js';
 
 interface Fixture {
-  /** What follows `#run=` in the link. */
+  /** The part of the link after `#run=`. */
   readonly link: string;
   readonly digest: string;
   readonly sentence: string;
@@ -13,7 +13,7 @@ interface Fixture {
 
 const folder = new URL('runs/', import.meta.url);
 
-/** Links that were sent once must mean the same for good; the browser test opens the same ones. */
+/** Shared links must keep their meaning. The browser test opens the same links. */
 test.each(readdirSync(folder))('the run %s plays as it did when it was written down', (name) => {
   const fixture = JSON.parse(readFileSync(new URL(name, folder), 'utf8')) as Fixture;
   const run = decodeRun(fixture.link, demo);

@@ -69,7 +69,7 @@ export function holdGoals(scene) {
   });
 }
 
-/** For a scene whose Play goes on until it has decided something. */
+/** For a scene in which Play continues until a decision. */
 export function holdAtRandom(scene, seeds) {
   for (let seed = 1; seed <= seeds; seed++) {
     const { stage, said } = atRandom(scene, { seed, events: 100 });

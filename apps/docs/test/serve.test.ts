@@ -21,7 +21,7 @@ test('a folder is served under its path and nowhere else', async () => {
   await expect(fetch(url)).rejects.toThrow();
 });
 
-test('a taken port is refused when it was asked for, and passed over when it was not', async () => {
+test('a port in use is an error if it was requested, and is skipped otherwise', async () => {
   const first = await serve({ folder, port: 0 });
   const port = Number(new URL(first.url).port);
   await expect(serve({ folder, port })).rejects.toMatchObject({ code: 'EADDRINUSE' });
@@ -31,7 +31,7 @@ test('a taken port is refused when it was asked for, and passed over when it was
   await second.close();
 });
 
-test('while the reference is being made its pages say so and look again, and they are there once it is', async () => {
+test('reference pages show a reloading placeholder until the reference is built', async () => {
   const [first, whole] = [mkdtempSync(join(folder, 'first-')), mkdtempSync(join(folder, 'whole-'))];
   writeFileSync(join(first, 'index.html'), 'first');
   writeFileSync(join(first, 'old.js'), 'a script of the first pages');

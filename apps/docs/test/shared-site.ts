@@ -16,7 +16,7 @@ declare module 'vitest' {
 }
 
 export default async function setup({ provide }: TestProject): Promise<(() => Promise<void>) | undefined> {
-  // `*.test.ts` needs none; where there is no Chromium, the others say so themselves.
+  // `*.test.ts` files do not need it. If Chromium is missing, the other tests report that themselves.
   if (process.env['npm_lifecycle_event'] === 'test' || CHROMIUM.path === null) return undefined;
   const served = await serve({ folder: SITE, base: BASE, port: 0 });
   const browser = await shareBrowser();

@@ -57,7 +57,10 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
   /** Each kind of page; `more` looks at all. */
   const KINDS = ['index.html', 'guide/hash-ring.html', 'demos/raft/index.html', 'reference/hashring/classes/Ring.html'];
   const RICH = ['index.html', 'demos/hashring/index.html', 'reference/hashring/classes/Ring.html'];
-  /** Colours change only together with the width: a page at rest may draw no frame until it is resized, and hears of new colours in a frame. */
+  /**
+   * Change colours together with the width: an idle page may not render until it is resized, and applies new colours
+   * only when it renders.
+   */
   const LOOKS = [
     { colorScheme: 'light', width: 360 },
     { colorScheme: 'dark', width: 1400 },
@@ -88,7 +91,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     return found;
   }
 
-  const TITLE = 'fit 360 and 1,400 px, light and dark, say nothing on the console, and axe finds nothing';
+  const TITLE = 'fit 360 and 1,400 px in light and dark mode, with no console output or axe violations';
 
   test(`pages of each kind ${TITLE}`, async () => {
     expect((await Promise.all(KINDS.map((path) => look(path, false)))).flat()).toEqual([]);
@@ -164,7 +167,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  more('what is written can be read without JavaScript', async () => {
+  more('the text is readable without JavaScript', async () => {
     const { page, close } = await openPage(site, { javaScriptEnabled: false });
     for (const path of PAGES) {
       await page.goto(site.url + path);
@@ -201,7 +204,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  more('an address that is not there says so', async () => {
+  more('an unknown URL shows a not-found page', async () => {
     const { page } = await openPage(site);
     await visit(page, `${site.url}nowhere.html`);
     expect(await textOf(page, 'body')).toContain('404');
@@ -209,7 +212,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
   });
 });
 
-/** What axe finds against WCAG 2.1 AA, a line each. */
+/** The WCAG 2.1 AA violations that axe finds, one per line. */
 async function axe(page: Page): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.addScriptTag({ path: AXE });
   return page.evaluate(async () => {

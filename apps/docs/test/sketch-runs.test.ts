@@ -11,7 +11,7 @@ import { type Demo, decodeRun, encodeRun } from '../demos/kit/run.js';
 
 interface Fixture {
   readonly demo: 'bloom' | 'hll' | 'cms' | 'explain';
-  /** What follows `#run=` in the link. */
+  /** The part of the link after `#run=`. */
   readonly link: string;
   readonly digest: string;
   readonly sentence: string;
@@ -25,7 +25,7 @@ const DEMOS = {
 };
 const folder = new URL('sketch-runs/', import.meta.url);
 
-/** Links that were sent once must mean the same for good: the sketches’ bits are a promise, and so are the words. */
+/** Shared links must keep their meaning. This pins the sketches’ bits and the narration. */
 test.each(readdirSync(folder))('the run %s plays as it did when it was written down', (name) => {
   const fixture = JSON.parse(readFileSync(new URL(name, folder), 'utf8')) as Fixture;
   const demo = DEMOS[fixture.demo] as Demo<unknown, unknown, unknown>;

@@ -24,7 +24,7 @@ describeWith([CHROMIUM], 'the demos of the sketches in a browser', () => {
     return watched;
   }
 
-  test('Bloom: a typed word is added and asked for by keyboard, and the grid tells who set a bit', async () => {
+  test('Bloom: a word is added and queried by keyboard, and the grid shows which words set a bit', async () => {
     const { page, close } = await open('bloom');
     await page.focus('.bloom-form input');
     await page.keyboard.type('lamport');
@@ -42,7 +42,7 @@ describeWith([CHROMIUM], 'the demos of the sketches in a browser', () => {
     await close();
   });
 
-  more('Bloom: the size that was asked for is in the link, and the trials keep its promise', async () => {
+  more('Bloom: the requested size is in the link, and the trials meet its target rate', async () => {
     const { page, close } = await open('bloom');
     await page.locator('.bloom-items input').selectText();
     await page.keyboard.type('5000000');
@@ -57,7 +57,7 @@ describeWith([CHROMIUM], 'the demos of the sketches in a browser', () => {
     await close();
   });
 
-  test('HyperLogLog: visitors of both days are counted once, and everybody coming again changes nothing', async () => {
+  test('HyperLogLog: visitors of both days are counted once, and repeat visits change nothing', async () => {
     const { page, close } = await open('hll');
     await page.click('[aria-label="New visitors, both days"] >> text="+ 100"');
     expect(await textOf(page, '[data-row=union]')).toContain('112');
@@ -70,7 +70,7 @@ describeWith([CHROMIUM], 'the demos of the sketches in a browser', () => {
     await close();
   });
 
-  test('count-min: a page of the list is asked for by pressing it, and the rules differ as measured', async () => {
+  test('count-min: pressing a listed page queries it, and the rules differ as measured', async () => {
     const { page, close } = await open('cms');
     await page.click('text="All"');
     await page.click('[data-update=plain] li:nth-child(1) button');

@@ -41,7 +41,7 @@ describeWith([CHROMIUM], 'a cluster of tabs in a browser', () => {
     return found!;
   }
 
-  /** Presses until a ping is counted, and gives its number: who was elected may have been deposed just now. */
+  /** Presses until a ping is counted, and returns its number. The elected node may just have been deposed. */
   async function count(page: Page): Promise<number> {
     let number = 0;
     await until('a count', async () => {
@@ -60,7 +60,7 @@ describeWith([CHROMIUM], 'a cluster of tabs in a browser', () => {
   }
   let last = 0;
 
-  test('a tab and its worker count; a second tab joins; both go on without the worker; it comes back; one alone counts nothing', async () => {
+  test('a tab and its worker count; a second tab joins; both continue without the worker; it returns; one node alone cannot count', async () => {
     last = 0;
     const { page: first, close } = await openPage(site);
     await visitDemo(first);
@@ -74,7 +74,7 @@ describeWith([CHROMIUM], 'a cluster of tabs in a browser', () => {
     const leader = await elected(second);
     await until('all see it', async () => (await role(first, 'tab 2')) === `follows ${leader}`);
     await until('its goal is reached', async () => (await first.locator('[data-goal=three].reached').count()) === 1);
-    // From either tab, whoever is elected.
+    // This works from either tab, whichever node is elected.
     await count(first);
     await count(second);
     await until('both see the count', async () => {
@@ -110,7 +110,7 @@ describeWith([CHROMIUM], 'a cluster of tabs in a browser', () => {
     await visitDemo(first);
     const second = await first.context().newPage();
     await visitDemo(second);
-    // Until it is the worker's turn: whoever else is elected is loaded anew, and comes back with its disk.
+    // Until the worker is elected, reload the elected tab, which restarts from its disk.
     await until('the worker is elected', async () => {
       const leader = await elected(first);
       if (leader === 'worker') return true;
@@ -128,7 +128,7 @@ describeWith([CHROMIUM], 'a cluster of tabs in a browser', () => {
     await close();
   });
 
-  more('a third tab finds no seat, and takes the one that becomes free', async () => {
+  more('a third tab waits for a seat and takes the first one that becomes free', async () => {
     const { page: first, close } = await openPage(site);
     await visitDemo(first);
     const second = await first.context().newPage();
@@ -138,7 +138,7 @@ describeWith([CHROMIUM], 'a cluster of tabs in a browser', () => {
     await until('it says so', async () => (await sentence(third)).startsWith('Two tabs are in already'));
     expect(await third.getByRole('button', { name: 'Count a ping' }).isDisabled()).toBe(true);
     expect(await role(third, 'tab 1')).toBe('out of sight');
-    // The one that hosts the worker leaves: another tab runs it from then on.
+    // When the tab that hosts the worker leaves, another tab takes over hosting.
     await first.close();
     await until('it has a seat', async () => (await textOf(third, '.kit-event')) === 'tab 1');
     await until('all three are there', async () => (await third.locator('.tabs-node.absent').count()) === 0);

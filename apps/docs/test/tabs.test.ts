@@ -1,4 +1,4 @@
-/** Who introduces the tabs to each other, without a browser. */
+/** Tests the introducer without a browser. */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { afterEach, expect, test } from 'vitest';
 import { type FromTab, Introducer, type ToTab } from '../demos/tabs/introducer.js';
@@ -8,7 +8,7 @@ afterEach(() => {
   for (const port of open.splice(0)) port.close();
 });
 
-/** A tab as the introducer sees it; what it was told is in `told`. */
+/** A fake tab. `told` holds the messages that it received. */
 function join(introducer: Introducer) {
   const { port1, port2 } = new MessageChannel();
   open.push(port1, port2);
@@ -60,7 +60,7 @@ test('a seat that becomes free goes to who waits, with what was on its disk; the
   await until(() => c.types().startsWith('full,seat') && b.types().includes('gone') && b.types().endsWith('host'));
   const taken = c.told.find((message) => message.type === 'seat')!;
   expect([taken.id, ...taken.disk.saved!]).toEqual(['tab 1', 7]);
-  // Whoever had the disk before writes to it no more.
+  // The disk's previous owner can no longer write to it.
   disk.postMessage({ id: 2, bytes: Uint8Array.of(8) });
   c.say({ type: 'bye' });
   await until(() => b.told.filter(({ type }) => type === 'gone').length >= 3);
@@ -70,7 +70,7 @@ test('a seat that becomes free goes to who waits, with what was on its disk; the
   expect([...d.told.find((message) => message.type === 'seat')!.disk.saved!]).toEqual([7]);
 });
 
-test('a deed goes to the tab that hosts the worker, whoever did it', async () => {
+test('a worker command from any tab is routed to the tab that hosts the worker', async () => {
   const introducer = new Introducer();
   const [a, b] = [join(introducer), join(introducer)];
   a.say({ type: 'hello' });

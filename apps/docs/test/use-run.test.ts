@@ -26,7 +26,7 @@ const reread = <O, A, S>(demo: Demo<O, A, S>, { history, options }: RunInPage<O,
     demo,
   );
 
-more('blobs of one’s own are in the link, and one that it has no room for is not opened', async () => {
+more('user blobs are stored in the link, and a blob that does not fit is not opened', async () => {
   const run: ExplainRun = await runOf(explainDemo);
   const { data } = SAMPLES.find(({ id }) => id === 'redis-dense')!;
   for (let i = 0; run.complaint.value === ''; i++) run.act({ type: 'drop', name: `visitors ${i}`, data });
@@ -35,7 +35,7 @@ more('blobs of one’s own are in the link, and one that it has no room for is n
   expect(reread(explainDemo, run).history).toEqual(run.history.value);
 });
 
-test('what a link can’t say is not done', async () => {
+test('an action that a link cannot encode is not applied', async () => {
   const run: CheckRun = await runOf(checkDemo);
   run.act({ type: 'change', id: 0, operation: [0, 'write', null, 1, null, 'ok', 2, 1_000_000_000] });
   expect(run.complaint.value).toBe('The time of an answer is a whole number from 0 to 240.');

@@ -8,7 +8,7 @@ import './style/tokens.css';
 import './style/site.css';
 import '../../demos/kit/kit.css';
 
-/** VitePress decodes what follows “#”, and starts no page where that fails: a link that was spoilt on its way loses its “%”. */
+/** VitePress fails to start if it cannot decode the URL fragment, so remove “%” from a malformed link. */
 function mendAddress(): void {
   try {
     decodeURIComponent(location.hash);
@@ -17,7 +17,7 @@ function mendAddress(): void {
   }
 }
 
-/** The first pages know nothing of the reference: the server does, and tells how far it is. */
+/** The first build does not include the API reference. The server reports the reference's build status. */
 function askForReference(to: string): boolean {
   if (!new URL(to, location.href).pathname.includes('/reference/')) return true;
   location.assign(to);

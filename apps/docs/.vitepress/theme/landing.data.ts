@@ -1,6 +1,6 @@
 /**
- * What the landing page shows, found while the site is built: the packages that exist, and a ring before and after a
- * node left, computed by the package itself, so that the page needs no code to draw it.
+ * Build-time data for the landing page: the package list, and a hash ring before and after a node leaves. The rings are
+ * precomputed so that the page needs no code to draw them.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { arcsOf } from '../../demos/hashring/picture.js';
@@ -61,7 +61,7 @@ export default {
 function packages(): PackageEntry[] {
   return readdirSync(packagesFolder).flatMap((folder) => {
     const file = new URL(`${folder}/package.json`, packagesFolder);
-    if (!existsSync(file)) return []; // What an older checkout has left behind.
+    if (!existsSync(file)) return []; // Skip folders left over from an older checkout.
     const { name, description } = JSON.parse(readFileSync(file, 'utf8')) as { name: string; description: string };
     return [{ name, gist: `${description.split(/[:;.]/)[0]}.`, folder }];
   });

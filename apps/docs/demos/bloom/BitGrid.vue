@@ -13,7 +13,7 @@ const before = computed(() => {
   const { shape, words } = props.run.before.value;
   return shape.bitCount === state.value.shape.bitCount && shape.layout === state.value.shape.layout ? settersOf(shape, words) : undefined;
 });
-/** The word whose bits stand out: the one that is pointed at, else the one that was asked for, or added last. */
+/** The word whose bits are highlighted: the hovered word, otherwise the last one queried or added. */
 const shown = computed(() => props.word ?? state.value.asked ?? (props.run.action.value?.type === 'add' ? state.value.words.at(-1) : undefined));
 const lit = computed(() => new Set(shown.value === undefined ? [] : bitsOfWord(state.value.shape, shown.value)));
 const rows = computed(() => Array.from({ length: state.value.shape.bitCount / COLUMNS }, (_, row) => Array.from({ length: COLUMNS }, (_, column) => row * COLUMNS + column)));

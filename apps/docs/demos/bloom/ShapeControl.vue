@@ -13,7 +13,7 @@ const figures = computed(() => {
   const estimate = filter.value.estimateCount();
   return [
     { name: 'bits set', value: `${number(set)} of ${number(state.value.shape.bitCount)}` },
-    { name: 'words, by the bits alone', value: Number.isFinite(estimate) ? `${estimate.toFixed(1)}; ${number(state.value.words.length)} were added` : 'too many to tell' },
+    { name: 'words, by the bits alone', value: Number.isFinite(estimate) ? `${estimate.toFixed(1)}; ${number(state.value.words.length)} were added` : 'too many items' },
     { name: 'chance of a wrong yes', value: percent(filter.value.estimateFalsePositiveRate()) },
   ];
 });

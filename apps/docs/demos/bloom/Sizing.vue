@@ -21,7 +21,7 @@ const promised = computed(() => small.value.falsePositiveRate);
 const keeps = computed(() => measured.value !== undefined && Math.abs(measured.value.rate - promised.value) <= measured.value.margin + 0.02 * promised.value);
 const change = (part: Partial<Wish>): void => props.run.act({ type: 'wish', wish: { ...wish.value, ...part } });
 
-/** The number that is being typed. It is kept apart, since the trials draw the page again and again meanwhile. */
+/** The number being typed. It is stored separately because running trials re-render the page. */
 const items = ref(wish.value.expected);
 watch(() => wish.value.expected, (expected) => (items.value = expected));
 

@@ -30,7 +30,7 @@ function wishCode({ wish: { expected, falsePositiveRate, layout } }: State): str
   ].join('\n');
 }
 
-/** A few words stay on the line, more get lines of their own. */
+/** Short word lists stay inline. Longer ones use separate lines. */
 function wrapped(words: readonly string[]): string {
   if (words.length <= 5) return words.map(quote).join(', ');
   const lines: string[] = [];

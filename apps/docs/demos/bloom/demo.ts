@@ -1,4 +1,4 @@
-/** The Bloom filter as the kit sees it: what can be done, what happened, what to try. */
+/** The Bloom filter demo definition: actions, narration and goals. */
 import { planBloomFilter } from '@dsys/bloom';
 import { xxh64 } from '@dsys/hash';
 import { digestOf } from '../kit/digest.js';
@@ -96,8 +96,7 @@ function sayAnswer({ shape, words, asked }: State): string {
   const { word, bits, unset } = answer;
   if (!answer.has)
     return `“${word}” was certainly never added: ${unset.length === bits.length ? (bits.length === 1 ? 'its bit is' : `all ${bits.length} of its bits are`) : `${unset.length} of its ${bits.length} bits ${unset.length === 1 ? 'is' : 'are'}`} unset.`;
-  if (answer.added)
-    return `“${word}” is in, says the filter: all ${bits.length} of its bits are set. And it was added.`;
+  if (answer.added) return `The filter reports “${word}”: all ${bits.length} of its bits are set. And it was added.`;
   const setters = settersOf(shape, words);
   const others = [...new Set(bits.flatMap((bit) => setters[bit]![0]!))].map((i) => words[i]!);
   return `A false positive: “${word}” was never added, but all ${bits.length} of its bits are set, by ${quoted(others)}.`;

@@ -1,6 +1,6 @@
 /**
- * The package's filter of some words, and what one can see of it. Which bits are a word's is asked of the package too: they
- * are those of a filter with that word alone.
+ * Builds a Bloom filter from a word list and exposes its bits. A word's bits are found by building a filter that
+ * contains only that word.
  */
 import { BloomFilter, type BloomParameters } from '@dsys/bloom';
 import type { Shape } from './state.js';
@@ -27,7 +27,7 @@ export function bitsOf({ words }: BloomFilter): number[] {
 /** The bits of one word. */
 export const bitsOfWord = (shape: Shape, word: string): number[] => bitsOf(filterOf(shape, [word]));
 
-/** For each bit, the places in `words` of those that set it. */
+/** For each bit, the indexes in `words` of the words that set it. */
 export function settersOf(shape: Shape, words: readonly string[]): number[][] {
   const setters: number[][] = Array.from({ length: shape.bitCount }, () => []);
   words.forEach((word, i) => {

@@ -1,4 +1,4 @@
-/** The state of the demo and all that can be done to it: plain data, pure functions. */
+/** The demo's state and actions, as plain data and pure functions. */
 import { planBloomFilter } from '@dsys/bloom';
 import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
 import { filterOf, wrongYes } from './filter.js';
@@ -23,7 +23,7 @@ export interface State {
   readonly shape: Shape;
   /** The words that were added, in order. */
   readonly words: readonly string[];
-  /** The word that was asked for last. */
+  /** The most recently queried word. */
   readonly asked: string | null;
   readonly wish: Wish;
   /** The seed of the trials. */
@@ -37,10 +37,10 @@ export interface Options {
 
 export type Action =
   | { readonly type: 'add'; readonly word: string }
-  /** Adds so many of the bundled words. */
+  /** Adds the given number of bundled words. */
   | { readonly type: 'more'; readonly count: number }
   | { readonly type: 'ask'; readonly word: string }
-  /** Asks for the first word that was never added and that the filter takes for one of its own. */
+  /** Queries the first word that is a false positive. */
   | { readonly type: 'hunt' }
   | { readonly type: 'shape'; readonly shape: Shape }
   | { readonly type: 'wish'; readonly wish: Wish }

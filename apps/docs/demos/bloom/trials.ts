@@ -1,6 +1,6 @@
 /**
- * The promise, put to the test: filters for 1,000 items of the wished rate and layout are filled far beyond that, and asked
- * on the way for keys that were never added. Each trial has keys of its own.
+ * Measures the false positive rate. Filters sized for 1,000 items at the chosen rate and layout are filled far beyond
+ * capacity, and queried periodically for keys that were never added. Each trial uses different keys.
  */
 import { type BloomPlan, classicRate, planBloomFilter, splitBlockRate } from '@dsys/bloom';
 import { type Band, bandOf } from '../kit/band.js';
@@ -31,7 +31,7 @@ export interface Measured {
 export const planOf = ({ falsePositiveRate, layout }: Wish): BloomPlan =>
   planBloomFilter({ expected: ITEMS, falsePositiveRate, layout });
 
-/** The rate of false positives that theory predicts for a filter with so many items. */
+/** The predicted false positive rate for the given number of items. */
 export const predictedRate = ({ layout, bitCount, hashCount }: BloomPlan, items: number): number =>
   items === 0
     ? 0
@@ -39,7 +39,7 @@ export const predictedRate = ({ layout, bitCount, hashCount }: BloomPlan, items:
       ? classicRate(bitCount / items, hashCount)
       : splitBlockRate((256 * items) / bitCount);
 
-/** Trial after trial; what is known so far comes out every few. */
+/** Runs the trials, yielding partial results every few trials. */
 export function* trials(wish: Wish, seed: number): Generator<Measured, void> {
   const plan = planOf(wish);
   const rows: number[][] = FILLS.map(() => []);

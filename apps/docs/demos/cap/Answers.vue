@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The same requests to both stores, an answer beside the other, and the promises that were broken. */
+/** Compares both stores' responses to the same requests, and shows the violated guarantees. */
 import type { StoreRequest, StoreTrial } from '@dsys/theorems';
 import { computed } from 'vue';
 import { lostIn, shown } from './narration.js';

@@ -1,4 +1,4 @@
-/** CAP as the kit sees it: what can be done, what happened, what to try. */
+/** The CAP demo definition: actions, narration and goals. */
 import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
@@ -64,7 +64,7 @@ export const capDemo: Demo<Quorums, Action, State> = {
   label(action) {
     if (action.type === 'quorums') return `R ${action.r}, W ${action.w}`;
     return action.type === 'heal'
-      ? 'line mended'
+      ? 'link healed'
       : `${action.node} ${action.type === 'cut' ? 'cut off' : `${action.type}s`}`;
   },
   say,
@@ -75,7 +75,7 @@ export const capDemo: Demo<Quorums, Action, State> = {
   readAction,
 };
 
-/** After the test the other side writes too, the line is mended, and somebody looks what is left. */
+/** After the test, the other side also writes, the partition heals, and a client reads the final value. */
 const STORY: readonly Action[] = [
   TEST[0]!,
   { type: 'read', node: 'n3' },

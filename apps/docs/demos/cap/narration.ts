@@ -1,4 +1,4 @@
-/** One sentence on each event: what a client asked, and what either store made of it. */
+/** One sentence per event: the client's request and each store's response. */
 import type { StoreRequest, StoreTrial } from '@dsys/theorems';
 import { type Action, isOld, type State, unansweredIn } from './state.js';
 

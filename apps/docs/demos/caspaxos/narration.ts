@@ -36,14 +36,14 @@ export function registerIn({ id, executor }: SimNode<CasWords>): Register {
   return { id, promised, vote, work, attempt: work?.attempt ?? null, decided: owned.get(KEY) ?? null };
 }
 
-/** A ballot that went on from its proposer's last one had no `prepare`. */
+/** A ballot that continues from its proposer's previous ballot skips `prepare`. */
 export const isShort = ({ ballot, since }: CasVote): boolean => since < ballot.round;
 
 /** The vote that a majority has accepted in this step; null for none. */
 export function decidedIn({ was, is }: RegisterStep): CasVote | null {
   const vote = was.attempt?.vote ?? null;
   if (vote === null) return null;
-  // With further requests the node goes on from the decided vote at once.
+  // If more requests are pending, the node continues from the decided vote immediately.
   const next = is.attempt?.vote ?? null;
   const goesOn = next !== null && isShort(next) && next.ballot.round === vote.ballot.round + 1;
   return goesOn || (is.decided !== null && was.decided === null) ? vote : null;
@@ -116,11 +116,11 @@ function meaningOf(part: CasPart, { was, is }: RegisterStep): string | null {
   if (part.type === 'prepare' || part.type === 'accept') {
     const { ballot } = part.type === 'accept' ? part.vote : part;
     if (part.type === 'accept' && vote !== null && compareBallots(vote.ballot, ballot) === 0)
-      // A new role tells of the vote already.
+      // The role change already reports the vote.
       return lookOf(was).role === lookOf(is).role ? `${id} accepts ${numberIn(vote.value)}` : null;
     return compareBallots(ballot, promised!) < 0
       ? `${id} has promised ${shortBallot(promised!)}, and takes nothing lower`
-      : `${id} promises, and tells what it holds`;
+      : `${id} promises and reports its value`;
   }
   const isCurrent = attempt !== null && 'ballot' in part && compareBallots(part.ballot, attempt.ballot) === 0;
   if (isCurrent && part.type === 'refused') return `${id} may still find a majority`;

@@ -1,4 +1,4 @@
-/** CASPaxos in the player: three nodes that are all alike. */
+/** The CASPaxos scene for the player: three identical nodes. */
 import type { CasWords } from '@dsys/paxos';
 import { askedCount, historySince } from '../player/clients.js';
 import type { Scene, Stage } from '../player/scene.js';

@@ -1,4 +1,4 @@
-/** CASPaxos as a system to be run in a world: one published register on three nodes, to which clients add 1. */
+/** The simulated CASPaxos system: one register on three nodes, which clients increment. */
 import { type CasWords, casPaxos, encodeRequest } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
 import { textOf } from '../paxos/labels.js';

@@ -66,7 +66,7 @@ function add(place: Pick<Drawn, 'client' | 'start' | 'end'>): void {
   void nextTick(() => boardBox.value?.focusOn(id));
 }
 
-/** On the first free lane, after all that is there. */
+/** Use the first free lane, after all existing operations. */
 function addSomewhere(): void {
   const drawn = state.value.drawn;
   const start = Math.max(0, ...drawn.map(({ start, end, answer }) => (answer === 'info' ? start + 1 : end))) + 1;

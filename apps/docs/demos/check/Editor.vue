@@ -33,7 +33,7 @@ function whole({ target }: Event): number {
   const { value, min, max } = target as HTMLInputElement;
   return Math.max(Number(min), Math.min(Number(max), Math.round(Number(value))));
 }
-const TITLES: Record<Drawn['answer'], string> = { ok: 'ok', info: 'none: nobody knows', fail: 'it failed' };
+const TITLES: Record<Drawn['answer'], string> = { ok: 'ok', info: 'none: unknown', fail: 'it failed' };
 
 defineExpose({ focus: () => nextTick(() => first.value?.focus()) });
 </script>

@@ -5,7 +5,7 @@ import { judge } from './judge.js';
 import { kindOf } from './models.js';
 import { eventsOf } from './operation.js';
 
-/** A test that says of this history what the page says. */
+/** Generates a test that asserts the page's verdicts for this history. */
 export function testOf(state: State): string {
   const { exported } = kindOf(state.kind);
   const { verdict } = judge(state).linear;
@@ -19,7 +19,7 @@ export function testOf(state: State): string {
   const title = {
     ok: 'one copy could have done this',
     illegal: 'no one copy could have done this',
-    unknown: 'nobody knows',
+    unknown: 'unknown',
   }[verdict];
   return `import { type HistoryEvent, linearizable, ${exported} } from '@dsys/check';
 import { expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-/** *Check a history* as the kit takes it: what is drawn, step by step. */
+/** The history checker demo definition. Each step edits the drawn history. */
 import { callText, valueText } from '@dsys/drawing';
 import { digestOf } from '../kit/digest.js';
 import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';

@@ -48,7 +48,7 @@ function excerpt(events: readonly HistoryEvent[], operations: readonly Operation
   const size = counted(operations.length, 'operation');
   if (verdict.verdict !== 'illegal') {
     const said = verdict.verdict === 'ok' ? 'linearizable' : `undecided after ${number(STEPS)} steps`;
-    throw new RangeError(`${size}: ${said}. There is room to draw ${MAX_OPERATIONS}, so nothing is drawn.`);
+    throw new RangeError(`${size}: ${said}. The drawing limit is ${MAX_OPERATIONS}, so nothing is drawn.`);
   }
   const { witness } = verdict;
   if (witness.operations.length > MAX_OPERATIONS)
@@ -72,9 +72,9 @@ function place(operations: readonly Operation[]): Packed[] {
     const { process, f, key, input, output, start, end } = each;
     const lane = lanes.get(process) ?? next++;
     lanes.set(process, lane);
-    if (lane >= MAX_CLIENTS) throw new RangeError(`There is room for ${MAX_CLIENTS} clients.`);
+    if (lane >= MAX_CLIENTS) throw new RangeError(`The limit is ${MAX_CLIENTS} clients.`);
     const isOpen = !Number.isFinite(end);
-    // Who goes on without an answer gets another lane.
+    // A client that continues without a response moves to another lane.
     if (isOpen) lanes.delete(process);
     const from = at.get(start)!;
     const drawn: Omit<Drawn, 'id'> = {

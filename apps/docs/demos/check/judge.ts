@@ -28,7 +28,7 @@ export interface Judgement {
   readonly operations: readonly { readonly operation: Operation; readonly drawn: Drawn }[];
 }
 
-/** Enough for what can be drawn by hand; who pastes more is told that it was given up. */
+/** Enough for any hand-drawn history. For larger pasted histories, the page reports that the check gave up. */
 const LINEAR_STEPS = 400_000;
 const SEQUENTIAL_STEPS = 100_000;
 
@@ -48,7 +48,7 @@ function judgeAnew({ kind, drawn }: Board): Judgement {
   const { events, ids } = eventsOf(drawn);
   const byId = new Map(drawn.map((each) => [each.id, each]));
   const sequential = sequentiallyConsistent(events, model, { steps: SEQUENTIAL_STEPS });
-  // Who sees one order has both guarantees, whatever is written in it.
+  // A client that observes a single order has both guarantees, regardless of the values written.
   const breaches = sequential.verdict === 'ok' ? [] : writesVersions(drawn) ? sessionGuarantees(events) : null;
   return {
     linear: linearizable(events, model, { steps: LINEAR_STEPS }),
@@ -129,7 +129,7 @@ const said = (operation: Operation): string => `“${callText(operation)}”`;
 export interface Line {
   readonly id: string;
   readonly name: string;
-  /** Null: it can't be said. */
+  /** Null if the result cannot be determined. */
   readonly holds: boolean | null;
   readonly sentence: string;
 }
@@ -163,8 +163,8 @@ export function lines(board: Board): Line[] {
       holds: holds(sequential),
       sentence: sequentialSentence(sequential),
     },
-    session('read-your-writes', 'Read your writes', 'Nobody read less than it had written.'),
-    session('monotonic-reads', 'Monotonic reads', 'Nobody read less than it had read before.'),
+    session('read-your-writes', 'Read your writes', 'Every client read its own writes.'),
+    session('monotonic-reads', 'Monotonic reads', 'Every client’s reads are monotonic.'),
   ];
 }
 

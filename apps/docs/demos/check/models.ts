@@ -1,4 +1,4 @@
-/** The objects that a history can be of, and what each can be asked. */
+/** The object models that a history can be checked against, and the operations of each. */
 import { casRegister, keyValue, lock, type Model, queue, register } from '@dsys/check';
 import type { Drawn } from './operation.js';
 
@@ -51,7 +51,7 @@ export const KINDS: readonly Kind[] = [
   {
     id: 'kv',
     title: 'key-value',
-    is: 'Each key is a register of its own.',
+    is: 'Each key is a separate register.',
     model: keyValue as Model<unknown>,
     exported: 'keyValue',
     hasKeys: true,
@@ -90,11 +90,11 @@ export const kindOf = (id: string): Kind => KINDS.find((kind) => kind.id === id)
 
 export const formOf = (kind: Kind, f: string): Form | undefined => kind.forms.find((each) => each.f === f);
 
-/** Whether the object can be asked all of this. */
+/** Whether the model supports all of these operations. */
 export const knowsAll = (kind: Kind, drawn: readonly Pick<Drawn, 'f'>[]): boolean =>
   drawn.every(({ f }) => formOf(kind, f) !== undefined);
 
-/** An operation of this kind, at this place, that differs from those that are there. */
+/** Creates an operation of this kind at this position that differs from the existing ones. */
 export function freshOperation(
   kind: Kind,
   drawn: readonly Drawn[],

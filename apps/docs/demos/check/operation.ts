@@ -16,7 +16,7 @@ export interface Drawn {
   readonly key: string | null;
   readonly input: Value;
   readonly output: Value;
-  /** `info`: nobody knows; it stays open, and `end` is not looked at. `fail`: it did not happen. */
+  /** `info`: the outcome is unknown, so the operation stays open and `end` is ignored. `fail`: it had no effect. */
   readonly answer: (typeof ANSWERS)[number];
   readonly start: number;
   readonly end: number;
@@ -108,9 +108,9 @@ export function parseValue(text: string): Value {
   return readValue(value);
 }
 
-/** Whether they can have happened. Throws `RangeError` with a sentence that says what is in the way. */
+/** Validates the operations. Throws a `RangeError` that describes the problem. */
 export function checkDrawn(drawn: readonly Drawn[]): void {
-  if (drawn.length > MAX_OPERATIONS) throw new RangeError(`There is room for ${MAX_OPERATIONS} operations.`);
+  if (drawn.length > MAX_OPERATIONS) throw new RangeError(`The limit is ${MAX_OPERATIONS} operations.`);
   const lanes = new Map<number, Drawn[]>();
   for (const each of drawn) {
     if (each.answer !== 'info' && each.end <= each.start) throw new RangeError('An answer comes after its call.');

@@ -40,7 +40,7 @@ function draw(): void {
     const x = Math.min(column * cell, width - 5 * ratio);
     const w = Math.max(cell, 4 * ratio);
     context.fillRect(x, top + height - level, w, level);
-    // A triangle below, and the number beside the bar.
+    // Draw a triangle below the bar and the number next to it.
     context.beginPath();
     context.moveTo(x + w / 2, top + height + ratio);
     context.lineTo(x + w / 2 - 5 * ratio, top + height + 8 * ratio);

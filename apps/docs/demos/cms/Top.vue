@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The most frequent by both rules, beside the exact list. */
+/** The most frequent keys under both update rules, compared with the exact list. */
 import { computed } from 'vue';
 import { number } from '../kit/format.js';
 import { type CmsRun, FIELD_TITLES, figure } from './demo.js';

@@ -1,4 +1,4 @@
-/** Count-min as the kit sees it: what can be done, what happened, what to try. */
+/** The count-min sketch demo definition: actions, narration and goals. */
 import { xxh64 } from '@dsys/hash';
 import { digestOf } from '../kit/digest.js';
 import { bytes, counted, number, percent } from '../kit/format.js';
@@ -65,7 +65,7 @@ function say(report: Report, before: State, action: Action, after: State): strin
     case 'update': {
       const [is, was] = [report.errors(after).mean, report.errors(before).mean];
       return after.update === 'conservative'
-        ? `Conservative: an add raises only those of the key’s cells that have to be. On average a count is ${figure(is)} too high, ${figure(was)} before; in return nothing can be taken back, and two such sketches do not add up.`
+        ? `Conservative update: an add raises only the cells that must rise. On average a count is ${figure(is)} too high, ${figure(was)} before; in return, counts cannot be decremented, and two such sketches do not add up.`
         : `Plain: an add raises all of the key’s cells. On average a count is ${figure(is)} too high, ${figure(was)} before; in return sketches of two machines add up to the sketch of both.`;
     }
     case 'field':
@@ -128,7 +128,7 @@ function goals(report: Report): Goal<Action, State>[] {
   ];
 }
 
-/** A hash of the stored sketch and of what was asked. */
+/** A hash of the serialized sketch and the query. */
 function digest(report: Report, state: State): string {
   const stored = xxh64(report.sketch(state).toBytes()).toString(16);
   return digestOf([stored, state.field, state.asked]);

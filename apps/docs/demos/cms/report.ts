@@ -61,7 +61,7 @@ export class Report {
     return this.exact(state).find(([one]) => one === key)?.[1] ?? 0;
   }
 
-  /** The n keys of the log with the highest estimates, as a list of candidates beside a sketch would have them. */
+  /** The n keys with the highest estimates, as a heavy-hitter candidate list would hold them. */
   top(state: State, n: number, update: Update = state.update): Entry[] {
     const sketch = this.sketch(state, update);
     const exact = this.exact(state);

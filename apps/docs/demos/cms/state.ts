@@ -1,4 +1,4 @@
-/** The state of the demo and all that can be done to it: plain data, pure functions. */
+/** The demo's state and actions, as plain data and pure functions. */
 import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
 import type { Field } from './log.js';
 
@@ -11,7 +11,7 @@ export interface State {
   readonly update: Update;
   /** Lines of the log that were read. */
   readonly lines: number;
-  /** The key that was asked for. */
+  /** The queried key. */
   readonly asked: string | null;
 }
 
@@ -88,6 +88,6 @@ export function readOptions(value: unknown): Options {
   };
 }
 
-/** Whether `text` can be asked for. */
+/** Whether `text` is a valid query. */
 export const isKey = (text: string): boolean =>
   text.trim() === text && text.length >= 1 && text.length <= MAX_KEY_LENGTH && !/\p{C}/u.test(text);

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The bytes, and beside them what each part is. Pointing at one shows the other. */
+/** Shows the bytes and a description of each field. Hovering over one highlights the other. */
 import { computed, ref, watch } from 'vue';
 import { number } from '../kit/format.js';
 import type { Part } from './explained.js';

@@ -1,4 +1,4 @@
-/** Explain as the kit sees it: what can be done, what happened, what to try. */
+/** The format explainer demo definition: actions, narration and goals. */
 import { digestOf } from '../kit/digest.js';
 import { number, bytes as size } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
@@ -72,7 +72,7 @@ function sayWhat(state: State): string {
 /** `2,000 items or so, between 1,968 and 2,034`. */
 export function sayCount({ count: { estimate, lower, upper } }: Explained): string {
   const items = Math.round(estimate);
-  if (!Number.isFinite(estimate)) return 'more items than it can tell';
+  if (!Number.isFinite(estimate)) return 'too many items to estimate';
   if (lower === undefined || upper === undefined) return `about ${number(items)} items, by the bits that are set`;
   if (Math.round(lower) === items && Math.round(upper) === items)
     return `${number(items)} ${items === 1 ? 'item' : 'items'}`;
@@ -96,7 +96,7 @@ function goals(): Goal<Action, State>[] {
     },
     {
       id: 'own',
-      title: 'Open a blob of your own.',
+      title: 'Open your own blob.',
       hint: 'redis-cli --raw GET visitors > visitors.hyll, or paste what psql shows for a value of type hll. It stays in this page.',
       reachedBy: (_before, action) => action.type === 'drop',
     },

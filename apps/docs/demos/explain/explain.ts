@@ -1,4 +1,4 @@
-/** Which engine wrote these bytes, and what they say. */
+/** Detects which system wrote the bytes, and decodes them. */
 import { findParquetBloomFilters } from '@dsys/bloom/parquet';
 import { type Explained, hex } from './explained.js';
 import { explainGuava, isGuava } from './guava.js';
@@ -10,12 +10,12 @@ const READERS: readonly (readonly [is: (bytes: Uint8Array) => boolean, explain: 
   [isRedis, explainRedis],
   [isOurs, explainOurs],
   [isPostgres, explainPostgres],
-  // A filter of Guava has no mark of its own, but its length has to be right.
+  // A Guava filter has no magic number, but its length must match.
   [isGuava, explainGuava],
   [isParquet, explainParquet],
 ];
 
-/** Throws `RangeError` for what none of them wrote, and what the package says of a blob that is damaged. */
+/** Throws `RangeError` for an unknown format, or the package's error for a corrupt blob. */
 export function explain(bytes: Uint8Array): Explained {
   const found = READERS.find(([is]) => is(bytes));
   if (found !== undefined) return found[1](bytes);

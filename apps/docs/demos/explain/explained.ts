@@ -13,7 +13,7 @@ export interface Part {
   readonly kind: 'head' | 'data';
 }
 
-/** Other bytes that say the same. */
+/** Equivalent encodings. */
 export interface Form {
   readonly id: string;
   readonly title: string;
@@ -33,7 +33,7 @@ export interface Explained {
   /** In one sentence. */
   readonly what: string;
   readonly parts: readonly Part[];
-  /** How many items it has, between what with two standard errors; bounds are absent where nobody states them. */
+  /** The estimated item count, with bounds at two standard errors. Bounds are absent if the format specifies none. */
   readonly count: { readonly estimate: number; readonly lower?: number; readonly upper?: number };
   readonly facts: readonly (readonly [name: string, value: string])[];
   readonly forms: readonly Form[];

@@ -57,7 +57,7 @@ export function explainGuava(bytes: Uint8Array): Explained {
       },
     ].map((refusal, i) =>
       i === 0
-        ? { ...refusal, why: `other hashes, other places (${refusal.why}): the keys are gone and can’t be hashed anew` }
+        ? { ...refusal, why: `different hashes and positions (${refusal.why}): no keys are stored to rehash` }
         : refusal,
     ),
     ask: (key) =>

@@ -8,7 +8,7 @@ const BLOCK_BYTES = 32;
 
 export const isParquet = (bytes: Uint8Array): boolean => bytes[0] === 0x15;
 
-/** One of ours, in its envelope. */
+/** A native filter, in its envelope. */
 export const isOurs = (bytes: Uint8Array): boolean =>
   hex(bytes.subarray(0, 4)) === 'e4 73 79 73' && String.fromCharCode(...bytes.subarray(4, 11)) === 'bloom\0\0';
 
@@ -73,7 +73,7 @@ export function explainOurs(bytes: Uint8Array): Explained {
     engine: '@dsys/bloom',
     what: `A BloomFilter of @dsys/bloom in its envelope: ${layout}, ${number(filter.bitCount)} bits, ${hashCount} a key.`,
     parts: [
-      part(0, 4, 'magic', hex(bytes.subarray(0, 4)), 'an envelope of ours'),
+      part(0, 4, 'magic', hex(bytes.subarray(0, 4)), 'the @dsys envelope'),
       part(4, 11, 'kind', 'bloom', 'which structure'),
       part(11, 12, 'version', `${bytes[11]}`, 'of the payload'),
       part(12, 16, 'length', number(bytes.length - 24), 'bytes of the payload'),
@@ -145,10 +145,10 @@ function explainBlocks(
     refusals: [
       {
         title: 'a filter of Guava or RedisBloom',
-        why: 'they hash by rules of their own; the keys are gone and can’t be hashed anew',
+        why: 'they use different hash functions, and no keys are stored to rehash',
       },
-      { title: 'the values', why: 'a bit says that some value set it, not which' },
-      { title: 'a larger one', why: 'which half of a block’s keys would go where, only their hashes would tell' },
+      { title: 'the values', why: 'a bit does not record which value set it' },
+      { title: 'a larger one', why: 'splitting a block would require the hashes of its keys' },
     ],
     ask: (key) =>
       filter.has(key)

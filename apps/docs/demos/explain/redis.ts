@@ -88,7 +88,7 @@ function headOf(bytes: Uint8Array, sketch: RedisHyperLogLog): Part[] {
       meaning:
         cached === null
           ? 'the top bit is set: an element has come since PFCOUNT'
-          : 'what PFCOUNT answered last, low byte first',
+          : 'cached PFCOUNT result, little-endian',
       kind: 'head',
     },
   ];

@@ -5,7 +5,7 @@ export function refusalOf(title: string, attempt: () => unknown): Refusal {
   try {
     attempt();
   } catch (error) {
-    // A package’s errors have codes; whatever else is thrown is a mistake of ours.
+    // Package errors have codes. Any other error is a bug in the demo.
     if (error instanceof Error && 'code' in error) return { title, why: error.message };
     throw error;
   }

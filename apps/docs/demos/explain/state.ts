@@ -1,4 +1,7 @@
-/** The state of the demo and all that can be done to it: plain data, pure functions. A blob is kept as base64: links hold it. */
+/**
+ * The demo's state and actions, as plain data and pure functions. Blobs are stored as base64 so that links can contain
+ * them.
+ */
 import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
 import { explain } from './explain.js';
 import { SAMPLES } from './samples.js';
@@ -109,7 +112,7 @@ export function base64Of(bytes: Uint8Array): string {
   return btoa(binary);
 }
 
-/** The step that opens a blob of the reader’s. Throws `RangeError` for one that no link would hold. */
+/** The action that opens a user's blob. Throws `RangeError` if the blob does not fit in a link. */
 export function dropOf(name: string, bytes: Uint8Array): Action {
   if (bytes.length > MAX_BYTES)
     throw new RangeError(

@@ -55,13 +55,13 @@ export const twoPhaseScene: Scene<PlainWords> = {
     {
       id: 'abort',
       title: 'Have it aborted, though both would have voted for it.',
-      hint: 'A coordinator that crashed before it decided has no record, and so it says abort: who voted must ask it again.',
+      hint: 'A coordinator that crashed before deciding has no record, so it aborts: a participant must query it again.',
       reachedBy: (_before, _action, after) => happened(after, 'a transaction is aborted'),
     },
     {
       id: 'break',
       title: 'Break the invariant in the broken variant: by hand, or by the shortest way that the search finds.',
-      hint: 'One participant hears “commit”, and the coordinator crashes before the other one does.',
+      hint: 'One participant gets “commit”, and the coordinator crashes before the other one does.',
       reachedBy: (_before, _action, { world }) => world.violation() !== null,
     },
   ],

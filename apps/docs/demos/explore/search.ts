@@ -1,4 +1,4 @@
-/** A search through all that can happen, in slices, for a worker. `@dsys/check` does it; here it is counted by depth. */
+/** Runs an exhaustive `@dsys/check` search incrementally, for a worker, and counts states by depth. */
 import { StateSpace, type TransitionSystem, worldSystem } from '@dsys/check';
 import type { PlainWords } from '@dsys/examples/two-phase-commit/plain.js';
 import type { World } from '@dsys/sim';
@@ -49,7 +49,7 @@ export class Search {
     });
   }
 
-  /** Visits so many more states. */
+  /** Visits the given number of additional states. */
   run(states: number): Found {
     const isDone = this.space.run(states);
     const { violation, isComplete, sometimes } = this.space.found();

@@ -1,4 +1,4 @@
-/** Searches in a thread of its own, so that the page never waits. Another wish ends the search under way; null ends it alone. */
+/** Searches in a worker so that the page never blocks. A new request replaces the running search; null cancels it. */
 import { type Found, Search, type Wanted } from './search.js';
 
 /** The messages to the page. */

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The four nodes, and on each link between them the message that is on its way: a button that delivers it. */
+/** The four nodes. Each in-flight message is a button that delivers it. */
 import { computed } from 'vue';
 import { standingOf, wordsOf } from './narration.js';
 import type { Action, State } from './state.js';

@@ -1,4 +1,4 @@
-/** FLP as the kit sees it: what can be done, what happened, what to try. */
+/** The FLP demo definition: actions, narration and goals. */
 import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';

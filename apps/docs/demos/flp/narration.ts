@@ -1,4 +1,4 @@
-/** The demo in sentences: what a delivery meant, and how a node stands. */
+/** Describes each delivery and each node's state. */
 import type { PaxosState } from '@dsys/paxos';
 import type { Action, State } from './state.js';
 import {
@@ -83,15 +83,15 @@ function meaningOf({ from, to, message }: Letter, was: PaxosState, net: Net): st
     }
     case 'promise': {
       const { value } = is.attempt!;
-      if (value === null) return `${to} has the promise of ${from}. It needs that of ${otherOf(from)} as well.`;
+      if (value === null) return `${to} has a promise from ${from}. It also needs one from ${otherOf(from)}.`;
       const isOwn = textOf(value) === WISHES[to];
       return `${to} has both promises, and asks for ${textOf(value)}${isOwn ? '' : ', since somebody has voted for that'}. Stop that, or they decide.`;
     }
     case 'refused': {
       const { ballot } = is.attempt!;
       return numberOf(ballot) === numberOf(was.attempt!.ballot)
-        ? `${to} hears that its ${numberOf(ballot)} is too low.`
-        : `${to} hears that its ${numberOf(was.attempt!.ballot)} is too low, and begins again with ${numberOf(ballot)}.`;
+        ? `${to} finds that its ${numberOf(ballot)} is too low.`
+        : `${to} learns that its ${numberOf(was.attempt!.ballot)} is too low, and retries with ${numberOf(ballot)}.`;
     }
     default:
       return `${to} has the vote of ${from}.`;

@@ -1,4 +1,4 @@
-/** The state of the demo and all that can be done to it. */
+/** The demo's state and actions. */
 import { below, seededRandom } from '@dsys/core';
 import { checkLasso } from '@dsys/theorems';
 import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
@@ -23,11 +23,11 @@ export interface State {
   /** The thing that the proposers rely on. */
   readonly under: Escape;
   readonly deliveries: number;
-  /** All that happened since the opening: `deliver A>x`, and `timeout A` where A began again. */
+  /** All events since the opening: `deliver A>x`, and `timeout A` when A retried. */
   readonly steps: readonly string[];
   /** The places since the reader last chose what they rely on, each with the delivery that led away from it. */
   readonly trail: readonly { readonly net: Net; readonly text: string; readonly action: string }[];
-  /** The last so many deliveries were a loop: they have led back to the same place. Null where they weren't. */
+  /** The number of most recent deliveries that form a cycle, or null if there is no cycle. */
   readonly loop: number | null;
 }
 
@@ -42,7 +42,7 @@ export const start = (): State => ({
   ...{ steps: [], trail: [], loop: null },
 });
 
-/** The message that comes next if the reader doesn't choose: the one that was sent first, or the one that the coin picks. */
+/** The default next message: the oldest one, or a randomly chosen one. */
 export function nextLetter({ net, under, deliveries }: State): Letter | null {
   if (decisionIn(net) !== null) return null;
   const letters = lettersIn(net).sort((a, b) => a.number - b.number);
@@ -65,7 +65,7 @@ export function step(state: State, action: Action): State {
   return { net: after, under, deliveries: deliveries + 1, steps, trail, loop: loopTo(after, trail, under) };
 }
 
-/** The length of the loop that ends here, if `checkLasso` takes it for one that can go on for ever. */
+/** The length of the cycle that ends here, if `checkLasso` confirms that it can repeat forever. */
 function loopTo(net: Net, trail: State['trail'], under: Escape): number | null {
   const text = sameBut(net);
   const from = trail.findLastIndex((place) => place.text === text);

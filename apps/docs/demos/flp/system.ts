@@ -22,7 +22,7 @@ export type Escape = (typeof ESCAPES)[number];
 
 const protocol = paxos({ name: 'drink', proposers: PROPOSERS, acceptors: ACCEPTORS });
 
-/** A message on its way. */
+/** An in-flight message. */
 export interface Letter {
   /** The name of its delivery. */
   readonly action: string;
@@ -73,10 +73,10 @@ const opening = systemWith({
   },
 });
 
-/** `mayBegin`: whether a proposer without messages on their way begins its next ballot. */
+/** `mayBegin`: whether a proposer with no messages in flight starts its next ballot. */
 const systemWhere = (mayBegin: (net: Net, id: string) => boolean): System =>
   systemWith({
-    // Something is always on its way, so timers run out in `complete` alone.
+    // A message is always in flight, so timers fire only in `complete`.
     onTheWay: 0,
     complete(net) {
       for (const id of PROPOSERS)
@@ -96,7 +96,7 @@ export const SYSTEMS: Readonly<Record<Escape, System>> = {
 /** Both proposers begin, and ask whether there is a decision already. */
 export const OPENING: readonly string[] = ['ask A', 'ask B', 'timeout A', 'timeout B'];
 
-/** Both proposers have begun, and nothing is delivered. */
+/** The initial state: both proposers have started and nothing has been delivered. */
 export function beginning(): Net {
   let [net] = [...opening.initial()];
   for (const step of OPENING) net = [...opening.next(net!)].find(({ action }) => action.startsWith(step))!.state;
@@ -104,8 +104,8 @@ export function beginning(): Net {
 }
 
 /**
- * The state as text, with the lowest rounds that come in the same order. Ballots grow for ever, and proposers only compare them: states
- * with equal texts behave alike.
+ * The state as text, with rounds renumbered to the lowest values that keep their order. Ballots grow without bound but
+ * are only compared, so states with equal text behave identically.
  */
 export function sameBut(net: Net): string {
   const proposers = PROPOSERS.map((id) => {

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The messages that each loyal lieutenant has heard so far: all that it can decide by. */
+/** The messages that each loyal lieutenant has received, which are the only input to its decision. */
 import { computed } from 'vue';
 import { isOver, roundsOf, type State } from './state.js';
 import { heardBy, messagesUntil, type War } from './war.js';

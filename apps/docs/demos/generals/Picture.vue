@@ -7,7 +7,7 @@ import { type Arrow, arrowsOf, type War } from './war.js';
 const props = defineProps<{
   state: State;
   war: War;
-  /** The round whose messages are on their way; null while nothing moves. */
+  /** The round whose messages are in flight, or null when idle. */
   coming: number | null;
 }>();
 const emit = defineEmits<{ turn: [general: number] }>();
@@ -34,7 +34,7 @@ function lane({ from, to }: Arrow) {
   });
   return { start: at(26), end: at(length - 28), label: at(Math.min(length * 0.66, length - 48)) };
 }
-/** With so many ways only the traitors' words can still be read; while they are on their way, all are shown. */
+/** With this many links, only the traitors' labels stay legible. All labels are shown while in flight. */
 const MOST_WORDS = 12;
 const arrows = computed(() =>
   arrowsOf(props.war, shown.value).map((arrow, _, all) => {

@@ -1,4 +1,4 @@
-/** The generals as the kit sees them: what can be done, what happened, what to try. */
+/** The Byzantine generals demo definition: actions, narration and goals. */
 import { digestOf } from '../kit/digest.js';
 import { counted } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
@@ -94,7 +94,7 @@ function say(_before: State, action: Action, after: State): string {
     case 'round':
       return saidInRound(after);
     case 'generals':
-      return `${after.nodes} generals now. Spoken messages withstand ${counted(Math.floor((after.nodes - 1) / 3), 'traitor')} among them.`;
+      return `${after.nodes} generals now. Oral messages tolerate ${counted(Math.floor((after.nodes - 1) / 3), 'traitor')} among them.`;
     case 'order':
       return `General 0 will order: ${after.order}.`;
     case 'turn':
@@ -104,7 +104,7 @@ function say(_before: State, action: Action, after: State): string {
     case 'means':
       return after.means === 'signed'
         ? 'Orders are signed now: a lieutenant can hold one back, but not change it.'
-        : 'Orders are only spoken now: a lieutenant can report what it likes.';
+        : 'Orders are now unsigned: a lieutenant can report what it likes.';
     case 'withstands':
       return `${roundsOf(after)} rounds now: made for ${counted(after.withstands, 'traitor')}.`;
   }

@@ -1,4 +1,4 @@
-/** The state of the demo and all that can be done to it: plain data, pure functions. */
+/** The demo's state and actions, as plain data and pure functions. */
 import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
 
 export type Order = 'attack' | 'retreat';
@@ -42,7 +42,10 @@ export const start = (): State => ({
 export const roundsOf = ({ withstands }: State): number => withstands + 1;
 export const isOver = (state: State): boolean => state.round > roundsOf(state);
 
-/** The word of a traitor to another general: the commander tells odd and even ones different things, a lieutenant says “retreat”. */
+/**
+ * A traitor's order to another general. A commander sends different orders to odd and even generals; a lieutenant sends
+ * “retreat”.
+ */
 export function wordOf({ turned }: Pick<State, 'turned'>, from: number, to: number): Order {
   const isAttack = from === 0 && to % 2 === 1;
   return isAttack === turned.includes(`${from}>${to}`) ? 'retreat' : 'attack';
@@ -51,7 +54,7 @@ export function wordOf({ turned }: Pick<State, 'turned'>, from: number, to: numb
 /** The state after `action`. Throws `RangeError` with a sentence when it can't be done. */
 export function step(state: State, action: Action): State {
   if (action.type === 'round') {
-    if (isOver(state)) throw new RangeError('All have decided: change something, and the war begins anew.');
+    if (isOver(state)) throw new RangeError('All have decided. Change a setting to start a new run.');
     return { ...state, round: state.round + 1 };
   }
   return { ...changed(state, action), round: 0 };

@@ -9,7 +9,7 @@ interface Ordered {
 
 export type War = Execution<Ordered, Order>;
 
-/** Runs the protocol with these traitors, who tell each general what the reader has chosen. */
+/** Runs the protocol with these traitors, which send the orders that the user chose. */
 export function warOf({ nodes, order, traitors, turned, means, withstands }: State): War {
   const strategy = <M extends Ordered>({ choices, from, to }: Treason<M, Order>): M[] =>
     choices.flatMap((versions) => versions.filter((each): each is M => each?.order === wordOf({ turned }, from, to)));
@@ -54,7 +54,7 @@ export function heardBy({ said }: War, general: number, round: number): string {
 /** The verdict in a sentence. */
 export function verdictOf({ agreement, validity, decisions, traitors }: War): string {
   const loyal = decisions.flatMap((order, general) => (order === null || general === 0 ? [] : [{ order, general }]));
-  if (loyal.length === 0) return 'No lieutenant is loyal: there is nobody left to agree.';
+  if (loyal.length === 0) return 'No lieutenant is loyal, so agreement is trivial.';
   if (!agreement) {
     const who = (wanted: Order): string =>
       loyal

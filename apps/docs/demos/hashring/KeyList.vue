@@ -10,7 +10,7 @@ import { KeySource } from './source.js';
 const props = defineProps<{ run: HashRingRun; source: KeySource }>();
 const emit = defineEmits<{ use: [source: KeySource | undefined] }>();
 
-/** A file beyond this would stall the page before it could say so. */
+/** A larger file would block the page before it could show an error. */
 const MAX_FILE_BYTES = 64 * 2 ** 20;
 const text = ref('');
 const complaint = ref('');

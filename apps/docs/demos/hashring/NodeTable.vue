@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Nodes, their weights and what they hold, beside what they should; the last event is drawn into the bars. */
+/** Each node's weight and its actual and expected share. The bars show the effect of the last event. */
 import { computed, nextTick, ref } from 'vue';
 import type { HashRingRun } from './demo.js';
 import { type Measure } from './report.js';
@@ -46,7 +46,7 @@ async function remove(id: string): Promise<void> {
   else rows[at]?.focus();
 }
 
-/** When no node can take a weight, or only one can leave, it is said once, not on every button. */
+/** If weights are unsupported or only one node can leave, show the reason once instead of on every button. */
 const reasons = computed(() => new Set(loads.value.flatMap(({ id }) => [whyStay(id), why(id, 2)]).filter((reason) => reason !== undefined)));
 </script>
 

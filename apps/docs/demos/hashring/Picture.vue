@@ -35,7 +35,7 @@ function paths(list: readonly Arc[], slotOf: (arc: Arc) => number, inner: number
 const owned = computed(() => paths(arcs.value, (arc) => arc.slot, INNER, OUTER));
 const former = computed(() => paths(moved.value, (arc) => (arc as (typeof moved.value)[number]).from, 124, 138));
 
-/** Numbers stand on arcs that have room for them: colour is never the only sign. */
+/** Label arcs that are wide enough, so that colour is never the only cue. */
 const labels = computed(() =>
   arcs.value
     .filter(({ start, end }) => end - start > 0.018)

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The migration plan of the last event: who sends how much to whom, and which ranges. */
+/** The migration plan for the last event: source, destination, amount and ranges. */
 import { diff } from '@dsys/hashring';
 import { computed, ref, watch } from 'vue';
 import type { HashRingRun } from './demo.js';

@@ -1,4 +1,4 @@
-/** The hash ring as the kit sees it: what can be done, what happened, what to try. */
+/** The hash ring demo definition: actions, narration and goals. */
 import { Ring } from '@dsys/hashring';
 import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
@@ -97,7 +97,7 @@ function goals(source: KeySource): Goal<Action, State>[] {
   ];
 }
 
-/** On a ring the package's own fingerprint; else a hash of what was asked for. */
+/** The package's fingerprint for a ring, otherwise a hash of the configuration. */
 export function digest(state: State): string {
   if (state.strategy === 'ring') return Ring.of(state.nodes, { pointsPerNode: state.pointsPerNode }).fingerprint;
   return digestOf([state.strategy, state.nodes.map(({ id, weight }) => [id, weight])]);

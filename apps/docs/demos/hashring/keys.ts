@@ -19,7 +19,7 @@ export interface KeySet {
   readonly note: string;
 }
 
-/** Beyond these a page would stall, and no more is learnt: the rest is left out, and the page says so. */
+/** Input beyond these limits would block the page. It is dropped, and the page shows a notice. */
 export const MAX_LINES = 100_000;
 export const MAX_KEY_LENGTH = 1_000;
 

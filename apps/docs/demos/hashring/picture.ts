@@ -47,7 +47,7 @@ export function movedArcs(before: readonly Arc[], after: readonly Arc[]): MovedA
   return moved;
 }
 
-/** A point on a circle round the origin. */
+/** A point on a circle around the origin. */
 export function at(share: number, radius: number): [x: number, y: number] {
   const angle = share * 2 * Math.PI;
   return [round(Math.sin(angle) * radius), round(-Math.cos(angle) * radius)];

@@ -17,7 +17,7 @@ export interface Load {
   readonly count: number;
   /** The same as a share of all, 0..1. */
   readonly share: number;
-  /** Its weight over the weight of all: what it should hold. */
+  /** The expected share: the node's weight divided by the total weight. */
   readonly expected: number;
 }
 
@@ -35,7 +35,7 @@ export interface Movement {
   readonly share: number;
   /** The share that had to move: half the sum over nodes of |expected share after - before|. For one of N equal nodes that leaves, 1/N. */
   readonly due: number;
-  /** Keys that moved between two nodes whose weight no one touched: what consistent hashing promises not to do. */
+  /** Keys that moved between two nodes with unchanged weights. Consistent hashing guarantees that there are none. */
   readonly needless: number;
   /** The keys that went from one node to another, the greatest flow first. */
   readonly flows: readonly Flow[];

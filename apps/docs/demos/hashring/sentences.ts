@@ -21,7 +21,7 @@ export function say(measure: Measure, before: State, action: Action, after: Stat
     case 'reweight':
       return `${action.id} has weight ${action.weight} now: ${moved}; ${percent(due(before, after))} had to. ${others(movement, unit)}`;
     case 'strategy':
-      return `${strategyOf(action.strategy).title} places the keys now: ${moved}, though no node came or went. To change the strategy is a migration of its own.`;
+      return `${strategyOf(action.strategy).title} places the keys now: ${moved}, though no node came or went. Changing the strategy is itself a migration.`;
     case 'points': {
       const [was, is] = [before, after].map((state) => maxOverExpected(measure.loads(state, unit)));
       return `${points(action.pointsPerNode)} a node: ${moved}; the fullest node holds ${is!.toFixed(2)} times its share, ${was!.toFixed(2)} before.`;
@@ -42,7 +42,7 @@ function others(movement: Movement, unit: Unit): string {
   return `${count(movement.needless, unit)} of these ${verb} none of its business: they moved between nodes that nobody touched.`;
 }
 
-/** The nodes that took over the keys of one that left. */
+/** The nodes that received the keys of a removed node. */
 function heirs(movement: Movement, id: string): string {
   const flows = movement.flows.filter(({ from }) => from === id);
   if (flows.length === 0) return 'It held nothing.';

@@ -1,4 +1,4 @@
-/** The state of the demo and all that can be done to it: plain data, pure functions. */
+/** The demo's state and actions, as plain data and pure functions. */
 import type { Field } from './keys.js';
 import type { Unit } from './report.js';
 import { type DemoNode, STRATEGIES, type StrategyName, strategyOf } from './strategies.js';
@@ -162,7 +162,7 @@ function fieldsOf(value: unknown): Record<string, unknown> {
   return value as Record<string, unknown>;
 }
 
-/** Longest name of a node that the page has room for. */
+/** Maximum length of a node name that fits the page. */
 export const MAX_ID_LENGTH = 40;
 
 function readId(value: unknown): string {

@@ -1,7 +1,4 @@
-/**
- * The ways to place keys that the demo offers: five of `@dsys/hashring`, and the one that services start with and
- * that the package has no use for, `hash % n`.
- */
+/** The demo's placement strategies: five from `@dsys/hashring`, and the naive `hash % n` for comparison. */
 import { xxh32 } from '@dsys/hash';
 import {
   type Capabilities,
@@ -16,7 +13,7 @@ import {
 
 export type StrategyName = 'ring' | 'rendezvous' | 'maglev' | 'jump' | 'jumpBack' | 'modulo';
 
-/** A node of the demo: what the package needs to know, and which colour it has. */
+/** A demo node: the fields that the package needs, and a colour. */
 export interface DemoNode {
   readonly id: string;
   readonly weight: number;

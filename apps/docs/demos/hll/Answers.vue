@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The answers of two sketches with their margins, beside the truth. */
+/** The estimates and error margins of two sketches, compared with the exact counts. */
 import { computed } from 'vue';
 import { number, percent } from '../kit/format.js';
 import type { HllRun } from './demo.js';

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Every register as a vessel that is filled to its rank; those that rose at the last event stand out. */
+/** Draws each register as a bar filled to its rank, and highlights those that the last event raised. */
 import { useData } from 'vitepress';
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
 

@@ -1,4 +1,4 @@
-/** The HyperLogLog as the kit sees it: what can be done, what happened, what to try. */
+/** The HyperLogLog demo definition: actions, narration and goals. */
 import { xxh64 } from '@dsys/hash';
 import { digestOf } from '../kit/digest.js';
 import { counted, number, percent } from '../kit/format.js';
@@ -106,7 +106,7 @@ function goals(): Goal<Action, State>[] {
     {
       id: 'rank',
       title: 'Raise a register to 14 or more.',
-      hint: 'One hash in 8,192 has its first 1 so late. That is the whole trick: who has seen rank r has met about 2^r items.',
+      hint: 'One hash in 8,192 has its first 1 so late. That is the key idea: a rank of r suggests about 2^r distinct items.',
       reachedBy: (_before, _action, after) =>
         sketchOf(after, 'a')
           .registers()

@@ -1,4 +1,4 @@
-/** The package's sketches of two days' visitors, and what they say beside the truth, which only the page knows. */
+/** Sketches of two days' visitors, and their estimates compared with the exact counts. */
 import { xxh64 } from '@dsys/hash';
 import { HyperLogLog, joint } from '@dsys/hll';
 import { countedKeys } from '../kit/counted-keys.js';
@@ -7,7 +7,7 @@ import { PARTS, type Part, type State } from './state.js';
 /** The set of keys of a part, for `countedKeys`. */
 export const setOf = (seed: number, part: Part): number => 4 * seed + PARTS.indexOf(part);
 
-/** One day's sketch: its own visitors, those of both days, and of A the words. */
+/** One day's sketch: that day's visitors, the visitors of both days and, for day A, the typed words. */
 export function sketchOf({ precision, counts, words, seed }: State, day: 'a' | 'b'): HyperLogLog {
   const name = JSON.stringify([precision, counts[day], counts.both, seed, day, day === 'a' ? words : []]);
   let sketch = known.get(name);
@@ -39,13 +39,13 @@ export function landingOf(word: string, precision: number): Landing {
   return { bits: xxh64(word).toString(2).padStart(64, '0'), index, rank: registers[index]! };
 }
 
-/** An estimate beside the truth. */
+/** An estimate and the exact count. */
 export interface Row {
   readonly name: string;
   readonly title: string;
   readonly truth: number;
   readonly estimate: number;
-  /** Two standard errors round it. */
+  /** Bounds at two standard errors. */
   readonly lower: number;
   readonly upper: number;
   readonly by: string;
@@ -59,7 +59,7 @@ export function rowsOf(state: State): Row[] {
   const union = a.copy().merge(b);
   const common = joint(a, b).both;
   const naive = a.estimate('improved') + b.estimate('improved') - union.estimate('improved');
-  // As if the three errors had nothing to do with each other; in truth they do, and nobody says how much.
+  // Assumes that the three errors are independent. They are correlated, by an unknown amount.
   const slack = 2 * [a, b, union].reduce((sum, sketch) => sum + (sketch.estimate() * sketch.error) ** 2, 0) ** 0.5;
   return [
     { name: 'a', title: 'A, the first day', truth: onlyA + both + words, ...a.bounds(2), by: methodOf(a) },
@@ -87,8 +87,8 @@ export function rowsOf(state: State): Row[] {
 }
 
 /**
- * The estimate of the union, with its bounds. Merged registers have no martingale, so their estimate errs more than that of a day, and can be
- * smaller; but a union has at least everybody of its larger part.
+ * The union's estimate and bounds. Merged registers have no martingale estimator, so their estimate is less accurate
+ * and can be lower than one day's. A union is at least as large as its larger part.
  */
 function unionOf(a: HyperLogLog, b: HyperLogLog, union: HyperLogLog): Omit<Row, 'name' | 'title' | 'truth'> {
   const [merged, larger] = [union.bounds(2), a.estimate() >= b.estimate() ? a.bounds(2) : b.bounds(2)];

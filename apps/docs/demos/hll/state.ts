@@ -1,4 +1,4 @@
-/** The state of the demo and all that can be done to it: plain data, pure functions. */
+/** The demo's state and actions, as plain data and pure functions. */
 import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
 
 /** Visitors who came on the first day only, on the second only, on both. */
@@ -28,7 +28,7 @@ export interface Options {
 export type Action =
   | { readonly type: 'add'; readonly part: Part; readonly count: number }
   | { readonly type: 'word'; readonly word: string }
-  /** Everybody comes once more. */
+  /** Adds every visitor again. */
   | { readonly type: 'again' }
   | { readonly type: 'precision'; readonly precision: number }
   | { readonly type: 'seed'; readonly seed: number }

@@ -1,4 +1,4 @@
-/** The error over seeded trials: each counts a stream of its own, and is asked at round numbers on the way. */
+/** Measures the error over seeded trials. Each trial counts a separate stream and is sampled at round numbers. */
 import { HyperLogLog } from '@dsys/hll';
 import { type Band, bandOf } from '../kit/band.js';
 import { countedKeys } from '../kit/counted-keys.js';
@@ -7,9 +7,9 @@ import type { Estimator } from './state.js';
 export const TRIALS = 1_000;
 /** Trials between two looks. */
 const BATCH = 10;
-/** The factor of 1/√m: what is predicted for each estimator (Flajolet et al. 2007; Ting 2014). */
+/** Each estimator's predicted standard error, as a multiple of 1/√m (Flajolet et al. 2007; Ting 2014). */
 export const FACTORS: Readonly<Record<Estimator, number>> = { improved: 1.04, best: 0.83 };
-/** Nine of ten values of a bell curve lie within so many standard errors. */
+/** 90% of a normal distribution lies within this many standard errors. */
 export const NINE_OF_TEN = 1.645;
 
 export interface Measured {
@@ -20,7 +20,7 @@ export interface Measured {
   readonly rmse: number;
 }
 
-/** Numbers of items at which trials are asked: 1, 2, 5, 10 … up to 16 m or so. */
+/** Item counts at which trials are sampled: 1, 2, 5, 10 … up to about 16 m. */
 export function pointsOf(precision: number): number[] {
   const most = Math.min(16 * 2 ** precision, 65_536);
   const points: number[] = [];
@@ -33,7 +33,7 @@ export function pointsOf(precision: number): number[] {
 export const predictedError = (precision: number, estimator: Estimator): number =>
   FACTORS[estimator] / Math.sqrt(2 ** precision);
 
-/** Trial after trial; what is known so far comes out every few. */
+/** Runs the trials, yielding partial results every few trials. */
 export function* trials(precision: number, estimator: Estimator, seed: number): Generator<Measured, void> {
   const points = pointsOf(precision);
   const rows: number[][] = points.map(() => []);

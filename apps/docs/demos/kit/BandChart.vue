@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * Measured beside predicted: a band in which nine of ten trials lie, a line for their mean, and a dashed line for what
- * theory says. Drawn at the size it has, so that its letters stay letters on a phone.
+ * Compares measurement with prediction: a band that contains 90% of the trials, a line for their mean, and a dashed
+ * line for the prediction. Drawn at its actual size so that text stays legible on a phone.
  */
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue';
 import { type Band, ticks } from './band.js';
@@ -23,7 +23,7 @@ const props = withDefaults(
     yTitle: string;
     xFormat: (value: number) => string;
     yFormat: (value: number) => string;
-    /** A value of x worth a line of its own, and what to call it. */
+    /** An x value to mark with a line, and its label. */
     mark?: number;
     markTitle?: string;
     label: string;

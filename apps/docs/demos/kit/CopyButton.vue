@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Copies text, and says so in words. */
+/** Copies text and shows a confirmation. */
 import { onBeforeUnmount, ref } from 'vue';
 
 const props = defineProps<{ text: () => string; label: string }>();

@@ -1,7 +1,7 @@
 <script setup lang="ts" generic="O, A, S">
 /**
- * The frame round every demo: the sentence that tells what just happened, time travel, the link that replays the
- * run, and the code that does the same. The demo itself is the default slot; it puts its goals where they are seen.
+ * The wrapper around every demo: narration, time travel, a replay link and the equivalent code. The demo is the default
+ * slot, and positions its goals itself.
  */
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue';
 import CopyButton from './CopyButton.vue';
@@ -21,7 +21,7 @@ const props = defineProps<{
   codeTitle?: string;
   /** A sentence on anything that the link leaves out. */
   linkNote?: string;
-  /** For a demo that goes on by itself. */
+  /** For demos that can play automatically. */
   play?: Play<A>;
 }>();
 
@@ -34,7 +34,10 @@ const forward = (): void => (props.play ?? props.run).forward();
 const isLaidOut = computed(() => event.value === 0 && length.value > 0 && props.play !== undefined && !props.play.isPlaying.value);
 
 const frame = ref<HTMLElement>();
-/** Whether the reader was last here. The focus itself does not tell: it is lost when a button that was pressed can't be pressed again. */
+/**
+ * Whether the user last interacted with this demo. Focus is unreliable, because it is lost when a pressed button
+ * becomes disabled.
+ */
 let isHere = false;
 const look = ({ target }: Event): void => {
   isHere = frame.value!.contains(target as Node);

@@ -2,7 +2,7 @@
 import type { Shape } from '@dsys/drawing';
 import { type FunctionalComponent, h, type VNode } from 'vue';
 
-/** Bars, rows and the like keep their element, and so the focus, when the picture is drawn anew. */
+/** Keyed shapes such as bars and rows keep their element, and therefore focus, across redraws. */
 const keyOf = (shape: Shape): string | undefined => {
   const key = shape.attrs['data-bar'] ?? shape.attrs['data-event'];
   return key === undefined || key === null ? undefined : String(key);

@@ -5,7 +5,7 @@ import MorePart from './MorePart.vue';
 import type { Goal } from './run.js';
 import type { RunInPage } from './use-run.js';
 
-/** The goals, with those that were reached on any branch. */
+/** Lists the goals and marks those reached on any branch. */
 const props = defineProps<{ goals: readonly Goal<A, S>[]; run: RunInPage<unknown, A, S>; isFolded?: boolean }>();
 
 const reached = computed(() => props.run.reached.value);
@@ -15,7 +15,7 @@ function show(goal: Goal<A, S>): void {
   props.run.load(options, actions);
   shown.value = goal;
 }
-/** The goal whose way is laid out, as long as the reader stands before it. */
+/** The goal whose solution is loaded, until the user steps to its end. */
 const shown = ref<Goal<A, S> | null>(null);
 const eventOf = (goal: Goal<A, S>): number => pathTo(props.run.history.value, reached.value.get(goal)).length;
 </script>

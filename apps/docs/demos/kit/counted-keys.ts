@@ -1,6 +1,6 @@
 /**
- * Keys for trials: `count` different 64-bit keys, the upper half says of which set, the lower counts on from `from`. The
- * sketch hashes them, so no generator has to, and another set is another stream.
+ * Returns `count` distinct 64-bit trial keys. The upper half identifies the set and the lower half counts up from
+ * `from`. The sketch hashes the keys, so no random generator is needed, and each set is a separate stream.
  */
 export function countedKeys(set: number, from: number, count: number): BigUint64Array<ArrayBuffer> {
   const column = new BigUint64Array(count);

@@ -75,7 +75,7 @@ export interface Branch {
   readonly steps: readonly number[];
 }
 
-/** All branches, the one that is shown first. */
+/** All branches, starting with the displayed one. */
 export function branches<A>(history: History<A>): Branch[] {
   const rows: Branch[] = [{ from: START, steps: line(history) }];
   const drawn = new Set(rows[0]!.steps);

@@ -1,4 +1,4 @@
-/** Reading what a stranger's link holds: each throws `RangeError` with a sentence for whoever followed it. */
+/** Parsers for untrusted link data. Each throws a `RangeError` with a message for the user. */
 
 /** The fields of an option or an action. */
 export function fieldsOf(value: unknown): Record<string, unknown> {

@@ -41,7 +41,7 @@ export class Replay<O, A, S> {
     return new Map(this.#reached);
   }
 
-  /** For each goal what is to be said of the first good try that was in vain; absent when there was none. */
+  /** For each goal, the explanation of the first plausible attempt that failed, if any. */
   tries(history: History<A>): Map<Goal<A, S>, string> {
     this.#judge(history);
     return new Map(this.#tries);

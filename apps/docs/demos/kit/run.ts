@@ -4,7 +4,7 @@
  */
 import { type History, START } from './history.js';
 
-/** A demo as the kit sees it: pure functions over plain data, and how to read both from a stranger's link. */
+/** A demo definition: pure functions over plain data, and parsers for untrusted links. */
 export interface Demo<Options, Action, State> {
   readonly name: string;
   /** Raised when old links would mean something else. */
@@ -15,7 +15,7 @@ export interface Demo<Options, Action, State> {
   step(state: State, action: Action): State;
   /** The action's name in the history: a word or two. */
   label(action: Action): string;
-  /** One sentence, in the paper's words: what just happened. */
+  /** One sentence that describes the last event in the paper's terms. */
   say(before: State, action: Action, after: State): string;
   /** The sentence that is shown before anything was done. */
   greet(state: State): string;
@@ -32,13 +32,13 @@ export interface Goal<Action, State> {
   readonly id: string;
   /** An imperative sentence. */
   readonly title: string;
-  /** How to go about it, for whoever is stuck. */
+  /** A hint for users who are stuck. */
   readonly hint: string;
   /** A way there, to be played by a reader who gives up. */
   readonly solution?: () => { readonly options: unknown; readonly actions: readonly Action[] };
   /** Whether this step reaches it. */
   reachedBy(before: State, action: Action, after: State): boolean;
-  /** For what can't be reached everywhere: what to say to a reader whose step was a good try; null for other steps. */
+  /** For a goal that is not always reachable: explains why a plausible attempt failed. Null for other steps. */
   inVain?(before: State, action: Action, after: State): string | null;
 }
 

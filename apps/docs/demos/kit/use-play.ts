@@ -1,12 +1,15 @@
-/** Plays a run event by event, a second each: first what was recorded behind the step that is shown, then what the demo goes on with. */
+/**
+ * Plays a run at one event per second: first the recorded events after the displayed step, then the demo's automatic
+ * events.
+ */
 import { type ComputedRef, computed, onBeforeUnmount, type Ref, shallowRef, watch } from 'vue';
 import { followers } from './history.js';
 import type { RunInPage } from './use-run.js';
 
-/** Milliseconds from one event to the next: the picture moves meanwhile, and the reader has the last sentence. */
+/** Milliseconds between events, which leaves time for the animation and for reading the narration. */
 export const BEAT_MS = 1_000;
 
-/** How a demo goes on when nobody interferes. */
+/** How a demo continues without user input. */
 export interface Rules<A, S> {
   /** The next event that happens by itself; null once all is quiet. */
   next(state: S): A | null;
@@ -20,7 +23,7 @@ export interface Play<A> {
   readonly isPlaying: ComputedRef<boolean>;
   /** The event that is about to happen, while it plays: the picture moves towards it. */
   readonly coming: Readonly<Ref<A | null>>;
-  /** Whether there is anything to go on with. */
+  /** Whether there is a next event. */
   readonly canGoOn: ComputedRef<boolean>;
   toggle(): void;
   /** One event, at once. */
@@ -30,7 +33,7 @@ export interface Play<A> {
 export function usePlay<O, A, S>(run: RunInPage<O, A, S>, rules: Rules<A, S>): Play<A> {
   const coming = shallowRef<A | null>(null);
   let timer: ReturnType<typeof setTimeout> | undefined;
-  /** It has just stopped by itself: a press now was meant to pause it, not to go on. */
+  /** Playback just stopped automatically, so a press at this moment was meant to pause, not to resume. */
   let isSettling = false;
   /** The history that playing has led to. When it is another one, the reader has done something. */
   let played = run.history.value;

@@ -25,7 +25,7 @@ export interface RunInPage<O, A, S> {
   readonly action: ComputedRef<A | undefined>;
   readonly sentence: ComputedRef<string>;
   readonly reached: ComputedRef<Map<Goal<A, S>, number>>;
-  /** Goals that were tried in vain, and what is to be said of that. */
+  /** Goals with a failed attempt, and the explanation for each. */
   readonly tries: ComputedRef<Map<Goal<A, S>, string>>;
   readonly digest: ComputedRef<string>;
   /** Why the last action was refused, or a link could not be read; '' when all is well. */
@@ -39,7 +39,10 @@ export interface RunInPage<O, A, S> {
   setOptions(options: O): void;
   /** Begins another run: under other options what was done here may be impossible. */
   begin(options: O): void;
-  /** Puts these actions behind the start, as a branch, to be stepped through; under other options as a run of their own. */
+  /**
+   * Loads these actions as a branch from the start, for stepping through. With different options, they form a separate
+   * run.
+   */
   load(options: unknown, actions: readonly A[]): void;
   /** The state after any step of this run. */
   stateAt(step: number): S;
@@ -87,7 +90,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     }
     const candidate = record(history.value, next);
     try {
-      // What is done here its link must give back.
+      // Every action must be reproducible from the link.
       demo.value.readAction(next);
       if (encoded(candidate).length > MAX_LINK_LENGTH) throw new RangeError(`This run fills its link. ${ANOTHER}`);
       replay.value.stateAt(candidate);

@@ -1,6 +1,6 @@
 /**
- * A long computation in a page, in slices of a few milliseconds, so that nothing waits for it. It begins anew when what
- * it depends on changes, and shows what it has so far.
+ * Runs a long computation in slices of a few milliseconds so that the page stays responsive. It exposes partial
+ * results, and restarts when its inputs change.
  */
 import { onBeforeUnmount, onMounted, type ShallowRef, shallowRef, watch } from 'vue';
 

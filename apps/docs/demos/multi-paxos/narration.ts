@@ -93,7 +93,7 @@ function ofOthers({ was, is, got }: LogStep): string[] {
   if (got.type === 'prepare') {
     if (order === 0) return [`${id} promises to take no lower ballot, in any slot`];
     return [
-      leader === null ? `${id} stands in a higher ballot` : `${id} has just heard ${leader}, and answers no candidate`,
+      leader === null ? `${id} starts a higher ballot` : `${id} has just heard ${leader}, and answers no candidate`,
     ];
   }
   const voted = got.entries.filter(({ index }) => was.log.at(index) !== log.at(index));

@@ -33,7 +33,7 @@ export const multiPaxosScene: Scene<MultiPaxosWords> = {
   version: 1,
   from: '../demos/multi-paxos/system.js',
   variants: [
-    // A follower answers a candidate only once its leader has been silent for an election timeout: its clock must go on.
+    // A follower responds to a candidate only after an election timeout without its leader, so its clock must advance.
     { id: 'three', title: 'three nodes', fault: null, system: threeNodes, exported: 'threeNodes', hasOneClock: true },
   ],
   look(node): NodeLook {

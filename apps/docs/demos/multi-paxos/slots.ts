@@ -17,7 +17,7 @@ export interface SlotTable {
   readonly rows: readonly { readonly id: string; readonly cells: readonly Cell[] | null }[];
 }
 
-/** So many slots fit a phone. A longer log scrolls. */
+/** The number of slots that fit on a phone. A longer log scrolls. */
 const LEAST_SLOTS = 3;
 
 export function slotTable(stage: Stage<MultiPaxosWords>): SlotTable {

@@ -1,4 +1,4 @@
-/** Multi-Paxos as a system to be run in a world: the published log on three nodes, and what must hold of its slots. */
+/** The simulated Multi-Paxos system: a log on three nodes, and the invariants on its slots. */
 import { type MultiPaxosCore, type MultiPaxosWords, multiPaxos, type SlotEntry } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
 import { textOf } from '../paxos/labels.js';

@@ -1,4 +1,4 @@
-/** PACELC as the kit sees it: what can be done, what happened, what to try. */
+/** The PACELC demo definition: actions, narration and goals. */
 import { digestOf } from '../kit/digest.js';
 import { percent } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
@@ -32,7 +32,7 @@ const quickest = ({ points }: State) =>
 const goals: readonly Goal<Action, State>[] = [
   {
     id: 'quick',
-    title: 'Find reads that wait for nobody and are never old.',
+    title: 'Find reads that never wait and are never stale.',
     hint: 'If a read asks one copy only, a write must have reached all of them.',
     solution: () => ({ options: COUNTRY, actions: [{ type: 'measure', setting: '1-3' }] }),
     reachedBy: (_before, _action, { points }) => points['1-3']?.old === 0,

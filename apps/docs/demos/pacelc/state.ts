@@ -38,7 +38,7 @@ export interface State extends Network {
 
 export type Action =
   | { readonly type: 'measure'; readonly setting: Setting }
-  /** All that was measured is measured again in this network. */
+  /** Repeats all measurements on this network. */
   | ({ readonly type: 'network' } & Network);
 
 export const start = ({ delayMs, afterMs }: Network): State => ({ delayMs, afterMs, points: {} });
@@ -59,7 +59,7 @@ export const nextSetting = ({ points }: State): Setting | null => ORDER.find((se
 export const PAIRS = 60;
 const NODES = ['n1', 'n2', 'n3'] as const;
 
-/** Pairs of a write beside one node and a read beside another, over a network in which one message in three is late. */
+/** Pairs of a write at one node and a read at another, on a network that delays one message in three. */
 export function stepsOf({ afterMs, delayMs }: Network): StoreStep[] {
   // The first write has a leader elected, where there is one, and is not counted.
   const steps: StoreStep[] = [{ write: 'n1' }];

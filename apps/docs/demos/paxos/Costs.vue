@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Messages and round trips of one decision, beside Raft. The protocols are run for it when the reader wants to see it. */
+/** Messages and round trips per decision, compared with Raft. The protocols run on demand. */
 import { shallowRef } from 'vue';
 import MorePart from '../kit/MorePart.vue';
 import type { Cost } from './cost.js';

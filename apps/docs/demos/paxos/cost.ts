@@ -1,6 +1,6 @@
 /**
- * The cost of one decision, counted by running the protocols themselves: three nodes in a world, whose messages arrive in rounds.
- * Raft stands beside Paxos with a leader that is there, and with one that must be elected first.
+ * Measures the cost of one decision by running the protocols on three simulated nodes, delivering messages in rounds.
+ * Paxos is compared with Raft, both with an established leader and with an election first.
  */
 import type { Protocol, Vocabulary } from '@dsys/core';
 import { paxos } from '@dsys/paxos';
@@ -9,7 +9,7 @@ import { named, type System, World } from '@dsys/sim';
 
 const NODES = ['n1', 'n2', 'n3'];
 
-/** Until the client of n1 hears. */
+/** Counted until the client of n1 receives its response. */
 export interface Cost {
   readonly way: string;
   readonly messages: number;
@@ -45,7 +45,7 @@ class Counted<V extends Vocabulary> {
     return this;
   }
 
-  /** All that is on its way arrives, and is forgotten as a cost. */
+  /** Delivers all in-flight messages without counting them. */
   settle(): this {
     while (this.world.network.inOrder().length > 0) this.round();
     this.messages = 0;

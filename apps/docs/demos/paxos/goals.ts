@@ -8,14 +8,14 @@ import { accepts, ask, duel, prepares } from './scenarios.js';
 const isChosen = (stage: Stage<PaxosWords>): boolean =>
   [...statesOf(stage).values()].some(({ saved }) => saved.chosen !== null);
 
-/** How many ballots proposers have begun. */
+/** The number of ballots that proposers have started. */
 const ballots = (stage: Stage<PaxosWords>): number =>
   [...statesOf(stage).values()].reduce((sum, { attempts }) => sum + attempts, 0);
 
 export const goals: readonly SceneGoal<PaxosWords>[] = [
   {
     id: 'majority',
-    title: 'Have red chosen while a3 has heard of nothing.',
+    title: 'Get red chosen while a3 has received nothing.',
     hint: 'Ask p1 to propose red. Then choose what is delivered: click a message between p1 and a1 or a2.',
     reachedBy: (_before, _action, after) => isChosen(after) && statesOf(after).get('a3')?.saved.promised === null,
     solution: {
@@ -46,7 +46,7 @@ export const goals: readonly SceneGoal<PaxosWords>[] = [
   {
     id: 'duel',
     title: 'Let two proposers begin four ballots, and have nothing chosen.',
-    hint: 'Each prepares a higher ballot just before the other’s accept arrives. That can go on for ever.',
+    hint: 'Each prepares a higher ballot just before the other’s accept arrives. This can repeat forever.',
     reachedBy: (_before, _action, after) => ballots(after) >= 4 && !isChosen(after),
     solution: { variant: 'three', wishes: duel },
   },

@@ -1,4 +1,4 @@
-/** Paxos in words: what a node is about, what a message says, and why something followed. */
+/** Describes Paxos node states, messages and the reason for each event. */
 import type { Ballot, PaxosCore, PaxosWords } from '@dsys/paxos';
 import type { SimNode } from '@dsys/sim';
 import { type Act, listed } from '../player/acts.js';
@@ -58,7 +58,7 @@ export function memoryOf({ id, saved, attempt, votes }: State): string {
     const { promised, vote } = saved;
     if (promised === null) return 'no promise, no vote';
     const voted = vote === null ? 'no vote' : `voted for ${textOf(vote.value)} in ${ballotInWords(vote.ballot)}`;
-    // A vote says as much as the promise of its ballot.
+    // A vote implies the promise for its ballot.
     return vote?.ballot === promised ? voted : `promised ${shortBallot(promised)}, ${voted}`;
   }
   if (attempt === null) return 'no decision yet';

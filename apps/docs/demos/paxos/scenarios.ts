@@ -4,7 +4,7 @@ const MAJORITY = ['a1', 'a2'];
 
 export const ask = (node: string, value: string): string => `ask ${node} 1 ${JSON.stringify(value)}`;
 
-/** These acceptors promise. `vote`: the last of them to speak tells of one. */
+/** These acceptors promise. `vote`: the last one to respond reports a previous vote. */
 export const prepares = (
   from: string,
   ballot: string,
@@ -15,7 +15,7 @@ export const prepares = (
   ...acceptors.map((to, i) => `deliver ${to}>${from} promise ${ballot}${i === 0 ? vote : ''}`),
 ];
 
-/** These acceptors vote, and the proposer hears of it. */
+/** These acceptors vote, and the proposer receives the votes. */
 export const accepts = (
   from: string,
   ballot: string,

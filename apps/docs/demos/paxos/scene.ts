@@ -10,7 +10,7 @@ import { fastRound, forgetfulAcceptors, gridOfFour, threeAcceptors } from './sys
 /** The nodes that want to know the decision. */
 const ALL = ['p1', 'p2', 'l1'];
 
-/** Before the reader begins, all have asked once whether there is a decision, and nobody heard. */
+/** Before the demo starts, each node has queried once for a decision, and the queries were dropped. */
 function openingOf(system: System<PaxosWords, unknown>): string[] {
   const world = new World(system, { network: 'bag', budget: { drops: 100 }, fused: true }).boot();
   const timeouts = world.enabled().filter(({ type }) => type === 'timeout');
@@ -95,6 +95,6 @@ export const paxosScene: Scene<PaxosWords> = {
   isFused: true,
   begin,
   isStop: (before, after) => !ALL.every((id) => knows(before, id)) && ALL.every((id) => knows(after, id)),
-  greeting: 'Nobody has proposed anything. Press Play: a client asks p1 to propose red.',
+  greeting: 'Nothing has been proposed. Press Play: a client asks p1 to propose red.',
   goals,
 };

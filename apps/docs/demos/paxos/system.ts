@@ -1,4 +1,6 @@
-/** Paxos as systems to be run in a world: the published protocol with several kinds of quorums, and an acceptor that forgets. */
+/**
+ * Simulated Paxos systems: the real protocol with several quorum systems, and an acceptor that loses its durable state.
+ */
 import type { Protocol, Vocabulary } from '@dsys/core';
 import { type PaxosInstance, type PaxosWords, paxos } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
@@ -27,7 +29,7 @@ const oneValue: Monitor<PaxosWords, string | null> = {
   },
 };
 
-/** Proposers, acceptors and a learner that are nodes of their own, as the paper tells it. */
+/** Proposers, acceptors and a learner on separate nodes, as in the paper. */
 const ROLES: PaxosInstance = {
   name: 'demo',
   proposers: ['p1', 'p2'],

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Votes of one kind at one receiver: a seat for each replica. A vote on its way is a button that delivers it. */
+/** Votes of one kind at one receiver, with a cell per replica. An in-flight vote is a button that delivers it. */
 import { indexOf, initialOf, type Letter } from './letters.js';
 import type { Cell, Row } from './seats.js';
 
@@ -17,7 +17,7 @@ const isFlying = (letter: Letter | null): boolean =>
   letter !== null &&
   props.flying.some(({ kind, from, to, says }) => kind === letter.kind && from === letter.from && to === letter.to && says === letter.says);
 
-/** The way from the sender's card, in cards. A client stands below them. */
+/** The offset from the sender's card, in cards. Clients are below the cards. */
 function wayFrom(from: string): Record<string, number> {
   const [a, b] = [indexOf(from), indexOf(props.to)];
   const [column, row] = b === -1 ? [0.5, 2] : [b % 2, Math.floor(b / 2)];

@@ -19,7 +19,7 @@ const TITLES: Readonly<Record<Scene, string>> = {
   none: 'nobody',
   one: 'acme',
   two: 'acme and dune',
-  silent: 'nobody, but acme is silent',
+  silent: 'none, but acme is silent',
 };
 </script>
 

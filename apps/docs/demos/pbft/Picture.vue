@@ -21,7 +21,7 @@ const flying = computed((): readonly Letter[] => {
 });
 const deliver = ({ kind, from, to, says }: Letter): void => emit('act', { type: 'deliver', kind, from, to, says });
 
-/** A full bar. Patience doubles when views change again and again. */
+/** The length of a full bar. The timeout doubles with consecutive view changes. */
 const LONGEST_MS = 2_600;
 const timers = computed(() => {
   const now = props.state.net.now / 1_000;

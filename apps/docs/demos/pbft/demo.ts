@@ -1,4 +1,4 @@
-/** Two traitors of four as the kit sees them: what can be done, what happened, what to try. */
+/** The PBFT demo definition (four replicas, up to two Byzantine): actions, narration and goals. */
 import { digestOf } from '../kit/digest.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { Rules } from '../kit/use-play.js';
@@ -37,7 +37,7 @@ const ASK: Action = { type: 'ask' };
 const ROUND: Action = { type: 'round' };
 const TIME: Action = { type: 'time' };
 
-/** The story that one replica hears from both traitors, and from nobody else. */
+/** Delivers one version of the proposal to a replica, from the two Byzantine replicas only. */
 const fooled = (to: string, says: Buyer): Action[] => [
   ...deliveries('PRE-PREPARE', says, `a>${to}`),
   ...deliveries('PREPARE', says, `d>${to}`),
@@ -55,7 +55,7 @@ export const goals: readonly SceneGoal[] = [
   {
     id: 'three',
     scene: 'none',
-    title: 'Sell the house to Ann while dune hears nothing at all.',
+    title: 'Sell the house to Ann while dune receives nothing.',
     hint: 'Three of four are a quorum. Click the messages on their way to the other three.',
     solution: () => ({
       options: { scene: 'none' },
@@ -95,7 +95,7 @@ export const goals: readonly SceneGoal[] = [
     id: 'silent',
     scene: 'silent',
     title: 'Sell the house without acme.',
-    hint: 'Let time pass until somebody loses patience, deliver its VIEW-CHANGE, and go on like that.',
+    hint: 'Let time pass until a replica times out, deliver its VIEW-CHANGE, and repeat.',
     solution: () => ({
       options: { scene: 'silent' },
       actions: [ASK, TIME, ROUND, TIME, ...Array.from({ length: 6 }, () => ROUND)],
@@ -122,7 +122,7 @@ export const pbftDemo: Demo<Options, Action, State> = {
   readAction,
 };
 
-/** Whether all that was asked for is done: the honest ledgers have it, and the client knows. */
+/** Whether all requests are complete: the honest ledgers contain them and the client has its replies. */
 const isServed = (state: State): boolean =>
   isSoldEverywhere(state) && (!hasClient(state) || (repliesIn(state).length === 0 && timersIn(state).size === 0));
 

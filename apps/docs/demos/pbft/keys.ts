@@ -12,7 +12,7 @@ import {
 import { SigningKey } from '@dsys/pbft/keys';
 import type { WorldGuard } from '@dsys/sim';
 
-/** Everybody knows these keys, so they are good for a demo alone. */
+/** These keys are not secret. Use them only in the demo. */
 const KEYS = new Map(
   ['acme', 'bolt', 'corn', 'dune', 'Ann', 'Bob'].map((id, i) => [id, SigningKey.from(new Uint8Array(32).fill(i + 1))]),
 );

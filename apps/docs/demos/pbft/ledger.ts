@@ -1,7 +1,7 @@
 import type { Entry } from '@dsys/core';
 import type { Machine } from '@dsys/sim';
 
-/** The buyers in their order, each once. The first one has the house. */
+/** The distinct buyers, in order. The first one owns the house. */
 export class Ledger implements Machine {
   buyers: readonly string[];
 

@@ -1,6 +1,6 @@
 /**
- * The messages on their way to honest replicas, as a reader sees them. A reader delivers votes and changes of the view; messages by which
- * replicas only catch up, and all that traitors hear, arrive at once.
+ * The in-flight messages to honest replicas, as displayed. The user delivers votes and view changes. Catch-up messages
+ * and messages to Byzantine replicas are delivered immediately.
  */
 import type { PbftCore, PbftMessage, PbftState, PbftWords, Signature } from '@dsys/pbft';
 import { type Frame, named, type World } from '@dsys/sim';
@@ -21,7 +21,7 @@ export interface Letter {
   readonly says: string;
 }
 
-/** A letter that a replica has sent, with its frame in the world. */
+/** A message that a replica sent, with its simulated frame. */
 export interface Posted extends Letter {
   readonly frame: Frame;
   readonly message: PbftMessage;
@@ -39,7 +39,7 @@ function messageIn({ bytes }: Frame): PbftMessage {
 export const stateIn = (net: Net, id: string): Readonly<PbftState> =>
   (net.nodes.get(id)!.executor!.core as PbftCore).state;
 
-/** The kind and the words of a message; null for one that only helps to catch up. */
+/** A message's kind and label, or null for a catch-up message. */
 function readingOf(message: PbftMessage): Pick<Letter, 'kind' | 'says'> | null {
   switch (message.type) {
     case 'prePrepare':
@@ -57,7 +57,7 @@ function readingOf(message: PbftMessage): Pick<Letter, 'kind' | 'says'> | null {
   }
 }
 
-/** The entry that a replica is about: the first one that it has not executed, as long as somebody speaks of it. */
+/** A replica's current entry: the first unexecuted one, provided that a message refers to it. */
 export function shownEntry(net: Net, id: string): number {
   const { handed, slots } = stateIn(net, id);
   const isBegun = slots.has(handed + 1) || postedTo(net, id).some(({ message }) => sequenceOf(message) === handed + 1);
@@ -66,7 +66,7 @@ export function shownEntry(net: Net, id: string): number {
 
 const sequenceOf = (message: PbftMessage): number | null => ('vote' in message ? message.vote.sequence : null);
 
-/** All letters on their way to a replica, the oldest first. */
+/** All in-flight messages to a replica, oldest first. */
 function postedTo(net: Net, id: string): Posted[] {
   const posted = net.network.inOrder().flatMap((frame): Posted[] => {
     if (frame.to !== id) return [];
@@ -83,7 +83,7 @@ export function lettersTo(net: Net, id: string): Posted[] {
   return postedTo(net, id).filter(({ message }) => (sequenceOf(message) ?? entry) === entry);
 }
 
-/** Delivers all that nobody wants to choose, until nothing of it is left. */
+/** Delivers all messages that the user does not control, until none remain. */
 export function settle(net: Net, traitors: readonly string[]): void {
   for (;;) {
     dropStale(net);
@@ -106,7 +106,7 @@ const isBy =
   (signed: Signature): boolean =>
     signed.replica === replica;
 
-/** A message that would change nothing any more: it is said again, or about what is long past. */
+/** Whether a message is a duplicate or obsolete, and so has no effect. */
 function isStale(net: Net, frame: Frame): boolean {
   const { view, isActive, handed, slots, viewChanges } = stateIn(net, frame.to);
   const message = messageIn(frame);

@@ -1,4 +1,4 @@
-/** The demo in sentences: what a message meant, in the paper's words. */
+/** Describes each message in the paper's terms. */
 import { listed } from '../player/acts.js';
 import { type Letter, ledgerOf, lettersTo, primaryIn, shownEntry, stateIn } from './letters.js';
 import { rowsOf } from './seats.js';
@@ -31,7 +31,7 @@ export function say(before: State, action: Action, after: State): string {
 function asked({ scene, asked: buyers }: State): string {
   const buyer = buyers.at(-1)!;
   if (scene === 'silent')
-    return 'Ann asks all four for the house. acme should give her a place in the order, and says nothing. The others wait.';
+    return 'Ann asks all four for the house. acme should order her request, but stays silent. The others wait.';
   if (scene !== 'none')
     return `${scene === 'one' ? 'acme signs' : 'acme and dune sign'} that entry 1 is Ann, and also that it is Bob. You choose who hears what.`;
   return `${buyer} asks all four for the house. acme, the primary, gives ${buyer === 'Ann' ? 'her' : 'him'} entry ${buyers.length}, and tells the others: PRE-PREPARE.`;

@@ -1,24 +1,24 @@
 /**
- * The votes that a replica holds, as a reader sees certificates grow: a row for each kind, and in it a seat for each replica.
+ * A replica's votes, displayed as growing certificates: a row per message kind, with a cell per replica.
  *
  *     PREPARE  2 of 3      a    b    c    d
- *                         Ann  Ann  ···       ··· is on its way: a click delivers it
+ *                         Ann  Ann  ···       ··· is in flight: a click delivers it
  */
 import type { Vote } from '@dsys/pbft';
 import { type Kind, type Letter, ledgerOf, lettersTo, primaryIn, shownEntry, stateIn } from './letters.js';
 import { hasTimers, repliesIn, type State, traitorsIn } from './state.js';
 import { BUYERS, type Buyer, buyerOf, REPLICAS } from './system.js';
 
-/** One vote: heard, on its way, or neither. */
+/** One vote: received, in flight, or neither. */
 export interface Cell {
-  /** The buyer or the view that was heard; null before that. */
+  /** The buyer or view in the received vote, or null before it arrives. */
   readonly heard: string | null;
   readonly letter: Letter | null;
 }
 
 export interface Seat {
   readonly from: string;
-  /** A traitor tells two stories, and each has its own cell. */
+  /** An equivocating replica sends two votes, each with a separate cell. */
   readonly cells: readonly Cell[];
 }
 
@@ -35,7 +35,7 @@ type Said = string | null;
 
 const nameOf = (vote: Vote | null | undefined): Said => (vote ? buyerOf(vote.digest) : null);
 
-/** The most that say the same. */
+/** The largest number of matching votes. */
 function agreeing(said: readonly Said[]): number {
   return Math.max(...said.map((one) => (one === null ? 0 : said.filter((other) => other === one).length)));
 }
@@ -59,7 +59,8 @@ export function rowsOf(state: State, id: string): Row[] {
   const commits = REPLICAS.map((from, i): Said => {
     if (slot?.decided?.signatures.some(({ replica }) => replica === i)) return buyerOf(slot.decided.digest);
     const heard = slot?.commits[i] ?? null;
-    // A replica keeps no COMMITs for what it has executed: one that was sent and is not on its way has arrived.
+    // A replica discards COMMITs for executed entries, so one that was sent and is no longer in flight counts as
+    // received.
     const isLate = heard === null && handed >= entry && !traitorsIn(state).includes(from);
     return nameOf(isLate ? stateIn(net, from).slots.get(entry)?.commits[i] : heard);
   });
@@ -82,7 +83,7 @@ export function rowsOf(state: State, id: string): Row[] {
   ];
 }
 
-/** The replies that a buyer has: each names the owner of the house. */
+/** The replies that a buyer has received. Each names the owner of the house. */
 export function repliesTo(state: State, buyer: Buyer): Row {
   const coming = repliesIn(state).filter(({ to }) => to === buyer);
   const heard = REPLICAS.map((id) => (state.replies.includes(`${id} ${buyer}`) ? ledgerOf(state.net, id)[0]! : null));
@@ -100,7 +101,9 @@ export function repliesTo(state: State, buyer: Buyer): Row {
   return { title: 'REPLY', seats, have, done: have >= 2 ? 'believed' : null };
 }
 
-/** A vote on its way comes first, or nobody could deliver it: the seat may show one of an earlier view. */
+/**
+ * An in-flight vote takes precedence so that it can be delivered even if the cell holds a vote from an earlier view.
+ */
 function cellsOf(said: Said, coming: readonly Letter[], isTraitor: boolean): Cell[] {
   const cellOf = (heard: Said, letter: Letter | null = null): Cell => ({
     heard: letter === null ? heard : null,

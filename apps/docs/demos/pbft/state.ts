@@ -1,4 +1,4 @@
-/** The state of the demo and all that can be done to it. */
+/** The demo's state and actions. */
 import { type Accusation, checkCluster, evidence, type Statement, statementsOf } from '@dsys/pbft';
 import { named, World } from '@dsys/sim';
 import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
@@ -11,9 +11,9 @@ export interface State {
   readonly asked: readonly Buyer[];
   /** The replies that have reached their client, as `bolt Ann`. */
   readonly replies: readonly string[];
-  /** Messages that honest replicas have heard, without those that arrive at once. */
+  /** Messages delivered to honest replicas, excluding automatic deliveries. */
   readonly delivered: number;
-  /** Proofs against traitors, from all that the honest replicas hold. */
+  /** Equivocation proofs, built from all statements that the honest replicas hold. */
   readonly accusations: readonly Accusation[];
 }
 
@@ -22,12 +22,12 @@ export interface Options {
 }
 
 export type Action =
-  /** The next buyer asks all replicas for the house. */
+  /** The next buyer sends its request to all replicas. */
   | { readonly type: 'ask' }
   | ({ readonly type: 'deliver' } & Letter)
   /** All messages of the next kind arrive. */
   | { readonly type: 'round' }
-  /** Nothing arrives until somebody's patience is at an end. */
+  /** Advances time, without deliveries, until the next timeout. */
   | { readonly type: 'time' };
 
 export const traitorsIn = ({ scene }: Options): readonly string[] => SCENES[scene];
@@ -57,7 +57,7 @@ export const start = ({ scene }: Options): State => ({
   ...{ scene, net: worldOf[scene].fork(), asked: [], replies: [], delivered: 0, accusations: [] },
 });
 
-/** Replicas that have executed the request of this buyer, and have said so. */
+/** Replicas that have executed this buyer's request and replied. */
 const repliesFor = (state: State, buyer: Buyer): Letter[] =>
   honestIn(state)
     .filter((id) => ledgerOf(state.net, id).includes(buyer) && !state.replies.includes(`${id} ${buyer}`))
@@ -91,7 +91,7 @@ export function nextRound(state: State): Letter[] {
   return planned.filter((letter) => letter.kind === kind);
 }
 
-/** The replicas that wait for a request to be executed, and the moment in ms at which they lose patience. */
+/** The replicas that are waiting for a request to execute, and their deadlines in ms. */
 export function timersIn(state: State): ReadonlyMap<string, number> {
   const timers = new Map<string, number>();
   for (const id of honestIn(state)) {
@@ -143,7 +143,7 @@ export const nextBuyer = ({ scene, asked }: State): Buyer | null =>
 
 function ask(state: State): State {
   const buyer = nextBuyer(state);
-  if (buyer === null) throw new RangeError('Everybody has asked already.');
+  if (buyer === null) throw new RangeError('All requests have been sent.');
   REPLICAS.forEach((node, client) => {
     state.net.perform(named({ type: 'ask', node, client, op: buyer }));
   });
@@ -165,7 +165,7 @@ function deliver(state: State, letters: readonly Letter[]): State {
 
 /** Replicas repeat what may be lost, until that helps, or until one of them wants another primary. */
 function passTime(state: State): State {
-  if (!canWait(state)) throw new RangeError('Nobody waits for anything.');
+  if (!canWait(state)) throw new RangeError('No timer is running.');
   const { net } = state;
   const honest = honestIn(state);
   const looks = (): string =>
@@ -184,10 +184,10 @@ function passTime(state: State): State {
   return state;
 }
 
-/** Patience doubles six times at most, so this is more than it ever takes. */
+/** The timeout doubles at most six times, so this bound is never reached. */
 const MOST_REPEATS = 500;
 
-/** Messages that nobody chooses arrive, and the honest replicas compare what was signed. */
+/** Performs the automatic deliveries, then compares the honest replicas' signed statements. */
 function judged(state: State): State {
   const { net, scene } = state;
   if (differenceIn(state) === null) settle(net, traitorsIn(state));

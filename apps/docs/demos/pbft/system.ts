@@ -1,10 +1,11 @@
 /**
- * Four companies keep the register of one house with the core of `@dsys/pbft`. Ann and Bob both want to buy it: the first entry counts.
+ * Four companies replicate the ownership record of one house with `@dsys/pbft`. Ann and Bob both want to buy it, and
+ * the first entry wins.
  *
  *     a client ──► the core of each replica ──► its ledger
- *                   ▲ signatures of Ed25519 are made and checked on the way
+ *                   ▲ Ed25519 signatures are created and verified in transit
  *
- * A traitor runs the same core, and something else leaves its house: see `Scene`.
+ * A Byzantine replica runs the same core, but its outgoing messages are altered: see `Scene`.
  */
 import { type PbftCluster, type PbftCore, type PbftMessage, type PbftWords, pbft, UNSIGNED } from '@dsys/pbft';
 import type { Said, System, Tamper } from '@dsys/sim';
@@ -17,7 +18,7 @@ export const REPLICAS: readonly string[] = ['acme', 'bolt', 'corn', 'dune'];
 export const BUYERS = ['Ann', 'Bob'] as const;
 export type Buyer = (typeof BUYERS)[number];
 
-/** The replicas on which nobody can count. */
+/** The faulty replicas. */
 export const SCENES = {
   none: [],
   one: ['acme'],
@@ -33,10 +34,10 @@ export const clusterOf: PbftCluster = {
 };
 export const protocol = pbft(clusterOf);
 
-/** Patience differs, as it does in life: nobody's timer runs out together with another's. */
+/** Timeouts differ between replicas, so that no two timers fire together. */
 const PATIENCE_MS: Readonly<Record<string, number>> = { acme: 2_900, bolt: 2_000, corn: 2_300, dune: 2_600 };
 
-/** The digest by which votes name the request of a buyer: it is asked of a replica that nobody else hears. */
+/** The digest of a buyer's request, as used in votes. It is obtained from an isolated replica. */
 function digestOf(buyer: Buyer): string {
   const recovery = { id: 'acme', boot: 1, appliedIndex: 0, nextPosition: 1, snapshots: [], damage: null };
   const { core } = protocol.recover({}, recovery, [], 0);
@@ -45,7 +46,7 @@ function digestOf(buyer: Buyer): string {
 }
 const DIGESTS: Readonly<Record<Buyer, string>> = { Ann: digestOf('Ann'), Bob: digestOf('Bob') };
 
-/** The buyer whom a vote is for; a dash where it is for nobody. */
+/** The buyer that a vote refers to, or a dash if there is none. */
 export const buyerOf = (digest: string): string => BUYERS.find((buyer) => DIGESTS[buyer] === digest) ?? '–';
 
 /** Both stories about the first entry, as one traitor signs them. Those who hear them share the bytes. */
@@ -65,7 +66,7 @@ function bothStories(replica: number): readonly Uint8Array[] {
   return frames;
 }
 
-/** A traitor tells everybody both stories in view 0, and says COMMIT to both at once. */
+/** In view 0, a Byzantine replica sends both versions to all replicas, and immediately sends COMMIT for both. */
 const lie =
   (liars: readonly string[]): Tamper =>
   (from, said) => {

@@ -1,7 +1,7 @@
 <script setup lang="ts" generic="V extends Vocabulary">
 /**
- * Nodes on a circle, and what is on its way between them. A line that is drawn across links cuts them. Everything that
- * can be clicked or drawn here is a button elsewhere too. The slot is for the state of all nodes, right under them.
+ * Nodes on a circle, with their in-flight messages. Drawing a line across links cuts them. Every pointer action also
+ * has a button elsewhere. The slot shows the state of all nodes, directly below them.
  */
 import type { Vocabulary } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
@@ -36,14 +36,14 @@ const nodes = computed(() => {
 });
 const coming = computed(() => (props.coming === null ? null : readAct(props.coming)));
 const actors = computed(() => (coming.value === null ? [] : actorsOf(props.stage.world, coming.value)));
-/** How much of each timer is left, 0..1 of the longest: those that run down now are drawn as they will be. */
+/** Each timer's remaining time, as a fraction of the longest. Running timers are drawn at their target value. */
 const timers = computed(() => {
   const all = new Map([...props.stage.timers].filter(([id]) => isWaiting(props.scene, props.stage, id)));
   const longest = Math.max(...[...all.values()].map(({ lengthMs }) => lengthMs));
   const passing = coming.value?.type === 'timeout' ? (all.get(coming.value.node)?.leftMs ?? 0) : 0;
   return new Map([...all].map(([id, { leftMs }]) => [id, Math.max(0, leftMs - passing) / longest]));
 });
-/** Down to the last role: where that is depends on how many stand in the circle. */
+/** The height extends to the lowest role label, whose position depends on the number of nodes. */
 const height = computed(() => Math.max(...nodes.value.map(({ role }) => role.y)) + 12 - TOP);
 const place = (id: string) => nodes.value.find(({ node }) => node.id === id)!;
 
@@ -99,12 +99,12 @@ const frames = computed(() => {
   return dots.map((dot, i) => ({ ...dot, at: labels[i]! }));
 });
 
-/** The message that was clicked, as long as it is on its way. */
+/** The clicked message, while it is in flight. */
 const chosen = ref<string | null>(null);
 const picked = computed(() => frames.value.find(({ frame }) => frame.id === chosen.value) ?? null);
 
 const svg = ref<SVGSVGElement>();
-/** On a phone a stroke scrolls the page, unless one says that it is to draw. */
+/** On a phone, a swipe scrolls the page unless drawing mode is on. */
 const isPen = ref(false);
 const stroke = ref<{ x1: number; y1: number; x2: number; y2: number } | null>(null);
 let hasDrawn = false;

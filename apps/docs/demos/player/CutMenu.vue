@@ -1,5 +1,5 @@
 <script setup lang="ts" generic="V extends Vocabulary">
-/** Partitions and one-way cuts without a pointer: who is on one side, and which ways are cut. */
+/** Creates partitions and one-way cuts without a pointer: choose the nodes on one side and the directions to cut. */
 import type { Vocabulary } from '@dsys/core';
 import { computed, ref } from 'vue';
 import { cutLinks, linksBetween, severing } from './acts.js';

@@ -1,5 +1,5 @@
 <script setup lang="ts" generic="V extends Vocabulary">
-/** The messages on their way, each with its buttons. Delayed messages come last. */
+/** The in-flight messages, each with its buttons. Delayed messages come last. */
 import type { Vocabulary } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import { computed } from 'vue';

@@ -1,5 +1,5 @@
 <script setup lang="ts" generic="V extends Vocabulary">
-/** One node: what it goes by, what is on its disk, and what can happen to it. */
+/** One node: its in-memory state, its durable state and its available actions. */
 import type { Vocabulary } from '@dsys/core';
 import type { SimAction, SimNode } from '@dsys/sim';
 import { computed, ref, watch } from 'vue';

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Time goes down, a lane a node. A click on a row, or the arrow keys, go to its event. */
+/**
+ * A sequence diagram with one lane per node and time running down. Click a row or use the arrow keys to select an
+ * event.
+ */
 import { type Diagram, SEQUENCE_CSS, sequenceShape } from '@dsys/drawing';
 import { computed, nextTick, onBeforeUnmount, onMounted, ref, watch } from 'vue';
 import Drawing from '../kit/Drawing.js';
@@ -7,7 +10,7 @@ import Drawing from '../kit/Drawing.js';
 const props = defineProps<{ nodes: readonly string[]; colours: readonly number[]; diagram: Diagram; at: number; brokenAt?: number | null }>();
 const emit = defineEmits<{ go: [event: number] }>();
 
-/** As wide as there is room for. */
+/** Fill the available width. */
 const room = ref(760);
 const box = ref<HTMLElement>();
 let observer: ResizeObserver | undefined;

@@ -1,7 +1,7 @@
 <script setup lang="ts" generic="V extends Vocabulary">
 /**
- * The player that every protocol's page uses: nodes with what is on their disks, messages on their way, all that can
- * happen next as buttons, and the run as a space-time diagram that is the scrubber.
+ * The player shared by all protocol pages. It shows nodes, their disks, in-flight messages, a button per available
+ * action, and a space-time diagram that serves as the scrubber.
  */
 import type { Vocabulary } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
@@ -47,7 +47,7 @@ const diagram = computed(() => {
 });
 /** A node that is shown at the end of the run has a lane from its beginning. */
 const lanes = computed(() => shownNodes(props.scene, run.stateAt(whole.value.at(-1) ?? -1)).map(({ id }) => id));
-/** The world's actions, act by act. */
+/** The simulator actions for each user action. */
 const performed = computed(() =>
   path.value.flatMap((step) => {
     const { action, parent } = run.history.value.steps[step]!;
@@ -74,7 +74,7 @@ function chooseBySeed(count: number): void {
   }
 }
 
-/** The outcome of going on, as long as the reader stands at its end. */
+/** The outcome of running ahead, shown while the user is at its last step. */
 const outcome = ref({ step: -2, text: '' });
 /** Event by event, so that one can go back into each. */
 function goOn(): void {
@@ -89,7 +89,7 @@ function goOn(): void {
 const quietText = computed(() => {
   const { step, text } = outcome.value;
   if (step === run.history.value.at) return text;
-  if (violation.value !== null) return 'Nothing goes on from here: step back, or start again.';
+  if (violation.value !== null) return 'No further events: step back, or start again.';
   return isQuiet.value
     ? 'Nothing happens by itself now: a timeout or a client sets things going.'
     : `${props.scene.isFused === true ? 'Messages arrive' : 'Disks flush and messages arrive'}, one by one; no node times out.`;

@@ -1,11 +1,11 @@
 /**
- * The reader's acts, each of which is one event. Beside the actions of the world there are two things that are one for a person and
- * several, or none, for the world:
+ * User actions, each of which is one event. In addition to simulator actions, two kinds of user action map to several
+ * simulator actions, or none:
  *
- *     sever n1>n2,n2>n1     these links let nothing through any more      a line that is drawn
- *     mend all              all links let everything through again
- *     hold n1>n2:5f3a90c1   this message is kept back: no seed delivers it. It stays on its way
- *     release …             it is like any other again
+ *     sever n1>n2,n2>n1     cuts these links                              a drawn line
+ *     mend all              restores all links
+ *     hold n1>n2:5f3a90c1   delays this message: it stays in flight and is not delivered automatically
+ *     release …             ends the delay
  */
 import type { Vocabulary } from '@dsys/core';
 import { named, parseAction, type SimAction, type World } from '@dsys/sim';
@@ -28,7 +28,7 @@ export const linkName = ({ from, to }: Link): string => `${from}>${to}`;
 /** The name of the act that cuts these. */
 export const severing = (links: readonly Link[]): string => `sever ${links.map(linkName).join()}`;
 
-/** All links between one side and the rest, or only those that lead one way. */
+/** All links between one side and the rest, or only those in one direction. */
 export function linksBetween(side: readonly string[], rest: readonly string[], ways: 'both' | 'out' | 'in'): Link[] {
   return side.flatMap((one) =>
     rest.flatMap((other) => [
@@ -58,7 +58,10 @@ export function readAct(id: string): Act {
   return parseAction(id);
 }
 
-/** The world's actions for an act, in order; `hasOneClock` is that of the variant. Throws `RangeError` for links that are not there. */
+/**
+ * The simulator actions for a user action, in order. `hasOneClock` comes from the variant. Throws `RangeError` for
+ * unknown links.
+ */
 export function worldActions<V extends Vocabulary>(
   world: World<V, unknown>,
   act: Act,

@@ -4,7 +4,7 @@ export interface Ask {
   readonly title: string;
 }
 
-/** How asking this is called; null for what can't be asked now. */
+/** The action name for this request, or null if it is currently unavailable. */
 export function askTitle(asks: readonly Ask[], op: unknown): string | null {
   const wanted = JSON.stringify(op);
   return asks.find((each) => JSON.stringify(each.op) === wanted)?.title ?? null;

@@ -1,11 +1,14 @@
-/** A run as a space-time diagram: a lane a node, a row an event, an arrow a message. Plain data, without a page. */
+/**
+ * A run as a space-time diagram: one lane per node, one row per event and one arrow per message. Plain data,
+ * independent of the DOM.
+ */
 import type { Vocabulary } from '@dsys/core';
 import type { Arrow, Diagram, Down, Row } from '@dsys/drawing';
 import { type Act, readAct } from './acts.js';
 import type { Scene, Stage } from './scene.js';
 import { labelOf } from './sentences.js';
 
-/** The text beside the dot of an event. */
+/** The label next to an event's dot. */
 const MARKS: Partial<Record<Act['type'], string>> = {
   timeout: 'times out',
   flushed: 'disk has it',

@@ -1,4 +1,4 @@
-/** Where the words of a picture go: beside what they name, and never one over another. */
+/** Positions labels next to their subjects without overlap. */
 
 /** A rectangle by its centre. */
 export interface Box {
@@ -73,7 +73,7 @@ export const onCircle = (ids: readonly string[]): ReadonlyMap<string, Point> =>
     }),
   );
 
-/** Where they stand in rows; '' leaves a place free. */
+/** Node positions in a row layout. '' leaves a position empty. */
 export const inRows = (rows: readonly (readonly string[])[]): ReadonlyMap<string, Point> =>
   new Map(
     rows.flatMap((row, down) =>

@@ -5,7 +5,7 @@ import type { Scene, Stage } from './scene.js';
 
 /** One thing that it can be. */
 export interface Restart {
-  /** A word for the system’s `software` and `options`; undefined: nothing is asked for. */
+  /** The value passed to the system's `software` and `options`, or undefined for the default. */
   readonly as?: string;
   /** The same for a reader: `the next release`. */
   readonly what: string;

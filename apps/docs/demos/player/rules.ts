@@ -5,7 +5,7 @@ import { nextByItself } from './by-itself.js';
 import { choices, type Scene, type Stage, shownNodes } from './scene.js';
 import { firstToFire } from './timers.js';
 
-/** It stops where the scene says so (by default when somebody begins to lead), at a broken invariant, and when it is quiet. */
+/** Stops at the scene's stop condition (by default, a new leader), at an invariant violation, or when idle. */
 export function rulesOf<V extends Vocabulary>(scene: Scene<V>): Rules<string, Stage<V>> {
   const leading = ({ world }: Stage<V>): string[] =>
     [...world.nodes.values()].filter((node) => node.isUp && scene.look(node).tone === 'leads').map(({ id }) => id);

@@ -1,9 +1,9 @@
 /**
- * A run as a person would write it down: which variant, and what was done. A message is named by what it says, since the
- * names that the network gives are digests. Pages show scenarios as solutions; tests play the same.
+ * A readable description of a run: the variant and its actions. Messages are identified by label, because their network
+ * names are digests. Pages show scenarios as solutions, and tests replay them.
  *
- *     deliver n1>n2 RequestVote, term 2      the first message on that link that says so
- *     quiet                                  everything that happens by itself, until nothing does
+ *     deliver n1>n2 RequestVote, term 2      the first message on that link with this label
+ *     quiet                                  all automatic events, until idle
  *     on                                     the same, up to the event at which the scene stops Play
  */
 import type { Vocabulary } from '@dsys/core';
@@ -16,7 +16,7 @@ export interface Scenario {
   readonly wishes: readonly string[];
 }
 
-/** The names of all that these wishes mean, from here on; `step` does one. */
+/** Resolves these scenario steps to action names, starting from this state. `step` applies one action. */
 export function actsOf<V extends Vocabulary>(
   scene: Scene<V>,
   begin: Stage<V>,

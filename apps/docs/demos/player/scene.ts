@@ -1,6 +1,6 @@
 /**
- * A protocol as the player sees it: a system of `@dsys/sim`, variants of it that are broken on purpose, and how to show a
- * node and a message to a person. Everything that happens is an action of the world, so a run is a list of their names.
+ * A protocol definition for the player: an `@dsys/sim` system, deliberately broken variants, and how to display nodes
+ * and messages. Every event is a simulator action, so a run is a list of action names.
  */
 import type { Vocabulary } from '@dsys/core';
 import { type Budget, named, parseAction, type SimAction, type SimNode, type System, World } from '@dsys/sim';
@@ -16,9 +16,9 @@ import { type Timers, timersIn } from './timers.js';
 export interface NodeLook {
   /** One word: `leader`, `waiting`. */
   readonly role: string;
-  /** How the role is drawn, beside its word. `aside`: it does not decide. */
+  /** The role's visual style. `aside`: the node takes no part in decisions. */
   readonly tone: 'plain' | 'asks' | 'leads' | 'aside';
-  /** The memory that the node goes by, and the part on its disk: they differ while a flush is under way. */
+  /** The in-memory and durable values, which differ while a flush is in progress. */
   readonly memory: string;
   readonly disk: string;
   /** More facts, each on a line: its name and its value. */
@@ -30,7 +30,7 @@ export interface NodeLook {
 /** One entry of a log, drawn as a small cell. */
 export interface LogCell {
   readonly key: number;
-  /** Above: the term. Below: what it holds, in a letter or two. */
+  /** The term (shown above) and a one- or two-letter summary of the content (shown below). */
   readonly head: string;
   readonly text: string;
   readonly isCommitted: boolean;
@@ -65,7 +65,10 @@ export interface Scene<V extends Vocabulary> {
   look(node: SimNode<V>): NodeLook;
   /** A message in a word or two. */
   label(message: V['message']): string;
-  /** Other changes than those of roles, writes and messages, each as a clause. `act` is null over many events: then only the main ones are told. */
+  /**
+   * Changes other than roles, writes and messages, each as a clause. `act` is null for a span of events, in which case
+   * only the main changes are reported.
+   */
   changes?(before: Stage<V>, after: Stage<V>, act: Act | null): readonly string[];
   /** The requests that a client may make to a node now. */
   asks(stage: Stage<V>): readonly Ask[];
@@ -88,19 +91,21 @@ export interface Scene<V extends Vocabulary> {
   readonly greeting?: string;
   /** Disks and state machines are done at once: for a protocol whose lesson is another one. */
   readonly isFused?: boolean;
-  /** The ids of the nodes in rows, from above, where nodes have parts of their own; '' leaves a place free. Default: all stand in a circle. */
+  /**
+   * Node IDs by row, from the top, for protocols with distinct roles. '' leaves a position empty. Default: a circle.
+   */
   rows?(stage: Stage<V>): readonly (readonly string[])[];
   /** Whether a line is drawn between them. Default: between all. */
   isLinked?(stage: Stage<V>, from: string, to: string): boolean;
   /** The action that Play begins with once all is quiet; null for none. Default: the timer that runs out first, or else a client. */
   begin?(stage: Stage<V>): string | null;
-  /** Play goes on with `begin` when all is quiet, and ends only at `isStop`. Default: it ends when all is quiet, too. */
+  /** When idle, Play continues with `begin`, and stops only at `isStop`. By default it also stops when idle. */
   readonly playsThrough?: boolean;
   /** Whether Play stops after this event. Default: when somebody begins to lead. */
   isStop?(before: Stage<V>, after: Stage<V>): boolean;
 }
 
-/** Where a run stands. Values: each step forks the world. */
+/** The state of a run. It is immutable: each step forks the `World`. */
 export interface Stage<V extends Vocabulary> {
   readonly world: World<V, unknown>;
   readonly variant: Variant<V>;
@@ -126,7 +131,7 @@ export type SceneDemo<V extends Vocabulary> = Demo<SceneOptions, string, Stage<V
 /** A person may do anything as often as they like. */
 const FREE = { crashes: 1_000, drops: 1_000, repeats: 1_000 };
 
-/** A world of this variant, as the reader finds it. */
+/** The initial `World` for this variant. */
 export function worldOf<V extends Vocabulary>(
   { budget = FREE, isFused = false }: Scene<V>,
   { system, opening = [] }: Variant<V>,
@@ -158,7 +163,7 @@ export function demoOf<V extends Vocabulary>(scene: Scene<V>): SceneDemo<V> {
     say: (before, id, after) => sentence(scene, before, readAct(id), after),
     greet: ({ variant }) =>
       variant.fault === null
-        ? (scene.greeting ?? 'Nothing has happened yet. Let a node time out, and see what it says.')
+        ? (scene.greeting ?? 'Nothing has happened yet. Let a node time out and see what it sends.')
         : `This variant is broken: ${variant.fault} Make that show.`,
     goals: scene.goals.map(({ solution, ...goal }) =>
       solution === undefined ? goal : { ...goal, solution: () => played(scene, start(solution.variant), solution) },
@@ -224,7 +229,7 @@ export function nodeSentence<V extends Vocabulary>(scene: Scene<V>, node: SimNod
 export const shownNodes = <V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>): SimNode<V>[] =>
   [...stage.world.nodes.values()].filter(({ id }) => scene.isShown?.(stage, id) ?? true);
 
-/** The number of its colour: the same for good, whoever is shown. */
+/** The node's colour index, which does not depend on which nodes are displayed. */
 export const colourOf = <V extends Vocabulary>({ world }: Stage<V>, id: string): number =>
   [...world.nodes.keys()].indexOf(id);
 

@@ -7,7 +7,7 @@ import type { Stage } from './scene.js';
 export type Weather = 'none' | 'some' | 'many';
 
 const CALM = ['deliver', 'flushed', 'applied', 'snapshot', 'restart'];
-/** Timeouts and clients are no faults, but they don't come while messages are on their way. */
+/** Timeouts and client requests are not faults, but they do not occur while messages are in flight. */
 const QUIET = ['timeout', 'ask'];
 /** The number of draws, among eight, that may be anything. */
 const RESTLESS: Readonly<Record<Weather, number>> = { none: 0, some: 1, many: 4 };

@@ -75,7 +75,10 @@ function what<V extends Vocabulary>(scene: Scene<V>, before: Stage<V>, action: A
   }
 }
 
-/** The consequences of an act: new roles, writes, messages; begins with a space. `act` is null for many events at once: only the main ones are told. */
+/**
+ * Describes an action's effects (role changes, writes, messages), with a leading space. `act` is null for a span of
+ * events, in which case only the main effects are reported.
+ */
 export function consequence<V extends Vocabulary>(
   scene: Scene<V>,
   before: Stage<V>,

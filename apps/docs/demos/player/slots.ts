@@ -1,6 +1,6 @@
 /**
- * The buttons of a node. Each keeps its place for good: what can't happen now is greyed, and what is new comes last. So a second
- * press on the same spot never does something else.
+ * A node's buttons. Each keeps its position: unavailable actions are disabled and new ones are appended, so a second
+ * press on the same spot never triggers a different action.
  */
 import type { Vocabulary } from '@dsys/core';
 import type { SimAction, SimNode } from '@dsys/sim';
@@ -14,7 +14,7 @@ export interface Slot {
   readonly title: string;
   /** The name of the action; null while it can't happen. */
   readonly action: string | null;
-  /** Goes on with the protocol, or harms the node: two groups. */
+  /** The button group: protocol steps or faults. */
   readonly isFault: boolean;
 }
 

@@ -1,9 +1,9 @@
 /**
- * Which node's timer runs out first. A person may fire any timer at any time, so the world has no time that passes; here it
- * does, from one timeout to the next. Messages and disks are quick beside that, and take none.
+ * Determines which node's timer fires first. The user may fire any timer at any time, so the `World` has no running
+ * clock. This module advances time from one timeout to the next, treating messages and disk writes as instantaneous.
  *
  *     n1 ██████░░░ 326 ms      n1 times out first, and the others have 326 ms less to wait:
- *     n2 ████████░ 424 ms      n2 98 ms, n3 204 ms. A node that hears from the leader begins anew.
+ *     n2 ████████░ 424 ms      n2 98 ms, n3 204 ms. A message from the leader resets a node's timer.
  */
 import type { Vocabulary } from '@dsys/core';
 import type { World } from '@dsys/sim';
@@ -11,17 +11,17 @@ import type { World } from '@dsys/sim';
 export interface Timer {
   /** The deadline that the core has asked for, on its node's clock: another value is another timer. */
   readonly deadline: number;
-  /** Milliseconds from its beginning, and those that are left. */
+  /** The timer's total and remaining time, in milliseconds. */
   readonly lengthMs: number;
   readonly leftMs: number;
 }
 
 export type Timers = ReadonlyMap<string, Timer>;
 
-/** A core also says when it would give up on a disk: those timers are none that one waits for. */
+/** A core also sets deadlines for a hung disk. Those timers are ignored. */
 const LONGEST_MS = 10_000;
 
-/** The timers in this world. `before`: those that ran before the event; `fired`: whose timeout that was. */
+/** The timers in this `World`. `before`: the timers before the event. `fired`: the node that timed out. */
 export function timersIn<V extends Vocabulary>(
   { nodes, now }: World<V, unknown>,
   before: Timers = new Map(),

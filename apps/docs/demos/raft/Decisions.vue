@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The voters that must agree, and those that do: a row for all, and in a joint configuration one for the outgoing ones. */
+/** The voters and which of them have agreed. A joint configuration adds a row for the outgoing voters. */
 import type { RaftWords } from '@dsys/raft';
 import { computed } from 'vue';
 import { listed } from '../player/acts.js';

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The release of each node, and the version of the bytes that is spoken meanwhile. */
+/** Each node's release, and the format version in use. */
 import type { RaftWords } from '@dsys/raft';
 import { computed } from 'vue';
 import { colourOf, type Stage } from '../player/scene.js';

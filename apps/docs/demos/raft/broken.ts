@@ -1,15 +1,15 @@
-/** Three ways to get Raft wrong, each the real core with one fault put round it. */
+/** Three incorrect Raft variants, each a wrapper that injects one bug into the real core. */
 import type { CoreOf, Input, Output, Protocol, Rename } from '@dsys/core';
 import { RaftCore, type RaftState, type RaftWords } from '@dsys/raft';
 import { hasQuorum, matchedBy } from './quorum.js';
 
 type Step = (inner: RaftCore, input: Input<RaftWords>, now: number) => Output<RaftWords>[];
 
-/** The state of a core, with a fault round it or without. */
+/** The state of a core, whether wrapped or not. */
 export const stateOf = (core: CoreOf<RaftWords>): Readonly<RaftState> =>
   (core instanceof Faulty ? core.inner : (core as RaftCore)).state;
 
-/** A leader that counts replicas of any term: what Figure 8 warns of (Raft §5.4.2). */
+/** A leader that commits entries from any term by counting replicas: the bug in Figure 8 (Raft §5.4.2). */
 export function countsOldTerms(protocol: Protocol<RaftWords>): Protocol<RaftWords> {
   return around(protocol, (inner, input, now) => {
     const outputs = inner.step(input, now);
@@ -30,7 +30,7 @@ function replicated(state: RaftState): number {
   return state.commitIndex;
 }
 
-/** A node that keeps its vote in memory only: who comes back votes again. */
+/** A node that does not persist its vote, and so can vote again after a restart. */
 export function forgetsItsVote(protocol: Protocol<RaftWords>): Protocol<RaftWords> {
   return {
     ...protocol,
@@ -43,7 +43,7 @@ export function forgetsItsVote(protocol: Protocol<RaftWords>): Protocol<RaftWord
   };
 }
 
-/** A node that takes a write for durable when it has asked for it, and says at once what must wait for the disk. */
+/** A node that treats a write as durable once it is issued, and sends messages without waiting for the disk. */
 export function speaksEarly(protocol: Protocol<RaftWords>): Protocol<RaftWords> {
   const early: Step = (inner, input, now) => {
     if (input.type === 'persisted') return [];
@@ -59,7 +59,7 @@ export function speaksEarly(protocol: Protocol<RaftWords>): Protocol<RaftWords> 
   };
 }
 
-/** These outputs, and what the core says once it is told that their writes are durable; that may lead to the next write. */
+/** These outputs, plus the core's outputs after their writes are reported durable, which may include further writes. */
 function withEarly(inner: RaftCore, outputs: readonly Output<RaftWords>[], now: number): Output<RaftWords>[] {
   const all = [...outputs];
   for (let done = 0; ; ) {

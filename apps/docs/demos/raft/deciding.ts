@@ -1,5 +1,5 @@
 /**
- * The decisions under way, as they can be drawn: for each node that stands for election or leads, who has said yes.
+ * Pending decisions for display: for each candidate or leader, the nodes that have agreed.
  *
  *     n1 leads term 2. On disk, entry 5:      n1 ✓  n2 ✓  n3 ·        2 of 3: enough
  */
@@ -15,11 +15,11 @@ export interface Decision {
   readonly halves: readonly Half[];
   /** They are sent everything, and are not asked. */
   readonly learners: readonly string[];
-  /** Their disks have lost something: what they say is not counted. */
+  /** Nodes that are recovering from log corruption, and do not count toward a quorum. */
   readonly doubtful: readonly string[];
 }
 
-/** All that is being decided now, the newest term first. */
+/** All pending decisions, newest term first. */
 export function decisionsOf(stage: Stage<RaftWords>): Decision[] {
   const states = [...statesOf(stage).values()];
   const inDoubt = states.filter(({ doubt }) => doubt !== null).map(({ id }) => id);

@@ -27,7 +27,7 @@ export const figure8: Monitor<RaftWords, Seen> = {
       const had = seen.disks[event.node]?.get(index) === term;
       return had && index >= log.firstIndex && (index > log.lastIndex || log.termAt(index) !== term);
     });
-    // What is missing when a node comes back, its disk has lost.
+    // Entries that are missing after a restart were lost from the disk.
     if (overwritten && event.input !== null) report.sometimes(OVERWRITTEN);
     const disk = new Map(log.slice(log.firstIndex, durable.lastIndex).map(({ index, term }) => [index, term]));
     const disks = { ...seen.disks, [event.node]: disk };

@@ -32,11 +32,11 @@ function isApplied(stage: Stage<RaftWords>): boolean {
 /** How many events the splitting of a vote may take. */
 const SPLIT_WITHIN = 10;
 
-/** In the newest term several stand, everyone has voted, on disk, and nobody has a majority. */
+/** The newest term has several candidates, all votes are on disk, and no candidate has a majority. */
 function isSplit(stage: Stage<RaftWords>): boolean {
   const states = statesOf(stage);
   const [newest] = [...states.values()].sort((a, b) => b.term - a.term);
-  if (newest === undefined) return false; // Nobody is up.
+  if (newest === undefined) return false; // All nodes are down.
   const { configuration, term } = newest;
   const votes = configuration.voters.map(({ id }) => {
     const durable = states.get(id)?.durable;
@@ -48,7 +48,7 @@ function isSplit(stage: Stage<RaftWords>): boolean {
   );
 }
 
-/** A follower took other entries in the place of its own. */
+/** A follower's entries were overwritten. */
 const hasHealed = (before: Stage<RaftWords>, after: Stage<RaftWords>): boolean => {
   const known = statesOf(before);
   return [...statesOf(after)].some(([id, is]) => {
@@ -60,7 +60,10 @@ const hasHealed = (before: Stage<RaftWords>, after: Stage<RaftWords>): boolean =
 
 const times = (world: Stage<RaftWords>['world']): number => world.sometimes()[OVERWRITTEN] ?? 0;
 
-/** The node that is elected after a client has heard of a commit, while another is down or cut off; null when there is none. */
+/**
+ * The node elected after a commit was acknowledged to a client, while another node is down or partitioned. Null if
+ * there is none.
+ */
 function electedInSpite(before: Stage<RaftWords>, after: Stage<RaftWords>): string | null {
   const { world } = after;
   const isCommitted = world.history().some(({ type, f }) => type === 'ok' && f === 'propose');
@@ -95,7 +98,7 @@ const isUpgraded = (stage: Stage<RaftWords>): boolean => {
   return first?.configuration.voters.every(({ id }) => states.get(id)?.version.spoken === 2) ?? false;
 };
 
-/** The invariants that say so. */
+/** The invariants that detect this. */
 const LOST = ['Leader Completeness', 'State Machine Safety'];
 
 export const goals: readonly SceneGoal<RaftWords>[] = [
@@ -115,7 +118,7 @@ export const goals: readonly SceneGoal<RaftWords>[] = [
   },
   {
     id: 'split',
-    title: 'Split the vote in ten events: every vote of a term is on disk, and nobody can win it.',
+    title: 'Split the vote in ten events: every vote of a term is on disk, and no node can win.',
     hint: 'Let several time out before a RequestVote arrives. The next one to time out begins a new term.',
     solution: split,
     reachedBy: (_before, _action, after) => after.events <= SPLIT_WITHIN && isSplit(after),
@@ -123,7 +126,7 @@ export const goals: readonly SceneGoal<RaftWords>[] = [
   {
     id: 'heal',
     title: 'Heal a diverged log: a node gives up entries that were never committed, and takes the leader’s.',
-    hint: 'Cut a leader off, and propose to it. Have another node elected; then mend the links, and let the new leader’s messages reach the old one.',
+    hint: 'Cut a leader off, and propose to it. Have another node elected; then heal the links, and let the new leader’s messages reach the old one.',
     solution: healed,
     reachedBy: (before, _action, after) => hasHealed(before, after),
   },

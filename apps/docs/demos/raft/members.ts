@@ -1,4 +1,4 @@
-/** The members, as a reader sees them: nodes that wait are out of sight until a node is asked to take them in. */
+/** The displayed members. Spare nodes are hidden until a membership change adds them. */
 import type { Configuration, RaftState, RaftWords } from '@dsys/raft';
 import type { System } from '@dsys/sim';
 import { listed } from '../player/acts.js';
@@ -14,13 +14,13 @@ export interface Target {
 /** The number of nodes in each cluster that run on empty disks, and wait to be added. */
 export const SPARES = 3;
 
-/** Whether this node is one of those that begin the cluster. */
+/** Whether this node is an initial member. */
 export const isFounder = ({ nodes }: Pick<System<RaftWords>, 'nodes'>, id: string): boolean =>
   nodes.indexOf(id) < nodes.length - SPARES;
 
 const idsOf = (members: Configuration['voters']): string[] => members.map(({ id }) => id);
 
-/** The members to which a joint configuration leads; those of any other one. */
+/** The configuration's members. For a joint configuration, the incoming members. */
 export const targetOf = ({ voters, learners }: Configuration): Target => ({
   voters: idsOf(voters),
   learners: idsOf(learners),
@@ -73,7 +73,7 @@ export interface Offer {
   readonly target: Target;
 }
 
-/** To add one, to remove one, to replace one and to replace all. `pool` is everybody there is, in order. */
+/** The available changes: add one, remove one, replace one or replace all. `pool` lists all nodes in order. */
 export function offersOf(configuration: Configuration, pool: readonly string[]): Offer[] {
   const { voters, learners } = targetOf(configuration);
   const spare = pool.filter((id) => !voters.includes(id));

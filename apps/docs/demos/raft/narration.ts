@@ -56,7 +56,7 @@ function saidBy(message: RaftMessage): string {
   }
 }
 
-/** The states of those that are up and known of, by node. */
+/** The states of the known running nodes, by ID. */
 export const statesOf = (stage: Stage<RaftWords>): ReadonlyMap<string, Readonly<RaftState>> =>
   new Map(
     [...stage.world.nodes].flatMap(([id, node]) =>
@@ -64,7 +64,7 @@ export const statesOf = (stage: Stage<RaftWords>): ReadonlyMap<string, Readonly<
     ),
   );
 
-/** Votes, terms, commits, logs that gave way, members, damage, and what clients were told. */
+/** Describes votes, terms, commits, log truncation, membership, corruption and client responses. */
 export function changesOf(before: Stage<RaftWords>, after: Stage<RaftWords>, act: Act | null): string[] {
   const told: string[] = [];
   const known = statesOf(before);

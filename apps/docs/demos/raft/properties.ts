@@ -1,10 +1,10 @@
 /**
- * The five properties of Figure 3, each looked at after every step of every node.
+ * The five properties of Figure 3, checked after every step of every node.
  *
- * The simulations of `@dsys/raft` have monitors of the same, made for millions of events: one of them holds four of the
- * properties, so that it can't tell which one broke, and they are no part of what the package publishes. A page that took
- * them by their path would carry a second core, whose class is not the one that runs. These tell the five apart, in the
- * words of the paper.
+ * The `@dsys/raft` simulations have equivalent monitors, optimized for millions of events. They are not exported, and
+ * one of them combines four properties, so it cannot identify which one was violated. Importing them by path would also
+ * bundle a second copy of the core, with a different class identity. These monitors check the five properties
+ * separately, in the paper's terms.
  */
 import type { LogEntry, RaftState, RaftWords } from '@dsys/raft';
 import type { Monitor, Report } from '@dsys/sim';
@@ -26,7 +26,7 @@ const logOf = ({ log }: Readonly<RaftState>): Log => ({
 const at = <T>({ base, entries }: Log<T>, index: number): T | undefined => entries[index - base - 1];
 const lastOf = ({ base, entries }: Log<unknown>): number => base + entries.length;
 
-/** Looks at the state of whoever was stepped. */
+/** Checks the state of the node that was stepped. */
 function looking<S>(
   name: string,
   init: S,
@@ -107,7 +107,7 @@ const leaderCompleteness = looking<Committed>('Leader Completeness', [], (commit
       );
   }
   if (state.commitIndex <= committed.length) return committed;
-  // What a snapshot holds was committed before, and is known.
+  // Entries in a snapshot were committed earlier and are already recorded.
   if (log.base > committed.length) return committed;
   const more = log.entries.slice(committed.length - log.base, state.commitIndex - log.base);
   return [...committed, ...more.map((term) => ({ term, inTerm: state.term }))];

@@ -25,7 +25,10 @@ export function halvesOf({ voters, outgoing }: Configuration, agrees: Agrees): H
 export const hasQuorum = (configuration: Configuration, agrees: Agrees): boolean =>
   halvesOf(configuration, agrees).every(({ agreeing, needed }) => agreeing >= needed);
 
-/** Up to where this leader knows the log of a member to be on its disk. One in doubt counts for nothing. */
+/**
+ * The highest index that this leader knows to be durable on a member. A member recovering from log corruption does not
+ * count.
+ */
 export function matchedBy({ id: self, durable, progress }: Readonly<RaftState>, id: string): number {
   if (id === self) return durable.lastIndex;
   const peer = progress.get(id);

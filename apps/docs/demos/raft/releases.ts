@@ -1,6 +1,6 @@
 /**
- * Two releases in one cluster: which one a node runs, how it can be started, and where the cluster is between the versions
- * that they speak. The next release is made up: `@dsys/raft/rehearsal`.
+ * A cluster with two releases: which release each node runs, its restart options, and the progress of the format
+ * upgrade. The next release is a mock from `@dsys/raft/upgrade-testing`.
  */
 import type { RaftState, RaftWords } from '@dsys/raft';
 import { needsNewer, twoReleases } from '@dsys/raft/rehearsal';
@@ -37,7 +37,7 @@ export function restartsOf(stage: Stage<RaftWords>, id: string): readonly Restar
 /** One node among the releases. */
 interface Running {
   readonly id: string;
-  /** The release that it runs; for a node that is down, the one that its disk allows. */
+  /** The node's release. For a node that is down, the release that its disk allows. */
   readonly release: string;
 }
 
@@ -65,9 +65,9 @@ function stepOf(states: readonly Readonly<RaftState>[]): string {
   );
   if (first === undefined) return 'Nobody is up.';
   const { spoken, readable } = first.version;
-  if (spoken === 2) return 'Version 2 is spoken. Every disk says that it must be read, and refuses this release.';
+  if (spoken === 2) return 'Version 2 is in use. Every disk requires it, so this release cannot start.';
   if (readable === 2) return 'Version 1 is spoken, and everybody has to read version 2: the step between.';
   const older = states.filter(({ highestVersion }) => highestVersion === 1).map(({ id }) => id);
-  if (older.length > 0) return 'Version 1 is spoken: every node reads it, whichever release it runs.';
-  return 'Version 1 is still spoken. Once the leader has heard from everybody that it reads 2, it raises the version by an entry of the log.';
+  if (older.length > 0) return 'Version 1 is in use: every node reads it, whichever release it runs.';
+  return 'Version 1 is still in use. Once all nodes have reported that they read version 2, the leader raises the version with a log entry.';
 }

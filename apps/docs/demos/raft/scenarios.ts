@@ -14,7 +14,7 @@ export const ask = (node: string, op: unknown): string => `ask ${node} 1 ${JSON.
 
 export const election: Scenario = { variant: 'three', wishes: elect('n1', 'n2', 2) };
 
-/** n1 leads, n1 and n2 have both entries on disk, and n1 has heard of it. */
+/** n1 leads, and knows that both entries are durable on n1 and n2. */
 export const committed: Scenario = {
   variant: 'three',
   wishes: [
@@ -72,7 +72,7 @@ export const healed: Scenario = {
   ],
 };
 
-/** n1 leads term 2 and has an entry that nobody else has; n3 leads term 3 likewise; n1 leads term 4 and sends its old entry. */
+/** n1 leads term 2 with an unreplicated entry; n3 leads term 3 likewise; n1 leads term 4 and sends its old entry. */
 export const figure8Begun: readonly string[] = [
   ...election.wishes,
   'flushed n1',
@@ -126,7 +126,7 @@ export const figure8: Scenario = {
 /** A leader that counts old terms has committed that entry, and n3 leads without it. */
 export const oldTermsLost: Scenario = { variant: 'old-terms', wishes: [...figure8Begun, ...figure8Ends] };
 
-/** n2 votes for n1, crashes, and is asked by n3 in the same term. */
+/** n2 votes for n1, crashes, and receives a vote request from n3 in the same term. */
 export const askedTwice: readonly string[] = [
   ...election.wishes.slice(0, 4),
   'crash n2 0',
@@ -141,7 +141,7 @@ export const votedTwice: Scenario = {
   wishes: [...askedTwice, 'flushed n2', 'deliver n2>n1 vote, term 2', 'deliver n2>n3 vote, term 2'],
 };
 
-/** The vote was said before it was on disk, and lost. */
+/** The vote was sent before it was durable, and is lost. */
 export const saidTooEarly: Scenario = {
   variant: 'early',
   wishes: [
@@ -197,7 +197,7 @@ export const moved: Scenario = {
   ],
 };
 
-/** The entries that n2 had promised to keep have rotted. It says so, does not vote for n3, and has it all again from the leader. */
+/** Entries that n2 acknowledged are corrupted. It reports this, does not vote for n3, and is repaired by the leader. */
 export const repaired: Scenario = {
   variant: 'three',
   wishes: [
@@ -216,7 +216,7 @@ export const repaired: Scenario = {
 };
 
 const restartAs = (id: string, release: string): readonly string[] => [`crash ${id} 0`, `restart ${id}${release}`];
-/** The leader says something, and hears from everybody. */
+/** The leader exchanges a round of messages with all nodes. */
 const heartbeats = (id: string, count: number): readonly string[] =>
   Array.from({ length: count }, () => [`timeout ${id}`, 'quiet']).flat();
 
@@ -237,7 +237,10 @@ export const upgraded: Scenario = {
   ],
 };
 
-/** n3 announces version 1, so that is spoken again. Snapshots take the place of what was written, and the older release runs. */
+/**
+ * n3 announces version 1, so the cluster returns to it. Snapshots replace the newer records, and the older release can
+ * run.
+ */
 export const takenBack: Scenario = {
   variant: 'releases',
   wishes: [
@@ -251,7 +254,7 @@ export const takenBack: Scenario = {
   ],
 };
 
-/** n1 commits an entry and crashes; whoever is elected then has it. */
+/** n1 commits an entry and crashes. The next leader has the entry. */
 export const keptForGood: Scenario = {
   variant: 'three',
   wishes: [...served, 'crash n1 0', 'timeout n3', 'quiet'],

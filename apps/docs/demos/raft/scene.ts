@@ -19,7 +19,7 @@ import {
 } from './system.js';
 import { wordsOf } from './word-list.js';
 
-/** Before the reader begins, each node has its first entry on its disk: who is in the cluster. */
+/** Before the demo starts, each node has persisted its first entry, the cluster configuration. */
 const opened = (variant: Omit<Variant<RaftWords>, 'opening'>): Variant<RaftWords> => ({
   ...variant,
   opening: variant.system.nodes.map((id) => `flushed ${id}`),

@@ -1,6 +1,6 @@
 /**
- * Raft as a system to be run in a world: the real core, a list of words as its state machine, and the five safety
- * properties as monitors.
+ * The simulated Raft system: the real core, a word list as its state machine, and monitors for the five safety
+ * properties.
  */
 import type { Protocol } from '@dsys/core';
 import { type Member, type RaftOptions, type RaftWords, raft } from '@dsys/raft';
@@ -27,14 +27,14 @@ const memberOf = (id: string): Member => ({ id, incarnation: 1, address: id });
 
 const CORRECT: Protocol<RaftWords> = raft({ cluster: 'demo' });
 
-/** As in Figure 2: no question before an election, a leader that stays until it hears of a later term. One entry a message. */
+/** As in Figure 2: no pre-vote, and a leader steps down only when it sees a higher term. One entry per message. */
 const PAPER: Partial<RaftOptions> = {
   electionTimeoutMs: { min: 300, max: 600 },
   seed: 824, // Of the timeouts that the nodes draw, n1 has the shortest, n2 the next.
   preVote: false,
   checkQuorum: false,
   appendBytes: 1,
-  snapshotAfterBytes: null, // Only when it is asked for, and then the log before it goes.
+  snapshotAfterBytes: null, // Snapshots are taken only on request, and discard the log that they cover.
   keepBytes: 0,
   hungDiskMs: 86_400_000, // A disk takes as long as one likes.
 };

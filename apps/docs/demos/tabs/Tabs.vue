@@ -19,7 +19,7 @@ let cluster: Cluster | undefined;
 let wasElected = '';
 
 const close = (): void => cluster?.close();
-/** A page that comes back from the browser's cache has left its seat: it begins anew. */
+/** A page restored from the back/forward cache has left the cluster, so it starts again. */
 const again = (event: PageTransitionEvent): void => {
   if (event.persisted) location.reload();
 };

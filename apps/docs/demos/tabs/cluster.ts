@@ -4,7 +4,7 @@ import { type Counted, Node, type Status } from './node.js';
 import type { ToWorker } from './node.worker.js';
 
 export const FREEZE_MS = 6000;
-/** A node whose status was not repeated for so long is silent. */
+/** A node is considered silent after this long without a status update. */
 const SILENT_MS = 2500;
 const LOOK_MS = 500;
 
@@ -59,7 +59,7 @@ export class Cluster {
     this.tell({ type: 'deed', deed });
   }
 
-  /** Leaves: the others are told. */
+  /** Leaves the cluster and notifies the other nodes. */
   close(): void {
     clearInterval(this.timer);
     this.worker?.terminate();

@@ -1,4 +1,4 @@
-/** The program of a tab, and of the worker too, as it is shown beside the demo. */
+/** The sample program shown with the demo. Tabs and the worker run the same code. */
 export const code = `import { Driver } from '@dsys/core/driver';
 import { openMessagePorts } from '@dsys/transport/message-port';
 import { openMemory } from '@dsys/wal';

@@ -1,11 +1,12 @@
 /**
- * Introduces nodes to each other: who sits where, a message port for each two, and a disk for each node. It never sees a
- * frame of theirs. It runs in a `SharedWorker`, of which all tabs of a site share one, or in the page where there is none.
+ * Connects the nodes: assigns each tab a node ID (a seat), each pair of nodes a message channel, and each node a disk.
+ * It never sees their frames. It runs in a `SharedWorker` common to all tabs of the site, or in the page if that is
+ * unavailable.
  *
  *     tab ── hello ──► introducer ── seat, disk, ports ──► tab ── ports of its worker ──► worker
  *
- * Disks are here because nodes must not forget what they promised: a tab that is loaded anew, or a worker that was killed,
- * comes back with what was on its disk. When the last tab is closed, all of it is gone together.
+ * The disks are kept here so that a reloaded tab or a killed worker recovers its durable state. All state is discarded
+ * when the last tab closes.
  */
 
 /** The nodes. A third tab finds no seat. */
@@ -137,7 +138,7 @@ export class Introducer {
     }
   }
 
-  /** The disk's former owner writes to it no more. Writes on their way were never said to be durable. */
+  /** The disk's previous owner can no longer write to it. Its in-flight writes were never reported durable. */
   private disk(id: string): Disk {
     const { port1, port2 } = new MessageChannel();
     const disk = this.disks.get(id) ?? { saved: null, port: null };

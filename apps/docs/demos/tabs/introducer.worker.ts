@@ -1,4 +1,4 @@
-/** The introducer as a `SharedWorker`. A tab that crashed says no goodbye: the lock that it held becomes free. */
+/** The introducer as a `SharedWorker`. A crashed tab sends no message, but is detected when its lock is released. */
 import { Introducer } from './introducer.js';
 
 const introducer = new Introducer();

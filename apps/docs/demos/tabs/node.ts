@@ -1,4 +1,4 @@
-/** One node of the ping counter. The same in a tab and in a worker: what differs is who holds its message ports. */
+/** One node of the ping counter. Tabs and workers differ only in what holds the message ports. */
 import { Driver } from '@dsys/core/driver';
 import type { PingCounter } from '@dsys/examples/ping-counter/core.js';
 import { PING_DEFAULTS, type PingOptions, type PingWords, pingCounter } from '@dsys/examples/ping-counter/protocol.js';
@@ -42,7 +42,7 @@ export class Node {
     this.calls = calls;
   }
 
-  /** `onStatus` is told of this node and of those that it hears. */
+  /** `onStatus` receives the status of this node and of its reachable peers. */
   static async start(id: string, disk: Disk, onStatus: (status: Status) => void): Promise<Node> {
     const transport = openMessagePorts({ self: id, clusterId: 'tabs' });
     const channels = multiplex(transport);
@@ -102,11 +102,11 @@ export class Node {
     this.transport.connect(port, { expected: peer });
   }
 
-  /** Has a ping counted, by whoever is elected. */
+  /** Proposes a ping through the elected node. */
   async count(): Promise<Counted> {
     const { elected } = this.core.state;
     if (elected === this.id) return this.countHere();
-    if (elected === null) return { number: null, why: 'nobody is elected' };
+    if (elected === null) return { number: null, why: 'no leader' };
     try {
       const reply = await this.calls.request(elected, new Uint8Array(), { signal: AbortSignal.timeout(ASK_MS) });
       return JSON.parse(new TextDecoder().decode(reply)) as Counted;
@@ -141,7 +141,10 @@ export class Node {
   }
 }
 
-/** A log that says a record is durable once the introducer has it. Each record says everything, so the last is enough. */
+/**
+ * A log that reports a record as durable once the introducer has it. Each record holds the full state, so only the last
+ * is needed.
+ */
 class KeptStorage extends MemoryStorage {
   private readonly port: MessagePort;
   private readonly waiting = new Map<number, () => void>();

@@ -133,7 +133,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     title: 'profiles, drafts, sessions',
     settings: '{ r: 1 } and { w: 1 }, and the context of a read with the write that follows it',
     experiment: {
-      text: 'With R = W = 1 both sides of a cut go on. Some of what they read is old.',
+      text: 'With R = W = 1 both sides of a partition work. Reads may be stale.',
       link: 'demos/cap/#goal-old',
     },
     program: 'profile.ts',

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One screen: what this is, a ring to press, and three doors. */
+/** The landing page: a summary, an interactive hash ring and three entry points. */
 import { withBase } from 'vitepress';
 import { computed, ref } from 'vue';
 import { data as demos } from '../../../demos/demos.data.js';

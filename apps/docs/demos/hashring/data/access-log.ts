@@ -1,10 +1,10 @@
 /**
- * A synthetic access log of a web shop, in the Common Log Format, for a demo that needs keys
- * which look like keys. Nobody's traffic: addresses are those reserved for documentation (RFC 5737), the rest is drawn
- * from a seeded generator. It imitates a real site: a few pages get most requests (Zipf), a client asks for several in a row.
+ * A synthetic web shop access log in the Common Log Format, which supplies realistic keys. Addresses are reserved for
+ * documentation (RFC 5737), and the rest comes from a seeded generator. Page popularity follows a Zipf distribution,
+ * and a client requests several pages in a row.
  *
- * The site's build makes it, as the module `virtual:access-log`: browsers may round a power otherwise, and links to runs on
- * these keys stay true.
+ * The log is generated at build time as the module `virtual:access-log`, because browsers may round powers differently,
+ * which would break links to runs on these keys.
  */
 
 const SEED = 20_250_312;
