@@ -270,7 +270,7 @@ describe('a system module', () => {
 
   test('rejects an unknown variant', () => {
     expect(() => systemNamed(module, 'toString')).toThrow(/^variant must be one of forgetful, hasty/);
-    expect(() => systemNamed({ system: lock }, 'x')).toThrow(/^variant must be none/);
+    expect(() => systemNamed({ system: lock }, 'x')).toThrow(/^variant must be omitted/);
   });
 });
 

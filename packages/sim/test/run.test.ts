@@ -38,7 +38,7 @@ describe('a run', () => {
     const { skipped, happened } = replay(pings, { ...RUN, actions });
     expect([skipped, happened.length]).toEqual([['flushed n3'], 5]);
     expect(() => replay(pings, { ...RUN, actions }, { strict: true })).toThrow(
-      /^actions\[4\] must be one that can happen/,
+      /^actions\[4\] must be enabled at that point/,
     );
     expect(() => replay(pings, { ...RUN, actions: [[0, 'explode n1']] })).toThrow(
       /^actions\[0\] must be the name of an action.*explode n1/,
