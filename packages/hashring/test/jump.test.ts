@@ -128,7 +128,7 @@ describe.each(strategies)('$name', ({ of }) => {
   });
 
   test('rejects weights, duplicates and an empty list', () => {
-    expect(() => of([{ id: 'a', weight: 2 as never }])).toThrow('weight must be absent');
+    expect(() => of([{ id: 'a', weight: 2 as never }])).toThrow('weight must be omitted');
     expect(() => of(['a', 'a'])).toThrow(expect.objectContaining({ code: 'duplicate-node' }));
     expect(() => of([])).toThrow(expect.objectContaining({ code: 'empty-ring' }));
     expect(() => of(['a']).withoutLast()).toThrow(expect.objectContaining({ code: 'empty-ring' }));

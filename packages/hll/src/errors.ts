@@ -46,6 +46,6 @@ export function checkDialect(mine: Dialect, other: HasDialect): void {
   if (theirs?.name === mine.name && theirs.rule === mine.rule) return;
   throw new HllError(
     'different-dialects',
-    `cannot combine a ${mine.name} sketch (${mine.rule}) with a ${theirs?.name} sketch (${theirs?.rule}); rebuild both from the original keys in one dialect`,
+    `cannot combine the dialects ${mine.name} (${mine.rule}) and ${theirs?.name} (${theirs?.rule}); rebuild both sketches from the original keys in one dialect`,
   );
 }

@@ -196,9 +196,9 @@ describe('merging', () => {
   test('an incompatible value throws a descriptive error', () => {
     const redis = { dialect: { name: 'redis', rule: 'MurmurHash64A' } };
     expect(() => of(['a']).merge(redis as never)).toThrow(
-      /a dsys sketch \(XXH64, seed 0.*a redis sketch \(MurmurHash64A\).*rebuild both/,
+      /dialects dsys \(XXH64, seed 0.*and redis \(MurmurHash64A\).*rebuild both/,
     );
-    expect(() => of(['a']).merge({} as never)).toThrow(/of undefined/);
+    expect(() => of(['a']).merge({} as never)).toThrow(/and undefined/);
   });
 });
 

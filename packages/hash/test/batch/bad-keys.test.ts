@@ -33,9 +33,9 @@ describe('packed keys', () => {
   test.each([
     ['fall', [0, 5, 4, 10], /non-decreasing offsets .*, got 4 after 5$/],
     ['fall at the end, below the length', [0, 2 ** 32 - 1, 3], /got 3 after 4294967295$/],
-    ['end after the bytes', [0, 5, 11], /within 0\.\.10 .*got 11$/],
+    ['end after the bytes', [0, 5, 11], /within 0\.\.10, got 11$/],
     ['end far after the bytes', [0, 2 ** 32 - 1], /got 4294967295$/],
-    ['begin after the bytes', [11], /within 0\.\.10 .*got 11$/],
+    ['begin after the bytes', [11], /within 0\.\.10, got 11$/],
     ['are not there', [], /must have n \+ 1 .*got none$/],
   ])('whose offsets %s are rejected, and nothing is visited', (_, offsets, message) => {
     expect(() => hashBatches({ bytes, offsets: Uint32Array.from(offsets) }, never)).toThrow(
@@ -49,7 +49,7 @@ describe('packed keys', () => {
 
   test('with an error in the last chunk are rejected before the first is visited', () => {
     const offsets = Uint32Array.from({ length: 10_001 }, (_, i) => (i === 10_000 ? 11 : i >>> 10));
-    expect(() => hashBatches({ bytes, offsets }, never)).toThrow(/within 0\.\.10 .*got 11$/);
+    expect(() => hashBatches({ bytes, offsets }, never)).toThrow(/within 0\.\.10, got 11$/);
   });
 
   test.each([
