@@ -16,7 +16,7 @@ function prose(markdown: string, change: (text: string) => string): string {
     .join('');
 }
 
-/** Links to files of the repository go there: the site does not hold them. */
+/** Links to repository files point to the repository, because the site does not contain them. */
 function absoluteLinks(text: string, folder: string): string {
   return text.replace(
     /\]\((?![a-z]+:|#|\/)([^)\s]+)\)/g,
@@ -24,7 +24,7 @@ function absoluteLinks(text: string, folder: string): string {
   );
 }
 
-/** Vue would take `Map<K, V>` in a sentence for the beginning of an element. */
+/** Vue would parse `Map<K, V>` in prose as the start of an element. */
 function withoutTags(text: string): string {
   return text.replace(/<(?=[A-Za-z/])(?!(?:https?:|\/?(?:a|br|img|sub|sup|details|summary|kbd)\b))/g, '&lt;');
 }

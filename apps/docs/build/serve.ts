@@ -8,23 +8,23 @@ import sirv from 'sirv';
 export interface ServeOptions {
   /** The folder that is served. */
   readonly folder: string;
-  /** The path that it appears under; begins and ends with a slash. Default `/`. */
+  /** The base path, with a leading and a trailing slash. Default `/`. */
   readonly base?: string | undefined;
-  /** Port to listen on; 0 for any that is free. */
+  /** Port to listen on, or 0 for any free port. */
   readonly port: number;
-  /** HTML for a path that no folder has yet; null where there will never be anything. Default: null. */
+  /** Placeholder HTML for a path that is not built yet, or null if the path will never exist. Default: null. */
   readonly standIn?: (path: string) => string | null;
 }
 
 export interface Served {
-  /** Address of the folder, with the slash at its end. */
+  /** The folder's URL, with a trailing slash. */
   readonly url: string;
   /**
    * Switches to this folder. Files that exist only in earlier folders stay available, because open pages still request
    * them.
    */
   change(folder: string): void;
-  /** Stops listening and drops what is still open. */
+  /** Stops listening and closes open connections. */
   close(): Promise<void>;
 }
 
@@ -66,7 +66,7 @@ export async function serve({ folder, base = '/', port, standIn = () => null }: 
   };
 }
 
-/** As `serve`, on the first free port from `port` on; any at all when the next twenty are taken. */
+/** Like `serve`, but uses the first free port from `port`, or any free port if the next twenty are in use. */
 export async function serveNear(options: ServeOptions): Promise<Served> {
   for (let port = options.port; port < options.port + 20; port++) {
     try {

@@ -68,10 +68,11 @@ const entryPointsFromExports: OptionsReader = {
         `${manifest.name}: no entry of "exports" has the condition "${SOURCE}"; give each one its source file.`,
       );
     else options.setValue('entryPoints', sources, directory);
-    // Else a link to a source would begin at its package, not at the repository.
+    // Otherwise source links would be relative to the package instead of the repository.
     options.setValue('basePath', ROOT);
     options.setValue('displayBasePath', ROOT);
-    // Each entry is read with every runtime's types: that a core sees none of them is the compiler's business, not ours.
+    // Read each entry point with the types of all runtimes. The regular type check enforces that cores use none of
+    // them.
     options.setCompilerOptions(
       sources.map((source) => join(directory, source)),
       {
@@ -86,8 +87,7 @@ const entryPointsFromExports: OptionsReader = {
 };
 
 /**
- * The comment at the top of an entry point is its welcome, with or without the tag `@packageDocumentation` that
- * TypeDoc would ask for.
+ * An entry point's top comment is its introduction, even without the `@packageDocumentation` tag that TypeDoc requires.
  */
 function welcomeComments({ project, converter }: Context): void {
   const modules = project.getReflectionsByKind(ReflectionKind.Module);

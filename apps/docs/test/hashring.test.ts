@@ -80,7 +80,7 @@ describe('narration', () => {
     expect(play([points(1), remove('cache-1')]).sentence).toMatch(/All of its load fell on one node: cache-\d\.$/);
   });
 
-  test('modulo: most of what moved was none of the change’s business', () => {
+  test('modulo: most keys move between unchanged nodes', () => {
     expect(play([strategy('modulo'), remove('cache-3')]).sentence).toMatch(
       /keys of these were none of its business: they moved between nodes that nobody touched\.$/,
     );

@@ -382,7 +382,7 @@ describe('two releases side by side', () => {
     expect(said).toContain('· v2” goes to');
   });
 
-  test('a disk that has promised to read version 2 can’t be started as this release, until the version is taken back', () => {
+  test('a disk that requires version 2 can’t start with this release until the version is rolled back', () => {
     const restarts = (wishes: readonly string[]) =>
       choices(raftScene, play(wishes, { variant: 'releases' }).stage)
         .filter(({ type }) => type === 'restart')

@@ -8,16 +8,16 @@ import { type Band, ticks } from './band.js';
 
 const props = withDefaults(
   defineProps<{
-    /** Where the points stand, ascending. */
+    /** The x values, ascending. */
     x: readonly number[];
     band?: Band | undefined;
-    /** One line or more of theory. */
+    /** One or more predicted curves. */
     expected: readonly (readonly number[])[];
-    /** Top and bottom of the picture; 0 is always in it. */
+    /** The y range, which always includes 0. */
     top: number;
     bottom?: number;
     logX?: boolean;
-    /** Where the x axis has numbers; by default round ones. */
+    /** Tick positions on the x axis. Default: round numbers. */
     xTicks?: readonly number[];
     xTitle: string;
     yTitle: string;

@@ -15,7 +15,7 @@ import type { RunInPage } from './use-run.js';
 const props = defineProps<{
   demo: Demo<O, A, S>;
   run: RunInPage<O, A, S>;
-  /** The program that does with the package what was just done here. */
+  /** A program that reproduces the run with the package. */
   code: string;
   /** The program's title. Default: “The same in code”. */
   codeTitle?: string;
@@ -30,7 +30,7 @@ const length = computed(() => line(props.run.history.value).length);
 const canGoBack = computed(() => props.run.history.value.at !== START);
 const canGoOn = computed(() => props.play?.canGoOn.value ?? event.value < length.value);
 const forward = (): void => (props.play ?? props.run).forward();
-/** At the start of events that were laid out, what to do with them is worth more than a greeting. */
+/** At the start of a loaded solution, show instructions instead of the introduction. */
 const isLaidOut = computed(() => event.value === 0 && length.value > 0 && props.play !== undefined && !props.play.isPlaying.value);
 
 const frame = ref<HTMLElement>();
@@ -43,7 +43,7 @@ const look = ({ target }: Event): void => {
   isHere = frame.value!.contains(target as Node);
 };
 
-/** Single keys work only while the reader is inside the demo, and not while one types. */
+/** Single-key shortcuts work only inside the demo, and not while typing. */
 function onKey(event: KeyboardEvent): void {
   if (!isHere || event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.target instanceof HTMLElement && event.target.closest('input:not([type=radio]):not([type=checkbox]), textarea, select')) return;

@@ -1,4 +1,4 @@
-/** A picture of `@dsys/drawing` as elements of the page, with the style that goes with it. */
+/** Renders an `@dsys/drawing` picture as DOM elements, with its styles. */
 import type { Shape } from '@dsys/drawing';
 import { type FunctionalComponent, h, type VNode } from 'vue';
 

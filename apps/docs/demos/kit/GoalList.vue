@@ -9,7 +9,7 @@ import type { RunInPage } from './use-run.js';
 const props = defineProps<{ goals: readonly Goal<A, S>[]; run: RunInPage<unknown, A, S>; isFolded?: boolean }>();
 
 const reached = computed(() => props.run.reached.value);
-/** The solution is laid out from the start on; the reader steps through it. */
+/** Loads the solution at its start, for the user to step through. */
 function show(goal: Goal<A, S>): void {
   const { options, actions } = goal.solution!();
   props.run.load(options, actions);

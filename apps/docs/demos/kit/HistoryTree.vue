@@ -1,5 +1,5 @@
 <script setup lang="ts" generic="A, S">
-/** The history as rows of events: the line that is shown, and under it every branch that was left. */
+/** The history as rows of events: the current branch, with the other branches below it. */
 import { computed, nextTick, ref, watch } from 'vue';
 import { branches, type History, pathTo, START } from './history.js';
 
@@ -12,7 +12,7 @@ const depth = (step: number): number => pathTo(props.history, step).length;
 const text = (step: number): string => props.label(props.history.steps[step]!.action);
 
 const box = ref<HTMLElement>();
-/** The step that is shown stays in sight, as far as the page need not move for it. */
+/** Keep the current step visible without scrolling the page. */
 watch(
   () => props.history.at,
   async () => {

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /**
- * Many small things at once, one cell each, on a canvas: which of them stand out, and whose they are. A thing that stands
- * out fills its cell, and any other is a dot, so that the picture does not lean on colour.
+ * Draws many items on a canvas, one cell each, coloured by owner. A highlighted item fills its cell and the others are
+ * dots, so the picture does not rely on colour.
  */
 import { useData } from 'vitepress';
 import { onBeforeUnmount, onMounted, ref, watch } from 'vue';
 
 const props = defineProps<{
-  /** 1 for a cell that stands out. */
+  /** 1 for a highlighted cell. */
   marked: Uint8Array;
   /** Colour of each cell as a CSS variable's name, by number; without it dots are still and marks are `--role-moved`. */
   colours?: Uint16Array;

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Loads a demo's code when it comes into view, and not before. Until then the page keeps its place free. */
+/** Loads a demo's code when it scrolls into view. Until then, a placeholder reserves its space. */
 import { type Component, onBeforeUnmount, onMounted, ref, shallowRef } from 'vue';
 
 const props = defineProps<{ load: () => Promise<{ default: Component }> }>();

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A part of a demo that opens on demand: a page shows one idea, and the rest by its name. */
+/** A collapsible section of a demo, so that a page shows one idea at a time. */
 defineProps<{ title: string; note?: string; isOpen?: boolean }>();
 </script>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts" generic="A, S">
-/** One thing to try after the other: the first goal that the reader has not reached, in any variant. The slot is shown after the last. */
+/** Shows the first goal that the user has not reached in any variant, or the slot once all goals are reached. */
 import { computed, ref, watch } from 'vue';
 import { pathTo } from './history.js';
 import type { Goal } from './run.js';
@@ -8,7 +8,7 @@ import type { RunInPage } from './use-run.js';
 const props = defineProps<{ goals: readonly Goal<A, S>[]; run: RunInPage<unknown, A, S> }>();
 
 const done = ref<readonly string[]>([]);
-/** A way that is laid out counts once the reader has come to its end. */
+/** A loaded solution counts once the user has stepped to its end. */
 watch(
   props.run.history,
   (history) => {

@@ -1,4 +1,4 @@
-/** The results of many trials at each of some points: where the middle is, and where nine of ten lie. */
+/** Summarizes many trials at each point: the centre, and the range that contains 90% of the trials. */
 export interface Band {
   readonly mean: readonly number[];
   /** The 5th percentile. */
@@ -7,7 +7,7 @@ export interface Band {
   readonly high: readonly number[];
 }
 
-/** A row a point, a value a trial. */
+/** One row per point, one value per trial. */
 export function bandOf(rows: readonly (readonly number[])[]): Band {
   const sorted = rows.map((row) => row.toSorted((a, b) => a - b));
   const at = (row: readonly number[], share: number): number => row[Math.round(share * (row.length - 1))]!;

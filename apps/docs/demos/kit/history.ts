@@ -1,10 +1,10 @@
 /**
- * The reader's steps, as a tree. Going back and doing something else starts a branch; nothing is thrown away.
+ * The user's steps, as a tree. Going back and choosing a different action starts a branch; nothing is discarded.
  *
  *     add ── remove ── reweight        steps 0, 1, 2
  *        └── add ── points             steps 3, 4: their parents are 0 and 3
  *
- * Plain data: a history can be put into a link, and is what a link is read into.
+ * A history is plain data, so it can be encoded in a link and decoded from one.
  */
 export interface History<Action> {
   /** In the order in which they were done; a step's parent is always earlier in the list. */
@@ -30,12 +30,12 @@ export function record<A>(history: History<A>, action: A): History<A> {
   return { steps: [...history.steps, { action, parent: history.at }], at: history.steps.length };
 }
 
-/** One step back; at the start, the same. */
+/** Moves one step back. Has no effect at the start. */
 export function back<A>(history: History<A>): History<A> {
   return history.at === START ? history : { ...history, at: history.steps[history.at]!.parent };
 }
 
-/** One step on, along the branch that was made last; at its end, the same. */
+/** Moves one step forward along the newest branch. Has no effect at its end. */
 export function forward<A>(history: History<A>): History<A> {
   const next = followers(history, history.at).at(-1);
   return next === undefined ? history : { ...history, at: next };
@@ -68,9 +68,9 @@ export function followers<A>(history: History<A>, at: number): number[] {
   return history.steps.flatMap((step, i) => (step.parent === at ? [i] : []));
 }
 
-/** A row for each branch: the first row is the line that is shown, the others hang from the step where they leave it. */
+/** One row per branch. The first row is the current branch, and the others attach at the step where they diverge. */
 export interface Branch {
-  /** The step that it leaves from; `START` also for the first row. */
+  /** The step at which the branch diverges. `START` for the first row. */
   readonly from: number;
   readonly steps: readonly number[];
 }

@@ -13,7 +13,7 @@ export function oneOf<T>(what: string, value: unknown, choices: readonly T[]): T
   return value as T;
 }
 
-/** An integer of a range, both ends included. */
+/** An integer in an inclusive range. */
 export function integerIn(what: string, value: unknown, least: number, most: number): number {
   if (!Number.isInteger(value) || (value as number) < least || (value as number) > most)
     throw new RangeError(

@@ -2,14 +2,14 @@
 import { type History, pathTo, START } from './history.js';
 import type { Demo, Goal, Run } from './run.js';
 
-/** States of one run, computed when asked for. Steps never change, so what is known stays known. */
+/** The states of one run, computed lazily. Steps are immutable, so cached states stay valid. */
 export class Replay<O, A, S> {
   readonly #demo: Demo<O, A, S>;
   readonly #start: S;
   readonly #states = new Map<number, S>();
   readonly #reached = new Map<Goal<A, S>, number>();
   readonly #tries = new Map<Goal<A, S>, string>();
-  /** Steps that the goals have seen; a history only ever grows. */
+  /** Steps already checked against the goals. A history is append-only. */
   #judged = 0;
 
   constructor(demo: Demo<O, A, S>, options: O) {
@@ -28,7 +28,7 @@ export class Replay<O, A, S> {
     return state;
   }
 
-  /** The sentence on step `at`. */
+  /** The narration of step `at`. */
   sayAt(history: History<A>, at: number = history.at): string {
     if (at === START) return this.#demo.greet(this.#start);
     const { action, parent } = history.steps[at]!;
@@ -61,7 +61,7 @@ export class Replay<O, A, S> {
   }
 }
 
-/** A run from beginning to end without a page: the digest that the page shows for the same link. */
+/** Replays a whole run without a page, and returns the digest that the page shows for the same link. */
 export function digestOf<O, A, S>(demo: Demo<O, A, S>, run: Run<O, A>): string {
   return demo.digest(new Replay(demo, run.options).stateAt(run.history));
 }

@@ -1,13 +1,13 @@
 /**
- * A run is a value: which demo, which options, what was done. It fits in a link; the link replays what was *done*,
- * and the same JSON is a fixture that a test runs without a page.
+ * A run is plain data: the demo, its options and the actions. A link encodes a run and replays its actions, and tests
+ * use the same JSON as a fixture.
  */
 import { type History, START } from './history.js';
 
 /** A demo definition: pure functions over plain data, and parsers for untrusted links. */
 export interface Demo<Options, Action, State> {
   readonly name: string;
-  /** Raised when old links would mean something else. */
+  /** Incremented when the meaning of existing links would change. */
   readonly version: number;
   readonly defaults: Options;
   start(options: Options): State;
@@ -22,19 +22,19 @@ export interface Demo<Options, Action, State> {
   readonly goals: readonly Goal<Action, State>[];
   /** Equal states have equal digests, in every process: a page and a test can compare what they got. */
   digest(state: State): string;
-  /** Both check what comes from outside, and throw `RangeError` or `TypeError` on anything else. */
+  /** Both validate untrusted input, and throw `RangeError` or `TypeError` if it is invalid. */
   readOptions(value: unknown): Options;
   readAction(value: unknown): Action;
 }
 
-/** Something to try. */
+/** A goal for the user to reach. */
 export interface Goal<Action, State> {
   readonly id: string;
   /** An imperative sentence. */
   readonly title: string;
   /** A hint for users who are stuck. */
   readonly hint: string;
-  /** A way there, to be played by a reader who gives up. */
+  /** A solution that the user can play. */
   readonly solution?: () => { readonly options: unknown; readonly actions: readonly Action[] };
   /** Whether this step reaches it. */
   reachedBy(before: State, action: Action, after: State): boolean;
@@ -58,12 +58,12 @@ interface RunJson {
   readonly at?: number;
 }
 
-/** Longest history: more is no lesson, and a link is untrusted. */
+/** Maximum history length, because links are untrusted. */
 export const MAX_STEPS = 400;
-/** Longest link that is made and read: some blobs of Redis fit in, and into the address bar of every browser. */
+/** Maximum link length. It fits a few Redis blobs, and the address bar of every browser. */
 export const MAX_LINK_LENGTH = 500_000;
 
-/** A run as text that survives chats and mail: base64url of JSON. */
+/** Encodes a run as base64url JSON, which survives chat and email. */
 export function encodeRun(run: Run<unknown, unknown>): string {
   const { steps, at } = run.history;
   const json: RunJson = {
@@ -80,7 +80,7 @@ export function encodeRun(run: Run<unknown, unknown>): string {
     .replace(/=+$/, '');
 }
 
-/** The run in a link. Throws `RangeError` with a sentence for the reader when the text is no run of this demo. */
+/** Decodes a link. Throws `RangeError` with a message for the user if the text is not a run of this demo. */
 export function decodeRun<O, A>(
   text: string,
   demo: Pick<Demo<O, A, never>, 'name' | 'version' | 'readOptions' | 'readAction'>,
@@ -113,7 +113,7 @@ function parse(text: string): RunJson {
     );
     if (typeof json === 'object' && json !== null) return json as RunJson;
   } catch {
-    // Told below, in words for the person who followed the link.
+    // Reported below with a user-facing message.
   }
   throw new RangeError('This link is damaged: what follows “#run=” can’t be read.');
 }

@@ -11,22 +11,22 @@ export const BEAT_MS = 1_000;
 
 /** How a demo continues without user input. */
 export interface Rules<A, S> {
-  /** The next event that happens by itself; null once all is quiet. */
+  /** The next automatic event, or null when idle. */
   next(state: S): A | null;
-  /** The event that sets things going when all is quiet; null where nothing does. */
+  /** The event that restarts activity when idle, or null if there is none. */
   begin(state: S): A | null;
-  /** Whether this event is worth a stop. Recorded events play to their end. */
+  /** Whether playback stops at this event. Recorded events play to their end. */
   isStop(before: S, after: S): boolean;
 }
 
 export interface Play<A> {
   readonly isPlaying: ComputedRef<boolean>;
-  /** The event that is about to happen, while it plays: the picture moves towards it. */
+  /** The upcoming event during playback, which the picture animates. */
   readonly coming: Readonly<Ref<A | null>>;
   /** Whether there is a next event. */
   readonly canGoOn: ComputedRef<boolean>;
   toggle(): void;
-  /** One event, at once. */
+  /** Performs one event immediately. */
   forward(): void;
 }
 
@@ -35,7 +35,7 @@ export function usePlay<O, A, S>(run: RunInPage<O, A, S>, rules: Rules<A, S>): P
   let timer: ReturnType<typeof setTimeout> | undefined;
   /** Playback just stopped automatically, so a press at this moment was meant to pause, not to resume. */
   let isSettling = false;
-  /** The history that playing has led to. When it is another one, the reader has done something. */
+  /** The history that playback produced. If the current history differs, the user has intervened. */
   let played = run.history.value;
 
   function recorded(): A | null {

@@ -28,16 +28,16 @@ export interface RunInPage<O, A, S> {
   /** Goals with a failed attempt, and the explanation for each. */
   readonly tries: ComputedRef<Map<Goal<A, S>, string>>;
   readonly digest: ComputedRef<string>;
-  /** Why the last action was refused, or a link could not be read; '' when all is well. */
+  /** Why the last action was rejected or a link could not be read, or '' if there is no error. */
   readonly complaint: Ref<string>;
   act(action: A): void;
   back(): void;
   forward(): void;
   goTo(step: number): void;
   startOver(): void;
-  /** Does all steps again under these options. */
+  /** Replays all steps with these options. */
   setOptions(options: O): void;
-  /** Begins another run: under other options what was done here may be impossible. */
+  /** Starts a new run, because the current actions may be invalid with other options. */
   begin(options: O): void;
   /**
    * Loads these actions as a branch from the start, for stepping through. With different options, they form a separate
@@ -51,7 +51,7 @@ export interface RunInPage<O, A, S> {
 }
 
 const PREFIX = '#run=';
-/** `#goal-ID` lays out a way to that goal: links that people write by hand. */
+/** `#goal-ID` loads that goal's solution, for hand-written links. */
 const GOAL = '#goal-';
 
 const ANOTHER = 'Open the page without its “#run=…” to begin another.';
@@ -78,11 +78,11 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
   }
 
   function act(next: A): void {
-    // The latest of them: a way that was laid out may begin as an earlier try did.
+    // Use the latest attempt, because a loaded solution may share a prefix with an earlier one.
     const same = followers(history.value, history.value.at).findLast(
       (step) => JSON.stringify(history.value.steps[step]!.action) === JSON.stringify(next),
     );
-    // Doing again what was done here is no new branch.
+    // Repeating an existing step does not create a branch.
     if (same !== undefined) return move(goTo(history.value, same));
     if (history.value.steps.length >= MAX_STEPS) {
       complaint.value = `A run holds ${MAX_STEPS} events at most. ${ANOTHER}`;
@@ -145,7 +145,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
   onMounted(() => {
     readAddress();
     addEventListener('hashchange', onHashChange);
-    // The address changes in place: the browser's own back button leaves the page, the demo's goes a step back.
+    // Replace the URL in place: the browser's back button leaves the page, and the demo's goes back one step.
     watch(
       [history, options],
       () =>

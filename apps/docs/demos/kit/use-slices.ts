@@ -4,7 +4,7 @@
  */
 import { onBeforeUnmount, onMounted, type ShallowRef, shallowRef, watch } from 'vue';
 
-/** Milliseconds of a slice: with what else a frame has to do, a page stays fluent. */
+/** Slice duration in milliseconds, short enough to keep the page responsive. */
 const SLICE_MS = 10;
 
 /** The latest value of the generator that `make` gives; `make` is called again when a value it reads changes. */

@@ -16,7 +16,7 @@ const props = defineProps<{
   scene: Scene<V>;
   stage: Stage<V>;
   actions: readonly SimAction[];
-  /** The act that is about to happen while the run plays: its message travels, its timer runs out, its node pulses. */
+  /** The upcoming action during playback, which animates its message, timer or node. */
   coming: string | null;
 }>();
 const emit = defineEmits<{ act: [id: string]; link: [from: string, to: string] }>();
@@ -28,7 +28,7 @@ const nodes = computed(() => {
   const places = rows === undefined ? onCircle(all.map(({ id }) => id)) : inRows(rows);
   return all.map((node) => {
     const look = node.state === 'down' || node.state === 'failed' ? null : props.scene.look(node);
-    // A long name wants a larger circle.
+    // Long names need a larger circle.
     const r = Math.max(26, node.id.length * 3.7);
     const { x, y } = places.get(node.id)!;
     return { node, look, r, colour: colourOf(props.stage, node.id), x, y, role: { text: look?.role ?? 'down', y: y + (y > 40 ? r + 24 : -r - 14) } };
@@ -61,7 +61,7 @@ const links = computed(() =>
   ),
 );
 
-/** The way from one to the other: a little to its right, so that both directions are seen. */
+/** The path between two nodes, offset to the right so that both directions are visible. */
 function lane(a: { x: number; y: number }, b: { x: number; y: number }) {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const length = Math.hypot(dx, dy) || 1;
@@ -82,7 +82,7 @@ const frames = computed(() => {
     const link = `${frame.from}>${frame.to}`;
     const nth = seen.get(link) ?? 0;
     seen.set(link, nth + 1);
-    // The oldest is nearest to where it goes.
+    // The oldest message is nearest to its destination.
     const step = Math.min(0.14, 0.4 / Math.max(1, counts.get(link)! - 1));
     const { x, y } = lane(place(frame.from), place(frame.to)).point(0.68 - step * nth);
     const isTravelling = coming.value !== null && 'frame' in coming.value && coming.value.frame === frame.id && coming.value.type !== 'hold';
@@ -146,7 +146,7 @@ function onUp(): void {
 
 const lengthOf = ({ x1, y1, x2, y2 }: { x1: number; y1: number; x2: number; y2: number }): number => Math.hypot(x2 - x1, y2 - y1);
 
-/** The click that ends a stroke is none. */
+/** Ignore the click that ends a stroke. */
 function click(what: () => void): void {
   if (!hasDrawn) what();
 }

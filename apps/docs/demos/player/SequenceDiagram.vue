@@ -23,7 +23,7 @@ const drawing = computed(() =>
   sequenceShape(props.diagram, { nodes: props.nodes, colours: props.colours, at: props.at, room: room.value, brokenAt: props.brokenAt ?? null }),
 );
 
-/** The event that is shown stays in sight, as far as the page need not move for it. */
+/** Keep the current event visible without scrolling the page. */
 watch(
   () => props.at,
   async (at) => {

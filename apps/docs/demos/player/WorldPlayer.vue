@@ -76,7 +76,7 @@ function chooseBySeed(count: number): void {
 
 /** The outcome of running ahead, shown while the user is at its last step. */
 const outcome = ref({ step: -2, text: '' });
-/** Event by event, so that one can go back into each. */
+/** Record each event separately, so that the user can step back to any of them. */
 function goOn(): void {
   const [begin, events] = [stage.value, path.value.length];
   run.complaint.value = '';

@@ -25,7 +25,7 @@ export type Act =
 /** `n1>n2`, as it is written in names. */
 export const linkName = ({ from, to }: Link): string => `${from}>${to}`;
 
-/** The name of the act that cuts these. */
+/** The name of the action that cuts these links. */
 export const severing = (links: readonly Link[]): string => `sever ${links.map(linkName).join()}`;
 
 /** All links between one side and the rest, or only those in one direction. */
@@ -41,7 +41,7 @@ export function linksBetween(side: readonly string[], rest: readonly string[], w
 const LINK = /^[^ >,]+>[^ >,]+$/;
 const FRAME = /^[^ >]+>[^ >:]+:[0-9a-f]{8}(\.\d+)?$/;
 
-/** Reads a name. Throws `RangeError` for what names nothing. */
+/** Parses an action name. Throws `RangeError` if it is invalid. */
 export function readAct(id: string): Act {
   const [type, rest = '', more] = id.split(' ');
   if (more === undefined) {
@@ -103,13 +103,13 @@ export function actorsOf<V extends Vocabulary>(world: World<V, unknown>, act: Ac
   return worldActions(world, act).flatMap((action) => ('from' in action ? [action.from] : []));
 }
 
-/** The links that let nothing through. */
+/** The links that are cut. */
 export function cutLinks<V extends Vocabulary>({ nodes, network }: World<V, unknown>): Link[] {
   const ids = [...nodes.keys()];
   return ids.flatMap((from) => ids.filter((to) => to !== from && network.isCut(from, to)).map((to) => ({ from, to })));
 }
 
-/** The meaning of these cuts: a partition, a direction, or a list. */
+/** Describes these cuts as a partition, a direction or a list. */
 export function cutSentence(links: readonly Link[]): string {
   const names = new Set(links.map(linkName));
   const all = [...new Set(links.flatMap(({ from, to }) => [from, to]))].sort();

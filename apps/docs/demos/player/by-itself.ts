@@ -1,8 +1,8 @@
-/** The course of things while the reader does nothing: disks and state machines get done, messages arrive in the order of sending. */
+/** Automatic events: disk and state machine operations complete, and messages arrive in send order. */
 import type { Vocabulary } from '@dsys/core';
 import type { Stage } from './scene.js';
 
-/** The name of what happens next; null once it is quiet. A message that is delayed is left alone. */
+/** The name of the next automatic event, or null when idle. Delayed messages are skipped. */
 export function nextByItself<V extends Vocabulary>({ world, held }: Stage<V>): string | null {
   const enabled = world.enabled();
   const work = enabled.find(({ type }) => type === 'flushed' || type === 'applied' || type === 'snapshot');

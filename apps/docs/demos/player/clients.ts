@@ -1,4 +1,4 @@
-/** The clients of a scene: their requests so far, and the answers in words. */
+/** A scene's client requests, and descriptions of the responses. */
 import type { Vocabulary } from '@dsys/core';
 import type { HistoryEvent } from '@dsys/sim';
 import type { Stage } from './scene.js';

@@ -8,15 +8,15 @@ export interface Box {
   readonly height: number;
 }
 
-/** As wide as text of the picture's size is at most, a little less than half of its letters' height a letter. */
+/** An upper bound on the text's width: slightly less than half the font height per character. */
 export const textWidth = (text: string, size: number): number => text.length * size * 0.53;
 
 const SIZE = 12;
 const HEIGHT = 15;
 
 /**
- * The middle of each label, on the first place near its dot that is free, or null where none is: a label that can't be read
- * is worse than none. Dots and `taken` (nodes, their roles) are kept free.
+ * The centre of each label, at the first free position near its dot, or null if there is none (the label is then
+ * omitted). Labels avoid dots and `taken` (nodes and their roles).
  */
 export function placeLabels(
   dots: readonly { readonly x: number; readonly y: number; readonly label: string }[],
@@ -61,10 +61,10 @@ interface Point {
 }
 
 const RADIUS = 120;
-/** The first row, what lies between two, and how wide they are. */
+/** The first row's position, the row spacing and the row width. */
 const [ROW_TOP, ROW_HEIGHT, ROW_WIDTH] = [-105, 150, 380];
 
-/** Where the nodes stand on a circle, the first one on top. */
+/** Node positions on a circle, with the first node at the top. */
 export const onCircle = (ids: readonly string[]): ReadonlyMap<string, Point> =>
   new Map(
     ids.map((id, i) => {
@@ -84,7 +84,7 @@ export const inRows = (rows: readonly (readonly string[])[]): ReadonlyMap<string
     ),
   );
 
-/** Whether the way from a to b and the way from c to d meet. */
+/** Whether segments a–b and c–d intersect. */
 export function cross(a: Point, b: Point, c: Point, d: Point): boolean {
   const side = (p: Point, q: Point, r: Point): number =>
     Math.sign((q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x));

@@ -1,4 +1,4 @@
-/** How a scene plays when one presses Play. */
+/** The playback rules of a scene. */
 import type { Vocabulary } from '@dsys/core';
 import type { Rules } from '../kit/use-play.js';
 import { nextByItself } from './by-itself.js';
@@ -23,7 +23,7 @@ export function rulesOf<V extends Vocabulary>(scene: Scene<V>): Rules<string, St
   };
 }
 
-/** Once it is quiet: the timer that runs out first; without one, a client asks. */
+/** When idle, fire the earliest timer. If there is none, send a client request. */
 export function beginning<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>): string | null {
   const enabled = choices(scene, stage);
   const canFire = enabled.flatMap((each) => (each.type === 'timeout' ? [each.node] : []));

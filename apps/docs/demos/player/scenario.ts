@@ -42,7 +42,10 @@ export function actsOf<V extends Vocabulary>(
   return acts;
 }
 
-/** The name of the act that a wish means here. Throws `RangeError` with what there is, when no such message is. */
+/**
+ * Resolves a scenario step to an action name. If no message matches, throws a `RangeError` that lists the available
+ * ones.
+ */
 function actOf<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>, wish: string): string {
   const [, type, link, label] = /^(deliver|drop|repeat|hold|release) (\S+) (.*)$/.exec(wish) ?? [];
   if (type === undefined) return wish;

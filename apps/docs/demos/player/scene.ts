@@ -35,20 +35,23 @@ export interface LogCell {
   readonly text: string;
   readonly isCommitted: boolean;
   readonly isDurable: boolean;
-  /** All of it in words. */
+  /** The full description of the entry. */
   readonly title: string;
 }
 
-/** One way to run a protocol. */
+/** A protocol variant. */
 export interface Variant<V extends Vocabulary> {
   readonly id: string;
   readonly title: string;
-  /** The fault that was planted; null for the right system. */
+  /** The injected bug, or null for the correct system. */
   readonly fault: string | null;
   readonly system: System<V, unknown>;
-  /** The actions before the reader begins, by name. Default: nothing. */
+  /** Names of the actions applied before the demo starts. Default: none. */
   readonly opening?: readonly string[];
-  /** A timeout moves the clocks of all nodes: for a protocol that asks how long ago it heard a node. Default: only that node's clock. */
+  /**
+   * Whether a timeout advances all nodes' clocks, for protocols that track when they last heard from a node. Default:
+   * only that node's clock.
+   */
   readonly hasOneClock?: boolean;
   /** The name of the system in `from` of the scene. */
   readonly exported: string;
@@ -60,7 +63,7 @@ export interface Scene<V extends Vocabulary> {
   readonly version: number;
   /** Where a file of `apps/docs/test` imports the systems from. */
   readonly from: string;
-  /** The first is the right one. */
+  /** The first variant is the correct one. */
   readonly variants: readonly Variant<V>[];
   look(node: SimNode<V>): NodeLook;
   /** A message in a word or two. */
@@ -76,20 +79,23 @@ export interface Scene<V extends Vocabulary> {
   askTitle?(op: unknown): string;
   /** Whether a node is shown. A hidden node does nothing, and no other node knows of it. Default: all are. */
   isShown?(stage: Stage<V>, id: string): boolean;
-  /** Whether records of a disk may rot: not every protocol can live with that. Default: no. */
+  /** Whether disk records can be corrupted. Not every protocol tolerates that. Default: false. */
   readonly canRot?: boolean;
-  /** As what a node that is down can be restarted now. Null, the default: as what it was. */
+  /** The current restart options of a node that is down. Default: null, which restarts it unchanged. */
   restarts?(stage: Stage<V>, id: string): readonly Restart[] | null;
-  /** How the timeout of this node is called. Default: “Time out”. */
+  /** The label of this node's timeout button. Default: “Time out”. */
   timeoutTitle?(node: SimNode<V>): string;
   /** Whether this node's timer matters now. Otherwise it has no ring and no button. Default: every timer does. */
   isWaiting?(node: SimNode<V>): boolean;
   readonly goals: readonly SceneGoal<V>[];
-  /** How much may happen; with `asks` in it, so that all of it can be explored. Default: anything but lost disks, as often as one likes. */
+  /**
+   * The action budget. Include `asks` so that the state space can be explored exhaustively. Default: unlimited, except
+   * that disks are never lost.
+   */
   readonly budget?: Budget;
   /** The first thing to do, in a sentence. */
   readonly greeting?: string;
-  /** Disks and state machines are done at once: for a protocol whose lesson is another one. */
+  /** Completes disk and state machine operations immediately, for demos that are not about durability. */
   readonly isFused?: boolean;
   /**
    * Node IDs by row, from the top, for protocols with distinct roles. '' leaves a position empty. Default: a circle.
@@ -97,11 +103,14 @@ export interface Scene<V extends Vocabulary> {
   rows?(stage: Stage<V>): readonly (readonly string[])[];
   /** Whether a line is drawn between them. Default: between all. */
   isLinked?(stage: Stage<V>, from: string, to: string): boolean;
-  /** The action that Play begins with once all is quiet; null for none. Default: the timer that runs out first, or else a client. */
+  /**
+   * The action that Play starts with when idle, or null for none. Default: the earliest timer, otherwise a client
+   * request.
+   */
   begin?(stage: Stage<V>): string | null;
   /** When idle, Play continues with `begin`, and stops only at `isStop`. By default it also stops when idle. */
   readonly playsThrough?: boolean;
-  /** Whether Play stops after this event. Default: when somebody begins to lead. */
+  /** Whether Play stops after this event. Default: when a node becomes leader. */
   isStop?(before: Stage<V>, after: Stage<V>): boolean;
 }
 
@@ -116,7 +125,7 @@ export interface Stage<V extends Vocabulary> {
   readonly timers: Timers;
 }
 
-/** A goal, with a way there that a test plays. */
+/** A goal, with a solution that a test replays. */
 export interface SceneGoal<V extends Vocabulary> extends Omit<Goal<string, Stage<V>>, 'solution'> {
   readonly solution?: Scenario;
 }
@@ -128,7 +137,7 @@ export interface SceneOptions {
 
 export type SceneDemo<V extends Vocabulary> = Demo<SceneOptions, string, Stage<V>>;
 
-/** A person may do anything as often as they like. */
+/** By default, the user may repeat any action without limit. */
 const FREE = { crashes: 1_000, drops: 1_000, repeats: 1_000 };
 
 /** The initial `World` for this variant. */
@@ -141,7 +150,7 @@ export function worldOf<V extends Vocabulary>(
   return world;
 }
 
-/** The scene as the kit takes it. */
+/** Converts the scene to a demo definition. */
 export function demoOf<V extends Vocabulary>(scene: Scene<V>): SceneDemo<V> {
   const variantOf = (id: unknown): Variant<V> => {
     const found = scene.variants.find((each) => each.id === id);
@@ -180,7 +189,7 @@ export function demoOf<V extends Vocabulary>(scene: Scene<V>): SceneDemo<V> {
   };
 }
 
-/** Where this act leads. Throws `RangeError` when it can't be done. */
+/** The state after this action. Throws `RangeError` if the action is not possible. */
 function stepped<V extends Vocabulary>({ world, variant, events, held, timers }: Stage<V>, id: string): Stage<V> {
   const act = readAct(id);
   const after = world.fork();
@@ -237,7 +246,7 @@ export const colourOf = <V extends Vocabulary>({ world }: Stage<V>, id: string):
 export const isWaiting = <V extends Vocabulary>(scene: Scene<V>, { world }: Stage<V>, id: string): boolean =>
   scene.isWaiting?.(world.nodes.get(id)!) ?? true;
 
-/** All actions that can happen, the reader's own part included. */
+/** All available actions, including those that only the user can trigger. */
 export function choices<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>): readonly SimAction[] {
   const { world } = stage;
   if (world.violation() !== null || scene.budget?.asks !== undefined) return world.enabled();
@@ -256,7 +265,10 @@ export function choices<V extends Vocabulary>(scene: Scene<V>, stage: Stage<V>):
   ];
 }
 
-/** On a node that is down the newest sound record can rot, of those known to have been durable: others are a torn tail. */
+/**
+ * On a node that is down, the newest intact record known to be durable can be corrupted. Later records would count as a
+ * torn tail.
+ */
 function rotOf<V extends Vocabulary>({ id, state, disk }: SimNode<V>): SimAction[] {
   if (state !== 'down') return [];
   const { recordedPosition } = disk.status();

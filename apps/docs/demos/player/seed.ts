@@ -1,18 +1,21 @@
-/** Lets a seed choose what happens next. */
+/** Chooses the next action with a seeded generator. */
 import { pick, seededRandom, type Vocabulary } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import type { Stage } from './scene.js';
 
-/** How often something goes wrong. */
+/** How often faults occur. */
 export type Weather = 'none' | 'some' | 'many';
 
 const CALM = ['deliver', 'flushed', 'applied', 'snapshot', 'restart'];
 /** Timeouts and client requests are not faults, but they do not occur while messages are in flight. */
 const QUIET = ['timeout', 'ask'];
-/** The number of draws, among eight, that may be anything. */
+/** The number of draws out of eight that may choose any action, including faults. */
 const RESTLESS: Readonly<Record<Weather, number>> = { none: 0, some: 1, many: 4 };
 
-/** The name of what happens next; null when nothing can. A message that is delayed is left alone, and no disk is lost or damaged. */
+/**
+ * The name of the next action, or null if there is none. Delayed messages are skipped, and no disk is lost or
+ * corrupted.
+ */
 export function chosenBySeed<V extends Vocabulary>(
   { held }: Stage<V>,
   enabled: readonly SimAction[],
@@ -28,7 +31,7 @@ export function chosenBySeed<V extends Vocabulary>(
   const draw = pick(random, [0, 1, 2, 3, 4, 5, 6, 7]);
   const quiet = rest.filter(({ type }) => QUIET.includes(type));
   const restless = weather === 'none' ? quiet : [...rest, ...calm];
-  // The eighth draw is what sets things going again, in any weather.
+  // The eighth draw restarts activity, at any fault rate.
   const from = calm.length > 0 && draw < 8 - Math.max(1, RESTLESS[weather]) ? calm : restless;
   return from.length === 0 ? null : pick(random, from).id;
 }

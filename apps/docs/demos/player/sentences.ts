@@ -6,7 +6,7 @@ import { askTitle } from './ask.js';
 import { restartedAs } from './restarts.js';
 import type { Scene, Stage } from './scene.js';
 
-/** The sentence for one step. A broken invariant comes before all else. */
+/** The narration of one step. An invariant violation takes precedence. */
 export function sentence<V extends Vocabulary>(
   scene: Scene<V>,
   before: Stage<V>,
@@ -102,7 +102,7 @@ export function consequence<V extends Vocabulary>(
       `${listed(kinds)} ${kinds.length === 1 ? 'goes' : 'go'} to ${listed([...new Set(sent.map(({ to }) => to))])}`,
     );
   const [first = ''] = told;
-  // A node keeps its small letter.
+  // Node names stay lowercase.
   const isNamed = [...after.world.nodes.keys()].some((id) => first.startsWith(`${id} `));
   return told.length === 0 ? '' : ` ${isNamed ? told.join('; ') : capital(told.join('; '))}.`;
 }

@@ -20,7 +20,7 @@ export interface Slot {
 
 const FAULTS = ['crash', 'restart', 'wipe', 'rot'];
 
-/** The slots after these, now that so much can happen to the node. */
+/** Updates the slots for the node's currently available actions. */
 export function slotsAfter<V extends Vocabulary>(
   before: readonly Slot[],
   scene: Scene<V>,
@@ -75,5 +75,5 @@ const TITLES: Readonly<Record<string, string>> = {
   rot: 'Let a record rot',
 };
 
-/** There from the beginning, so that nothing moves when they are first needed. */
+/** Present from the start, so that the layout does not shift when they are first needed. */
 const ALWAYS = ['timeout', 'flushed', 'crash', 'restart'];

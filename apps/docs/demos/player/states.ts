@@ -19,7 +19,7 @@ export interface Step<V extends Vocabulary, S> {
   readonly from: string | null;
 }
 
-/** The steps of all nodes that are up both before and after. `act` is null over many events. */
+/** The steps of all nodes that are up both before and after. `act` is null for a span of events. */
 export function stepsBy<V extends Vocabulary, S>(
   before: Stage<V>,
   after: Stage<V>,

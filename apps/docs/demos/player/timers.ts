@@ -9,7 +9,7 @@ import type { Vocabulary } from '@dsys/core';
 import type { World } from '@dsys/sim';
 
 export interface Timer {
-  /** The deadline that the core has asked for, on its node's clock: another value is another timer. */
+  /** The core's deadline on its node's clock. A different value means a new timer. */
   readonly deadline: number;
   /** The timer's total and remaining time, in milliseconds. */
   readonly lengthMs: number;
@@ -41,7 +41,7 @@ export function timersIn<V extends Vocabulary>(
   return timers;
 }
 
-/** The node, among these, whose timer runs out first; null where none runs. */
+/** The node, among these, whose timer fires first, or null if no timer is running. */
 export function firstToFire(timers: Timers, ids: readonly string[]): string | null {
   const running = ids.flatMap((id) => (timers.has(id) ? [{ id, leftMs: timers.get(id)!.leftMs }] : []));
   return running.sort((a, b) => a.leftMs - b.leftMs)[0]?.id ?? null;
