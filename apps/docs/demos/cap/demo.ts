@@ -64,7 +64,7 @@ export const capDemo: Demo<Quorums, Action, State> = {
   label(action) {
     if (action.type === 'quorums') return `R ${action.r}, W ${action.w}`;
     return action.type === 'heal'
-      ? 'link healed'
+      ? 'line mended'
       : `${action.node} ${action.type === 'cut' ? 'cut off' : `${action.type}s`}`;
   },
   say,

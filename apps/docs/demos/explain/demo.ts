@@ -96,7 +96,7 @@ function goals(): Goal<Action, State>[] {
     },
     {
       id: 'own',
-      title: 'Open your own blob.',
+      title: 'Open a blob of your own.',
       hint: 'redis-cli --raw GET visitors > visitors.hyll, or paste what psql shows for a value of type hll. It stays in this page.',
       reachedBy: (_before, action) => action.type === 'drop',
     },

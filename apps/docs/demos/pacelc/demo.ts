@@ -32,7 +32,7 @@ const quickest = ({ points }: State) =>
 const goals: readonly Goal<Action, State>[] = [
   {
     id: 'quick',
-    title: 'Find reads that never wait and are never stale.',
+    title: 'Find reads that wait for nobody and are never old.',
     hint: 'If a read asks one copy only, a write must have reached all of them.',
     solution: () => ({ options: COUNTRY, actions: [{ type: 'measure', setting: '1-3' }] }),
     reachedBy: (_before, _action, { points }) => points['1-3']?.old === 0,

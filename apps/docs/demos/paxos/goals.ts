@@ -15,7 +15,7 @@ const ballots = (stage: Stage<PaxosWords>): number =>
 export const goals: readonly SceneGoal<PaxosWords>[] = [
   {
     id: 'majority',
-    title: 'Get red chosen while a3 has received nothing.',
+    title: 'Have red chosen while a3 has heard of nothing.',
     hint: 'Ask p1 to propose red. Then choose what is delivered: click a message between p1 and a1 or a2.',
     reachedBy: (_before, _action, after) => isChosen(after) && statesOf(after).get('a3')?.saved.promised === null,
     solution: {

@@ -55,7 +55,7 @@ export const goals: readonly SceneGoal[] = [
   {
     id: 'three',
     scene: 'none',
-    title: 'Sell the house to Ann while dune receives nothing.',
+    title: 'Sell the house to Ann while dune hears nothing at all.',
     hint: 'Three of four are a quorum. Click the messages on their way to the other three.',
     solution: () => ({
       options: { scene: 'none' },

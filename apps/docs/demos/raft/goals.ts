@@ -118,7 +118,7 @@ export const goals: readonly SceneGoal<RaftWords>[] = [
   },
   {
     id: 'split',
-    title: 'Split the vote in ten events: every vote of a term is on disk, and no node can win.',
+    title: 'Split the vote in ten events: every vote of a term is on disk, and nobody can win it.',
     hint: 'Let several time out before a RequestVote arrives. The next one to time out begins a new term.',
     solution: split,
     reachedBy: (_before, _action, after) => after.events <= SPLIT_WITHIN && isSplit(after),
