@@ -206,7 +206,8 @@ describe('each action', () => {
       },
     };
     const system = scriptedSystem([{ type: 'send', to: ['n1', 'n2'], message: 'x' }], { protocol: unreadable });
-    const { failure } = simulateSeeds(system, { ...QUIET, seeds: 1 });
+    const { seed: _, ...options } = QUIET;
+    const { failure } = simulateSeeds(system, { ...options, seeds: 1 });
     expect(failure!.violation.detail).toContain('RangeError: what is this?');
     expect(failure!.run.actions).toHaveLength(2);
     const lost = {
