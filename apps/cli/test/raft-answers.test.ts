@@ -110,7 +110,7 @@ test('prints the reason from the leader when a node cannot catch up', async () =
   const { code, err } = await dsys(`raft add n2=n2:7000 --url ${url}`);
   expect([code, err]).toEqual([
     1,
-    `dsys: n2 can't catch up, and remains a learner: ${reasons.n2}. Then ask for the same again\n`,
+    `dsys: n2 can't catch up, and remains a learner: ${reasons.n2}. Then repeat the command\n`,
   ]);
 });
 
