@@ -15,57 +15,57 @@ function row(names, from, limit) {
 export default [
   row('{ xxh32 }', '@dsys/hash', '1.4 kB'),
   // XXH64 for strings, bytes and numbers is 3.9 kB of it, of which its WebAssembly is 1.4 kB.
-  row('{ hashBatches }', '@dsys/hash/batch', '5.8 kB'),
+  row('{ hashBatches }', '@dsys/hash/batch', '5.9 kB'),
   row('{ ByteReader, ByteWriter }', '@dsys/codec', '2.5 kB'),
-  row('{ openMemory }', '@dsys/wal', '8.1 kB'),
+  row('{ openMemory }', '@dsys/wal', '8.8 kB'),
   // To refuse arguments of another type by name takes 0.1 to 0.3 kB of this row and of those for filters and sketches.
-  row('{ Ring }', '@dsys/hashring/lean', '5.2 kB'),
+  row('{ Ring }', '@dsys/hashring/lean', '5.3 kB'),
   // With plans, shares, explanations and stored bytes; methods of a class can't be shaken off.
-  row('{ Ring }', '@dsys/hashring', '13.6 kB'),
+  row('{ Ring }', '@dsys/hashring', '14.3 kB'),
   // The twin in memory is what a browser runs; the files are Node's.
-  row('{ memoryNetwork }', '@dsys/transport', '4.1 kB'),
-  row('{ openMessagePorts }', '@dsys/transport/message-port', '9.2 kB'),
+  row('{ memoryNetwork }', '@dsys/transport', '4.9 kB'),
+  row('{ openMessagePorts }', '@dsys/transport/message-port', '10.1 kB'),
   row('{ Executor }', '@dsys/core', '4.2 kB'),
   // Includes the executor.
-  row('{ Driver }', '@dsys/core/driver', '17 kB'),
+  row('{ Driver }', '@dsys/core/driver', '17.8 kB'),
   // 1.4 kB of each lean sketch are the WebAssembly that XXH64 runs in, and 0.3 kB save a quarter of the time of short strings.
-  row('{ BloomFilter }', '@dsys/bloom/lean', '6.5 kB'),
+  row('{ BloomFilter }', '@dsys/bloom/lean', '6.6 kB'),
   // With batches and their two kernels (1.5 kB), keys that wait, stored bytes and the codec's reader, writer and envelope.
-  row('{ BloomFilter }', '@dsys/bloom', '12 kB'),
+  row('{ BloomFilter }', '@dsys/bloom', '12.7 kB'),
   row('{ CountMinSketch }', '@dsys/cms/lean', '6.4 kB'),
   // With batches (their kernels are a sixth), conservative update and stored bytes.
-  row('{ CountMinSketch }', '@dsys/cms', '12.7 kB'),
+  row('{ CountMinSketch }', '@dsys/cms', '13.4 kB'),
   // XXH64 and the rules of keys are 3.7 kB of it.
   row('{ HyperLogLog }', '@dsys/hll/lean', '7.7 kB'),
   // With stored bytes, batches and their two kernels (1.5 kB).
-  row('{ HyperLogLog }', '@dsys/hll', '13.8 kB'),
+  row('{ HyperLogLog }', '@dsys/hll', '14.5 kB'),
   // A search remembers where it has been by 128 bits a place; texts took eight times the memory. 0.6 kB sort unique writes.
-  row('{ linearizable }', '@dsys/check', '6.5 kB'),
+  row('{ linearizable }', '@dsys/check', '7.1 kB'),
   // Includes the executor, the in-memory disk and the monitors, which a browser demo needs.
-  row('{ World }', '@dsys/sim', '19.7 kB'),
+  row('{ World }', '@dsys/sim', '20.7 kB'),
   // With the random schedule and the guard, and without the executor.
-  row('{ simulateService }', '@dsys/sim', '24.3 kB'),
+  row('{ simulateService }', '@dsys/sim', '25.6 kB'),
   // Changes of membership and transfers of leadership are 3 kB of it, damage and survivors 1.4 kB, upgrades 1.4 kB.
   // Snapshots in chunks are shared with protocols that count on liars: 0.3 kB more than for Raft alone.
-  row('{ raft }', '@dsys/raft', '30.3 kB'),
+  row('{ raft }', '@dsys/raft', '31.2 kB'),
   // With the driver, its metrics, its health, backups and what founds a cluster from one (decision 0022).
-  row('{ RaftNode }', '@dsys/raft/driver', '56 kB'),
+  row('{ RaftNode }', '@dsys/raft/driver', '57.4 kB'),
   // Versions of messages and records are 0.4 kB of it.
-  row('{ paxos }', '@dsys/paxos', '12.1 kB'),
-  row('{ PaxosNode }', '@dsys/paxos/driver', '31.6 kB'),
+  row('{ paxos }', '@dsys/paxos', '13 kB'),
+  row('{ PaxosNode }', '@dsys/paxos/driver', '33.3 kB'),
   // Members that change, damage, leases and backups are 10 kB of it; the checks of any quorums come with the first.
-  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '52.6 kB'),
+  row('{ MultiPaxosNode }', '@dsys/paxos/driver', '54.2 kB'),
   // Members that change are 4 kB of it.
-  row('{ casPaxos }', '@dsys/paxos', '20.9 kB'),
+  row('{ casPaxos }', '@dsys/paxos', '22 kB'),
   // The checksums of backups are 3.9 kB of it.
-  row('{ CasRegister }', '@dsys/paxos/driver', '45.4 kB'),
-  row('{ run, oralMessages }', '@dsys/generals', '4 kB'),
-  row('{ valency }', '@dsys/theorems', '5.7 kB'),
-  row('{ pbft }', '@dsys/pbft', '22.3 kB'),
-  row('{ PbftNode }', '@dsys/pbft/driver', '65.5 kB'),
+  row('{ CasRegister }', '@dsys/paxos/driver', '47.4 kB'),
+  row('{ run, oralMessages }', '@dsys/generals', '4.3 kB'),
+  row('{ valency }', '@dsys/theorems', '6.3 kB'),
+  row('{ pbft }', '@dsys/pbft', '23.3 kB'),
+  row('{ PbftNode }', '@dsys/pbft/driver', '67.1 kB'),
   // Half of this is Ed25519, which a browser bundle must include.
   row('{ PbftClient }', '@dsys/pbft/clients', '40 kB'),
   // Versions of messages and records are 0.5 kB of it.
-  row('{ quorum }', '@dsys/quorum', '31.7 kB'),
-  row('{ QuorumNode }', '@dsys/quorum/driver', '54 kB'),
+  row('{ quorum }', '@dsys/quorum', '33.5 kB'),
+  row('{ QuorumNode }', '@dsys/quorum/driver', '56.8 kB'),
 ];

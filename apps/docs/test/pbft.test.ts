@@ -161,7 +161,7 @@ test('a silent primary: the others time out in turn and continue in the next vie
   const { state, said } = pressPlay(start({ scene: 'silent' }));
   expect(ledgersOf(state)).toEqual(['Ann', 'Ann', 'Ann']);
   expect(said).toContain(
-    'After 2.0 seconds bolt loses patience with acme, and asks for view 1, which bolt would lead: VIEW-CHANGE.',
+    'After 2.0 seconds bolt times out on acme, and asks for view 1, which bolt would lead: VIEW-CHANGE.',
   );
   expect(said).toContain(
     'bolt has VIEW-CHANGEs of a quorum, and leads view 1 now. It proves that with their signatures: NEW-VIEW.',

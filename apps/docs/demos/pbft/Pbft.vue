@@ -34,7 +34,7 @@ const TITLES: Readonly<Record<Scene, string>> = {
         </fieldset>
         <p v-if="hasTimers({ scene })" class="pbft-wait">
           <button type="button" class="kit-button" :disabled="!canWait(run.state.value)" @click="run.act({ type: 'time' })">Let time pass</button>
-          <span class="kit-quiet">until somebody loses patience</span>
+          <span class="kit-quiet">until a backup times out</span>
         </p>
         <GoalList :goals="goals.filter((goal) => goal.scene === scene)" :run="run" />
       </div>

@@ -53,7 +53,7 @@ function waited(before: State, after: State): string {
     return `${listed(caughtUp)} ${each(caughtUp, 'asks', 'ask')} the others, and ${each(caughtUp, 'gets', 'get')} their signed decision: entry 1 is ${ledgerOf(after.net, caughtUp[0]!)[0]}.${isAgreed ? ' One traitor has changed nothing.' : ''}`;
   if (asking.length === 0) return `${seconds} seconds have passed. The replicas repeat what may have been lost.`;
   const { view } = stateIn(after.net, asking[0]!);
-  return `After ${seconds} seconds ${listed(asking)} ${each(asking, 'loses', 'lose')} patience with ${primaryIn(view - 1)}, and ${each(asking, 'asks', 'ask')} for view ${view}, which ${primaryIn(view)} would lead: VIEW-CHANGE.`;
+  return `After ${seconds} seconds ${listed(asking)} ${each(asking, 'times', 'time')} out on ${primaryIn(view - 1)}, and ${each(asking, 'asks', 'ask')} for view ${view}, which ${primaryIn(view)} would lead: VIEW-CHANGE.`;
 }
 
 function heard(before: State, letters: readonly Letter[], after: State): string {
