@@ -35,7 +35,7 @@ export const clusterOf: PbftCluster = {
 export const protocol = pbft(clusterOf);
 
 /** Timeouts differ between replicas, so that no two timers fire together. */
-const PATIENCE_MS: Readonly<Record<string, number>> = { acme: 2_900, bolt: 2_000, corn: 2_300, dune: 2_600 };
+const TIMEOUT_MS: Readonly<Record<string, number>> = { acme: 2_900, bolt: 2_000, corn: 2_300, dune: 2_600 };
 
 /** The digest of a buyer's request, as used in votes. It is obtained from an isolated replica. */
 function digestOf(buyer: Buyer): string {
@@ -91,7 +91,7 @@ export function systemOf(scene: Scene): System<PbftWords, Buyer> {
     name: 'house',
     protocol,
     nodes: REPLICAS,
-    options: (id) => ({ viewChangeMs: PATIENCE_MS[id]! }),
+    options: (id) => ({ viewChangeMs: TIMEOUT_MS[id]! }),
     machine: () => new Ledger(),
     guard: (id) => guardOf(clusterOf, id),
     ...(tamper !== null && { tamper }),
