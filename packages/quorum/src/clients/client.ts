@@ -102,7 +102,7 @@ export class RequestRefused extends Error {
  * A remote client with the same read and write methods as `QuorumNode`. The methods reject on invalid arguments, and
  * with {@link RequestRefused}.
  */
-export interface StoreClient {
+export interface QuorumClient {
   /** Reads a key. Concurrent writes are returned as several values (siblings). */
   get(key: string, options?: GetOptions): Promise<GetResult>;
   /** Writes a value. Under `last-write-wins`, the coordinating node assigns the timestamp. */
@@ -117,11 +117,11 @@ export interface StoreClient {
   getSet(key: string): QuorumSet;
   /** Returns a handle for the map at `key`. The key's prefix must have the rule `map`. */
   getMap(key: string): QuorumMap;
-  /** @deprecated Use {@link StoreClient.getCounter}. */
+  /** @deprecated Use {@link QuorumClient.getCounter}. */
   counterAt(key: string): QuorumCounter;
-  /** @deprecated Use {@link StoreClient.getSet}. */
+  /** @deprecated Use {@link QuorumClient.getSet}. */
   setAt(key: string): QuorumSet;
-  /** @deprecated Use {@link StoreClient.getMap}. */
+  /** @deprecated Use {@link QuorumClient.getMap}. */
   mapAt(key: string): QuorumMap;
   /** Aborts all requests and closes the transport. Writes in flight may resolve to `unknown`. */
   close(): void;
@@ -146,7 +146,7 @@ type Unanswered = { readonly outcome: 'unavailable' | 'unknown' };
  * store.close();
  * ```
  */
-export function openStore(options: StoreClientOptions): StoreClient {
+export function openStore(options: StoreClientOptions): QuorumClient {
   return withOptions('openStore', options, OPTION_NAMES, (resolved) => openStoreWith(CLIENT_CODEC, resolved));
 }
 
@@ -164,7 +164,7 @@ const OPTION_NAMES: OptionNames<StoreClientOptions> = {
 };
 
 /** Like `openStore`, with the wire format of a given release. The option names must already be resolved. */
-export function openStoreWith(words: ClientCodec, options: StoreClientOptions): StoreClient {
+export function openStoreWith(words: ClientCodec, options: StoreClientOptions): QuorumClient {
   const { nodes, tls, timeoutMs = 10_000, attemptTimeoutMs = 4_000, clock = systemClock() } = options;
   for (const [option, value] of Object.entries({ timeoutMs, attemptTimeoutMs }))
     if (!(value > 0)) throw outOfRange(option, 'more than 0 ms', value);
@@ -294,7 +294,7 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
     });
 
   const read = (key: string, rule: CrdtType | null, given: GetOptions = {}) =>
-    withOptions('StoreClient.get', given, GET_OPTION_NAMES, ({ r, signal }) =>
+    withOptions('QuorumClient.get', given, GET_OPTION_NAMES, ({ r, signal }) =>
       request({ type: 'read', key, rule, count: countOf('r', r) }, signal),
     );
   const write = (
@@ -303,14 +303,19 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
     value: Uint8Array | null,
     given: Omit<PutOptions, 'timestampMs' | 'timeMs'> = {},
   ) =>
-    withOptions('StoreClient.put', given, WRITE_OPTION_NAMES, ({ w, sloppyQuorum = false, context = null, signal }) => {
-      if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
-      if (context !== null && !(context instanceof Uint8Array)) throw wrongType('context', 'a Uint8Array', context);
-      return request(
-        { type: 'write', key, rule, count: countOf('w', w), standIns: sloppyQuorum, value, context },
-        signal,
-      ) as Promise<PutResult>;
-    });
+    withOptions(
+      'QuorumClient.put',
+      given,
+      WRITE_OPTION_NAMES,
+      ({ w, sloppyQuorum = false, context = null, signal }) => {
+        if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
+        if (context !== null && !(context instanceof Uint8Array)) throw wrongType('context', 'a Uint8Array', context);
+        return request(
+          { type: 'write', key, rule, count: countOf('w', w), standIns: sloppyQuorum, value, context },
+          signal,
+        ) as Promise<PutResult>;
+      },
+    );
   const partsOf = (key: string, rule: CrdtType): Parts => {
     checkText('key', key, MAX_KEY_BYTES);
     return {

@@ -4,6 +4,6 @@
  *
  * @module
  */
-export { openStore, RequestRefused, type StoreClient, type StoreClientOptions } from './client.js';
-export { forClients } from './deprecated.js';
+export { openStore, type QuorumClient, RequestRefused, type StoreClientOptions } from './client.js';
+export { forClients, type StoreClient } from './deprecated.js';
 export { clientAdapter } from './handler.js';
