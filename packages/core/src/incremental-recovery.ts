@@ -24,8 +24,8 @@ export type RecoveryGenerator<V extends ProtocolTypes> = (
 ) => Recovering<V>;
 
 /**
- * Builds a protocol's `recover` from a generator function. The driver yields to the event loop at a `yield` when its
- * time slice is used up. A direct call of the result runs the whole recovery synchronously.
+ * Builds a protocol's `recover` from a generator function. At each `yield`, the driver lets the event loop run if its
+ * time slice is used up. Calling the returned function directly runs the whole recovery synchronously.
  *
  * @throws TypeError if `begin` is not a function.
  * @example

@@ -7,7 +7,7 @@ import type { Appended, Position } from '@dsys/wal';
 import type { Persist } from './output.js';
 import { StorageOutOfOrder } from './storage-out-of-order.js';
 
-/** One call for the storage: `append`, or `compact` where `compactTo` is set. */
+/** The arguments of one storage call: `compact` if `compactTo` is set, and `append` otherwise. */
 export interface Flush {
   /** The encoded records, in order. */
   readonly records: readonly Uint8Array[];
@@ -98,8 +98,8 @@ export class PersistQueue {
   }
 
   /**
-   * Lists the pending persists by ID. Their contents are in the core's fingerprint, because the core must still retain
-   * them.
+   * Lists the pending persists by ID. Their contents are omitted, because the core retains them until they are durable,
+   * so the core's own fingerprint covers them.
    */
   fingerprint(): string {
     const shown = (first: number, last: number, { compactTo, essential }: Pick<Waiting, 'compactTo' | 'essential'>) =>

@@ -1,8 +1,8 @@
 import type { Rename } from './core.js';
 
 /**
- * The interface of a system that can be explored. A random scheduler turns it into a simulation, an exhaustive one into
- * a model check, and a user into an interactive demo.
+ * The interface of a system that can be explored. A simulation picks its actions at random, a model checker tries all
+ * of them, and an interactive demo lets the user pick.
  */
 
 /** A possible transition. It must be JSON-serializable. */
@@ -31,7 +31,8 @@ export interface World<A extends Action = Action> {
    */
   fork(): this;
   /**
-   * Returns a string that is equal exactly for states with the same future behavior, including that of the monitors.
+   * Returns a string that identifies the state. States with the same fingerprint must have the same future behavior,
+   * including the behavior of their invariant monitors.
    */
   fingerprint(rename?: Rename): string;
   /** Returns the first violated invariant, or null. Once set, it never changes. */

@@ -85,8 +85,8 @@ export function onPromise(s: PaxosState, from: NodeId, ballot: Ballot, vote: Vot
 }
 
 /**
- * Records the round to exceed. The retry still waits for the backoff, because the other proposer may be about to
- * finish.
+ * Records the round that the next ballot must exceed. The retry still waits for the backoff, because the other
+ * proposer may be about to finish.
  */
 export function onRefused(s: PaxosState, promised: Ballot): void {
   if (s.attempt !== null && promised.round > s.round) s.round = promised.round;

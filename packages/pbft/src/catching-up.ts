@@ -33,7 +33,8 @@ export function broadcastStatus(s: PbftState, now: number, out: Outputs): void {
   const { view, isActive } = s;
   const waitsFor = isUnfinished(s) ? resendMs : IDLE_INTERVALS * resendMs;
   const isProgressing = now - s.movedAt < waitsFor;
-  // One request can starve while others are executed. Forward it to all replicas, or only this one would time out.
+  // One request can starve while others are executed. Forward it to all replicas, so that their view change timers
+  // expire too.
   if (s.waiting.size > 0 && (!isProgressing || !isActive || isOverdue(s, now))) maybeBroadcastPending(s, now, out);
   if (isProgressing) return;
   if (!isUnfinished(s)) s.movedAt = now;
@@ -82,7 +83,7 @@ const wantedDigest = (s: PbftState, { decided, proposal }: Slot): string | null 
 
 /**
  * Rate-limits responses per replica. Requests are small and responses are large, so a flood of requests could overload
- * this replica. An honest replica that needs more retries later.
+ * this replica. If an honest replica exceeds the limit, it repeats its request later.
  */
 function mayAnswer(s: PbftState, replica: number, slots: number): boolean {
   if (s.answered[replica]! + slots > MAX_ANSWERED) return false;

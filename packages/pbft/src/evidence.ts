@@ -6,8 +6,8 @@
  *     COMMIT  view 0, slot 7: a       and   COMMIT       view 0, slot 7: b                     conflicting votes
  *     COMMIT  view 0, slot 7: a       and   VIEW-CHANGE  view 1, nothing prepared in slot 7    omitted commit
  *
- * If two honest ledgers diverge, the quorums behind them share `f + 1` replicas, and each of these has done one or the
- * other.
+ * If two honest ledgers diverge, the quorums behind them share `f + 1` replicas, and each of these replicas has
+ * equivocated in one of these two ways.
  */
 import { wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';

@@ -21,8 +21,8 @@ export const compareTickets = (a: RequestId, b: RequestId): number =>
 /** The position of a write in the total order of a key's writes. Ties are broken by node ID, then by request ID. */
 export interface Timestamp extends RequestId {
   /**
-   * Under `last-write-wins`, the writer's clock in milliseconds. Under `linearizable`, a counter that exceeds that of
-   * the latest write.
+   * Under `last-write-wins`, the writer's clock in milliseconds. Under `linearizable`, a logical counter that is
+   * higher than the previous write's.
    */
   readonly count: number;
   /** ID of the coordinating node. */

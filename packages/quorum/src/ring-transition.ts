@@ -54,7 +54,7 @@ export interface Rings<Ring extends RingPlan> {
   readonly next: Ring | null;
   /** Index of the {@link RingStep}, from 0 (`rest`) to 5 (`new`). */
   readonly step: number;
-  /** How often an operator has chosen between conflicting next rings. The highest number wins. */
+  /** Number of operator choices between conflicting next rings. The ring with the highest `choice` wins. */
   readonly choice: number;
   /** Nodes that an operator has declared lost. No node waits for them, and their messages are ignored. */
   readonly lost: readonly NodeId[];
@@ -115,7 +115,8 @@ export const isServing = ({ rings }: QuorumState): boolean => rings.standing ===
 
 /** Whether this node may act on a message from this sender and ring position. */
 export function isHeard({ rings, ringsWanted }: QuorumState, from: NodeId, { stage, mark }: RingPosition): boolean {
-  // Once the next step is being persisted, a record from two steps earlier would be logged after it.
+  // While this node persists its next step, reject messages that are two steps behind that step. Their records would
+  // be logged after the step's record.
   if (stage < stageOf(ringsWanted) - 1) return false;
   if (Math.abs(stage - stageOf(rings)) > 1 || ringsAt(rings, stage).at(-1)!.mark !== mark) return false;
   return nodesOf(rings).includes(from) && !rings.lost.includes(from);

@@ -1,8 +1,8 @@
 /**
  * The leader's side of membership changes (Raft §6; thesis chapter 4). The caller specifies a target. Each step toward
- * it is a configuration entry, and the next step follows once that entry is committed. Any leader that finds a
- * committed joint configuration leaves it. After a leader change, learners that were being promoted remain learners
- * until the request is repeated.
+ * it is a configuration entry, and the next step follows once that entry is committed. A leader that finds a
+ * committed joint configuration always appends the final configuration, even if another leader started the change.
+ * After a leader change, learners that were being promoted remain learners until the request is repeated.
  *
  *     request ─► add learners ─► learners catch up ─► joint consensus, if needed ─► target ─► committed: `changed`
  *

@@ -267,7 +267,7 @@ function integer(
   throw outOfRange(option, max === Number.MAX_SAFE_INTEGER ? `an integer from ${min}` : `${min}..${max}`, value);
 }
 
-/** Validates `initialClusterUid`. `error.option` is the name used in `given`, because programs compare it. */
+/** Validates `initialClusterUid`. `error.option` is the name that the caller used, even the deprecated one. */
 function clusterUidOf(uid: number | null, given: RaftOptions): number | null {
   try {
     return uid === null ? null : integer('initialClusterUid', uid, 1, 1, MAX_CLUSTER_UID);

@@ -31,8 +31,8 @@ export function onLateVote(s: CasState, t: Turn, from: NodeId, key: string, ball
 }
 
 /**
- * An acceptor promised a higher ballot to another proposer, which may have failed, so it never votes in this one.
- * `sweep` retries the key in a new ballot.
+ * Handles a rejection that arrives after the tombstone is chosen. The acceptor has promised a higher ballot, so it will
+ * never vote in this one. The other proposer may have failed, so `sweep` retries the key in a new ballot.
  */
 export function onLateRefusal({ clearing, owned }: CasState, key: string, ballot: Ballot): void {
   const vote = clearing.get(key)?.vote;

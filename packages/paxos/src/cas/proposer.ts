@@ -63,7 +63,7 @@ function ask(
   const { value, answers } = changesOn(s, t, work, { ballot, base, floor });
   if (answers.length === 0) return finish(s, t, key, work);
   const vote = voteOn(base, floor, { ballot, value });
-  s.round = Math.max(s.round, ballot.round + 1); // The votes promise that round.
+  s.round = Math.max(s.round, ballot.round + 1); // Each vote is also a promise for the next round.
   work.attempt = { ballot, promises: NONE, refusals: NONE, vote, voters: NONE, answers };
   wakeAt(s, work, t.now + s.settings.ballotTimeoutMs);
   broadcast(t, { type: 'accept', key, vote });

@@ -1,6 +1,6 @@
 /**
  * Authenticates a client's connection to a replica. The token is bound to the cluster, the replica and the client, so a
- * replica cannot replay it to another replica. Each request is signed in addition.
+ * replica cannot replay it to another replica. Each request also has its own signature.
  */
 import { ByteWriter, writeFixedBytes, writeString, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
@@ -61,7 +61,7 @@ export function isValidToken(cluster: Cluster, replica: NodeId, name: string, ke
  */
 function textOf(cluster: Cluster, replica: NodeId, name: string): Uint8Array {
   const writer = new ByteWriter();
-  writeString(writer, 'dsys-pbft client at the door'); // Deprecated wording, but signed: it must not change.
+  writeString(writer, 'dsys-pbft client at the door'); // Changing this prefix would invalidate all tokens.
   writeFixedBytes(writer, cluster.mark, cluster.mark.length);
   writeString(writer, replica);
   writeString(writer, name);
