@@ -26,7 +26,9 @@ import { buildFuse } from './fuse-build.js';
 import { type FuseShape, locate, mixed, places } from './fuse-hash.js';
 
 const KIND = 'bloom-f';
-/** Width, log2 of the segments' length, number of segments, number of keys, seed. */
+/**
+ * Size of the serialized parameters: fingerprint width, log2 of the segment length, segment count, key count and seed.
+ */
 const PARAMETER_BYTES = 18;
 const MAX_SEGMENT_BITS = 18;
 /** The limit keeps all fingerprints within 2^32 bits. */
@@ -71,7 +73,7 @@ export class BinaryFuseFilter {
   readonly keyCount: number;
   readonly #shape: FuseShape;
   readonly #fingerprints: Uint8Array | Uint16Array;
-  /** The bits of a fingerprint. */
+  /** Bit mask that selects a fingerprint. */
   readonly #mask: number;
 
   /**
@@ -211,7 +213,7 @@ export class BinaryFuseFilter {
 
   #isIn(low: number, high: number): boolean {
     const fingerprints = this.#own();
-    // Without keys, all positions hold 0, which is the fingerprint of some keys.
+    // An empty filter has 0 in every slot, which would match keys whose fingerprint is 0.
     if (this.keyCount === 0) return false;
     locate(low, high, this.#shape);
     const found = fingerprints[places[0]!]! ^ fingerprints[places[1]!]! ^ fingerprints[places[2]!]!;

@@ -30,8 +30,8 @@ export interface BloomFilterParts {
 export type MadeOfParts<F> = new (parts: BloomFilterParts) => F;
 
 /**
- * The lanes of the current key. They are passed on as int32. As uint32, half of all would be boxed wherever a call is
- * not inlined, which took 40 ns.
+ * The two 32-bit halves of the current key's hash. They are passed on as int32, because V8 boxes uint32 values of 2^31
+ * and above in calls that are not inlined, which cost 40 ns.
  */
 const pair = /* @__PURE__ */ new Uint32Array(2);
 

@@ -132,7 +132,8 @@ function planClassic(expected: number, wanted: number): [bitCount: number, hashC
 export function splitBlockRate(itemsPerBlock: number): number {
   if (!(typeof itemsPerBlock === 'number' && itemsPerBlock >= 0))
     throw outOfRange('itemsPerBlock', 'a non-negative number', itemsPerBlock);
-  // Above 700, e^−λ is too small for a float64. In a block with so many items, only one bit in 10^9 is unset.
+  // For λ above 700, e^−λ approaches the underflow limit of a float64. In a block with that many items, only one bit in
+  // 10^9 is unset.
   if (itemsPerBlock > 700) return 1;
   let poisson = Math.exp(-itemsPerBlock);
   let unset = 1;

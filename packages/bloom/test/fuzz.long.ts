@@ -7,6 +7,6 @@ test('a million fuzzed inputs cause no crash, hang or excessive allocation', () 
   const { taken } = fuzz(1_000_000 * scale, 2);
   console.log(`${taken} were taken`);
   expect(taken).toBeGreaterThan(10_000);
-  // What is rejected is not kept, and nothing that is small asks for gigabytes.
+  // Rejected input must not be retained, and small input must not cause a huge allocation.
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(2 ** 30);
 });

@@ -9,7 +9,7 @@ const keys = [...keysOf(300), ...longer, 'é', '日本語', '😀', 'x'.repeat(5
 const others = keysOf(5000, 0, 'miss');
 const json = (filter: object): NpmBloomFilterJson =>
   JSON.parse(JSON.stringify((filter as { saveAsJSON(): unknown }).saveAsJSON())) as NpmBloomFilterJson;
-/** The bits, without what else JSON may say. */
+/** Adds the test keys to a filter from the npm package, optionally with a seed. */
 const filled = (theirs: { add(key: string): unknown; seed: number }, seed?: number): typeof theirs => {
   if (seed !== undefined) theirs.seed = seed;
   for (const key of keys) theirs.add(key);

@@ -40,7 +40,9 @@ export const othersFile = (path: string): Uint8Array<ArrayBuffer> =>
 
 export const jsonOf = (path: string): unknown => JSON.parse(Buffer.from(fileOf(path)).toString());
 
-/** SplitMix64 from a seed, as pairs of 32-bit lanes: hashes of keys that nobody has to name. */
+/**
+ * Generates pseudorandom hashes with seeded SplitMix64, as pairs of 32-bit lanes, for tests that need no actual keys.
+ */
 export function randomHashes(count: number, from: bigint): BigUint64Array {
   const hashes = new BigUint64Array(count);
   let state = from;

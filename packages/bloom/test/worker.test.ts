@@ -24,7 +24,7 @@ afterAll(async () => {
   await worker.terminate();
 });
 
-/** Posts parts with their memory, and waits for those that come back. */
+/** Transfers parts to the worker, and waits for the parts that it returns. */
 async function thereAndBack<P>(kind: string, parts: P, memory: ArrayBufferLike[]): Promise<P> {
   const answer = new Promise<P>((resolve, reject) => {
     worker.once('message', (message: P | { error: string }) => {

@@ -1,13 +1,16 @@
-/** The levels of a dyadic sketch: small ones have a counter for each interval, the others are sketches of intervals. */
+/**
+ * The levels of a dyadic sketch. A level with few intervals is exact: it has one counter per interval. Every other
+ * level is a count-min sketch keyed by interval.
+ */
 import { xxh64Lanes } from '@dsys/hash';
 import { CountMinError, outOfRange } from './errors.js';
 import { type CounterBits, MAX_CELLS, type Shape } from './shape.js';
 import { addPlain, emptyCells, leastOf, maxCounter, removePlain, type Table } from './table.js';
 
-/** Counters of one level. An exact one has a single row, with the counter of interval i at i. */
+/** The counters of one level. An exact level has a single row, in which counter i belongs to interval i. */
 export type Level = Table;
 
-/** The parameters from which all levels follow. */
+/** The parameters that determine the size of every level. */
 export interface DyadicShape extends Shape {
   readonly bits: number;
 }
@@ -27,9 +30,9 @@ export const emptyLevels = (shape: DyadicShape & { readonly counterBits: Counter
   });
 
 /**
- * Finds the least width that keeps the error of a range within epsilon. A range takes at most two intervals of each
- * level; only the k levels that are not exact err, each by N/width on average, so width = 2ek/epsilon. But k itself
- * depends on the width.
+ * Returns the smallest width that keeps the error of a range query within epsilon. A range covers at most two intervals
+ * per level. Only the k inexact levels contribute error, N/width per interval on average, so width = 2ek/epsilon.
+ * Because k depends on the width, the loop tries each k in turn.
  */
 export function widthFor(bits: number, epsilon: number): number {
   for (let k = 0; k <= bits; k++) {
@@ -57,7 +60,7 @@ export function addAt(level: Level, exact: boolean, prefix: number, n: number): 
   level.total += n;
 }
 
-/** Subtracts counts that are known to be there. */
+/** Subtracts `n` from an interval. The caller must have checked that no counter becomes negative. */
 export function removeAt(level: Level, exact: boolean, prefix: number, n: number): void {
   if (!exact) {
     xxh64Lanes(prefix, pair);

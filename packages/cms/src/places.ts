@@ -1,7 +1,7 @@
 /**
- * Finds the cells of a batch of keys in one row. A WebAssembly module with SIMD does it (`kernel/assembly/columns.ts`,
- * 0.3 kB). TypeScript finds the same cells where there is no WebAssembly, or where `@dsys/hash/batch` is configured not
- * to use it.
+ * Computes the counter indexes of a batch of keys in one row, using a WebAssembly SIMD module
+ * (`kernel/assembly/columns.ts`, 0.3 kB). A TypeScript fallback gives the same indexes if WebAssembly is unavailable or
+ * disabled in `@dsys/hash/batch`.
  */
 import { hashKernel, wasmExports } from '@dsys/hash/batch';
 import { KERNEL } from './kernel.bytes.js';
@@ -9,7 +9,7 @@ import { columnOf } from './rows.js';
 
 /** Maximum number of keys per call, limited by the module's memory. */
 export const MOST_KEYS = 2048;
-/** Up to this width, a product of float64 is exact, and so equal to the module's. */
+/** Up to this width, hash · width is exact in a float64, so TypeScript and WebAssembly compute the same column. */
 const MOST_WIDTH = 2 ** 21;
 const PLACES = 16_384;
 
@@ -24,13 +24,14 @@ interface Exports {
   readonly places: Module['run'];
 }
 
-/** `null` when this runtime can't make the module. */
+/** The module instance: `undefined` before first use, and `null` if this runtime cannot instantiate it. */
 let made: Module | null | undefined;
 let scratch: Int32Array | undefined;
 
 /**
- * Returns the places of up to `MOST_KEYS` keys in the row that begins at `row` and has this k. The next call overwrites
- * the array. With `again`, the hashes are those of the call before.
+ * Returns the counter indexes of up to `MOST_KEYS` keys in one row. `row` is the index of the row's first counter, and
+ * `k` is the row's seed. Set `again` if `lanes` is unchanged since the previous call, to skip copying it. The next call
+ * overwrites the returned array.
  */
 export function placesOf(
   lanes: Uint32Array,

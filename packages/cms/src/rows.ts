@@ -1,27 +1,30 @@
 /**
- * Finds the cells of a key, one in each row. A key's place in a row looks random, and doesn't depend on its places in
- * other rows. A key is hashed once, by XXH64, and each row mixes the 64 bits again:
+ * Maps a key to one column in each row. The columns are pseudorandom and independent of each other. A key is hashed
+ * once with XXH64, and each row remixes the 64 bits with its own seed k:
  *
  *     low ──xor k(row)──× ──fold── + high ──mix── × width >> 32  =  column
  *
- * The usual shortcut takes column = h1 + row · h2 (double hashing). Then two keys that share a cell in two rows share
- * one in all rows as soon as their h2 agree modulo the width, as in 1 of 1,024 pairs at a width of 1,024. This breaks
- * the bound, which multiplies the rows' chances. In a trial with a width of a power of two, the worst error was 2331,
- * where εN was 664. So every row has its own hash, which takes 4 ns.
+ * The usual shortcut is double hashing: column = h1 + row · h2. With it, two keys that collide in one row collide in
+ * all rows if their h2 are equal modulo the width, which holds for 1 in 1,024 pairs at a width of 1,024. This breaks
+ * the error bound, which assumes independent rows. In a trial with a power-of-two width, the worst error was 2,331 when
+ * εN was 664. A separate hash per row avoids this and takes 4 ns.
  *
- * The multiplications and shifts of the last step are those of lowbias32 (C. Wellons, hash-prospector, 2018, with the
- * constants 0x21f0aaad and 0x735a2d97 of 2022); 0x85ebca6b is of MurmurHash3's fmix32. Stored bytes depend on all this.
+ * The final multiplications and shifts come from lowbias32 (C. Wellons, hash-prospector, 2018, with the 2022 constants
+ * 0x21f0aaad and 0x735a2d97), and 0x85ebca6b comes from MurmurHash3's fmix32. The serialized format depends on this
+ * mapping.
  */
 
 /**
- * k(0), and the difference between the k of two rows. It is 2^32 / φ, so that all k differ in many bits, and signed,
- * since engines keep signed integers in registers.
+ * The seed k of row 0, and the increment from one row's seed to the next. It is 2^32 / φ, so that the seeds differ in
+ * many bits. It is signed because engines keep signed integers in registers.
  */
 export const ROW_STEP: number = 0x9e3779b9 | 0;
 
 /**
- * The column, 0..width−1, of a hash in the row with this k: row r has (r + 1) · ROW_STEP. It is ⌊hash · width / 2^32⌋ in
- * float64 (Lemire 2019): any width, no remainder, exact up to a width of 2^21 and the same everywhere beyond.
+ * Returns the column, 0..width−1, of a hash in the row with seed `k`. Row r has k = (r + 1) · ROW_STEP.
+ *
+ * The range reduction ⌊hash · width / 2^32⌋ (Lemire 2019) works for any width without a modulo. In float64 it is exact
+ * up to a width of 2^21; above that it rounds, but identically in every engine.
  */
 export function columnOf(low: number, high: number, k: number, width: number): number {
   let hash = Math.imul(low ^ k, 0x85ebca6b);

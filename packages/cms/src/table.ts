@@ -1,6 +1,6 @@
 /**
  * The counters, row by row in one array, and the basic steps of all sketches here. A key has one cell in each row,
- * shared with others; the least of its cells is the one that was shared least.
+ * shared with other keys; its smallest cell is the least inflated by collisions.
  *
  *     row 0   │ 0 │ 7 │ 2 │ 0 │       a occurred 3 times, b 4, c 2
  *     row 1   │ 3 │ 0 │ 4 │ 2 │       a is in cells 1 and 0: min(7, 3) = 3

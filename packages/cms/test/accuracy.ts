@@ -21,7 +21,7 @@ export interface Measured {
   readonly mean: number;
 }
 
-/** Fills a sketch with the counts, and asks it about every key, also those that never came. */
+/** Fills a sketch with the counts and queries every key, including keys that were never added. */
 export function measure(sketch: CountMinSketch | ConservativeCountMin, truth: Float64Array, salt: number): Measured {
   truth.forEach((n, rank) => {
     if (n > 0) sketch.add(`${salt}:${rank}`, n);

@@ -1,4 +1,6 @@
-/** Sketches of every kind, small, always the same: what the stored forms are tried on, and what the frozen files hold. */
+/**
+ * Small, deterministic sketches of every kind. The serialization tests use them, and the frozen fixtures contain them.
+ */
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
 
 const keys = ['a', 'b', 'a', 'größe', '\u{1f511}', 'a'];

@@ -3,7 +3,7 @@ import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCou
 import { hexOf } from './properties.js';
 import * as made from './samples.js';
 
-/** What has a serialized form. */
+/** A sketch that can be serialized. */
 export interface Stored {
   toBytes(): Uint8Array;
 }

@@ -73,7 +73,7 @@ export function readVarint64(reader: ByteReader, field: string): bigint {
 export function writeZigzag(writer: ByteWriter, value: number): void {
   if (!Number.isSafeInteger(value)) throw notEncodable('zigzag', '-(2^53-1)..2^53-1', value);
   const magnitude = value < 0 ? -1 - value : value;
-  // Twice the number may pass 2^53, so the lowest seven bits are written first.
+  // The zigzag value is twice the magnitude and can exceed 2^53, so its lowest seven bits are written separately.
   const low = (magnitude % 64) * 2 + (value < 0 ? 1 : 0);
   put(writer, magnitude < 64 ? low : low | 0x80);
   if (magnitude >= 64) writeVarint(writer, Math.floor(magnitude / 64));
@@ -94,7 +94,10 @@ function put(writer: ByteWriter, byte: number): void {
   writer.buffer[at] = byte;
 }
 
-/** Reads the rest of a varint that began at `start`. A number above 2^53 is inexact, but still above it. */
+/**
+ * Reads the rest of a varint that began at `start`. A value above 2^53 may be rounded, but never to a safe integer, so
+ * range checks still reject it.
+ */
 function septets(reader: ByteReader, field: string, start: number): number {
   let value = 0;
   let scale = 1;

@@ -2,7 +2,7 @@
  * The hashes of HAProxy's `hash-type`: three one-line string hashes, and the integer mix that it calls
  * `avalanche` and also uses to place its servers. (Its fourth function is `crc32`.)
  *
- *     sdbm   hash * 65599 + byte      djb2   hash * 33 + byte      wt6   two words, rotated by amounts that they choose
+ *     sdbm   hash * 65599 + byte      djb2   hash * 33 + byte      wt6   two words with data-dependent rotations
  *
  * Source: HAProxy configuration manual, `hash-type`; sdbm by Ozan Yigit, djb2 by Daniel Bernstein, wt6 by Willy Tarreau
  * (haproxy list, October 2013). The mix is one of Bob Jenkins' 32-bit integer hashes ("Integer Hash Function", six
@@ -28,7 +28,7 @@ export function sdbm(key: Key): number {
 }
 
 /**
- * Returns djb2, the variant that adds, as an unsigned 32-bit integer.
+ * Returns djb2 (the additive variant, not XOR) as an unsigned 32-bit integer.
  *
  * @example
  * ```ts

@@ -51,8 +51,7 @@ let started: Promise<XXHashAPI> | undefined;
 const start = (): Promise<XXHashAPI> => (started ??= xxhash());
 
 /**
- * The module copies its input into its own memory, which grows and never shrinks. So it gets only this many bytes at a
- * time.
+ * Maximum number of bytes per call to `xxhash-wasm`. It copies its input into WebAssembly memory, which never shrinks.
  */
 const PIECE_BYTES = 65_536;
 

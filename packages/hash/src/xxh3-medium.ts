@@ -1,7 +1,8 @@
 /**
- * XXH3 of 17 to 240 bytes: sixteen bytes at a time are mixed with a piece of the secret and added up. Up to 128 bytes
- * the pieces are taken from both ends inwards, and may overlap in the middle; beyond, from the start on, with an
- * avalanche after the first 128 and the last sixteen (or thirty-two) once more at the end.
+ * XXH3 for inputs of 17 to 240 bytes. Each 16-byte chunk is mixed with part of the secret and added to an accumulator.
+ * Inputs of up to 128 bytes are read from both ends, and the chunks may overlap in the middle. Longer inputs are read
+ * from the start, with an avalanche step after 128 bytes, and the last 16 bytes (32 for XXH3-128) are mixed in at the
+ * end.
  *
  * Source: xxHash specification 0.2.0, "XXH3 Algorithm Description (for medium inputs)".
  */
@@ -57,13 +58,16 @@ export function medium128(
     for (let at = 128; at + 32 <= length; at += 32) {
       mixTwoInto(out, bytes, start + at, start + at + 16, at - 128 + 3, seedLow, seedHigh);
     }
-    // The halves change places here, and the seed its sign.
+    // The last two chunks are mixed in reverse order, with the seed negated.
     mixTwoInto(out, bytes, end - 16, end - 32, 103, -seedLow | 0, (-seedHigh - borrow(0, seedLow, -seedLow)) | 0);
   }
   finish128(out, length, seedLow, seedHigh);
 }
 
-/** mixTwoChunks(): one piece into each half, and the words of each added up into the other half. */
+/**
+ * mixTwoChunks(): mixes one chunk into each accumulator, then XORs the sum of each chunk's words into the other
+ * accumulator.
+ */
 function mixTwoInto(
   out: Uint32Array,
   bytes: Uint8Array,
@@ -88,7 +92,7 @@ function xorSum(out: Uint32Array, at: number, bytes: Uint8Array, i: number): voi
   out[at + 1]! ^= wordAt(bytes, i + 4) + wordAt(bytes, i + 12) + carry(low, otherLow, sum);
 }
 
-/** low = a + b; high = −(a * PRIME64_1 + b * PRIME64_4 + (length − seed) * PRIME64_2), each after its avalanche. */
+/** low = avalanche(a + b); high = −avalanche(a * PRIME64_1 + b * PRIME64_4 + (length − seed) * PRIME64_2). */
 function finish128(out: Uint32Array, length: number, seedLow: number, seedHigh: number): void {
   const aLow = out[0]!;
   const aHigh = out[1]!;

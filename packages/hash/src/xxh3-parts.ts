@@ -57,7 +57,10 @@ export function addTo(out: Uint32Array, at: number, low: number, high: number): 
 export const addFolded = (out: Uint32Array, at: number): void =>
   addTo(out, at, product[0]! ^ product[2]!, product[1]! ^ product[3]!);
 
-/** mixStep(): sixteen bytes, xored with secret plus and minus the seed, multiplied, folded and added to `out[at]`. */
+/**
+ * mixStep(): XORs the two 64-bit words at `i` with (secret + seed) and (secret − seed), multiplies them, folds the
+ * 128-bit product to 64 bits and adds it to `out[at]`.
+ */
 export function mixInto(
   out: Uint32Array,
   at: number,

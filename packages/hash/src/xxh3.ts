@@ -1,6 +1,6 @@
 /**
- * XXH3 in 64 and in 128 bits: XXH64's successor, made for processors that multiply eight lanes at once. Without those
- * it is no faster, so our rings and sketches don't use it. It is here to read data of programs that do.
+ * XXH3-64 and XXH3-128, the successors of XXH64. They are designed for SIMD and are no faster without it, so the hash
+ * ring and the sketches do not use them. They are provided for compatibility with other programs.
  *
  * Each of three length classes has its own algorithm: up to 16 bytes, up to 240, and more.
  *

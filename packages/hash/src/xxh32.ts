@@ -51,11 +51,10 @@ export function xxh32Bytes(bytes: Uint8Array, start: number, end: number, seed =
 }
 
 /**
- * Steps 1 to 5 are written out in both loops below, and no helper is called: engines stop inlining at a budget, the
- * functions that call us have spent some of it already, and a call per word costs more than the word (38 against 30 ns
- * for 16 characters). The primes are constants of each function because bundlers turn those of a module into variables,
- * which have to be read each time (a sixth slower). Results are int32: an engine keeps those out of the heap, which it
- * cannot do with every uint32.
+ * Steps 1 to 5 are inlined by hand in both loops below. Engines have an inlining budget that the callers have partly
+ * used, and a call per word is expensive (38 ns instead of 30 for 16 characters). The primes are local constants
+ * because bundlers turn module-level constants into variables, which must be loaded on each use (a sixth slower).
+ * Results are int32 because engines box large uint32 values on the heap.
  */
 function ofRange(bytes: Uint8Array, start: number, end: number, seed: number): number {
   const PRIME1 = 0x9e3779b1;

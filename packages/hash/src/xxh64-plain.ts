@@ -13,7 +13,8 @@
 import type { Xxh64Kernel } from './kernel.js';
 import { carry, mulHigh } from './lanes.js';
 
-// The primes are constants of each function: bundlers turn those of a module into variables, and 16 characters then take 86 ns, not 69.
+// The primes are local constants because bundlers turn module-level constants into variables, which raises the time for
+// 16 characters from 69 to 86 ns.
 
 /** Makes a kernel whose part has `partBytes` bytes. */
 export function plainKernel(partBytes: number): Xxh64Kernel {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 
-/** A file of `vectors`: what the real programs said. */
+/** Reads a file from `vectors`, which holds the output of the reference programs. */
 // biome-ignore lint/suspicious/noExplicitAny: each test knows its file.
 export const truthOf = (name: string): any =>
   JSON.parse(`${gunzipSync(readFileSync(new URL(`vectors/${name}.json.gz`, import.meta.url)))}`);

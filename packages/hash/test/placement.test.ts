@@ -1,6 +1,6 @@
 /**
- * hsieh and HAProxy's functions have no vectors of their own, but real proxies that placed 1,000 keys with them. So the
- * rings of those proxies are drawn here in the plainest way, from their rules, and every key has to land where it did.
+ * hsieh and HAProxy's functions have no direct test vectors, only the servers that real proxies chose for 1,000 keys.
+ * These tests build minimal versions of the proxies' rings and check that every key maps to the same server.
  */
 import { describe, expect, test } from 'vitest';
 import {

@@ -70,7 +70,7 @@ export function sharesOf(ring: Placed & { readonly size: number }): Float64Array
   return shares;
 }
 
-/** Adds nodes, expected shares and zones to the shares. */
+/** Builds the ownership report from the per-node shares: adds each node's expected share, and totals by zone. */
 export function ownershipOf<N extends RingNode>(roster: Roster<N>, shares: Float64Array): Ownership<N> {
   const { nodes, members } = roster;
   const totalWeight = members.reduce((sum, member) => sum + member.weight, 0);

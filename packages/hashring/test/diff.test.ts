@@ -9,7 +9,7 @@ const keys = keysOf(150);
 const searches = ['at-or-above', 'above', 'nearest'] as const;
 const CIRCLE = 2 ** 32;
 
-/** Rings whose keys are positions, so that the ends of ranges can be asked about. */
+/** Rings that use the key as its position, so that tests can query the ends of ranges. */
 const dialectOf = (search: (typeof searches)[number]): RingDialect => ({
   ...own,
   name: search,

@@ -43,8 +43,8 @@ const DENSE = 2;
 const HASH_IDS: Record<HashSource, number> = { xxh64: 1, other: 255 };
 
 /**
- * Writes the common header of all our sketches: the hash, its seed, and the rules for keys, 1 for those of `@dsys/hash`
- * and 0 for hashes.
+ * Writes the header that all `@dsys` sketches share: the hash ID, the seed, and the key domain (1 for keys encoded by
+ * `@dsys/hash`, 0 for raw hashes).
  */
 export function writeHead(writer: ByteWriter, hash: HashSource): void {
   writeU8(writer, HASH_IDS[hash]);
@@ -87,7 +87,7 @@ export function encodeParts({ precision, hash, hashes, tokens, registers }: Part
   return sealEnvelope({ kind: KIND, version: VERSION }, writer.finish());
 }
 
-/** Sorts hashes by value, so that the order of arrival doesn't show. */
+/** Sorts hashes by value, so that the encoding does not depend on insertion order. */
 function inOrder({ lanes, count }: Hashes): Uint32Array[] {
   const pairs = Array.from({ length: count }, (_, i) => lanes.subarray(2 * i, 2 * i + 2));
   return pairs.sort((a, b) => a[1]! - b[1]! || a[0]! - b[0]!);

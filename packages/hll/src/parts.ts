@@ -155,8 +155,9 @@ export function lower(parts: Parts, precision: number): void {
 }
 
 /**
- * Raises registers by those of a precision at least as high. The extra bits of the longer index now come first in the
- * rank. If one of them is set, it decides the rank; if all are 0, they are added to the old rank.
+ * Merges in registers of an equal or higher precision. The extra index bits of the higher precision become the leading
+ * bits of the rank. If any of them is set, the first set bit determines the rank; if all are 0, their number is added
+ * to the old rank.
  */
 function foldInto(into: Registers, from: Registers): void {
   const more = from.precision - into.precision;

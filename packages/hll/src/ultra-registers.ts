@@ -4,8 +4,8 @@
  *
  *     byte    4 (u + p − 2)  +  2 · (u − 1 seen)  +  (u − 2 seen)          0: nothing seen
  *
- * With that shift by 4 (p − 2) the full rank 65 − p is 252..255 at any precision. Source: Ertl 2023 (arXiv:2308.16862),
- * §2; the shift is that of hash4j, which has the same states.
+ * The offset 4 (p − 2) maps the maximum rank, 65 − p, to 252..255 at every precision. It comes from hash4j, whose
+ * registers are identical. Source: Ertl 2023 (arXiv:2308.16862), §2.
  */
 
 /** Returns the register after one more item of rank u. `top` is `rank + p − 2`, 0..63. */
@@ -30,8 +30,8 @@ export function union(a: number, b: number): number {
 }
 
 /**
- * Shares of the probability from ranks below this one have a separate sum, so that both sums are exact at every
- * precision, with 20 + 26 bits and 45 bits.
+ * The probability that an item changes a register is accumulated in two sums: one for registers with a rank up to this
+ * value, and one for the rest. They need 20 + 26 and 45 bits, so both are exact in a float64 at every precision.
  */
 const SPLIT = 20;
 
@@ -110,8 +110,8 @@ export class UltraRegisters {
   }
 
   /**
-   * Adds, `times` over, the probability that an item changes its register. Ranks above u, and u − 1 and u − 2 if they
-   * were not seen, do so.
+   * Adds `times` × the probability that an item changes this register. An item changes it if its rank is above u, or is
+   * u − 1 or u − 2 and has not been seen.
    */
   #weigh(register: number, times: number): void {
     const rank = (register >>> 2) + 2 - this.precision;
@@ -147,7 +147,7 @@ export class UltraRegisters {
   }
 }
 
-/** Whether hashes can leave this register byte: 0, or a rank of 1..65 − p with no rank below 1 seen. */
+/** Whether this byte is a valid register: 0, or a rank of 1..65 − p with no history bit set for a rank below 1. */
 export function isRegister(register: number, precision: number): boolean {
   if (register === 0) return true;
   const rank = (register >>> 2) + 2 - precision;
@@ -158,7 +158,7 @@ export function isRegister(register: number, precision: number): boolean {
 export const rankIn = (register: number, precision: number): number =>
   register === 0 ? 0 : (register >>> 2) + 2 - precision;
 
-/** Raises registers by those of a precision at least as high, as if all items had come at the lower one. */
+/** Merges registers of an equal or higher precision into `into`, as if their items had been added at its precision. */
 export function foldUltra(into: UltraRegisters, from: UltraRegisters): void {
   const more = from.precision - into.precision;
   from.bytes.forEach((register, index) => {

@@ -1,7 +1,7 @@
 /**
  * UltraLogLog: HyperLogLog with two more bits per register, and so a quarter less memory for the same error. At 2^p
  * bytes its standard error is 0.66 / √m for a stream, 0.78 / √m after a merge (0.76 by maximum likelihood); a
- * HyperLogLog has 0.83 and 1.04 at 0.75 · 2^p bytes. States are those of hash4j, for hashes by XXH64.
+ * HyperLogLog has 0.83 and 1.04 at 0.75 · 2^p bytes. The registers equal hash4j's, given XXH64 hashes.
  *
  * Source: O. Ertl, UltraLogLog: a practical and more space-efficient alternative to HyperLogLog, PVLDB 17 (2024),
  * arXiv:2308.16862.
@@ -48,7 +48,10 @@ export interface UltraLogLogOptions {
   readonly hash?: HashSource;
 }
 
-/** `best` is the martingale while there is one, then `fgra`. `likelihood` is 3 % more accurate than `fgra`, and slower. */
+/**
+ * The estimator to use. `best` is the martingale (HIP) estimator while it is valid, and `fgra` (further generalized
+ * remaining area) after a merge. `likelihood` (maximum likelihood) is 3 % more accurate than `fgra`, but slower.
+ */
 export type UltraEstimator = 'best' | 'fgra' | 'likelihood';
 
 const LEAST_PRECISION = 3;
@@ -171,7 +174,7 @@ export class UltraLogLog {
   /** Adds a batch of keys. Returns the batch size. */
   addMany(keys: KeyBatch): number {
     if (this.hash !== 'xxh64') throw foreign('keys', 'addHash');
-    // `parts` is read for each batch, since the iterable may merge or clear, which gives the sketch other registers.
+    // Read `parts` again for each batch, because the iterable may call `merge` or `clear`, which replace the registers.
     return hashBatches(keys, (lanes, count) => this.parts.seeAll(lanes, count));
   }
 
@@ -242,7 +245,10 @@ export class UltraLogLog {
     return new UltraLogLog(this.parts.copy(), this.hash);
   }
 
-  /** Makes a smaller copy, whose registers are as if it had been made with this precision, 3..precision. */
+  /**
+   * Returns a copy with the given precision, from 3 to the current one. Its registers equal those of a sketch created
+   * with that precision.
+   */
   fold(precision: number): UltraLogLog {
     checkPrecision(precision, this.precision);
     if (precision === this.precision) return this.copy();
@@ -293,7 +299,10 @@ export class UltraLogLog {
   }
 }
 
-/** Ertl 2023, §3.1, with the correction of its bias of order 1 / m: 3/2 ln 2 ζ(3, 5/4) / ζ(2, 5/4)². */
+/**
+ * The maximum-likelihood estimator (Ertl 2023, §3.1). The first-order bias correction uses the constant 3/2 ln 2 ζ(3,
+ * 5/4) / ζ(2, 5/4)².
+ */
 function likelihood(counts: Int32Array, precision: number): number {
   const m = 2 ** precision;
   // `unseen` is the contribution of unseen ranks to the exponent, and `ranks` counts the registers that have seen each
@@ -325,7 +334,7 @@ function likelihood(counts: Int32Array, precision: number): number {
   // The last two ranks are equally likely.
   ranks[64 - precision]! += ranks[65 - precision]!;
   ranks[65 - precision] = 0;
-  // Rank u has the probability 2^−u a register: x is the rate of a register, halved once for rank 1.
+  // Rank u has probability 2^−u. The solver starts at rank 1, so x is half the number of items per register.
   const x = mostLikely(2 * unseen, ranks.subarray(1), 0.0001 / Math.sqrt(m));
   return (2 * x * m) / (1 + 0.48147376527720065 / m);
 }

@@ -1,9 +1,9 @@
 /**
- * The JSON of npm `bloom-filters` 2 and 3 (`saveAsJSON`), for querying, updating and saving its filters. That package
+ * Reads, updates and writes the JSON filters of npm `bloom-filters` 2 and 3 (`saveAsJSON`). That package
  * hashes keys differently and a filter does not retain its keys, so it cannot be converted to a `BloomFilter`.
  *
  *     first, second    lower 32 bits of XXH64 of the UTF-8 bytes, with the lower 32 bits of seed + 1 and seed + 2
- *     i-th position       |(first + i * second + ⌊(i³ − i) / 6⌋) % size|, a bit of byte place / 8
+ *     i-th position       |(first + i * second + ⌊(i³ − i) / 6⌋) % size|, stored in byte ⌊position / 8⌋
  *
  * A `PartitionedBloomFilter` has an array of bits for each i. (npm `bloom-filters` 3.0.4, `hashing.js` and
  * `bit-set.js`.)
@@ -13,7 +13,7 @@ import { xxh64Lanes } from '@dsys/hash';
 import { MAX_BITS } from '../sizing.js';
 import { decodeBase64, encodeBase64 } from './base64.js';
 
-/** The output of `saveAsJSON` of npm `bloom-filters`, for the two kinds that this entry reads. */
+/** The output of `saveAsJSON` in npm `bloom-filters`, for the two supported filter types. */
 export type NpmBloomFilterJson =
   | {
       readonly type: 'BloomFilter';
@@ -36,7 +36,7 @@ export type NpmBloomFilterJson =
       readonly _seed?: number;
     };
 
-/** Bits, the lowest of a byte first, in base64. */
+/** A bit array in base64, with the least significant bit of each byte first. */
 export interface NpmBitSetJson {
   /** Number of bits, a multiple of 8. */
   readonly size: number;
@@ -85,8 +85,8 @@ export class NpmBloomFilter {
   #added = 0;
 
   /**
-   * Reads the output of `saveAsJSON`, which may have been written and parsed again. Throws `NpmFormatError` for other
-   * values.
+   * Reads the output of `saveAsJSON`, directly or after a round trip through `JSON.stringify` and `JSON.parse`. Throws
+   * `NpmFormatError` for any other value.
    */
   static fromJSON(json: NpmBloomFilterJson): NpmBloomFilter {
     return new NpmBloomFilter(json);
@@ -125,7 +125,7 @@ export class NpmBloomFilter {
     return this.#size * this.#rows.length;
   }
 
-  /** Adds a key by that package's rules. */
+  /** Adds a key, setting the same bits as npm `bloom-filters`. */
   add(key: string | Uint8Array): void {
     this.#added++;
     this.#eachBit(key, (row, place) => {
@@ -139,7 +139,7 @@ export class NpmBloomFilter {
     return this.#eachBit(key, (row, place) => ((row[Math.floor(place / 8)]! >>> (place & 7)) & 1) === 1);
   }
 
-  /** Returns JSON for `fromJSON` of that package. */
+  /** Returns JSON that `fromJSON` in npm `bloom-filters` accepts. */
   toJSON(): NpmBloomFilterJson {
     const json = this.#json;
     if (json.type === 'BloomFilter') return { ...json, _filter: bitSetOf(this.#rows[0]!) };

@@ -3,8 +3,8 @@
  *
  *     … │ FileMetaData, Thrift │ its length, u32 │ "PAR1"
  *
- * So a reader needs only some kilobytes from the end of a file to find all filters, and then fetches the filters of the
- * column that it needs. Numbers of fields are those of `parquet.thrift`.
+ * A reader needs only the last few kilobytes of a file to locate all filters, and can then fetch the filters of one
+ * column. Field IDs come from `parquet.thrift`.
  */
 import { ByteReader, readFixedBytes, readU32, readZigzag } from '@dsys/codec';
 import { BINARY, I32, I64, LIST, readBinary, readItems, readStruct, STRUCT } from './thrift.js';

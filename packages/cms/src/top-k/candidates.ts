@@ -99,7 +99,7 @@ export class Candidates {
     this.#down(0);
   }
 
-  /** Sets the count of a slot to one that is not less. */
+  /** Raises the count of a slot. The new count must not be lower than the old one. */
   raise(slot: number, count: number): void {
     this.counts[slot] = count;
     this.#down(this.#place[slot]!);

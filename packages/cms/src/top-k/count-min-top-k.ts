@@ -31,7 +31,10 @@ export interface KOption {
 export class CountMinTopK extends BaseTopK {
   /** Identifies the algorithm. */
   readonly algorithm = 'count-min';
-  /** @internal `extra` is the count while the key was tracked, so the key occurred at least this often. */
+  /**
+   * @internal The tracked keys. A key's `extra` counts its occurrences while it was tracked, which is a lower bound on
+   * its true count.
+   */
   candidates: Candidates;
   /** @internal */
   readonly table: Table;
@@ -108,8 +111,8 @@ export class CountMinTopK extends BaseTopK {
   }
 
   /**
-   * Adds the counts of another one. The sketches are added, and the k highest keys of both stay. Throws `CountMinError`
-   * and changes nothing when k or the shapes differ.
+   * Merges another list into this one: adds the sketches, and keeps the k keys with the highest estimates. Throws
+   * `CountMinError` and changes nothing if `k` or the sketch dimensions differ.
    */
   merge(other: CountMinTopK): this {
     checkSame<CountMinTopK>(this, other, ['algorithm', 'k']);

@@ -1,6 +1,6 @@
 /**
- * Keys that are kept, to be listed later. Keys with the same bytes are one key, as everywhere: the string 'a' and its
- * byte 0x61, 42 and 42n. The list shows the one that came first.
+ * The keys that a top-k list stores so that it can return them. Keys with the same bytes are equal, such as 'a' and the
+ * byte 0x61, or 42 and 42n. The list returns the form that was added first.
  */
 import {
   type ByteReader,

@@ -1,7 +1,7 @@
 /**
- * Whether two values are the same as far as a codec is concerned: primitives by `Object.is` (so −0 is not 0, and NaN is
- * NaN), bytes and typed arrays by their elements, arrays in order, maps and sets in any order, objects by their own
- * fields. Throws for a class without visible fields, since any two of its instances would seem equal.
+ * Tests two values for deep equality. Primitives are compared with `Object.is` (−0 differs from 0, and NaN equals NaN),
+ * arrays and typed arrays element by element, maps and sets in any order, and objects by their own fields. Throws for
+ * instances of a class without enumerable fields, because any two would compare equal.
  */
 export function deepEqual(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;

@@ -49,7 +49,7 @@ const rulesOf = (dialect: RingDialect): DialectRules =>
         labelOf: (id) => id,
       });
 
-/** Names the key hash of a dialect; equal names hash keys alike. */
+/** Returns the name of a dialect's key hash. Dialects with the same name give a key the same hash. */
 export const keyHashOf = (dialect: RingDialect): string => rulesOf(dialect).keyHash;
 
 /** Finds the rules in which two rings of the same nodes differ. The one with the largest effect comes first. */

@@ -29,8 +29,8 @@ export interface EnvoyMaglevOptions {
  *   round, and a host with a third of that weight in every third round.
  * - Key: XXH64 with seed 0, mod M.
  *
- * Written from Envoy's rules and checked against the tables in its own tests; no Envoy was run. Locality weights are
- * not covered.
+ * Written from Envoy's rules and checked against the tables in its own tests; not tested against a running Envoy.
+ * Locality weights are not covered.
  *
  * Known defects: adding or removing a host also moves a few keys between other hosts (0.2 % of all keys at 10 hosts, 0.5 % at 100). Shares are uneven with fewer than 100 entries per host. Migration: a table has no ranges, so `diff` is not available. Use {@link compare} to see how many keys would move.
  *
@@ -124,7 +124,10 @@ export class EnvoyMaglev<N extends RingNode = RingNode> implements Removable<N>,
     return this.#roster.members[this.#roster.at(id)]!.weight;
   }
 
-  /** Returns a table in which this node has another weight. Throws `RingError` unknown-node, `RangeError`. */
+  /**
+   * Builds a new table with the host's weight changed. Throws `RingError` (`unknown-node`), or `RangeError` for an
+   * invalid weight.
+   */
   reweight(id: string, weight: number): EnvoyMaglev<N> {
     return this.#changed({ reweight: { [id]: weight } });
   }

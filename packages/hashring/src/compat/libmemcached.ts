@@ -29,7 +29,7 @@ export interface LibmemcachedOptions {
  *
  * - Node id: the server's address, `10.0.0.1:11211` or `10.0.0.1` (or `[fe80::1]:11211`, `/run/mc.sock`; a socket that
  *   PHP's `addServer` was given is `/run/mc.sock:11211`).
- * - Label `host-k`, or `host:port-k` when the port is not 11211. Points: 100, one a label. Hash of points and keys:
+ * - Label `host-k`, or `host:port-k` when the port is not 11211. Points: 100, one per label. Hash of points and keys:
  *   Jenkins one-at-a-time, bytes from 0x80 on sign-extended (`hash` replaces both, `char` the sign). Search: first
  *   point at or above.
  * - As soon as one weight is above 1, the points are those of `libmemcachedWeighted()` and MD5 makes them, while keys
@@ -38,8 +38,8 @@ export interface LibmemcachedOptions {
  * - Equal points: the order of the list.
  *
  * Known defects: 100 points balance worse than 160. The first server with a weight above 1 changes all points, so
- * nearly every key moves. After that, each server's point count depends on W and n, so changing one server moves keys
- * between others.
+ * nearly every key moves. After that, each server's point count depends on the total weight and the server count, so
+ * changing one server moves keys between others.
  *
  * Migration: no other dialect hashes keys like this, so nearly all keys move. Warm a new cache alongside the old one.
  *
@@ -82,8 +82,9 @@ export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
  *   replaces it for keys alone). Search: first point at or above.
  * - Equal points: the order of the list.
  *
- * Known defects: every server's number of points depends on W and n, so a change of one server moves keys between
- * others, also of equal ones where float32 rounds (25, 47, 50, 55, 61 … have 156 points each, not 160: from 24 to 25
+ * Known defects: every server's number of points depends on the total weight and the server count, so changing one
+ * server moves keys between others. This happens even with equal weights, because of float32 rounding
+ * (pools of 25, 47, 50, 55, 61 … servers have 156 points per server, not 160: going from 24 to 25
  * servers 2.2 % of all keys move needlessly); a low weight gets no points at all; with `hash: 'crc'` all keys fall into
  * the first 1/131072 of the ring, in practice to one server. Debian's build aborts when there are more than
  * 100 servers.

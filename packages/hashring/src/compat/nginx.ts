@@ -13,11 +13,11 @@ import { type CompatDialect, fixedPoints } from './rules.js';
  *   `unix:/run/app.sock`. The port is the digits after the last colon. Without digits it is empty, even if nginx then
  *   connects to port 80.
  * - Points: 160 · weight, independent of the other servers. Key hash: CRC-32. Search: first point at or above.
- * - Equal points: one is kept, the first in the list on glibc (whose `qsort` merges); elsewhere it is undefined.
+ * - Equal points: the first in the list wins on glibc, whose `qsort` is a stable merge sort; elsewhere it is undefined.
  *
  * Known defects: with 100 equal servers, the largest share is 1.2 times the mean; an empty key is not hashed (nginx
- * uses round robin); a name that resolves to several addresses is one server here, among whose addresses nginx uses
- * round robin.
+ * uses round robin); a hostname that resolves to several addresses counts as one server, and nginx balances between
+ * those addresses with round robin.
  *
  * Migration: rarely needed, because a change moves keys only to or from the changed server. {@link compare} reports how
  * many keys another dialect would move.

@@ -22,8 +22,8 @@ export interface Server {
 export type ServerNode<S extends Server> = Omit<S, 'id'> & { readonly id: string };
 
 /**
- * Makes ring nodes from servers. The id of a node is the first present one of `id`, `name`, `host:port` and `host`, as
- * its client would choose.
+ * Converts servers to ring nodes. A node's ID is the first of these that is defined: `id`, `name`, `host:port`, `host`.
+ * The clients use the same precedence.
  *
  *     { host: '10.0.0.1', port: 11211, weight: 2 }      id '10.0.0.1:11211'
  *     { host: '10.0.0.1', port: 11211, name: 'a' }      id 'a'

@@ -1,15 +1,15 @@
 /**
- * The exceptions of HLL_4. It stores registers in four bits, as differences from the lowest one. A difference of 15 or
- * more is stored as 15, and the register's value goes into a table of (register, value) pairs, which is probed like
- * that of coupons.
+ * The exception table of HLL_4. HLL_4 stores each register in four bits, as an offset from the lowest register. An
+ * offset of 15 or more is stored as 15, and the actual value goes into a hash table of (register, value) pairs. That
+ * table uses the same probing as the coupon table.
  *
  * Source: Apache DataSketches, `hll` package (AuxHashMap, HllUtil.LG_AUX_ARR_INTS).
  */
 
-/** The four bits of a register whose value is in the table. */
+/** The four-bit marker for a register whose value is in the exception table. */
 export const EXCEPTION = 15;
 
-/** The first size of the table, as a power of two that depends on the precision. */
+/** Base-2 logarithm of the table's initial size. */
 const leastLogSlots = (precision: number): number =>
   precision < 7 ? 2 : precision < 10 ? 3 : precision < 12 ? 4 : precision < 14 ? 5 : precision - 8;
 

@@ -76,8 +76,8 @@ export class PostgresHyperLogLog {
   }
 
   /**
-   * Reads the bytes of a column of type `hll` (its text form is their hexadecimal). Throws `DecodeError` for invalid
-   * bytes.
+   * Reads the value of an `hll` column. If you have its text form, decode the hexadecimal first. Throws `DecodeError`
+   * for invalid bytes.
    */
   static fromBytes(bytes: Uint8Array): PostgresHyperLogLog {
     const { parameters, state } = readStorage(bytes);
@@ -106,8 +106,8 @@ export class PostgresHyperLogLog {
   }
 
   /**
-   * `hll_add` of `hll_hash_text`, `hll_hash_bytea` or `hll_hash_bigint`; for narrower types see `integer`, `smallint`
-   * and `boolean`. Returns true when the state changed.
+   * Adds a key, like `hll_add` with `hll_hash_text`, `hll_hash_bytea` or `hll_hash_bigint`. For narrower SQL types, see
+   * `integer`, `smallint` and `boolean`. Returns true if the sketch changed.
    */
   add(key: Key): boolean {
     lanes ??= new Uint32Array(4);
@@ -120,7 +120,7 @@ export class PostgresHyperLogLog {
     return eachKey(keys, (key) => this.add(key));
   }
 
-  /** Takes the hash as two int32, since an engine boxes half of all uint32. */
+  /** Takes the hash as two int32 values, because engines box uint32 values of 2^31 and above. */
   #insert(low: number, high: number): boolean {
     if (this.#explicit !== null) {
       const hash = (BigInt(high) << 32n) | BigInt(low >>> 0);
@@ -191,7 +191,10 @@ export class PostgresHyperLogLog {
     return 2 ** this.precision - this.#registersNow().histogram()[0]!;
   }
 
-  /** `hll_union`. Throws `HllError` for another dialect or other parameters, and names the difference. */
+  /**
+   * Merges another sketch into this one, like `hll_union`. Throws an `HllError` that names the difference if the
+   * dialect or parameters differ.
+   */
   merge(other: PostgresHyperLogLog): this {
     checkDialect(POSTGRES, other);
     // This class can't read the private state of a sketch from another installed copy of this package.
@@ -246,9 +249,9 @@ export class PostgresHyperLogLog {
   }
 
   /**
-   * Returns the bytes of a column, whose literal is `'\x' || hex`. The default is the representation that the extension
-   * would choose. Hashes can also be written as registers. Throws `HllError` for a representation that needs hashes
-   * when they are gone.
+   * Serializes the sketch as the value of an `hll` column; its SQL literal is `'\x' || hex`. By default it uses the
+   * representation that the extension would choose. You can always request `sparse` or `full`. Throws `HllError` if you
+   * request `explicit` after the sketch has switched to registers, or `empty` for a sketch that is not empty.
    */
   toBytes(options: { representation?: PostgresRepresentation } = {}): Uint8Array<ArrayBuffer> {
     const { representation = this.representation } = resolveOptions('PostgresHyperLogLog.toBytes', options, {
