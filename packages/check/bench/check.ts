@@ -1,11 +1,11 @@
-/** How long verdicts take: histories of many operations, and states of a published system. */
+/** Benchmarks linearizability checking on long histories, and model checking. */
 import { Bench } from '@dsys/bench-kit';
 import { explore, type HistoryEvent, keyValue, linearizable, type TransitionSystem } from '@dsys/check';
 import { below, type Random, seededRandom } from '@dsys/core';
 
 const bench = new Bench('check', { from: import.meta.url });
 
-/** Operations on an honest store: 32 clients, each effect between call and answer. With `lie`, one read is wrong. */
+/** Generates a linearizable history of 32 clients. With `lie`, one read returns a wrong value. */
 function history(random: Random, { operations = 10_000, keys = 100, clients = 32, lie = false } = {}): HistoryEvent[] {
   const events: HistoryEvent[] = [];
   const store = new Map<string, number>();
@@ -70,7 +70,7 @@ bench.table(
   }),
 );
 
-/** A bare system of some size: `count` counters, each of which walks up to 9. */
+/** A minimal transition system: `count` counters that each count up to 9. */
 const counters = (count: number): TransitionSystem<readonly number[]> => ({
   initial: () => [Array.from({ length: count }, () => 0)],
   *next(state) {

@@ -11,7 +11,7 @@ type Again<S> = (state: S, action: string) => S;
 interface FrontierOptions<S> {
   readonly tree: ParentTree;
   readonly initial: (id: number) => S;
-  /** Without it all states are kept. */
+  /** Recomputes a successor. If it is undefined, all states are kept in memory. */
   readonly again: Again<S> | undefined;
   readonly order: 'breadth' | 'depth';
 }

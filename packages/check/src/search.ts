@@ -37,7 +37,10 @@ export class Search<S> {
   private readonly isRead: readonly boolean[];
   private readonly isOverwrite: readonly boolean[];
   private readonly list: EntryList;
-  /** The list without open overwrites. Two of them never need to be adjacent, and there may be hundreds. */
+  /**
+   * The list without open overwrites. It is used right after an open overwrite, because choosing two in a row is never
+   * necessary and there may be hundreds.
+   */
   private readonly others: EntryList;
   private readonly choices: Choice<S>[] = [];
   /** Each operation's index among the open operations, or among the completed ones. */

@@ -5,12 +5,12 @@ type Order = (one: Operation, other: Operation) => boolean;
 
 const realTime: Order = (one, other) => one.end < other.start;
 
-/** Of one process, what was answered before the next call. */
+/** Process order: both operations belong to one process, and the first completed before the second was invoked. */
 export const processOrder: Order = (one, other) => one.process === other.process && realTime(one, other);
 
 /**
- * Linearizability by its definition and nothing cleverer: every subset of the open operations joins the answered ones, in
- * every order that keeps real time, or whatever else is to be kept. For histories of a handful of operations.
+ * Checks linearizability directly from its definition. Tries the completed operations with every subset of the open
+ * ones, in every order that respects real time (or the given order). Feasible only for a few operations.
  */
 export function hasOrder<S>(model: Model<S>, operations: readonly Operation[], comesFirst = realTime): boolean {
   const answered = operations.filter(({ end }) => end !== Number.POSITIVE_INFINITY);

@@ -149,7 +149,7 @@ describe('exploration', () => {
   });
 });
 
-/** Two nodes, either of which may take a token that is there once; a broken world has it twice. */
+/** Two nodes compete for one token. In the buggy version, both can take it. */
 class Tokens implements World<Action> {
   private holders: readonly string[] = [];
   private readonly tokens: number;

@@ -95,7 +95,7 @@ describe('a register', () => {
 });
 
 describe('long histories', () => {
-  /** Each number is written and then read; by `lost`, what else is called before the read and never answered. */
+  /** Writes and then reads each number. `lost` adds invocations before the read that never complete. */
   const counted = (count: number, lost: (i: number) => HistoryEvent[] = () => []): HistoryEvent[] =>
     Array.from({ length: count }, (_, i) => [
       call(1, 'write', i),
@@ -211,7 +211,10 @@ const KINDS: readonly {
 ];
 
 describe('witness minimization', () => {
-  /** Six values are put in and taken out, all at once; then one comes out a second time. Nearly all orders are tried. */
+  /**
+   * Six values are added and removed concurrently, and then one is removed again. This forces the search to try nearly
+   * all orders.
+   */
   const twice = (): HistoryEvent[] => {
     const numbers = Array.from({ length: 6 }, (_, i) => i);
     const event = (process: number, type: HistoryEvent['type'], f: string, value: unknown) => ({
@@ -274,7 +277,7 @@ describe('against the definition, on random small histories', () => {
         verdict: expected ? 'ok' : 'illegal',
       });
     }
-    // Neither answer is always right.
+    // Both verdicts must occur.
     expect(legal).toBeGreaterThan(20);
     expect(legal).toBeLessThan(380);
   });

@@ -5,7 +5,7 @@ const LINEARIZABLE = ['test/linearizable.test.ts'];
 const HISTORY = ['test/history.test.ts'];
 const EXPLORE = ['test/explore.test.ts'];
 
-/** Checkers that can't fail, and other faults of those who judge. */
+/** Mutation tests: bugs in the checkers, such as accepting every history. */
 export const mutants: readonly Mutant[] = [
   {
     id: 'K1',

@@ -1,15 +1,15 @@
 import { below, chance, pick, type Random } from '@dsys/core';
 import type { HistoryEvent } from '../src/index.js';
 
-/** What a random history is made of. */
+/** The ingredients of a random history. */
 export interface Shape {
   readonly processes: number;
   readonly operations: number;
-  /** Functions and how to draw their input, and an output that is often wrong. */
+  /** The operations, with generators for their inputs and for outputs that are often wrong. */
   readonly draw: (random: Random) => { f: string; input?: unknown; output: unknown };
 }
 
-/** A small history of overlapping calls with answers at random: legal or not, who knows. */
+/** Generates a small history of concurrent operations with random results. It may or may not be linearizable. */
 export function randomHistory(random: Random, { processes, operations, draw }: Shape): HistoryEvent[] {
   const events: HistoryEvent[] = [];
   const open = new Map<number, { f: string; input?: unknown; output: unknown }>();

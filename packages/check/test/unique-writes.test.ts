@@ -1,11 +1,14 @@
-/** Registers whose writes all differ are decided by sorting. The verdict is that of the definition, and the order is one. */
+/**
+ * Registers with distinct writes are decided by sorting. The verdict must match the definition, and the returned order
+ * must be a valid linearization.
+ */
 import { below, chance, seededRandom, split } from '@dsys/core';
 import { expect, test } from 'vitest';
 import { ILLEGAL, linearizable, operationsOf, register } from '../src/index.js';
 import { hasOrder } from './brute-force.js';
 import { randomHistory } from './random-history.js';
 
-/** Each write has its own value; reads answer with any of them, or with the first state. */
+/** Each write has a distinct value. A read returns any of these values or the initial value. */
 function uniqueWrites(random, shape) {
   let written = 0;
   const draw = (from) =>
@@ -40,7 +43,7 @@ test('2,000 histories get the verdict of brute force, and an order that keeps re
   expect(counts.illegal).toBeGreaterThan(200);
 });
 
-/** Twenty clients, each call answered after all others have called: what they see is one register. */
+/** Twenty clients use one register. Each operation completes only after all other clients have invoked theirs. */
 function honest(operations, { stale = -1 } = {}) {
   const events = [];
   let state = null;

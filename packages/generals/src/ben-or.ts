@@ -51,11 +51,11 @@ export interface BenOrMessage {
 
 /** Vote thresholds. */
 export interface Thresholds {
-  /** More reports than this make a proposal. */
+  /** A node proposes a bit if it has more than this many reports of it. */
   readonly majority: number;
   /** This many proposals make a node adopt the bit. */
   readonly some: number;
-  /** More proposals than this decide. */
+  /** A node decides a bit if it has more than this many proposals of it. */
   readonly many: number;
 }
 

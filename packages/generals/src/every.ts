@@ -71,7 +71,7 @@ interface Branch<State, Message, V> {
 /** A state that the traitors can put one general in. */
 interface Outcome<State, Message> {
   readonly state: State;
-  /** A number that equal states share. */
+  /** An ID that is the same for equal states. */
   readonly id: number;
   count: number;
   /** The messages received in one representative execution, by sender. */

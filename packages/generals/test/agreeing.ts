@@ -1,4 +1,4 @@
-/** Binary agreement among liars, one seed at a time. */
+/** Runs binary agreement with Byzantine nodes, one seed at a time. */
 import { below, seededRandom } from '@dsys/core';
 import { expect } from 'vitest';
 import { binaryAgreement, dealCoins } from '../src/index.js';
@@ -9,7 +9,7 @@ export const dealt = (nodes, traitors, seed = 1, rounds = 12) => {
   return dealCoins({ nodes, traitors, rounds, random: (limit) => below(random, limit) });
 };
 
-/** Says another bit to each node, and shows a spoiled share. */
+/** Equivocates by sending different bits to different nodes, and sends a corrupted coin share. */
 const lie = ({ said, ...frame }, _to, random) => ({
   ...frame,
   decided: below(random, 3) === 0 ? below(random, 2) : null,
@@ -19,7 +19,7 @@ const lie = ({ said, ...frame }, _to, random) => ({
   }),
 });
 
-/** Runs a seed, expects that all loyal nodes decide alike and what they may, and gives their value. */
+/** Runs one seed, asserts agreement and validity, and returns the decided value. */
 export function agreedValue(count, traitors, seed) {
   const protocol = binaryAgreement({ traitors });
   const nodes = named(count);

@@ -1,4 +1,4 @@
-/** More orders of messages, and more liars. */
+/** Binary agreement with more message orders and more Byzantine nodes. */
 import { expect, test } from 'vitest';
 import { agreedValue } from './agreeing.js';
 

@@ -1,9 +1,9 @@
-/** Cores on a network that delivers in any order: the adversary is a generator, and some nodes are liars or dead. */
+/** Runs cores on a network that delivers messages in random order. Some nodes are Byzantine or have crashed. */
 import { below, seededRandom } from '@dsys/core';
 
 /**
- * Runs until every loyal node has decided, and gives their decisions; or until `steps` are over. `lie(frame, to, random)`
- * gives what a liar says in place of each frame of its own; null is silence.
+ * Runs until every loyal node has decided, or for at most `steps` steps, and returns the decisions. `lie(frame, to,
+ * random)` returns the frame that a traitor sends instead of `frame`, or null to send nothing.
  */
 export function inAnyOrder({
   protocol,

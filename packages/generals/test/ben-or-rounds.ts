@@ -1,7 +1,7 @@
 /**
- * Ben-Or for nodes that stop, n = 2f + 1, against the worst scheduler there is: value iteration over the states between two
- * rounds. Nodes with the same bit are alike, so a state is how many have 0 and 1, and how many of each have decided. The
- * package's own code says what a node does with what it hears.
+ * Fail-stop Ben-Or with n = 2f + 1 against the worst-case scheduler, by value iteration over the states between rounds.
+ * Nodes with the same bit are interchangeable, so a state counts the decided and undecided nodes for each bit. The
+ * transitions use the package's own code.
  */
 import { proposalAfter, settle, thresholdsOf } from '../src/ben-or.js';
 
@@ -10,7 +10,7 @@ type State = readonly [number, number, number, number];
 
 const list = (count, value) => Array.from({ length: count }, () => value);
 
-/** The hearings of a node that says `own`, in numbers: n − f messages of `counts`, its own among them. */
+/** The vote counts that a node that sent `own` can receive: any n − f messages of `counts` that include its own. */
 function* hearings(counts, own, hears) {
   const [a, b, c] = counts;
   for (let i = 0; i <= Math.min(a, hears); i++)
@@ -20,7 +20,7 @@ function* hearings(counts, own, hears) {
     }
 }
 
-/** All vectors of `count` nodes over these outcomes, in numbers. */
+/** All ways to distribute `count` nodes over these outcomes, as vectors of counts. */
 function* spreads(count, outcomes) {
   if (outcomes.length === 1) yield [count];
   else for (let i = 0; i <= count; i++) for (const rest of spreads(count - i, outcomes.slice(1))) yield [i, ...rest];
@@ -28,7 +28,7 @@ function* spreads(count, outcomes) {
 
 const choose = (n, k) => (k === 0 ? 1 : (choose(n - 1, k - 1) * n) / k);
 
-/** The states that one scheduler's choice can lead to, with their chances. */
+/** The states that one choice of the scheduler can lead to, with their probabilities. */
 function successors(n, [u0, u1, d0, d1]: State, isCommon) {
   const f = (n - 1) / 2;
   const thresholds = thresholdsOf(n, f, 'fail-stop');
@@ -39,7 +39,7 @@ function successors(n, [u0, u1, d0, d1]: State, isCommon) {
     return [...new Set(heard.map(([a, b]) => proposalAfter([...list(a, 0), ...list(b, 1)], thresholds)))];
   });
   const found = new Map();
-  // How many propose 0, 1 and nothing, and of which classes they are, decides what each can hear next.
+  // The number of nodes in each class that propose 0, 1 or nothing determines what each node can receive next.
   const classes = [u0, u1, d0, d1];
   const choices = classes.map((count, i) =>
     [...spreads(count, canPropose[i % 2])].map((spread) => ({ spread, of: canPropose[i % 2] })),
@@ -56,7 +56,8 @@ function successors(n, [u0, u1, d0, d1]: State, isCommon) {
           if (seen.has(key)) continue;
           seen.add(key);
           const total = [0, 1, 2].map((i) => said.reduce((sum, each) => sum + each[i], 0));
-          // For each class and proposal: the ways on. An outcome is the bit (2 for a coin), plus 3 where it is decided.
+          // The possible outcomes for each class and proposal. An outcome is the bit (2 for a coin flip), plus 3 if it
+          // is decided.
           const groups = said.flatMap((numbers, kind) =>
             numbers.flatMap((count, own) => {
               if (count === 0) return [];
@@ -93,7 +94,7 @@ function successors(n, [u0, u1, d0, d1]: State, isCommon) {
   });
 }
 
-/** The most rounds that a scheduler can make it last, on average, from a start in which so many nodes have 1. */
+/** The expected number of rounds under the worst scheduler, when the given number of nodes start with 1. */
 export function longest(n, { isCommon = false } = {}) {
   const choices = new Map();
   const open = list(n + 1, 0).map((_, ones) => `${n - ones},${ones},0,0`);

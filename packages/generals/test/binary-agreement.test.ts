@@ -54,7 +54,7 @@ test('B15: a node shows its share of the coin only after n − f nodes have conf
   ] as const;
   const conf = { type: 'conf', round: 1, bits: [1] } as const;
   const coin = { type: 'coin', round: 1, ...hands[3].shares[0] } as const;
-  // A liar opens its own share at once, and all three others have said all but their confirmation.
+  // The traitor n4 reveals its share immediately. The node must not reveal its own until n − f nodes have confirmed.
   expect(showsCoin('n4', value, aux, conf, coin)).toBe(false);
   expect(showsCoin('n2', value, aux)).toBe(false);
   expect(showsCoin('n3', value, aux)).toBe(false);

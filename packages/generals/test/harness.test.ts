@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { exploreAll, oralMessages, phaseKing, run, signedMessages } from '../src/index.js';
 
-/** One round: all tell their value, and each takes the majority. */
+/** One round: every node broadcasts its value and decides the majority. */
 const vote = {
   rounds: 1,
   begin: (_me, value) => [value],

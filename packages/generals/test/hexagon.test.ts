@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { hexagonAttack, oralMessages, phaseKing, run, signedMessages } from '../src/index.js';
 
-/** One round: all tell their bit, then look the three bits up in a table of eight. */
+/** One round: every node broadcasts its bit, then looks up the three bits in an eight-entry table. */
 const ruleOf = (table) => ({
   rounds: 1,
   begin: (me, own) => ({ me, own }),

@@ -9,7 +9,7 @@ const BEN_OR = ['test/ben-or.test.ts'];
 const EXCHANGE = ['test/exchange.test.ts'];
 const AGREEMENT = ['test/binary-agreement.test.ts'];
 
-/** Faults of agreement protocols, as they were made elsewhere (B11, B15) or easily are. */
+/** Mutation tests: known and likely bugs in agreement protocols. */
 export const mutants: readonly Mutant[] = [
   {
     id: 'A1',

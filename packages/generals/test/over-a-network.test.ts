@@ -7,7 +7,7 @@ import { keys } from './keys.js';
 import { worldOf } from './worlds.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
-/** Bounded delays and nothing else: the world in which rounds are rounds. */
+/** Bounded message delays and no other faults, so that the synchronous model holds. */
 const profile = { ...GENTLE, latencyUs: [1000, 40_000], slowOneIn: 0, lossOneIn: 0, repeatOneIn: 20 } as const;
 const calm = { profile, giveUpUs: 2_000_000, thinkUs: 500_000, tailUs: 1_000_000, clients: 4, operations: 4 };
 
@@ -71,7 +71,10 @@ test('a signed order cannot be replayed in another agreement', () => {
   expect(decisionAfter('yesterday')).toEqual([{ type: 'event', event: { type: 'decided', value: 'retreat' } }]);
 });
 
-/** The decision of n3 after SM(2), if n2 says this in the last round, with the signatures that the two traitors can make. */
+/**
+ * Returns n3's decision in SM(2) if n2 sends this in the last round, with the signatures that the two traitors can
+ * create.
+ */
 const decisionAfter = (signers) => {
   const protocol = toProtocol(signedMessages({ traitors: 2 }), { keys });
   const options = { agreement: 'a', nodes: NODES, input: 'retreat', roundMs: 10 } as const;

@@ -1,4 +1,4 @@
-/** Protocols as a lecturer or a student hands them in: right ones are not refuted, and wrong ones don't pass. */
+/** User-written protocols: correct ones must not be refuted, and incorrect ones must not pass. */
 import { expect, test } from 'vitest';
 import { exploreAll, hexagonAttack, run, signedMessages } from '../src/index.js';
 
@@ -26,7 +26,7 @@ test('an empty list of alternatives means omission, not zero executions', () => 
   });
 });
 
-/** One round: each general begins with its value, hears the others', and takes the least. */
+/** One round: each general broadcasts its value and decides the minimum. */
 const least = {
   rounds: 1,
   begin: (me, value) => ({ me, votes: [value] }),

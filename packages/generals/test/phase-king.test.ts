@@ -16,8 +16,8 @@ test.each([
 });
 
 test('merged states keep their execution counts', () => {
-  // Three loyal generals begin with a bit each. To each of them the traitor says 0, 1 or nothing: in four rounds, and in a
-  // fifth one if it is a king, which two of the four generals are.
+  // Three loyal generals start with one bit each. The traitor sends 0, 1 or nothing to each of them in four rounds, and
+  // in a fifth round if it is a king. Two of the four generals are kings.
   const { executions } = exploreAll(phaseKing({ traitors: 1 }), { nodes: 4, traitors: 1 });
   expect(executions).toBe(2 ** 3 * (2 * 27 ** 4 + 2 * 27 ** 5));
 });

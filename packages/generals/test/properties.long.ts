@@ -1,4 +1,4 @@
-/** The laws that every protocol of `@dsys/core` keeps, on the three cores of this package. */
+/** Checks this package's three cores against the properties that every `@dsys/core` protocol must satisfy. */
 import { protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
 import { benOr, binaryAgreement, signedMessages, toProtocol } from '../src/index.js';

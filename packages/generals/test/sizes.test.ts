@@ -1,4 +1,4 @@
-/** The largest sizes that an option takes: they end soon, or are refused by name. */
+/** The largest allowed sizes either finish quickly or fail with a specific error. */
 import { expect, test } from 'vitest';
 import { bounds, exploreAll, oralMessages, phaseKing, run } from '../src/index.js';
 

@@ -1,4 +1,4 @@
-/** Agreements in simulated worlds: loyal nodes must decide alike. */
+/** Simulations of the agreement protocols. Loyal nodes must decide the same value. */
 
 /** Fails when two loyal nodes decide differently. */
 const alike = (traitor) => ({
@@ -15,7 +15,10 @@ const alike = (traitor) => ({
   },
 });
 
-/** One agreement. `optionsOf` gives a node's own options, `lie` the frame that the traitor sends in place of one of its own. */
+/**
+ * One agreement instance. `optionsOf` returns a node's options, and `lie` the frame that the traitor sends instead of
+ * the original.
+ */
 export const worldOf = (protocol, { nodes, optionsOf, traitor = null, lie = null }) => ({
   name: 'generals',
   protocol,

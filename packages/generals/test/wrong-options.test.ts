@@ -1,4 +1,4 @@
-/** Plain JavaScript, where no compiler looks: each option of each call is given values of other types. */
+/** Passes values of the wrong type for every option, as a JavaScript caller could. */
 import { expect, test } from 'vitest';
 import {
   benOr,
@@ -40,7 +40,7 @@ const CALLS = {
   dealCoins: [dealCoins, { nodes: 4, traitors: 1, rounds: 2, random: () => 1 }],
 } as never as Record<string, [call: (options) => unknown, good: object]>;
 
-/** Other types that an option takes all the same. */
+/** Additional types that an option accepts. */
 const TAKES = {
   'run strategy': ['function'],
   'run input': ['list'],

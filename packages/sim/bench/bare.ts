@@ -1,4 +1,4 @@
-/** The least that nodes can do: each passes a token on. What is measured is the world, not a protocol. */
+/** A minimal protocol in which each node forwards a token, to measure the simulator's own overhead. */
 import type { CoreOf, Input, Output, Protocol } from '@dsys/core';
 import type { System } from '@dsys/sim';
 

@@ -1,4 +1,4 @@
-/** Deliveries on a bare network, events of whole nodes, shrinking, and states of exploration. */
+/** Benchmarks network deliveries, events of complete nodes, shrinking and model checking. */
 import { Bench } from '@dsys/bench-kit';
 import { explore, worldSystem } from '@dsys/check';
 import { NO_FAULTS, type SimulationResult, type System, shrink, simulate, World } from '@dsys/sim';

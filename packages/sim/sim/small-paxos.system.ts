@@ -1,4 +1,4 @@
-/** `npm run sim -- small-paxos`: one decree, on a page. */
+/** `npm run sim -- small-paxos`: a minimal single-decree Paxos. */
 import type { System } from '../src/index.js';
 import { paxosWithoutPromise } from '../test/systems/paxos.js';
 import type { PlainWords } from '../test/systems/plain.js';

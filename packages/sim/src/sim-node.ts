@@ -108,7 +108,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   /** Starts the node from its disk. `as` is passed to the system's `software` and `options`. */
   start(nowUs: number, as: string | null = null): void {
     this.state = 'up';
-    this.nextRef = 1; // A real driver also reuses refs, so the protocol must not answer old ones.
+    this.nextRef = 1; // A real driver reuses refs too, so the core must not answer requests from before a restart.
     this.changed();
     try {
       this.recover(this.nowMs(nowUs), as);

@@ -325,7 +325,7 @@ test('a generated test fails with the violation of its run', async () => {
   expect(named[0]).toBe('seed 15: no older holder writes after a newer one');
 });
 
-/** Two hold the lock, one after the other; the first one writes last. */
+/** Two clients hold the lock in turn, but the first holder writes last. */
 const RUN: Run = {
   version: 1,
   system: 'lock-by-clock',

@@ -1,4 +1,4 @@
-/** What the newer Node and the browser run. */
+/** Entry point for the runs in a newer Node.js and in the browser. */
 import { hashes, serviceHashes } from './traces.js';
 
 Object.assign(globalThis, { all: async () => ({ cores: hashes(), services: await serviceHashes() }) });

@@ -8,7 +8,7 @@ const digest = (feed: (digest: Digest) => void): string => {
 };
 
 describe('a digest', () => {
-  // Frozen: saved runs name their frames by it, so another value would make old runs unreadable.
+  // These values must not change, because saved runs identify frames by their digest.
   test('matches its fixed vectors', () => {
     expect(digest(() => undefined)).toBe('7f4a7c159e3779b9');
     expect(digestOf(new Uint8Array(0))).toBe('c10e8ce4');

@@ -1,4 +1,4 @@
-/** What holds in simulated worlds holds in service: nodes that say things to themselves are heard there too (G9). */
+/** The real driver must behave like the simulator: it also delivers the messages that a node sends to itself. */
 import { Driver } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';

@@ -19,7 +19,7 @@ describe('traces agree', () => {
     expect(run(process.execPath)).toEqual(frozen);
   });
 
-  // Where a newer one is demanded its absence fails.
+  // If a newer Node.js is required but missing, the test fails instead of being skipped.
   test.skipIf(NEWER.length === 0 && !isDemanded)('in a newer Node', () => {
     expect(NEWER).not.toEqual([]);
     for (const { name, path } of NEWER) expect(run(path), name).toEqual(frozen);

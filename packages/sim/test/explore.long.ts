@@ -1,4 +1,4 @@
-/** The right versions of the small protocols to the end of their spaces, which are too large for every day. */
+/** Exhaustively checks the correct versions of the small protocols. Their state spaces are too large for `npm test`. */
 import { expect, test } from 'vitest';
 import { exploreSystem } from './exploring.js';
 import { paxos } from './systems/paxos.js';

@@ -1,2 +1,2 @@
-/** What `npm test` has no time for. */
+/** Model checking that is too slow for `npm test`. */
 import './explore.test.js';

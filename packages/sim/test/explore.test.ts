@@ -1,4 +1,4 @@
-/** Every order of events, by `@dsys/check`. */
+/** Model checks simulated clusters with `@dsys/check`. */
 import { more, test } from '@dsys/machine-kit';
 import { describe, expect } from 'vitest';
 import { replay } from '../src/index.js';

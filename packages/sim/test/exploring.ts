@@ -1,4 +1,4 @@
-/** The small protocols as worlds to be explored, each with a budget that is enough to go wrong. */
+/** The small protocols prepared for model checking, each with a budget that is large enough to reach its bug. */
 import { type Exploration, explore, worldSystem } from '@dsys/check';
 import { type Budget, World } from '../src/index.js';
 import type { BROKEN } from './systems/all.js';
@@ -17,13 +17,13 @@ const BUDGETS: readonly (readonly [begin: string, Budget])[] = [
 ];
 
 interface How {
-  /** Flushes take no time: then what is said too early is not found. */
+  /** Flushes complete immediately, which hides send-before-persist bugs. */
   readonly fused?: boolean;
   readonly order?: 'breadth' | 'depth';
   readonly maxStates: number;
 }
 
-/** Explores it on a network that only grows. */
+/** Explores the system on a `set` network, which never removes a frame. */
 export function exploreSystem(
   system: PlainSystem,
   { fused = false, order = 'breadth', maxStates }: How,

@@ -1,4 +1,4 @@
-/** Faults that came later, each alone; those of the network one by one, by hand. */
+/** Tests individual faults in isolation. Network faults are injected manually. */
 import { seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
 import {
@@ -51,7 +51,7 @@ describe('a single kind of fault', () => {
       const result = simulation.run();
       expect(result.faults[kind]).toBeGreaterThan(0);
       expect(kinds).toEqual(expect.arrayContaining(Object.keys(result.faults)));
-      // A ping counter that has lost its disk may count what was counted before: that is why it must be asked for.
+      // A ping counter that has lost its disk may repeat a count, which is why this fault is opt-in.
       if (kind !== 'wiped disk') expect(result).toMatchObject({ violation: null, end: 'peace' });
       expect([...simulation.world.nodes.values()].map(({ state }) => state)).toEqual(['up', 'up', 'up']);
       const { skipped, world: again } = replayActions(randomPings, result.options, result.actions);
@@ -174,7 +174,7 @@ describe('a link', () => {
     expect([links.isBusy('a', 'b', 150_000), links.isBusy('b', 'a', 0)]).toEqual([true, false]);
     expect(links.delayUs('b', 'a', 100, 0)).toBe(100_000);
     expect(links.delayUs('a', 'b', 100, 200_000)).toBe(100_000);
-    expect(links.delayUs('a', 'c', 1_000, 0)).toBe(1_000_000); // A frame alone may be larger than the queue.
+    expect(links.delayUs('a', 'c', 1_000, 0)).toBe(1_000_000); // A single frame may be larger than the queue.
     links.makePeace();
     expect(links.delayUs('a', 'b', 100, 200_000)).toBe(0);
   });
@@ -215,7 +215,7 @@ describe('a corrupted frame', () => {
       on.perform(action);
       expect(on.violation()).toBeNull();
       expect(on.nodes.get('n2')!.fingerprint(on.now)).toBe(before);
-      expect(on.tryPerform(action)).toBe(false); // It is gone.
+      expect(on.tryPerform(action)).toBe(false); // The frame is no longer in the network.
       for (const [what, count] of Object.entries(on.sometimes())) seen[what] = (seen[what] ?? 0) + count;
     }
     expect(seen['a garbled frame is refused']).toBeGreaterThan(20);
@@ -252,7 +252,7 @@ describe('a Byzantine node', () => {
       ),
       ...ELECT_N1.slice(0, 2),
     );
-    // To n2 nothing of its own; to n3 the question, which n2 hears too, and then what was held back.
+    // n2's own frame is withheld. The frame for n3 also goes to n2, followed by the withheld frame.
     expect(on.network.inOrder().map(({ from, to }) => `${from}>${to}`)).toEqual(['n1>n2', 'n1>n2', 'n1>n3']);
     expect(on.tampered).toBe(2);
     const copy = on.fork();

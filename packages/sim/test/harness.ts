@@ -1,4 +1,4 @@
-/** A world of services, an action at a time. */
+/** Steps a simulated cluster of services one action at a time. */
 import { parseAction, type ServiceSystem, ServiceWorld } from '../src/index.js';
 import { guarded } from '../src/service/sandbox.js';
 
@@ -8,7 +8,7 @@ export function byHand<S, Op>(system: ServiceSystem<S, Op>) {
   return {
     world,
     settle,
-    /** Lets things happen by name; `boot` starts all. */
+    /** Performs actions by name. `boot` starts all nodes. */
     play: (...names: string[]) =>
       guarded(async () => {
         for (const name of names) {
@@ -17,10 +17,10 @@ export function byHand<S, Op>(system: ServiceSystem<S, Op>) {
           await world.settle();
         }
       }),
-    /** The name of the frame on its way that is meant. */
+    /** Returns the name of the matching frame in flight. */
     frame: (isMeant: (bytes: Uint8Array) => boolean): string =>
       world.network.inOrder().find(({ bytes }) => isMeant(bytes))?.id ?? 'n1>n1:00000000',
-    /** Tries it. */
+    /** Performs the action if possible, and returns whether it did. */
     can: (name: string): boolean => world.tryPerform(parseAction(name)),
   };
 }

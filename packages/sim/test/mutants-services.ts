@@ -4,7 +4,10 @@ import type { Mutant } from '@dsys/mutation-kit';
 const SERVICE = ['test/service.test.ts'];
 const FAULTS = ['test/faults.test.ts'];
 
-/** Lives that outlive a crash, transports that promise too much, a real world that is let in, faults that do nothing. */
+/**
+ * Mutation tests for simulated services: processes that survive a crash, overly reliable transports, sandbox leaks and
+ * faults without effect.
+ */
 export const mutants: readonly Mutant[] = [
   {
     id: 'S30',

@@ -6,7 +6,7 @@ const SIMULATION = ['test/simulation.test.ts'];
 const BATCH = ['test/batch.test.ts'];
 const SHRINK = ['test/shrink.test.ts'];
 
-/** Worlds that lie, and simulators that find nothing. */
+/** Mutation tests: bugs that make the simulation unfaithful or hide violations. */
 export const mutants: readonly Mutant[] = [
   {
     id: 'S1',

@@ -36,7 +36,7 @@ describe('frames in a set', () => {
   });
 
   test('stay distinct if their digests collide', () => {
-    // Found by trying.
+    // Found by search.
     const [one, other] = [bytes(7, 225, 87, 1, 3, 1, 2), bytes(7, 119, 15, 1, 3, 1, 2)];
     expect(digestOf(one)).toBe(digestOf(other));
     const network = new Network('set');

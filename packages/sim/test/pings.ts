@@ -1,9 +1,9 @@
-/** The ping counter of the examples, as tests of this package use it. */
+/** Test helpers for the ping counter example. */
 import { PING_DEFAULTS, type PingWords } from '../../../examples/ping-counter/protocol.js';
 import { forgetful, hasty, pingSystem } from '../../../examples/ping-counter/system.js';
 import { parseAction, World, type WorldOptions } from '../src/index.js';
 
-/** Without chance in its timeouts, for hands. */
+/** A version with fixed timeouts, for scripted tests. */
 const STEADY = { ...PING_DEFAULTS, spreadMs: 0 };
 
 export const pings = pingSystem(STEADY);
@@ -13,10 +13,10 @@ export const forgetfulPings = pingSystem(PING_DEFAULTS, forgetful);
 
 export type PingWorld = World<PingWords, unknown>;
 
-/** A world that has been started. */
+/** Returns a booted cluster. */
 export const world = (options: WorldOptions = {}, system = pings): PingWorld => new World(system, options).boot();
 
-/** Lets things happen by name; `say n1>n2` delivers the first frame on that link. */
+/** Performs actions by name. `say n1>n2` delivers the first frame on that link. */
 export function play<W extends Pick<PingWorld, 'network' | 'perform'>>(on: W, ...names: string[]): W {
   for (const name of names) {
     const link = name.startsWith('say ') ? name.slice(4) : null;
@@ -26,5 +26,5 @@ export function play<W extends Pick<PingWorld, 'network' | 'perform'>>(on: W, ..
   return on;
 }
 
-/** n1 asks for votes, n2 votes for it, and so it is elected. */
+/** Elects n1 with the vote of n2. */
 export const ELECT_N1 = ['timeout n1', 'flushed n1', 'say n1>n2', 'flushed n2', 'say n2>n1'];

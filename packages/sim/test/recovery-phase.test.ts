@@ -10,7 +10,7 @@ describe('after the recovery phase', () => {
     for (const { end } of allHold(system, options, seeds(31, 34))) expect(end).toBe('peace');
   });
 
-  // Of each law: a state that is far from right.
+  // For each liveness check, a state that clearly violates it.
   test.each([
     ['primary-backup', Array.from({ length: 9 }, (_, i) => [`ask primary ${i} "write"`, 'flushed primary']).flat()],
     ['paxos', ['ask n1 1 "v1"', 'flushed n1']],

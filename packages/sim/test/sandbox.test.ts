@@ -1,9 +1,9 @@
-/** What a protocol that signs has between its messages and the network; and frames that nobody can read. */
+/** Tests frame authentication (`guard`) and undecodable frames. */
 import { describe, expect, test } from 'vitest';
 import { NO_FAULTS, named, replay, runOf, simulate, Tracer, type WorldGuard } from '../src/index.js';
 import { ELECT_N1, pings, play, randomPings, world } from './pings.js';
 
-/** A signature is the last byte of the signer's name. Who is not among `known` signs in vain. */
+/** A signature is the last byte of the signer's name. Signatures from nodes that are not in `known` are rejected. */
 const signing =
   (known: readonly string[]) =>
   (id: string): WorldGuard => ({

@@ -1,4 +1,4 @@
-/** A protocol that does what it is asked to, word for word: for what the world makes of each output. */
+/** A protocol that emits exactly the outputs that a request lists, to test how the simulator handles each output. */
 import type { CoreOf, Input, Output, Protocol } from '@dsys/core';
 import { NO_FAULTS, named, parseAction, type SimAction, type System, World } from '../src/index.js';
 
@@ -48,7 +48,7 @@ export const scripted = (newCore = () => new ScriptedCore()): Protocol<ScriptWor
   fingerprintRecords: (records) => records.map(({ bytes }) => textOf(bytes)).join(),
 });
 
-/** Clients ask for this over and over; hands ask for what they like. */
+/** The request that simulated clients repeat. Scripted tests can send any request. */
 export const scriptedSystem = (
   outputs: Script = [],
   more: Partial<System<ScriptWords, Script>> = {},
@@ -68,7 +68,7 @@ export const scriptedSystem = (
 
 export const doing = (...outputs: Script): SimAction => named({ type: 'ask', node: 'n1', client: 1, op: outputs });
 
-/** A world of it in which all this has happened. */
+/** Returns a cluster of this protocol after the given actions. */
 export function worldOf(
   system: System<ScriptWords, Script>,
   ...actions: (SimAction | string)[]

@@ -1,4 +1,4 @@
-/** Runs seeds, and says of the first that breaks something how to run it again. */
+/** Runs seeds, and reports how to reproduce the first failure. */
 import type { Vocabulary } from '@dsys/core';
 import { type SimulateOptions, type SimulationResult, type System, simulate } from '../src/index.js';
 
@@ -20,7 +20,7 @@ export function allHold<V extends Vocabulary>(
   return results;
 }
 
-/** `from..to`, both included; of them only the one in DSYS_SEED when that is set. */
+/** Returns the seeds `from..to`, inclusive. If DSYS_SEED is set, returns only that seed. */
 export function* seeds(from: number, to: number): Generator<number> {
   const one = process.env['DSYS_SEED'];
   if (one !== undefined) yield Number(one);

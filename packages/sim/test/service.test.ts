@@ -316,7 +316,7 @@ describe('the sandbox', () => {
         try {
           call();
         } catch {
-          // Whoever hides it hides nothing.
+          // Catching the error must not hide it.
         }
       });
       const run = simulateService(system, { ...BRIEF, seed: 1, profile: NO_FAULTS });
@@ -348,6 +348,6 @@ describe('the sandbox', () => {
 });
 
 afterEach(async () => {
-  // Nothing is left installed.
+  // The globals have been restored.
   expect(await guarded(async () => Date.now())).toBeGreaterThan(0);
 });

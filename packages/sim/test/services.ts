@@ -1,19 +1,19 @@
-/** A small service with promises: a counter on a primary, with a copy on the backup's disk before it answers. */
+/** A small async service: a counter whose primary responds only after the backup has persisted the count. */
 import type { ServiceEnv, ServiceInvariant, ServiceSystem } from '../src/index.js';
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 const bytes = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 
 export interface Counter {
-  /** Null: nobody knows. */
+  /** Returns null if the outcome is unknown. */
   count(): Promise<number | null>;
   readonly value: number;
 }
 
-/** What the copies wait for at most. */
+/** Timeout for replication to the backup. */
 const PATIENCE_MS = 100;
 
-/** Broken when hasty: it answers before the number is on the disk. */
+/** The buggy (hasty) version responds before the count is on disk. */
 export const startCounter =
   (isHasty: boolean) =>
   async ({ transport, storage, clock, id, boot }: ServiceEnv): Promise<Counter> => {
@@ -56,7 +56,7 @@ export const startCounter =
     };
   };
 
-/** Calls overlap, so numbers are answered in any order; one that comes again right behind itself is a lost one. */
+/** Concurrent calls may return counts in any order. The same count twice in a row indicates a lost increment. */
 const noNumberTwice: ServiceInvariant<Counter, number> = {
   name: 'no number is answered twice',
   init: 0,

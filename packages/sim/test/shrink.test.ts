@@ -108,7 +108,7 @@ test('keeps the original invariant, even if another has a shorter run', () => {
     ...twoPhaseForgetful,
     monitors: [...twoPhaseForgetful.monitors!, crashNoSooner(steps)],
   });
-  // Not broken by the run as it was found, and by most that are shorter.
+  // The original run satisfies this invariant, but most shorter runs violate it.
   let steps = 0;
   while (replayActions(noCrashBefore(steps + 1), found.options, found.actions).violation?.invariant === SAME_END)
     steps++;

@@ -226,7 +226,7 @@ describe('monitors', () => {
 });
 
 test('a client that times out continues under a new process ID, and its operation stays open', () => {
-  // No ping is counted as fast as that.
+  // The timeout is too short for any ping to complete.
   const { history } = simulate(randomPings, { ...BRIEF, seed: 8, profile: NO_FAULTS, clientTimeoutUs: 500 });
   const open = new Set<unknown>();
   const names = new Set<unknown>();

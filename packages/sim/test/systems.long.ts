@@ -1,4 +1,4 @@
-/** Which profile kills which fault, in how many seeds: printed, since a mix that kills nothing should be drawn less. */
+/** Prints how many seeds of each profile find each bug. A profile that finds none should be generated less often. */
 import { describe, expect, test } from 'vitest';
 import { simulate } from '../src/index.js';
 import { forgetfulPings, hastyPings } from './pings.js';

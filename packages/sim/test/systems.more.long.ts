@@ -1,2 +1,2 @@
-/** What `npm test` has no time for. */
+/** Simulations that are too slow for `npm test`. */
 import './systems.test.js';

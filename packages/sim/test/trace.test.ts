@@ -17,7 +17,7 @@ import {
 } from '../src/index.js';
 import { ELECT_N1, pings, play, randomPings } from './pings.js';
 
-/** n1 is elected and counts one ping; then each thing is done that can be done from outside. */
+/** Elects n1, counts one ping, and then performs every kind of external action. */
 function traced(): Tracer<PingWords> {
   const tracer = new Tracer(new World(pings), show);
   tracer.world.boot();
@@ -136,7 +136,7 @@ describe('a trace', () => {
   });
 });
 
-/** Who sent what, seen from the frames on their way: for each event all that came before it, by hand. */
+/** Computes each event's causal predecessors independently, from the frames in flight. */
 function withCauses(
   actions: Run['actions'],
   clocks: Run['options']['clocks'],

@@ -5,7 +5,7 @@ import { counterSystem } from './services.js';
 
 export const TRACE_SEEDS = [1, 2, 3, 4];
 
-/** By seed: the hash of the whole trace, and of the state in which it ends. */
+/** For each seed, the hashes of the trace and of the final state. */
 export function hashes(): Record<string, string> {
   const runs = TRACE_SEEDS.map((seed) => {
     const { traceHash, finalDigest } = simulate(randomPings, {
@@ -19,7 +19,7 @@ export function hashes(): Record<string, string> {
   return Object.fromEntries(runs) as Record<string, string>;
 }
 
-/** The same of a service written with promises. */
+/** The same hashes for an async service. */
 export async function serviceHashes(): Promise<Record<string, string>> {
   const hashes: Record<string, string> = {};
   for (const seed of [1, 2, 3, 6]) {

@@ -37,7 +37,8 @@ export interface ClassifyOptions extends StoreScenarioOptions {
    */
   readonly side?: readonly string[];
   /**
-   * Number of concurrent requests without a partition. With fewer than the default, some seeds miss stale reads.
+   * Total number of requests that concurrent clients send without a partition. With fewer than the default, some
+   * seeds miss stale reads.
    *
    * @defaultValue 400
    */

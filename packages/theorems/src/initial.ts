@@ -1,6 +1,8 @@
 import type { TransitionSystem } from '@dsys/check';
 
-/** The initial configuration with this number. States that count as one have one number. */
+/**
+ * Returns the initial configuration at index `from`, or null. States with the same `text` count as one configuration.
+ */
 export function initialOf<S>(
   system: TransitionSystem<S>,
   from: number,

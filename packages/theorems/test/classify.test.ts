@@ -7,11 +7,11 @@ import { hasty, lagging, losing, storeOf } from './odd-stores.js';
 const linearizable = { rule: 'linearizable' };
 
 test.each([
-  // Both sides take writes, and nobody waits for another node.
+  // Both sides accept writes, and no request waits for another node.
   ['quorum, R = W = 1', () => quorumStore({ r: 1, w: 1 }), 'AP', 'PA/EL', 0, 1],
-  // The node that is alone can't write, and reads what was before.
+  // The isolated node cannot write, and its reads are stale.
   ['quorum, R = 1, W = 2', () => quorumStore({ r: 1, w: 2 }), 'P', 'P–/EL', 0, 51],
-  // R + W > N without writing back: of two reads during a write the second may give the older value.
+  // R + W > N without write-back: the second of two reads during a write may return the older value.
   ['quorum, R = W = 2', () => quorumStore({ r: 2, w: 2 }), 'CP', 'PC/EL', 50, 51],
   ['quorum, linearizable', () => quorumStore(linearizable), 'CP', 'PC/EC', 50, 101],
 ])('%s', (_name, store, cap, pacelc, readMs, writeMs) => {
@@ -86,7 +86,7 @@ test('a store that does not respond without a partition is not classified', () =
 
 test('a store that is merely slow is not classified as unavailable', () => {
   expect(() => classify(raftStore(), { delayMs: 500 })).toThrow(code('unanswered'));
-  // Requests are in time until messages are late.
+  // The timeout is long enough only until messages are delayed.
   const impatient = () => classify(quorumStore(linearizable), { clientTimeoutMs: 110, requests: 150 });
   expect(impatient).toThrow(/of 151 requests have no answer: raise clientTimeoutMs/);
 });

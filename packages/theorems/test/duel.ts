@@ -1,6 +1,7 @@
 /**
- * Two proposers of Paxos and their acceptors, on a network that delivers each message once. A proposer that was refused waits for
- * the other answers, and begins a ballot above all that it has heard of. Ballots have three digits, and no other number has.
+ * Dueling Paxos proposers and their acceptors, on a network that delivers each message once. A rejected proposer waits
+ * for the remaining responses, then starts a ballot above all that it has seen. Ballots are the only three-digit
+ * numbers in a state.
  */
 const PROPOSERS = ['p', 'q'];
 
@@ -73,7 +74,7 @@ function deliver(s, [type, ballot, a, more], majority, all) {
   );
 }
 
-/** The state's text with the least ballots that come in the same order and have the same owners. */
+/** Serializes the state with the smallest ballots that preserve their order and their proposers. */
 export function canonicalize(s) {
   const text = JSON.stringify(s);
   const names = new Map();

@@ -1,6 +1,6 @@
 /**
- * Lamport's specification of Paxos without proposers' state (tlaplus/Examples, `PaxosHowToWinATuringAward/Paxos.tla`): what
- * was sent is a set that only grows. Messages are texts: `1a 0`, `1b a 1 mbal mval`, `2a 0 v`, `2b a 0 v`.
+ * Lamport's specification of Paxos without proposer state (tlaplus/Examples, `PaxosHowToWinATuringAward/Paxos.tla`).
+ * Sent messages form a grow-only set of strings: `1a 0`, `1b a 1 mbal mval`, `2a 0 v`, `2b a 0 v`.
  */
 const ACCEPTORS = [0, 1, 2];
 const QUORUMS = [

@@ -27,7 +27,7 @@ test('the shortest loop of two proposers with two acceptors is eight deliveries 
   expect(checkLasso(fromThere, { from: 0, path: [], loop }, rules)).toBeNull();
 });
 
-/** The way back to a state with the fewest deliveries, at most so many. A beginning costs nothing. */
+/** Finds the loop through `start` with the fewest deliveries, up to `most`. Starting a ballot does not count. */
 function loopFrom({ next, actions }, start, most) {
   const met = new Set();
   let [near, far] = [[{ at: start, loop: [] }], []];

@@ -1,4 +1,4 @@
-/** A system or a rule with a mistake in it must get an error, and no verdict. */
+/** A malformed system or callback must cause an error instead of a verdict. */
 import { paxos } from '@dsys/paxos';
 import { expect, test } from 'vitest';
 import { checkLasso, coreSystem, checkConsensus, lasso, valency } from '../src/index.js';
@@ -29,7 +29,7 @@ test.each([
 });
 
 test('two steps with the same name and different results are rejected', () => {
-  // One way decides, the other one goes round for ever.
+  // One branch decides, and the other loops forever.
   const twins = system((at) => (at === 0 ? [step('go', 1), step('go', 2)] : at === 2 ? [step('round', 2)] : []));
   for (const ask of asks(twins, { decided: (at) => (at === 1 ? 'x' : null) })) expect(ask).toThrow(code('same-name'));
   const same = system((at) => (at === 0 ? [step('go', 1), step('go', 1)] : []));

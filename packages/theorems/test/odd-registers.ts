@@ -1,4 +1,4 @@
-/** Registers whose answers are easily misread. Each is a number that a write raises by one. */
+/** Registers whose responses are easy to misinterpret. Each holds a number that a write increments. */
 import { systemOf } from '../../../examples/two-phase-commit/plain.js';
 
 const workload = {
@@ -10,7 +10,7 @@ const plain = (name, nodes, on, more = {}) => ({
   begin: (id) => ({ id, version: 0 }),
   ...more,
 });
-/** The nodes n1 and n2 take each other for the leader. The leader is n3. */
+/** n1 and n2 each believe that the other is the leader. The actual leader is n3. */
 const hintsInACircle = systemOf(
   plain('hints-in-a-circle', ['n1', 'n2', 'n3', 'n4'], (state, happening) => {
     if (happening.type !== 'ask') return [{ ...state, version: Math.max(state.version, happening.message ?? 0) }, []];
@@ -30,7 +30,7 @@ const hintsInACircle = systemOf(
   workload,
   [],
 );
-/** An answer that names a node is a refusal. */
+/** A response that names a node is a redirect. */
 export const circle = {
   ...hintsInACircle,
   workload: {
@@ -62,7 +62,7 @@ export const cached = systemOf(
   [],
 );
 
-/** The first answer to each read is that the node doesn't know. */
+/** The first response to each read reports an unknown outcome. */
 export const hesitant = systemOf(
   plain('hesitant', ['n1', 'n2'], (state, happening) => {
     if (happening.type === 'hear') return [{ ...state, version: happening.message }, []];

@@ -1,10 +1,10 @@
-/** Stores whose letters are easily misread. Each keeps one number on three nodes. */
+/** Stores that are easy to misclassify. Each replicates one number on three nodes. */
 import { systemOf } from '../../../examples/two-phase-commit/plain.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const othersOf = ({ id }) => NODES.filter((node) => node !== id);
 
-/** A store whose nodes answer as `on` says: it gets the state, what happens, and the time. */
+/** A store whose nodes run the handler `on`, which receives the state, the input and the time. */
 export const storeOf = (on) => ({
   system: systemOf(
     { name: 'odd', nodes: NODES, begin: (id) => ({ id, value: null, calls: {} }), deadline: () => null, on },
@@ -15,7 +15,7 @@ export const storeOf = (on) => ({
   read: () => ({ f: 'read' }),
 });
 
-/** Each node answers at once, with `give` of its own copy, and tells the others of a write. */
+/** Each node responds immediately with `give` applied to its local copy, and propagates writes to the others. */
 export const hasty = (give = (value) => value) =>
   storeOf((state, { type, ref, op, message }) => {
     if (type === 'hear') return [{ ...state, value: Math.max(state.value, message) }, []];
@@ -24,7 +24,10 @@ export const hasty = (give = (value) => value) =>
     return [{ ...state, value: op.value }, [tell, { answer: ref, with: null }]];
   });
 
-/** Reads and writes wait for a reply of another node. A read then gives what its node had when it was asked, which may be old. */
+/**
+ * Reads and writes wait for another node's reply. A read then returns the local value from when it arrived, which may
+ * be stale.
+ */
 export const lagging = storeOf((state, { type, from, ref, op, message }) => {
   if (type === 'ask') {
     const calls = { ...state.calls, [ref]: { op, had: state.value } };
@@ -43,7 +46,10 @@ export const lagging = storeOf((state, { type, from, ref, op, message }) => {
 const newer = (one, other) =>
   other.time > one.time || (other.time === one.time && other.value > one.value) ? other : one;
 
-/** Any node takes a write at once, a read needs all three copies, and the latest write stays. The clock of n3 stands still. */
+/**
+ * Any node accepts a write immediately, a read needs all three replicas, and the last write wins. The clock of n3 is
+ * stopped.
+ */
 export const losing = storeOf((state, { type, from, ref, op, message }, now) => {
   const { copy = { time: 0, value: null } } = state;
   if (type === 'ask' && op.f === 'write') {

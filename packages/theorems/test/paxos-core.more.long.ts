@@ -1,2 +1,2 @@
-/** What `npm test` has no time for. */
+/** Searches that are too slow for `npm test`. */
 import './paxos-core.test.js';

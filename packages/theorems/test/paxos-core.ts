@@ -1,11 +1,11 @@
-/** The core of `@dsys/paxos` as it is, with what a reader of its states must know. */
+/** The unmodified `@dsys/paxos` core, with helpers that interpret its states. */
 import { paxos } from '@dsys/paxos';
 import { dropDeadLetters } from '../../paxos/sim/dead-letters.js';
 import { coreSystem, coresOf } from '../src/index.js';
 
 const options = () => ({ retryMs: { min: 1, max: 1 }, learnMs: 86_400_000 });
 
-/** One instance: the first two nodes propose. With `mayRetry` they begin one ballot after the other. */
+/** One instance in which the first two nodes propose. With `mayRetry`, they keep starting new ballots. */
 export const instance = (acceptors, { mayRetry = false } = {}) =>
   coreSystem(paxos({ name: 'one', acceptors }), {
     nodes: Object.fromEntries(acceptors.map((id, i) => [id, ['a', 'b'][i] ?? null])),
@@ -19,7 +19,10 @@ export const decided = (world) => coresOf(world).map((core) => textOf(core.state
 
 const ROUND = /\d+(?=\.1\.1\.)/g;
 
-/** The world's text, with rounds counted from the lowest, and without times: the pauses don't matter, only whether a timer has run out. */
+/**
+ * Serializes a state with rounds relative to the lowest. Times are omitted, because only whether a timer has expired
+ * matters.
+ */
 export function canonicalize(world) {
   const lines = world
     .fingerprint()
@@ -42,7 +45,10 @@ export function canonicalize(world) {
     .join('\n');
 }
 
-/** A smaller system: a proposer waits until another ballot has overtaken its own. An adversary may keep to that. */
+/**
+ * A smaller system in which a proposer retries only after a higher ballot has preempted its own. An adversary may
+ * choose this schedule.
+ */
 export const patient = (system) => ({
   ...system,
   *next(world) {

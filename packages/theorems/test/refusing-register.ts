@@ -1,4 +1,7 @@
-/** A register on three nodes. A node that can't reach a majority within 100 ms says no, and a write that got no majority is undone. */
+/**
+ * A register on three nodes. A node that cannot reach a majority within 100 ms rejects the request, and a write without
+ * a majority is rolled back.
+ */
 import { nothingOlder, systemOf } from '../../../examples/two-phase-commit/plain.js';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -21,7 +24,7 @@ const plain = {
     if (message.type === 'newest') return [state, [{ to: from, say: { type: 'have', version } }]];
     if (message.type === 'store') return [{ ...state, version: Math.max(version, message.version) }, []];
     if (call === null) return [state, []];
-    // One answer makes a majority with the node itself.
+    // One response and the node itself form a majority.
     const newest = Math.max(version, message.version) + (call.op === 'write' ? 1 : 0);
     const effects = [
       { to: others, say: { type: 'store', version: newest } },

@@ -23,7 +23,7 @@ test('each step of a critical configuration settles the value, and the steps set
   expect(found.after([...path, steps[0].action]).valency).toEqual(steps[0].valency);
 });
 
-/** Two processes that go round for ever, unless somebody decides. */
+/** Two processes that loop forever unless one decides. */
 const round = {
   initial: () => [0, 10],
   *next(at) {

@@ -8,7 +8,7 @@ import { ManualMachine, ManualPipe, manualHub } from './manual-harness.js';
 
 const LANES = ['control', 'bulk'] as const;
 
-/** One end's inbox: what came on each connection and lane, by number; the frame says its own length. */
+/** The numbers of the frames that one end received, by connection and lane. Each frame encodes its own length. */
 class Inbox {
   connection = 0;
   readonly got: { connection: number; lane: number; number: number }[] = [];
@@ -47,7 +47,7 @@ async function run(seed: number): Promise<{ arrived: number; lost: number; full:
   for (let step = 0; step < 400; step++) {
     const what = random.below(20);
     if (pipe === null || what === 0) {
-      // The old one breaks: at one end, at the other, or at both, and what was under way is lost.
+      // The old connection breaks at one or both ends, and the frames in flight are lost.
       if (pipe !== null) {
         pipe.lose();
         for (const link of pipe.links) link.onEnd('broken');

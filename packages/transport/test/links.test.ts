@@ -56,7 +56,7 @@ describe('flow control', () => {
     await null;
     pipe.links[0]!.onMessage(pipe.waiting.pop()!.message!); // the acknowledgement
     await null;
-    // Control goes first: before the next bulk frame, behind the one that was under way.
+    // A control frame is sent after the bulk frame in flight, but before the next one.
     expect(pipe.waiting.map(({ message }) => message!.length)).toEqual([70_005, 4, 70_005]);
   });
 

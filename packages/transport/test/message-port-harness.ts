@@ -20,7 +20,7 @@ const WINDOW_BYTES = 256 * 1024;
 
 type Listener = (event: { data?: unknown }) => void;
 
-/** A port whose messages can be held back, as those of a thread that is busy are. */
+/** A port whose messages can be delayed, as if its thread were busy. */
 export class StallablePort implements PortLike {
   isStalled = false;
   private readonly port: PortLike;

@@ -168,7 +168,7 @@ export class CrashFiles implements FileSystem {
 
   private file(path: string, inode: Inode): DiskFile {
     const write = (kind: string, bytes: Uint8Array, position: number): void => {
-      if (this.steps === this.cutAt) inode.write(bytes, position); // under way when the power went
+      if (this.steps === this.cutAt) inode.write(bytes, position); // in progress when the power failed
       this.step(kind, path);
       const grows = Math.max(0, position + bytes.length - inode.cached.length);
       let used = 0;

@@ -4,7 +4,7 @@ import { explore } from './exploring.js';
 
 type Manager = 'working' | 'prepared' | 'committed' | 'aborted';
 
-/** Transaction commit as a whole sees it (tlaplus/Examples, `transaction_commit/TCommit.tla`). */
+/** The abstract specification of transaction commit (tlaplus/Examples, `transaction_commit/TCommit.tla`). */
 function commit(count: number): TransitionSystem<readonly Manager[]> {
   return {
     initial: () => [Array.from({ length: count }, () => 'working' as const)],

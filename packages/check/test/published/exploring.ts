@@ -1,4 +1,4 @@
-/** Exploration that says how fast it was. */
+/** Runs `explore` and reports its speed. */
 import { type Exploration, type ExploreOptions, explore as plain, type TransitionSystem } from '../../src/index.js';
 
 export function explore<S>(system: TransitionSystem<S>, options: ExploreOptions<S> = {}): Exploration<S> {

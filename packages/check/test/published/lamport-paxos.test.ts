@@ -3,8 +3,8 @@ import type { TransitionSystem } from '../../src/index.js';
 import { explore } from './exploring.js';
 
 /**
- * Lamport's specification of Paxos without proposers' state (tlaplus/Examples, `PaxosHowToWinATuringAward/Paxos.tla`): what
- * was sent is a set that only grows. Messages are texts: `1a 0`, `1b a 1 mbal mval`, `2a 0 v`, `2b a 0 v`.
+ * Lamport's specification of Paxos without proposer state (tlaplus/Examples, `PaxosHowToWinATuringAward/Paxos.tla`).
+ * Sent messages form a grow-only set of strings: `1a 0`, `1b a 1 mbal mval`, `2a 0 v`, `2b a 0 v`.
  */
 interface State {
   readonly maxBal: readonly number[];
@@ -91,7 +91,7 @@ test('a proposer that ignores earlier votes lets two values be chosen', () => {
   expect(violation).toMatchObject({ invariant: 'one value is chosen' });
 });
 
-/** The valencies of a bounded Paxos: what can still be chosen (Fischer, Lynch and Paterson's words). */
+/** The valencies of bounded Paxos: the values that can still be chosen (Fischer, Lynch and Paterson). */
 test.each([
   [[0], { bivalent: 9, v: 32, w: 32, critical: 1, last: 8 }],
   [[0, 1], { bivalent: 369, v: 1_776, w: 1_776, critical: 36, last: 368 }],

@@ -1,13 +1,13 @@
 /**
- * The world of stateright's register examples (`src/actor/{model,register,network}.rs`): servers, and clients that each
- * write once and then read once, over a network that reorders and neither loses nor repeats. The state has the history
- * that the clients recorded, since that is what linearizability is judged by; how it is recorded changes the counts.
+ * The model of stateright's register examples (`src/actor/{model,register,network}.rs`). Each client writes once and
+ * then reads once. The network reorders messages, but does not lose or duplicate them. The state includes the client
+ * history, which is checked for linearizability, so the history's representation affects the state counts.
  */
 import type { TransitionSystem } from '../../src/index.js';
 
 export type Message = readonly [type: string, ...args: unknown[]];
 
-/** A server: what it makes of a message, or null when it does nothing at all. */
+/** A server's message handler. Returns null if the server ignores the message. */
 export interface Server<S> {
   readonly init: (self: number) => S;
   readonly receive: (state: S, self: number, from: number, message: Message) => Reaction<S> | null;
@@ -111,7 +111,7 @@ export function registerClients<S>(
   };
 }
 
-/** Events for `linearizable` that say the same as a recorded history: real time is what the index maps tell. */
+/** Converts a recorded history to events for `linearizable`. The index maps determine the real-time order. */
 export function isLinearizable({ history }: World<unknown>): boolean {
   type Op = {
     call: Call;
@@ -142,5 +142,5 @@ export function isLinearizable({ history }: World<unknown>): boolean {
   );
 }
 
-/** What a register holds before the first write. */
+/** The register's initial value. */
 export const NUL = '\0';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { leastOf, permutations, type TransitionSystem } from '../../src/index.js';
 import { explore } from './exploring.js';
 
-/** Lamport's Voting and VoteProof (tlaplus/Examples): votes without messages, the idea that Paxos carries out. */
+/** Lamport's Voting and VoteProof (tlaplus/Examples): the message-free abstraction that Paxos refines. */
 interface State {
   /** By acceptor: votes as [ballot, value], in order. */
   readonly votes: readonly (readonly (readonly [ballot: number, value: number])[])[];

@@ -1,4 +1,4 @@
-/** Five small protocols, each right and with one fault; and how they are run. */
+/** Five small protocols, each in a correct and a buggy version, and their simulation options. */
 import type { SimulateOptions, System } from '../../src/index.js';
 import { lock, lockByClock } from './lock.js';
 import { paxos, paxosWithoutPromise } from './paxos.js';
@@ -16,10 +16,10 @@ export const BROKEN: readonly System<PlainWords>[] = [
   twoPhaseForgetful,
 ];
 
-/** None of them takes up again what a full disk has refused. */
+/** None of them retries a write that failed on a full disk. */
 export const HOW_RUN: Omit<SimulateOptions, 'seed'> = { scaleUs: 100_000, tolerated: { fullDisk: false } };
 
-/** The same, briefly. */
+/** The same options, for shorter runs. */
 export const OPTIONS: Omit<SimulateOptions, 'seed'> = {
   ...HOW_RUN,
   operations: 60,

@@ -1,8 +1,10 @@
-/** What is true of each small protocol when faults have ended for a while, though its clients go on asking. */
+/**
+ * Liveness checks for the small protocols. They hold some time after faults stop, while clients keep sending requests.
+ */
 import type { System, World } from '../../src/index.js';
 import type { PlainWords } from './plain.js';
 
-/** Clients that ask at a time: so much may be on its way. */
+/** Number of concurrent clients, which bounds the operations in flight. */
 const CLIENTS = 8;
 
 type States = Readonly<Record<string, Record<string, unknown>>>;
@@ -39,7 +41,7 @@ interface Accepting {
   readonly accepted: { readonly value: string } | null;
 }
 
-/** The same system, which must come right again. */
+/** Adds a liveness check to a system. */
 export function comingRight(system: System<PlainWords>): System<PlainWords> {
   const law = LAWS[system.name.replace(/-\d.*/, '')]!;
   return { ...system, checkAfterRecovery: (world) => law(statesOf(world)) };

@@ -1,12 +1,12 @@
-/** A lease lock. Who holds the lock writes to a store; a newer holder's write must not be followed by an older one's. */
+/** A lease lock. The holder writes to a store, and an older holder's write must never follow a newer holder's. */
 import type { Monitor, System } from '../../src/index.js';
 import { type Effect, type Plain, type PlainWords, systemOf } from './plain.js';
 
 const LEASE_MS = 50;
-/** A writer that has no answer gives up. */
+/** Time after which a writer without a response gives up. */
 const PATIENCE_MS = 200;
 
-/** Whose operation it is: `5.3`, the third of client 5. */
+/** The operation's ID: `5.3` is the third operation of client 5. */
 type Op = string;
 type Message =
   | { readonly type: 'lock' | 'busy'; readonly op: Op }
@@ -16,9 +16,9 @@ type Message =
 
 interface State {
   readonly id: string;
-  /** Of the lock: the last that was given out. Of the store: the newest that has written. */
+  /** At the lock, the last token issued. At the store, the highest token that has written. */
   readonly token: number;
-  /** Of the lock: when the lease ends. Of a writer: when it gives up. */
+  /** At the lock, when the lease expires. At a writer, when it gives up. */
   readonly until: number;
   readonly waits: { readonly ref: number; readonly op: Op } | null;
 }
@@ -55,7 +55,7 @@ const plain = (trustsClock: boolean): Plain<State, Message, Op> => ({
         return [state, [{ to: 'store', say: { type: 'write', op, token: message.token } }]];
       case 'write': {
         const { token } = message;
-        // The fault: the store trusts that whoever writes still has its lease.
+        // The bug: the store assumes that every writer still holds its lease.
         if (!trustsClock && token < state.token)
           return [state, [{ to: from, say: { type: 'wrote', op, isDone: false } }]];
         const done: Effect<Message>[] = [

@@ -1,4 +1,4 @@
-/** Single-decree Paxos: every node proposes, accepts and learns for itself (Paxos Made Simple §2.2). */
+/** Single-decree Paxos in which every node is a proposer, an acceptor and a learner (Paxos Made Simple §2.2). */
 import type { Monitor, System } from '../../src/index.js';
 import { type Effect, type Plain, type PlainWords, systemOf } from './plain.js';
 
@@ -15,7 +15,7 @@ type Message =
   | { readonly type: 'accept'; readonly ballot: number; readonly value: string }
   | { readonly type: 'accepted'; readonly ballot: number };
 
-/** What an acceptor must not forget; and the last ballot that it has used as a proposer. */
+/** The durable state: the acceptor's state, and the last ballot that the node used as a proposer. */
 interface Saved {
   readonly promised: number;
   readonly accepted: Accepted | null;
@@ -25,7 +25,7 @@ interface Saved {
 interface State {
   readonly id: string;
   readonly saved: Saved;
-  /** Who asked for what, and how far its ballot has come. */
+  /** The pending client request and the progress of its ballot. */
   readonly proposal: {
     readonly ref: number;
     readonly value: string;
@@ -38,7 +38,7 @@ interface State {
 
 const NOTHING: Saved = { promised: 0, accepted: null, used: 0 };
 
-/** Ballots of different nodes differ: 3 · round + the node's place. */
+/** Ballots are unique across nodes: 3 · round + the node's index. */
 const nextBallot = (id: string, above: number): number => (Math.floor(above / 3) + 1) * 3 + NODES.indexOf(id);
 
 const plain = (keepsPromises: boolean): Plain<State, Message, string> => ({
@@ -65,7 +65,7 @@ const plain = (keepsPromises: boolean): Plain<State, Message, string> => ({
         return [{ ...state, saved: promising }, [{ write: promising, after: [promise] }]];
       }
       case 'accept': {
-        // The fault: what was promised to a higher ballot is forgotten.
+        // The bug: the acceptor ignores its promise to a higher ballot.
         if (keepsPromises ? ballot < saved.promised : false) return [state, []];
         const accepting: Saved = { ...saved, promised: ballot, accepted: { ballot, value: message.value } };
         const accepted: Effect<Message> = { to: from, say: { type: 'accepted', ballot } };

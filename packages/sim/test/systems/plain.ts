@@ -1,2 +1,2 @@
-/** Small protocols as pure functions of JSON; one of them is an example too. */
+/** Small protocols written as pure functions over JSON. One of them is also used as an example. */
 export * from '../../../../examples/two-phase-commit/plain.js';

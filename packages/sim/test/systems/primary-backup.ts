@@ -1,4 +1,7 @@
-/** A primary numbers the writes, a backup has them too and answers the reads. A write is done when both have it on disk. */
+/**
+ * Primary-backup replication. The primary orders writes, and the backup serves reads. A write completes when both have
+ * persisted it.
+ */
 import type { System } from '../../src/index.js';
 import { type Effect, nothingOlder, type Plain, type PlainWords, systemOf } from './plain.js';
 
@@ -9,10 +12,10 @@ type Op = 'write' | 'read';
 
 interface State {
   readonly id: string;
-  /** The newest that this node knows, and the newest on the disk. */
+  /** The latest version in memory, and the latest version on disk. */
   readonly version: number;
   readonly durable: number;
-  /** Of the primary: who waits for which version to be on the backup's disk. */
+  /** At the primary, the requests that are waiting for the backup to persist a version. */
   readonly waiting: readonly (readonly [version: number, ref: number])[];
   readonly resendAt: number;
 }
@@ -33,12 +36,12 @@ const plain = (isHasty: boolean): Plain<State, Message, Op> => ({
       return [{ ...state, resendAt: now + RESEND_MS }, [{ to: 'backup', say: { type: 'store', version } }]];
     if (happening.type === 'ask') {
       const { ref, op } = happening;
-      // What is read is what the disk has: the backup has said so, or will.
+      // Reads return the persisted value, which the backup has acknowledged or is about to acknowledge.
       if (op === 'read') return [state, [id === 'backup' ? { answer: ref, with: state.durable } : { refuse: ref }]];
       if (id === 'backup') return [state, [{ refuse: ref }]];
       const next = version + 1;
       const store: Effect<Message> = { to: 'backup', say: { type: 'store', version: next } };
-      // The fault: the client hears of it as soon as the primary has it.
+      // The bug: the primary acknowledges a write without waiting for the backup.
       if (isHasty) return [{ ...state, version: next }, [{ write: next, after: [store, { answer: ref, with: next }] }]];
       const waiting = [...state.waiting, [next, ref] as const];
       return [{ ...state, version: next, waiting }, [{ write: next, after: [store] }]];
@@ -47,7 +50,7 @@ const plain = (isHasty: boolean): Plain<State, Message, Op> => ({
     if (message.type === 'store') {
       const stored = (upTo: number): Effect<Message> => ({ to: 'primary', say: { type: 'stored', version: upTo } });
       if (message.version <= state.durable) return [state, [stored(state.durable)]];
-      if (message.version <= version) return [state, []]; // It is on its way to the disk.
+      if (message.version <= version) return [state, []]; // It is being flushed.
       const newest = message.version;
       return [{ ...state, version: newest }, [{ write: newest, after: [stored(newest)] }]];
     }

@@ -1,6 +1,6 @@
 /**
- * A register on three nodes: a write asks a majority for the newest version and stores the next on W; a read asks R. Who
- * asks counts itself: it knows its own version, and stores on its own disk.
+ * A quorum register on three nodes. A write reads the latest version from a majority and stores the next version on W
+ * nodes. A read queries R nodes. The coordinator counts toward each quorum.
  */
 import type { System } from '../../src/index.js';
 import { type Effect, nothingOlder, type Plain, type PlainWords, systemOf } from './plain.js';
@@ -13,7 +13,10 @@ type Message =
   | { readonly type: 'newest' | 'stored'; readonly nonce: Op }
   | { readonly type: 'have'; readonly nonce: Op; readonly version: number }
   | { readonly type: 'store'; readonly nonce: Op; readonly version: number };
-/** `write 5.3`: the third operation of client 5. It names the call, so that a run without other calls has the same frames. */
+/**
+ * `write 5.3` is the third operation of client 5. Using it as the request ID keeps frames unchanged when shrinking
+ * removes other operations.
+ */
 type Op = string;
 const isRead = (op: Op): boolean => op.startsWith('read');
 
@@ -21,7 +24,7 @@ interface Call {
   readonly ref: number;
   readonly nonce: Op;
   readonly heard: Readonly<Record<string, number>>;
-  /** What is being stored; null while it still asks. */
+  /** The value being stored, or null during the query phase. */
   readonly version: number | null;
   readonly stored: readonly string[];
 }
@@ -81,7 +84,7 @@ const plain = (R: number): Plain<State, Message, Op> => ({
         const versions = Object.values(heard);
         if (versions.length < (isRead(nonce) ? R : 2)) return [{ ...state, call: { ...call, heard } }, []];
         const newest = Math.max(...versions);
-        // Versions of different nodes differ; a read stores what it has seen, for those who read after it (ABD).
+        // Versions are unique across nodes. A read writes back its result, so that later reads see it (ABD).
         const version = isRead(nonce) ? newest : (Math.floor(newest / 3) + 1) * 3 + NODES.indexOf(id);
         const store: Message = { type: 'store', nonce, version };
         const [next, effects] = hearMyself({ ...state, call: { ...call, heard, version } }, store);
@@ -108,5 +111,5 @@ const system = (R: number): System<PlainWords> =>
   ) as System<PlainWords>;
 
 export const register: System<PlainWords> = system(2);
-/** R + W = N: a read may ask just the one node that a write left out. */
+/** The bug: with R + W = N, a read may query only the node that a write missed. */
 export const registerWithoutOverlap: System<PlainWords> = system(1);

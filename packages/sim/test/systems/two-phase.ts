@@ -1,2 +1,2 @@
-/** Two-phase commit, as people copy it and as the site explores it. */
+/** Two-phase commit. It is shared with the examples and the documentation site. */
 export * from '../../../../examples/two-phase-commit/two-phase.js';

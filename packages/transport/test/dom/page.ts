@@ -3,7 +3,7 @@ import type { WatchedTransport } from '@dsys/transport';
 import { openMessagePorts } from '@dsys/transport/message-port';
 import { openWebSocket } from '@dsys/transport/websocket';
 
-/** Sends 1000 numbered frames, and tells how many came back in order. */
+/** Sends 1000 numbered frames, and reports how many came back in order. */
 async function roundTrips(transport: WatchedTransport, peer: string): Promise<number> {
   await new Promise<void>((resolve) => {
     transport.on('up', () => resolve());

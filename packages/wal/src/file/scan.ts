@@ -69,7 +69,7 @@ export async function scanLog(source: LogSource): Promise<Survey> {
     if (event.type === 'record') return;
     frontier = Math.max(frontier, event.frontier);
     flushes.push({ segment: event.segment, offset: event.offset, position: event.position });
-    // Unsettled bytes begin at the earliest with the last flush that begins at or below `frontier + 1`.
+    // Data that may not be durable starts no earlier than the last flush that begins at or below `frontier + 1`.
     while (flushes.length > 1 && flushes[1]!.position <= frontier + 1) flushes = flushes.slice(1);
   };
   const end = await walkLog(source, visit);

@@ -85,7 +85,7 @@ export class LogSegments {
     if (freed > 0) await pool.settleFreed();
   }
 
-  /** Closes all files, those of the pool too. */
+  /** Closes all files, including the spare segments. */
   async close(): Promise<void> {
     await this.pool.close();
     for (const { file } of this.left) await file.close();

@@ -45,7 +45,10 @@ export interface TailOptions {
   readonly segmentBytes: number;
   readonly boot: number;
   readonly nextPosition: number;
-  /** The place where the log continues, and the bytes of that block before it; `null` to begin a new segment. */
+  /**
+   * The segment and offset at which to append, and the bytes that precede the offset in its block. `null` starts a new
+   * segment.
+   */
   readonly place: { readonly segment: OpenSegment; readonly offset: number; readonly block: Uint8Array } | null;
 }
 
