@@ -21,7 +21,8 @@ function checkout(
   more: Files = {},
 ): { root: string; run: (...args: string[]) => Promise<Ended> } {
   const root = folder({ 'package.json': { packageManager: 'pnpm@1.2.3' }, 'packages/a/package.json': {}, ...more });
-  for (const file of ['run.mjs', 'doing.mjs']) cpSync(join(ROOT, 'scripts', file), join(root, 'scripts', file));
+  for (const file of ['run.mjs', 'turbo-progress.mjs'])
+    cpSync(join(ROOT, 'scripts', file), join(root, 'scripts', file));
   const command = (path: string, text: string): void => {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), `#!/bin/sh\n${text}\n`);
@@ -196,7 +197,7 @@ describe('package.json', () => {
       scripts: Record<string, string>;
     };
     // `prepare` is npm's own name for what it runs when it installs the repository from its URL.
-    const scripts = Object.keys(manifest.scripts).filter((name) => name !== 'prepare');
+    const scripts = Object.keys(manifest.scripts).filter((name) => name !== 'prepare' && name !== 'museum'); // The latter is a deprecated alias.
     const help = (await program('node', [join(ROOT, 'scripts/run.mjs'), 'help'], { cwd: ROOT })).stdout;
     const commands = [...help.matchAll(/^ {2}npm (?:run )?(\S+)/gm)].map((match) => match[1]!);
     expect(scripts.sort()).toEqual(commands.sort());
