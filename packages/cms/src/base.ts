@@ -54,14 +54,14 @@ export interface ReadOptions {
  */
 export type UpdateRule = 'plain' | 'conservative';
 
-/** Makes a table of zeros for these options. */
+/** Creates an empty counter table from sizing options. */
 export function tableFor(options: ErrorOptions | ShapeOptions): Table {
   requireOptions(options);
   const shape = 'epsilon' in options ? shapeFor(options.epsilon, options.delta, options.rule) : options;
   return emptyTable(shape, options.counterBits ?? 32);
 }
 
-/** Throws `TypeError` for another update rule. */
+/** Throws `TypeError` unless `update` is a known update rule. */
 export function checkUpdate(update: unknown): void {
   if (update !== 'plain' && update !== 'conservative') throw wrongType('update', '"plain" or "conservative"', update);
 }
@@ -163,5 +163,5 @@ export abstract class BaseCountMin {
   }
 }
 
-/** The lanes of the current key. */
+/** Scratch buffer for the two 32-bit halves of a key's hash. */
 const pair = /* @__PURE__ */ new Uint32Array(2);

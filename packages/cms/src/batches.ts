@@ -1,4 +1,4 @@
-/** Counts batches of hashes row by row, so that a kernel can handle many at a time. */
+/** Batch updates and queries. They process one row at a time, so that SIMD code can compute many indexes at once. */
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { outOfRange, wrongType } from './errors.js';
 import { MOST_KEYS, placesOf } from './places.js';
@@ -20,7 +20,7 @@ export function addKeys(table: Table, add: typeof addPlain, keys: KeyBatch, coun
   });
 }
 
-/** Returns the smallest cells of many keys, in their order. */
+/** Returns each key's minimum counter, in key order. */
 export function leastOfKeys(table: Table, keys: KeyBatch): Float64Array<ArrayBuffer> {
   const batches: Float64Array<ArrayBuffer>[] = [];
   const total = hashBatches(keys, (lanes, count) => {
@@ -35,7 +35,7 @@ export function leastOfKeys(table: Table, keys: KeyBatch): Float64Array<ArrayBuf
   return all;
 }
 
-/** Adds 1 for each hash of a batch, or its entry in `counts` from `from` on. */
+/** Adds a batch of hashes. Hash i is added `counts[from + i]` times, or once if `counts` is omitted. */
 export function addBatch(
   table: Table,
   add: typeof addPlain,
@@ -51,10 +51,10 @@ export function addBatch(
   for (let i = 0; i < count; i++) add(table, lanes[2 * i]!, lanes[2 * i + 1]!, counts?.[from + i] ?? 1);
 }
 
-/** Adds 1 for each hash. No counter can overflow here, since none is above the total. */
+/** Adds each hash once. The caller has checked that the new total fits in a counter, so no counter can overflow. */
 function addOnes(table: Table, lanes: Uint32Array, count: number): void {
-  // The cells are used as signed integers. The engine adds those in a register, but would turn a number above 2^31 into
-  // a float64.
+  // View the counters as signed integers. JavaScript engines add int32 values in CPU registers, but convert values of
+  // 2^31 and above to float64.
   const cells =
     table.cells.BYTES_PER_ELEMENT === 4
       ? new Int32Array(table.cells.buffer, table.cells.byteOffset, table.cells.length)
@@ -63,7 +63,10 @@ function addOnes(table: Table, lanes: Uint32Array, count: number): void {
   table.total += count;
 }
 
-/** Increments four counters at a time, in 1.0 ns per counter instead of 1.8. */
+/**
+ * Increments the counters at the given indexes. Unrolling the loop four times reduces the cost from 1.8 to 1.0 ns per
+ * counter.
+ */
 function increment(cells: Int32Array | Cells, places: Int32Array, count: number): void {
   let i = 0;
   for (; i + 3 < count; i += 4) {
@@ -75,7 +78,7 @@ function increment(cells: Int32Array | Cells, places: Int32Array, count: number)
   for (; i < count; i++) cells[places[i]!]!++;
 }
 
-/** Returns the smallest cells of a batch of hashes. */
+/** Returns the minimum counter for each hash in a batch. */
 function leastOfEach(table: Table, lanes: Uint32Array, count: number): Float64Array<ArrayBuffer> {
   const { cells } = table;
   const least = new Float64Array(count).fill(Infinity);
@@ -88,7 +91,10 @@ function leastOfEach(table: Table, lanes: Uint32Array, count: number): Float64Ar
   return least;
 }
 
-/** Visits row after row with the places of the keys from `from` on. */
+/**
+ * Splits a batch into chunks, and calls `visit` for each chunk and row with the counter indexes, the chunk's offset and
+ * its size.
+ */
 function eachRow(
   { width, cells }: Table,
   lanes: Uint32Array,

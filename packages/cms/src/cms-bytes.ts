@@ -33,7 +33,7 @@ const XXH64 = 1;
 const KEYS_OF_DSYS_HASH = 1;
 const UPDATES: readonly UpdateRule[] = ['plain', 'conservative'];
 
-/** Writes the common header of all our sketches, 10 bytes: the hash, its seed, and the rules for keys. */
+/** Writes the 10-byte header that all `@dsys` sketches share: the hash ID, the seed and the key encoding. */
 export function writeHead(writer: ByteWriter): void {
   writeU8(writer, XXH64);
   writeU64(writer, 0n);
@@ -49,7 +49,9 @@ export function readHead(reader: ByteReader): void {
   if (domain !== KEYS_OF_DSYS_HASH) throw reader.invalid('keyDomain', '1 (the key encoding of @dsys/hash)', domain);
 }
 
-/** Writes the header, two bytes that depend on the structure, and zeros up to 16. */
+/**
+ * Writes the header, one structure-specific byte (`own`), the counter size, and zero padding, for a total of 16 bytes.
+ */
 export function writeParameters(writer: ByteWriter, own: number, counterBits: CounterBits): void {
   writeHead(writer);
   writeU8(writer, own);
@@ -133,8 +135,8 @@ export function readCells(reader: ByteReader, length: number, counterBits: Count
 }
 
 /**
- * Returns a view of the stored counters. Counters of 53 bits are stored as integers but counted as float64, so they
- * can't have one.
+ * Returns a zero-copy view of the serialized counters. This is not possible for 53-bit counters, which are serialized
+ * as integers but held in memory as float64.
  */
 function viewOf(bytes: Uint8Array, length: number, counterBits: CounterBits): Cells {
   if (counterBits !== 32) throw outOfRange('view', 'false for counters of 53 bits', true);
@@ -164,7 +166,7 @@ export function encodeSketch(update: UpdateRule, table: Table): Uint8Array<Array
   return sealEnvelope({ kind: KIND, version: VERSION }, writer.view());
 }
 
-/** Throws `DecodeError`, also for a sketch of the other update rule. */
+/** Decodes a sketch. Throws `DecodeError` if the bytes are invalid or the sketch uses a different update rule. */
 export function decodeSketch(bytes: Uint8Array, update: UpdateRule, options: ReadOptions = {}): Table {
   const { view = false } = resolveOptions('fromBytes', options, { view: true });
   const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: MAX_BYTES });

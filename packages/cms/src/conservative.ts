@@ -39,7 +39,7 @@ export class ConservativeCountMin extends BaseCountMin {
     return new ConservativeCountMin(tableFor(resolveOptions('ConservativeCountMin.create', options, SHAPE_OPTIONS)));
   }
 
-  /** Reads the output of `toBytes`. Throws `DecodeError` for invalid bytes, also for a plain sketch. */
+  /** Reads the output of `toBytes`. Throws `DecodeError` if the bytes are invalid or contain a plain sketch. */
   static fromBytes(bytes: Uint8Array, options?: ReadOptions): ConservativeCountMin {
     return new ConservativeCountMin(decodeSketch(bytes, 'conservative', options));
   }
@@ -52,14 +52,14 @@ export class ConservativeCountMin extends BaseCountMin {
     return addKeys(this.table, this.rule, keys, counts);
   }
 
-  /** Returns the estimates of many keys, in their order. */
+  /** Returns the estimated count of each key, in key order. */
   countMany(keys: KeyBatch): Float64Array<ArrayBuffer> {
     return leastOfKeys(this.table, keys);
   }
 
   /**
-   * Adds the counters of another sketch. The error bounds still hold. The estimates can exceed those of one
-   * conservative sketch of both streams, but not those of a plain sketch.
+   * Adds the counters of another sketch. The error bounds still hold. The estimates may be higher than if one
+   * conservative sketch had counted both streams, but never higher than a plain sketch's.
    *
    * @throws CountMinError if the sizes differ or a counter would overflow.
    */

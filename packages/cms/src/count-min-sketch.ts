@@ -51,7 +51,7 @@ export class CountMinSketch extends PlainCountMin {
     return sketchOf(resolveOptions('CountMinSketch.create', options, { ...SHAPE_OPTIONS, update: true }));
   }
 
-  /** Reads the output of `toBytes`. Throws `DecodeError` for invalid bytes, also for a conservative sketch. */
+  /** Reads the output of `toBytes`. Throws `DecodeError` if the bytes are invalid or contain a conservative sketch. */
   static fromBytes(bytes: Uint8Array, options?: ReadOptions): CountMinSketch {
     return new CountMinSketch(decodeSketch(bytes, 'plain', options));
   }
@@ -65,7 +65,7 @@ export class CountMinSketch extends PlainCountMin {
     const { rounding } = this.table;
     const theirs = plainTable(other);
     const estimate = innerProductOf(this.table, theirs);
-    // In every product, each of the two counts may be too low by its sketch's rounding.
+    // After `decay`, either factor of each product may be too low by up to its sketch's rounding error.
     const slack = rounding * theirs.total + theirs.rounding * this.total + rounding * theirs.rounding * this.width;
     return {
       estimate,
@@ -82,7 +82,7 @@ export class CountMinSketch extends PlainCountMin {
     return addKeys(this.table, this.rule, keys, counts);
   }
 
-  /** Returns the estimates of many keys, in their order. */
+  /** Returns the estimated count of each key, in key order. */
   countMany(keys: KeyBatch): Float64Array<ArrayBuffer> {
     return leastOfKeys(this.table, keys);
   }
@@ -107,8 +107,8 @@ function sketchOf(
 }
 
 /**
- * Returns the least of the rows' sums Σ a·b over their cells. It is at least Σ a(x)·b(x) over all keys (§4.1 of the
- * paper).
+ * Computes the dot product of each pair of rows and returns the minimum. The result is never below the true inner
+ * product (Cormode and Muthukrishnan, §4.1).
  */
 function innerProductOf(a: Table, b: Table): number {
   checkSame<Shape>(a, b, ['width', 'depth']);

@@ -15,7 +15,7 @@ export interface DyadicShape extends Shape {
   readonly bits: number;
 }
 
-/** Whether level j, which has 2^(bits − j) intervals, has a counter for each. */
+/** Whether a level has one counter per interval. Level j has 2^(bits − j) intervals. */
 export const isExact = ({ bits, width }: Pick<DyadicShape, 'bits' | 'width'>, level: number): boolean =>
   2 ** (bits - level) <= width;
 

@@ -96,8 +96,8 @@ export class DyadicCountMin {
   }
 
   /**
-   * Creates an empty sketch whose ranges, ranks and quantiles are off by at most epsilon times all counts, with
-   * probability 1 − delta each. Throws `RangeError` for an invalid option.
+   * Creates an empty sketch sized for an error bound. Each range, rank or quantile query has an error of at most
+   * `epsilon` · `total`, with probability 1 − `delta`. Throws `RangeError` for an invalid option.
    */
   static forError(options: ErrorOptions & BitsOption): DyadicCountMin {
     const { bits, epsilon, delta, rule, ...rest } = resolveOptions('DyadicCountMin.forError', options, {
@@ -157,12 +157,15 @@ export class DyadicCountMin {
     return this.#levels.reduce((bytes, { cells }) => bytes + cells.byteLength, 0);
   }
 
-  /** Adds `n` occurrences of a value. Throws `RangeError`, `CountMinError` counter-overflow. O(bits · depth). */
+  /**
+   * Adds `n` occurrences of a value. Throws `RangeError` for an invalid argument, and `CountMinError`
+   * (`counter-overflow`) if a counter would overflow. O(bits · depth).
+   */
   add(value: number, n = 1): void {
     this.#checkValue('value', value);
     checkCount('n', n);
-    // The cells of a level are sums of those below it. So an overflow shows first at the coarsest level, before any
-    // count changes.
+    // Start with the coarsest level, which usually has the largest counters and overflows first. If a finer level
+    // overflows, roll back the levels that were already updated.
     for (let level = this.bits - 1; level >= 0; level--)
       try {
         addAt(this.#levels[level]!, isExact(this, level), prefixOf(value, level), n);
@@ -173,7 +176,7 @@ export class DyadicCountMin {
       }
   }
 
-  /** Counts many values once each. Returns the batch size. */
+  /** Adds each value of a batch once, and returns the batch size. */
   addMany(values: Iterable<number>): number {
     if (typeof values?.[Symbol.iterator] !== 'function') throw wrongType('values', 'a list of integers', values);
     let count = 0;
@@ -224,8 +227,8 @@ export class DyadicCountMin {
         estimate += this.total;
         break;
       }
-      // If the beginning is odd, its left neighbour is outside the range; if the end is even, its right one is. Such an
-      // interval counts alone.
+      // If `from` is odd or `to` is even, that interval's sibling is outside the range, so count the interval at this
+      // level instead of using its parent.
       if (from % 2 === 1) take(level, from++);
       if (to % 2 === 0 && from <= to) take(level, to--);
       from = Math.floor(from / 2);
@@ -235,7 +238,7 @@ export class DyadicCountMin {
     return countOf(Math.min(estimate, this.total), error);
   }
 
-  /** Returns how many values were at most this one: `range(0, value)`. */
+  /** Estimates the number of values less than or equal to `value`. Equivalent to `range(0, value)`. */
   rank(value: number): Count {
     return this.range(0, value);
   }
@@ -281,8 +284,8 @@ export class DyadicCountMin {
   }
 
   /**
-   * Adds the counts of another sketch. Throws `CountMinError`, and changes nothing, when shapes differ or a counter
-   * would overflow.
+   * Adds the counts of another sketch. If the dimensions differ or a counter would overflow, it throws `CountMinError`
+   * and leaves this sketch unchanged.
    */
   merge(other: DyadicCountMin): this {
     checkSame<DyadicCountMin>(this, other, ['bits', 'width', 'depth', 'counterBits']);
@@ -316,7 +319,7 @@ export class DyadicCountMin {
     return sealEnvelope({ kind: KIND, version: VERSION }, writer.view());
   }
 
-  /** @internal The levels for another thread; this sketch is empty afterwards. */
+  /** @internal Returns the levels for transfer to another thread, and leaves this sketch empty. */
   release(): Level[] {
     const levels = this.#levels;
     this.clear();

@@ -29,7 +29,7 @@ export class CountMinError extends Error {
   }
 }
 
-/** Throws `CountMinError` different-parameters unless both have the same value for each of the names. */
+/** Throws `CountMinError` (`different-parameters`) if the two objects differ in any of the named properties. */
 export function checkSame<T extends object>(mine: T, other: T, names: readonly (keyof T & string)[]): void {
   for (const name of names)
     if (!Object.is(mine[name], other?.[name]))

@@ -31,7 +31,7 @@ export interface CountMinMessage<S extends Transferable = Transferable> {
         : 'dyadic';
   /** The counter tables; null for an empty pane. */
   readonly tables: readonly (Table | null)[];
-  /** The newest pane of a window, or the bits of a dyadic sketch. */
+  /** The newest pane number of a windowed sketch, or the value width in bits of a dyadic sketch. */
   readonly own: number;
   /** The dimensions of the tables. */
   readonly shape: Omit<Table, 'cells'>;

@@ -4,7 +4,7 @@ import { checkSame, requireOptions } from './errors.js';
 import { checkCount } from './shape.js';
 import { addPlain, mergeTable, removePlain, type Table } from './table.js';
 
-/** A sketch with plain update, which can also remove and merge. */
+/** A sketch that uses the plain update rule, and therefore supports `remove` and `merge`. */
 export class PlainCountMin extends BaseCountMin {
   /** How `add` updates the counters. */
   readonly update = 'plain';

@@ -31,6 +31,6 @@ export function columnOf(low: number, high: number, k: number, width: number): n
   hash = ((hash ^ (hash >>> 15)) + high) | 0;
   hash = Math.imul(hash ^ (hash >>> 16), 0x21f0aaad);
   hash = Math.imul(hash ^ (hash >>> 15), 0x735a2d97);
-  // The product is below width, which is at most 2^28: `| 0` is its floor.
+  // The result is below `width`, which is at most 2^28, so `| 0` rounds it down correctly.
   return ((((hash ^ (hash >>> 15)) >>> 0) * width) / 4_294_967_296) | 0;
 }

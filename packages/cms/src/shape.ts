@@ -1,11 +1,11 @@
-/** Computes the width and depth of a sketch from its wanted error, and the error from its shape. */
+/** Converts between a sketch's error bound and its dimensions. */
 import { outOfRange, wrongType } from './errors.js';
 
-/** Columns and rows. */
+/** The dimensions of a sketch. */
 export interface Shape {
-  /** Number of counters per row: the error is in inverse proportion to it. */
+  /** Number of counters per row. The error is inversely proportional to the width. */
   readonly width: number;
-  /** Number of rows. Each further row divides the chance of a larger error. */
+  /** Number of rows. The probability of exceeding the error bound decreases exponentially with the depth. */
   readonly depth: number;
 }
 
@@ -17,15 +17,18 @@ export interface Shape {
  */
 export type ShapeRule = 'paper' | 'redisbloom';
 
-/** Counter width in bits: 32, up to 4,294,967,295; or 53, up to 2^53 − 1, in 8 bytes. */
+/**
+ * Counter width in bits. A 32-bit counter holds up to 4,294,967,295. A 53-bit counter holds up to 2^53 − 1 and takes 8
+ * bytes.
+ */
 export type CounterBits = 32 | 53;
 
 /** Maximum number of rows. At this depth the failure probability, e^−64 or 1.6 · 10^−28, is already negligible. */
 export const MAX_DEPTH = 64;
-/** Maximum number of counters: 1 GiB of 32 bits. */
+/** Maximum number of counters, which take 1 GiB at 32 bits each. */
 export const MAX_CELLS: number = 2 ** 28;
 
-/** Throws `RangeError` that names epsilon or delta. */
+/** Computes the dimensions for an error bound. Throws `RangeError` if `epsilon` or `delta` is out of range. */
 export function shapeFor(epsilon: number, delta: number, rule: ShapeRule = 'paper'): Shape {
   if (!(epsilon > 0 && epsilon < 1)) throw outOfRange('epsilon', 'above 0 and below 1', epsilon);
   if (!(delta > 0 && delta < 1)) throw outOfRange('delta', 'above 0 and below 1', delta);
@@ -43,7 +46,7 @@ export function shapeFor(epsilon: number, delta: number, rule: ShapeRule = 'pape
 
 const log10f = (x: number): number => Math.fround(Math.log10(Math.fround(x)));
 
-/** Throws `RangeError` that names width or depth. */
+/** Throws `RangeError` if `width` or `depth` is out of range. */
 export function checkShape({ width, depth }: Shape): void {
   if (!(Number.isInteger(depth) && depth >= 1 && depth <= MAX_DEPTH))
     throw outOfRange('depth', `an integer 1..${MAX_DEPTH}`, depth);
@@ -55,14 +58,15 @@ export function checkCounterBits(counterBits: unknown): asserts counterBits is C
   if (counterBits !== 32 && counterBits !== 53) throw outOfRange('counterBits', '32 or 53', counterBits);
 }
 
-/** Throws `RangeError` unless `n` is a count: an integer from 0. */
+/** Throws `RangeError` unless `n` is a non-negative safe integer. */
 export function checkCount(option: string, n: number): void {
   if (!(Number.isSafeInteger(n) && n >= 0)) throw outOfRange(option, 'an integer 0..2^53-1', n);
 }
 
 /**
- * The error that a sketch of this shape stays within with probability 1 − delta, as a share of the sum of all counts. The
- * mean error of a row is at most 1/width, so it is above k/width with a chance of at most 1/k, in all rows k^−depth.
+ * Returns the error bound that holds with probability 1 − delta, as a fraction of the total count. A row's expected
+ * error is at most 1/width. By Markov's inequality, it exceeds k/width with probability at most 1/k, so all rows exceed
+ * it with probability at most k^−depth.
  */
 export const errorShare = ({ width, depth }: Shape, delta: number): number => delta ** (-1 / depth) / width;
 
@@ -77,8 +81,8 @@ export interface Count {
 }
 
 /**
- * Makes a count with bounds. The estimate is below the true count by at most `rounding`, and with probability 1 − delta
- * above it by at most `error`.
+ * Adds bounds to an estimate. `rounding` is the maximum underestimate, and `error` is the maximum overestimate with
+ * probability 1 − delta.
  */
 export function countOf(estimate: number, error: number, rounding = 0): Count {
   return {

@@ -1,5 +1,5 @@
 /**
- * The counters, row by row in one array, and the basic steps of all sketches here. A key has one cell in each row,
+ * The counter table, stored in row-major order, and the operations that all sketches share. A key has one cell in each row,
  * shared with other keys; its smallest cell is the least inflated by collisions.
  *
  *     row 0   │ 0 │ 7 │ 2 │ 0 │       a occurred 3 times, b 4, c 2
@@ -12,15 +12,15 @@ import { type CounterBits, checkCounterBits, checkShape, MAX_DEPTH, type Shape }
 /** 32-bit counters, or integers up to 2^53 − 1 as float64. */
 export type Cells = Uint32Array | Float64Array;
 
-/** The counters of a sketch, as plain data. The functions below change it. */
+/** The counters of a sketch, as plain data. */
 export interface Table extends Shape {
   /** Counter width in bits. */
   readonly counterBits: CounterBits;
-  /** `depth` rows of `width` cells. No cell and no row's sum is above `total`. */
+  /** `depth` rows of `width` counters. The sum of a row never exceeds `total`. */
   cells: Cells;
-  /** Sum of all counts, N in the bounds; after `decay`, rounded up. */
+  /** The sum of all counts, called N in the error bounds. `decay` rounds it up. */
   total: number;
-  /** Maximum amount by which a cell can be below the true count. It is 0 until `decay` rounds down. */
+  /** Maximum amount by which a counter can be below the true count. It is 0 until `decay` is called. */
   rounding: number;
 }
 
@@ -30,7 +30,7 @@ export const maxCounter = (counterBits: CounterBits): number =>
 export const emptyCells = ({ width, depth, counterBits }: Omit<Table, 'cells' | 'total' | 'rounding'>): Cells =>
   counterBits === 32 ? new Uint32Array(width * depth) : new Float64Array(width * depth);
 
-/** A table of zeros. Throws `RangeError` for an invalid option. */
+/** Creates a table with all counters set to zero. Throws `RangeError` for an invalid option. */
 export function emptyTable(shape: Shape, counterBits: CounterBits): Table {
   checkShape(shape);
   checkCounterBits(counterBits);
@@ -56,8 +56,8 @@ export function addPlain(table: Table, low: number, high: number, n: number): vo
 }
 
 /**
- * Raises the smallest cell of a key by n, and the others only up to the same value (Estan, Varghese 2002, "conservative
- * update"). Cells above it are there already because of other keys.
+ * Conservative update (Estan and Varghese, 2002): increases the key's minimum counter by n, and raises its other
+ * counters to that value if they are lower. Counters that collisions have already pushed higher are unchanged.
  */
 export function addConservative(table: Table, low: number, high: number, n: number): void {
   const { cells, width, depth } = table;
@@ -73,10 +73,13 @@ export function addConservative(table: Table, low: number, high: number, n: numb
   table.total += n;
 }
 
-/** The cells of the key that is being added. */
+/** Scratch buffer for the counter indexes of the key being added. */
 const places = /* @__PURE__ */ new Uint32Array(MAX_DEPTH);
 
-/** Subtracts n from every cell of a key. Throws `CountMinError` negative-count, before anything changes. */
+/**
+ * Subtracts n from each of a key's counters. If one would become negative, it throws `CountMinError` (`negative-count`)
+ * and changes nothing.
+ */
 export function removePlain(table: Table, low: number, high: number, n: number): void {
   const { cells, width } = table;
   const least = leastOf(table, low, high);
@@ -87,7 +90,7 @@ export function removePlain(table: Table, low: number, high: number, n: number):
   table.total -= n;
 }
 
-/** Returns the smallest cell of a key: its own count, and the least that other keys have added to any of its cells. */
+/** Returns the key's minimum counter, which is its true count plus the smallest collision error in any row. */
 export function leastOf(table: Table, low: number, high: number): number {
   const { cells, width } = table;
   let least = Infinity;
@@ -107,15 +110,15 @@ function greatest(table: Table, low: number, high: number): number {
 }
 
 /**
- * Throws if n more counts don't fit. `cell` will be the highest counter. The check is not needed while the total fits
- * into one counter.
+ * Throws if adding n would overflow the total or `cell`, the largest counter that will be incremented. Callers can skip
+ * this check while the total fits in one counter.
  */
 function checkRoom({ total, counterBits }: Table, n: number, cell: number): void {
   checkSum('the sum of all counts', total + n, Number.MAX_SAFE_INTEGER);
   checkSum(`a counter of ${counterBits} bits`, cell + n, maxCounter(counterBits));
 }
 
-/** Throws `CountMinError` counter-overflow or negative-count. */
+/** Throws `CountMinError` (`negative-count` or `counter-overflow`) if `sum` is outside 0..most. */
 function checkSum(what: string, sum: number, most: number): void {
   if (sum >= 0 && sum <= most) return;
   throw new CountMinError(
@@ -126,7 +129,7 @@ function checkSum(what: string, sum: number, most: number): void {
 
 const MERGED = ['width', 'depth', 'counterBits'] as const;
 
-/** Adds the cells of another table, times an integer. Throws `CountMinError` before anything changes. */
+/** Adds another table's counters, multiplied by the integer `weight`. If it throws, the table is unchanged. */
 export function mergeTable(table: Table, other: Table, weight: number): void {
   if (!Number.isSafeInteger(weight) || weight === 0) throw outOfRange('weight', 'an integer other than 0', weight);
   checkSame<Table>(table, other, MERGED);
@@ -138,8 +141,8 @@ export function mergeTable(table: Table, other: Table, weight: number): void {
   if (total > most || weight < 0)
     for (let i = 0; i < cells.length; i++) checkSum(what, cells[i]! + weight * other.cells[i]!, most);
   for (let i = 0; i < cells.length; i++) cells[i]! += weight * other.cells[i]!;
-  // The other sketch's decay has rounded its cells down, so too little was subtracted. The total must not be below any
-  // row's sum.
+  // If the other sketch has decayed, its counters were rounded down, so subtracting them removes less than its total.
+  // Adjust the total so that no row sum exceeds it.
   table.total = weight < 0 && other.rounding > 0 ? Math.max(total, greatestSum(table)) : total;
   table.rounding += Math.abs(weight) * other.rounding;
 }
@@ -155,8 +158,8 @@ function greatestSum({ cells, width }: Table): number {
 }
 
 /**
- * Multiplies every count by a factor below 1 and rounds down. It records that a cell is now up to 1 lower than the true
- * count.
+ * Multiplies every counter by a factor below 1 and rounds down. The additional error of up to 1 per counter is recorded
+ * in `rounding`.
  */
 export function decayTable(table: Table, factor: number): void {
   if (!(factor > 0 && factor < 1)) throw outOfRange('factor', 'above 0 and below 1', factor);

@@ -29,8 +29,8 @@ import { addPlain, copyTable, emptyCells, leastOf, mergeTable, type Table } from
 /** The length of a window. */
 export interface PanesOption {
   /**
-   * The number of panes in the window, 1..4,096, such as 60 for an hour of minutes. All of them together have at most
-   * 2^28 counters.
+   * Number of panes in the window, 1 to 4,096. For example, use 60 one-minute panes for a one-hour window. The panes
+   * can have at most 2^28 counters in total.
    */
   readonly panes: number;
 }
@@ -127,7 +127,7 @@ export class WindowedCountMin {
     return this.#shape.width;
   }
 
-  /** Rows of each pane. */
+  /** Number of rows in each pane. */
   get depth(): number {
     return this.#shape.depth;
   }
@@ -188,9 +188,9 @@ export class WindowedCountMin {
   }
 
   /**
-   * Adds `n` occurrences of a key, in the newest pane or in another one of the window. Throws `RangeError` for an
-   * invalid count,
-   * `CountMinError` counter-overflow, outside-window.
+   * Adds `n` occurrences of a key to the given pane, or to the newest pane by default. Throws `RangeError` for an
+   * invalid count, and `CountMinError` if a counter would overflow (`counter-overflow`) or the pane is not in the
+   * window (`outside-window`).
    */
   add(key: Key | HashedKey, n = 1, options: { readonly pane?: number } = {}): void {
     const { pane = this.#newest } = requireOptions(options);
@@ -236,8 +236,8 @@ export class WindowedCountMin {
   }
 
   /**
-   * Adds the counts of another window, to panes of the same number. The later of both newest panes becomes the newest,
-   * and panes that are too old for it are left out. Throws `CountMinError` and changes nothing when shapes differ.
+   * Merges another window into this one, pane by pane. The window advances to the newest pane of either sketch, and
+   * panes that fall outside it are discarded. If the dimensions differ, it throws `CountMinError` and changes nothing.
    */
   merge(other: WindowedCountMin): this {
     checkSame<WindowedCountMin>(this, other, ['panes', 'width', 'depth', 'counterBits']);
@@ -287,7 +287,7 @@ export class WindowedCountMin {
     return sealEnvelope({ kind: KIND, version: VERSION }, writer.view());
   }
 
-  /** @internal The state for another thread; this window is empty afterwards. */
+  /** @internal Returns the state for transfer to another thread, and leaves this window empty. */
   release(): { readonly shape: Omit<Table, 'cells'>; readonly newest: number; readonly tables: (Table | null)[] } {
     const tables = this.#tables;
     this.#tables = new Array<Table | null>(this.panes).fill(null);
@@ -309,7 +309,7 @@ export class WindowedCountMin {
       : this.#tables[pane % this.panes]!;
   }
 
-  /** Returns the table of a pane, and makes it when it is first used. */
+  /** Returns a pane's table, allocating it on first use. */
   #tableOf(pane: number): Table {
     if (!(Number.isInteger(pane) && pane >= 0 && pane <= this.#newest && pane > this.#newest - this.panes))
       throw new CountMinError(

@@ -73,7 +73,7 @@ export class DataSketchesCountMin {
   readonly seed: bigint;
   /** The rule for deriving row seeds, or the seeds themselves. */
   readonly rows: SeedRule | readonly bigint[];
-  /** Seeds of the rows, lower and upper halves in turn. */
+  /** The 64-bit seed of each row, stored as a low half followed by a high half. */
   readonly #seeds: Int32Array;
   readonly #cells: Float64Array;
   #total = 0;
@@ -157,7 +157,7 @@ export class DataSketchesCountMin {
     expectZero(reader, 'reserved', readU8(reader, 'reserved'));
     if (flags === EMPTY) {
       reader.end();
-      // An empty sketch has few bytes but may claim any size, so the size is limited.
+      // An empty sketch is only 16 bytes long but can declare any size, so limit the memory allocated for it.
       if (width * depth > 2 ** 17) throw reader.invalid('buckets', 'at most 2^17 counters in an empty sketch', width);
       return new DataSketchesCountMin({ width, depth, seed, rows });
     }
@@ -213,7 +213,7 @@ export class DataSketchesCountMin {
     return countOf(least, this.epsilon * this.#total);
   }
 
-  /** Adds the counts of another sketch. Throws `CountMinError` when shapes or seeds differ. */
+  /** Adds the counts of another sketch. Throws `CountMinError` if the dimensions or seeds differ. */
   merge(other: DataSketchesCountMin): this {
     checkSame<DataSketchesCountMin>(this, other, ['width', 'depth', 'seed']);
     if (String(seedsOf(this)) !== String(seedsOf(other)) || (this.rows === 'java') !== (other.rows === 'java'))
@@ -228,7 +228,7 @@ export class DataSketchesCountMin {
     return this;
   }
 
-  /** Returns bytes for the libraries of DataSketches. */
+  /** Serializes the sketch in the DataSketches format. */
   toBytes(): Uint8Array<ArrayBuffer> {
     const empty = this.#total === 0;
     const byteCount = empty ? 16 : 24 + 8 * this.#cells.length;
@@ -251,7 +251,8 @@ export class DataSketchesCountMin {
 
   #column(key: Key, row: number): number {
     murmur3_x64_128Lanes(key, hash, this.#seeds[2 * row]!, this.#seeds[2 * row + 1]!);
-    // (high · 2^32 + low) mod width, in steps that stay below 2^53: width is at most 2^28.
+    // Compute (high · 2^32 + low) mod width, 16 bits at a time. The width is at most 2^28, so every intermediate value
+    // stays below 2^53.
     const upper = (this.rows === 'java' ? hash[1]! | 0 : hash[1]!) % this.width;
     let column = (upper * 65_536 + (hash[0]! >>> 16)) % this.width;
     column = (column * 65_536 + (hash[0]! & 0xffff)) % this.width;
@@ -272,7 +273,7 @@ function seedsOf({ rows, seed, depth }: Pick<DataSketchesCountMin, 'rows' | 'see
 const lanesOf = (seeds: readonly bigint[]): Int32Array =>
   Int32Array.from(seeds.flatMap((seed) => [Number(BigInt.asIntN(32, seed)), Number(BigInt.asIntN(32, seed >> 32n))]));
 
-/** The last 16 bits of MurmurHash3 of the seed. */
+/** Returns the low 16 bits of the seed's MurmurHash3 hash. */
 function seedHashOf(seed: bigint): number {
   const lanes = new Uint32Array(4);
   murmur3_x64_128Lanes(seed, lanes);
@@ -287,8 +288,8 @@ function expectZero(reader: ByteReader, field: string, value: number): void {
 }
 
 /**
- * Reads a signed integer of 64 bits. Counters of another type (float64, in C++) look like huge integers, and are
- * rejected.
+ * Converts a signed 64-bit integer to a number. C++ sketches with float64 counters are rejected here, because their
+ * values decode as huge integers.
  */
 function readSafe(reader: ByteReader, field: string, value: bigint): number {
   const signed = BigInt.asIntN(64, value);
@@ -297,7 +298,7 @@ function readSafe(reader: ByteReader, field: string, value: bigint): number {
   return Number(signed);
 }
 
-/** Names the families of DataSketches that users may confuse with this one. */
+/** Formats a family ID for an error message, and names the sketch types that users are likely to pass by mistake. */
 function familyName(family: number): string {
   const names: Readonly<Record<number, string>> = {
     3: 'Theta, compact',

@@ -1,28 +1,30 @@
 /**
- * The seeds of the rows, which Apache DataSketches draws from one seed by the generator of its language, and does not
- * store: two programs agree on a sketch only if their generators do.
+ * Derives the per-row hash seeds. Apache DataSketches generates them from a single seed with the language's standard
+ * random number generator, and does not serialize them. Two programs can therefore share a sketch only if they use the
+ * same generator.
  *
  *     cpp     std::default_random_engine and std::uniform_int_distribution of libstdc++ (GCC), plus the seed
  *     java    java.util.Random.nextLong
  *
- * In C++, both depend on the standard library, and the wheels of `datasketches` for macOS use another one. Go draws
- * from math/rand. For these the caller gives the seeds.
+ * The caller must supply the seeds for Go, which uses math/rand, and for other C++ standard libraries, such as the one
+ * in the `datasketches` Python wheels for macOS.
  */
 
-/** The language whose generator draws the seeds. */
+/** The language whose random number generator produces the row seeds. */
 export type SeedRule = 'cpp' | 'java';
 
 const U64 = (1n << 64n) - 1n;
 
-/** Returns `count` seeds of 64 bits. */
+/** Returns `count` 64-bit seeds. */
 export function rowSeeds(rule: SeedRule, seed: bigint, count: number): bigint[] {
   const next = rule === 'cpp' ? libstdcxx(seed) : javaRandom(seed);
   return Array.from({ length: count }, () => (rule === 'cpp' ? (next() + seed) & U64 : next()));
 }
 
 /**
- * Numbers of 0..2^64−1 from minstd_rand0 (x · 16807 mod 2^31−1, which gives 1..2^31−2), by three draws: the digits of a
- * number to the base 2^31−2, the highest 0..4, drawn again when they come to more than 2^64−1.
+ * Generates 64-bit numbers from minstd_rand0 (x · 16807 mod 2^31−1, with outputs in 1..2^31−2). Each number combines
+ * three outputs as digits in base 2^31−2, with a leading digit of 0 to 4. A result above 2^64−1 is discarded and
+ * generated again.
  */
 function libstdcxx(seed: bigint): () => bigint {
   const M = 2_147_483_647n;
@@ -30,7 +32,7 @@ function libstdcxx(seed: bigint): () => bigint {
   let state = seed % M || 1n;
   const draw = (): bigint => (state = (state * 16_807n) % M) - 1n;
 
-  /** Draws from 0..most, as uniform_int_distribution does. */
+  /** Returns a uniform random number in 0..most, using the same method as uniform_int_distribution. */
   function upTo(most: bigint): bigint {
     if (most < BASE - 1n) {
       const scaling = (BASE - 1n) / (most + 1n);
@@ -48,7 +50,7 @@ function libstdcxx(seed: bigint): () => bigint {
   return () => upTo(U64);
 }
 
-/** The generator of 48 bits that java.util.Random documents; nextLong is two of its draws of 32 bits, both signed. */
+/** The 48-bit linear congruential generator of java.util.Random. `nextLong` combines two signed 32-bit outputs. */
 function javaRandom(seed: bigint): () => bigint {
   const MASK = (1n << 48n) - 1n;
   let state = (seed ^ 0x5deece66dn) & MASK;

@@ -3,7 +3,7 @@
  * xor). The CRC of "123456789" is 0xe9c6d914c4b8d9ca.
  */
 
-/** Lower and upper half for each byte. */
+/** Lookup table with one 64-bit entry per byte value, stored as a low half followed by a high half. */
 let table: Uint32Array | undefined;
 
 /** CRC of `bytes[start, end)` as `[low, high]`. */
@@ -28,7 +28,7 @@ function makeTable(): Uint32Array {
       const out = low & 1;
       low = (low >>> 1) | (high << 31);
       high >>>= 1;
-      // The polynomial, last bit first.
+      // XOR with the bit-reversed polynomial.
       if (out === 1) {
         low ^= 0xac4bc9b5;
         high ^= 0x95ac9329;

@@ -1,8 +1,8 @@
 /**
- * The format of Redis' DUMP and RESTORE for a value of a module: the value as in an RDB file, then a footer.
+ * The Redis DUMP and RESTORE format for module values: the value's RDB encoding, followed by a footer.
  *
  *     07 │ 81 08c4a4f9360f1000 │ 02 width │ 02 depth │ 02 counter │ 05 string │ 00 │ 0a 00 │ checksum, 8 bytes
- *     a module's value, its type │ unsigned numbers               │ bytes     │end │ RDB version, little-endian
+ *     module marker and type ID  │ unsigned numbers               │ bytes     │end │ RDB version, little-endian
  *
  * Source: Redis 7.0, rdb.c (lengths, LZF, module opcodes), module.c (type ids), cluster.c (footer), crc64.c.
  */
@@ -27,24 +27,27 @@ const FOOTER_BYTES = 10;
 /** The first RDB version that has this kind of module value (Redis 4.0). */
 export const LEAST_RDB_VERSION = 8;
 
-/** Six bits a character, then ten of the version of its encoding. */
+/** The alphabet of module type names. Each character is encoded in six bits. */
 const TYPE_CHARACTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 
-/** Id of a module's type, 9 characters, with the version of its encoding. */
+/** Packs a 9-character module type name and a 10-bit encoding version into a 64-bit type ID. */
 export function typeId(name: string, version: number): bigint {
   let id = 0n;
   for (const character of name) id = (id << 6n) | BigInt(TYPE_CHARACTERS.indexOf(character));
   return (id << 10n) | BigInt(version);
 }
 
-/** Reads a type's id. */
+/** Unpacks a type ID into its name and encoding version. */
 function typeOf(id: bigint): { readonly name: string; readonly version: number } {
   let name = '';
   for (let shift = 58n; shift >= 10n; shift -= 6n) name += TYPE_CHARACTERS[Number((id >> shift) & 63n)]!;
   return { name, version: Number(id & 1023n) };
 }
 
-/** Checks footer and type. The returned reader is at the value, which must finish at `end`. Throws `DecodeError`. */
+/**
+ * Validates the footer and the module type. Returns a reader positioned at the value, and the offset at which the value
+ * must end. Throws `DecodeError`.
+ */
 export function openDump(bytes: Uint8Array, name: string, version: number): { reader: ByteReader; end: number } {
   const reader = new ByteReader(bytes);
   const kind = readU8(reader, 'type');
@@ -68,7 +71,7 @@ export function openDump(bytes: Uint8Array, name: string, version: number): { re
   return { reader, end };
 }
 
-/** Checks that only the end mark and the footer are left. */
+/** Checks that only the end marker and the footer remain. */
 export function closeDump(reader: ByteReader, end: number): void {
   const code = readU8(reader, 'end');
   if (code !== END) throw reader.invalid('end', String(END), code);
@@ -84,7 +87,7 @@ export function readUnsigned(reader: ByteReader, field: string): number {
   return Number(value);
 }
 
-/** Reads a known number of bytes, compressed or not. */
+/** Reads a string of exactly `byteCount` bytes, and decompresses it if necessary. */
 export function readBlob(reader: ByteReader, field: string, byteCount: number): Uint8Array {
   const opcode = readU8(reader, field);
   if (opcode !== STRING) throw reader.invalid(field, `${STRING}, a string`, opcode);
@@ -100,13 +103,16 @@ export function readBlob(reader: ByteReader, field: string, byteCount: number): 
   if (length !== BigInt(byteCount)) throw reader.invalid(field, `${byteCount} bytes`, length);
   if (packedBytes > BigInt(reader.remaining)) throw reader.truncated(field, Number(packedBytes));
   const packed = readFixedBytes(reader, field, Number(packedBytes));
-  // Three bytes of LZF can stand for at most 264. A false length is rejected before memory is allocated for it.
+  // Three LZF bytes expand to at most 264 bytes. Reject an impossible length before allocating memory for it.
   const inflated = byteCount <= 88 * packed.length ? inflateLzf(packed, byteCount) : null;
   if (inflated === null) throw reader.invalid(field, `LZF of ${byteCount} bytes`, 'something else');
   return inflated;
 }
 
-/** 00 and six bits, 01 and fourteen, 0x80 and 32, 0x81 and 64; big-endian. */
+/**
+ * Reads a big-endian RDB length. The prefix determines its width: bits 00 for 6 bits, bits 01 for 14, byte 0x80 for 32,
+ * and byte 0x81 for 64.
+ */
 function readLength(reader: ByteReader, field: string): bigint {
   const first = readU8(reader, field);
   if (first < 0x40) return BigInt(first);
@@ -119,7 +125,7 @@ function readLength(reader: ByteReader, field: string): bigint {
 
 /** Starts writing a module value. */
 export function beginDump(byteCount: number, name: string, version: number): ByteWriter {
-  // Type, up to five numbers, two opcodes, footer.
+  // The extra 64 bytes hold the type, up to five numbers, two opcodes and the footer.
   const writer = new ByteWriter({ chunkBytes: byteCount + 64, maxBytes: byteCount + 64 });
   writeU8(writer, MODULE);
   writeLength(writer, typeId(name, version));
@@ -131,7 +137,7 @@ export function writeUnsigned(writer: ByteWriter, value: number): void {
   writeLength(writer, BigInt(value));
 }
 
-/** Writes bytes without compressing them. RESTORE accepts both. */
+/** Writes an uncompressed string. RESTORE does not require compression. */
 export function writeBlob(writer: ByteWriter, bytes: Uint8Array): void {
   writeU8(writer, STRING);
   writeLength(writer, BigInt(bytes.length));

@@ -1,6 +1,6 @@
 /**
- * `@dsys/cms/redisbloom`: count-min sketches of RedisBloom (`CMS.*`), read from DUMP and written for RESTORE. Each
- * counter equals the server's.
+ * `@dsys/cms/redisbloom`: count-min sketches that are compatible with RedisBloom (`CMS.*`). They read DUMP output,
+ * write RESTORE input, and compute the same counters as the server.
  *
  * @module
  */

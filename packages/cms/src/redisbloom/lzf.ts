@@ -1,12 +1,13 @@
 /**
- * LZF (M. Lehmann's LibLZF), with which Redis packs strings: runs of bytes, and copies of earlier ones.
+ * Decompresses LZF (M. Lehmann's LibLZF), which Redis uses for strings. The input consists of literal runs and
+ * back-references:
  *
- *     000lllll                       l + 1 bytes follow as they are
+ *     000lllll                       l + 1 literal bytes follow
  *     lllooooo oooooooo              copy l + 2 bytes (l below 7) from o + 1 bytes back
  *     111ooooo llllllll oooooooo     copy l + 9 bytes
  */
 
-/** Unpacks `byteCount` bytes. Returns null when the input is not exactly that. */
+/** Returns the decompressed bytes, or null if the input is invalid or does not expand to exactly `byteCount` bytes. */
 export function inflateLzf(packed: Uint8Array, byteCount: number): Uint8Array | null {
   const out = new Uint8Array(byteCount);
   let end = 0;
@@ -25,7 +26,7 @@ export function inflateLzf(packed: Uint8Array, byteCount: number): Uint8Array | 
     if (length === 9) length += packed[at++] ?? Infinity;
     const from = end - ((control & 31) << 8) - (packed[at++] ?? Infinity) - 1;
     if (!(from >= 0 && end + length <= byteCount)) return null;
-    // The bytes are copied one by one, since a copy may overlap itself.
+    // Copy byte by byte, because the source and destination may overlap.
     for (let i = 0; i < length; i++) out[end + i] = out[from + i]!;
     end += length;
   }

@@ -68,7 +68,7 @@ export class RedisBloomCountMin {
     this.#total = total;
   }
 
-  /** CMS.INITBYDIM. Throws `RangeError` for an invalid option. */
+  /** Creates an empty sketch of an explicit size, like CMS.INITBYDIM. Throws `RangeError` for an invalid option. */
   static byDim(options: RedisBloomShape): RedisBloomCountMin {
     const { width, depth } = resolveOptions('RedisBloomCountMin.byDim', options, { width: true, depth: true });
     if (!(Number.isInteger(depth) && depth >= 1 && depth <= MAX_DEPTH))
@@ -78,7 +78,10 @@ export class RedisBloomCountMin {
     return new RedisBloomCountMin(width, depth, new Uint32Array(width * depth), 0);
   }
 
-  /** CMS.INITBYPROB: width ⌈2/error⌉, depth ⌈log₂ 1/probability⌉. Throws `RangeError`. */
+  /**
+   * Creates an empty sketch of width ⌈2/error⌉ and depth ⌈log₂ 1/probability⌉, like CMS.INITBYPROB. Throws `RangeError`
+   * for an invalid option.
+   */
   static byProb(options: { readonly error: number; readonly probability: number }): RedisBloomCountMin {
     const { error, probability } = resolveOptions(
       'RedisBloomCountMin.byProb',
@@ -105,7 +108,7 @@ export class RedisBloomCountMin {
     return new RedisBloomCountMin(width, depth, cells, total);
   }
 
-  /** Sum of all counts: `count` of CMS.INFO. */
+  /** The sum of all counts, which CMS.INFO reports as `count`. */
   get total(): number {
     return this.#total;
   }
@@ -124,7 +127,7 @@ export class RedisBloomCountMin {
   }
 
   /**
-   * CMS.INCRBY: counts a key n times, default once, and returns its estimate. Throws `RangeError` unless `n` is a
+   * Adds `n` occurrences of a key and returns its new estimate, like CMS.INCRBY. Throws `RangeError` unless `n` is a
    * non-negative integer.
    */
   add(key: string | Uint8Array, n = 1): number {
@@ -143,7 +146,10 @@ export class RedisBloomCountMin {
     return least;
   }
 
-  /** CMS.QUERY, with bounds. `upper` is `Infinity` if the counters are saturated. */
+  /**
+   * Estimates a key's frequency, like CMS.QUERY, and adds error bounds. `upper` is `Infinity` if the key's counters are
+   * saturated.
+   */
   count(key: string | Uint8Array): Count {
     checkKey(key);
     let least = MOST;
@@ -154,8 +160,9 @@ export class RedisBloomCountMin {
   }
 
   /**
-   * CMS.MERGE of this sketch, with weight 1, and the other, with an integer `weight`, default 1. Throws `CountMinError`
-   * and changes nothing when shapes differ or a counter would pass 0..2^32−1, as Redis rejects it.
+   * Adds the counts of another sketch, multiplied by the integer `weight` (default 1), like CMS.MERGE. As in Redis, the
+   * merge fails if the dimensions differ or a counter would leave the range 0..2^32−1. It then throws `CountMinError`
+   * and leaves this sketch unchanged.
    */
   merge(other: RedisBloomCountMin, options: { readonly weight?: number } = {}): this {
     const { weight = 1 } = resolveOptions('RedisBloomCountMin.merge', options, { weight: true });
@@ -168,7 +175,7 @@ export class RedisBloomCountMin {
     return this;
   }
 
-  /** Returns bytes for RESTORE. */
+  /** Serializes the sketch as a payload for RESTORE. */
   toDump(options: DumpOptions = {}): Uint8Array<ArrayBuffer> {
     const { rdbVersion = 10 } = resolveOptions('RedisBloomCountMin.toDump', options, { rdbVersion: true });
     if (!(Number.isInteger(rdbVersion) && rdbVersion >= LEAST_RDB_VERSION && rdbVersion <= 65_535))

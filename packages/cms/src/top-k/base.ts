@@ -45,7 +45,7 @@ export abstract class BaseTopK {
       const { bytes, offsets } = keys;
       return this.#addBatch(keys, (i) => bytes.subarray(offsets[i]!, offsets[i + 1]!));
     }
-    // For a single key, or a value that is no iterable, `hashBatches` throws the right error.
+    // Let `hashBatches` throw the appropriate error for a single key or a non-iterable value.
     if (typeof keys !== 'object' || kind === 'Uint8Array' || typeof keys?.[Symbol.iterator] !== 'function')
       return hashBatches(keys, () => undefined);
     let total = 0;
@@ -80,7 +80,7 @@ export abstract class BaseTopK {
     });
   }
 
-  /** @internal Counts a key by its hash. `key` returns the key itself, if it must be tracked. */
+  /** @internal Adds a key by its hash. The `key` callback supplies the original key in case it must be stored. */
   protected abstract addHashed(low: number, high: number, key: () => Key, n: number): void;
   /** @internal */
   protected abstract boundsOf(candidate: Candidate): Count;

@@ -1,12 +1,12 @@
 /**
- * The tracked keys, with a hash table to find them, and a heap whose root is the next key to drop. Both are arrays of
- * slots, so that a key that recurs needs no new memory.
+ * The set of tracked keys. A hash table provides lookups, and a min-heap identifies the next key to evict. Both store
+ * slot numbers in typed arrays, so updating a tracked key allocates no memory.
  *
  *     slot       0      1      2            heap   2 0 1      slot 2 has the lowest count
  *     key        'a'    'b'    'c'
  *     count      9      12     4
  *
- * Among equal counts, the key with the lower hash is dropped first, whatever the history.
+ * If counts are equal, the key with the lower hash is evicted first, regardless of insertion order.
  */
 import { type Key, xxh64Lanes } from '@dsys/hash';
 import { outOfRange } from '../errors.js';
@@ -20,7 +20,7 @@ export function checkCapacity(option: string, capacity: number): void {
     throw outOfRange(option, `an integer 1..${MAX_CAPACITY}`, capacity);
 }
 
-/** A key with its count, and a second number whose meaning depends on the owner of this set. */
+/** A tracked key and its count. The meaning of `extra` depends on the top-k algorithm. */
 export interface Candidate {
   readonly key: Key;
   readonly count: number;
@@ -38,7 +38,10 @@ export class Candidates {
   /** The slots in heap order. */
   #heap: Uint32Array = new Uint32Array(0);
   #place: Uint32Array = new Uint32Array(0);
-  /** Slot + 1 by the lower half of the hash, by linear probing; 0 is free. At most half full. */
+  /**
+   * A linear-probing hash table, indexed by the low half of the hash and at most half full. Each entry is a slot number
+   * plus 1, or 0 if empty.
+   */
   #table: Uint32Array = new Uint32Array(0);
 
   constructor(capacity: number) {
@@ -50,12 +53,12 @@ export class Candidates {
     return this.size === this.capacity;
   }
 
-  /** The slot of the lowest count. There must be one. */
+  /** The slot with the lowest count. The set must not be empty. */
   get root(): number {
     return this.#heap[0]!;
   }
 
-  /** The lowest count of a full set. 0 for a set that is not full, since it has not dropped any key. */
+  /** The lowest count if the set is full. Otherwise 0, because no key has been evicted yet. */
   get floor(): number {
     return this.isFull ? this.counts[this.root]! : 0;
   }
@@ -74,7 +77,7 @@ export class Candidates {
     return this.find(pair[0]!, pair[1]!) >= 0;
   }
 
-  /** Returns the second number of a key; 0 when the key is not tracked. */
+  /** Returns a key's `extra` value, or 0 if the key is not tracked. */
   extraOf(key: Key): number {
     xxh64Lanes(key, pair);
     const slot = this.find(pair[0]!, pair[1]!);
@@ -91,7 +94,7 @@ export class Candidates {
     this.#up(slot);
   }
 
-  /** Replaces the key with the lowest count by another. */
+  /** Evicts the key with the lowest count and tracks the given key instead. */
   replaceRoot(low: number, high: number, key: Key, count: number, extra: number): void {
     const slot = this.root;
     this.#unlink(slot);
@@ -105,7 +108,7 @@ export class Candidates {
     this.#down(this.#place[slot]!);
   }
 
-  /** All keys, the one with the highest count first. */
+  /** Returns all tracked keys in descending order of count. */
   sorted(): Candidate[] {
     const slots = Array.from({ length: this.size }, (_, slot) => slot);
     return slots
@@ -113,7 +116,10 @@ export class Candidates {
       .map((slot) => ({ key: this.keys[slot]!, count: this.counts[slot]!, extra: this.extras[slot]! }));
   }
 
-  /** Makes a set of distinct keys, and keeps those with the highest counts. Their order makes no difference. */
+  /**
+   * Builds a set from the `capacity` candidates with the highest counts. The keys must be distinct, and their order
+   * does not affect the result.
+   */
   static of(capacity: number, candidates: Iterable<Candidate>): Candidates {
     const kept = new Candidates(capacity);
     for (const { key, count, extra } of candidates) {
@@ -165,7 +171,8 @@ export class Candidates {
     while (table[hole] !== slot + 1) hole = (hole + 1) & mask;
     for (let at = (hole + 1) & mask; table[at] !== 0; at = (at + 1) & mask) {
       const home = this.#low[table[at]! - 1]! & mask;
-      // An entry may move into the hole unless the hole lies before the entry's home, counted around the table.
+      // An entry cannot move into the hole if its ideal position lies after the hole in probe order, allowing for
+      // wraparound.
       if (((at - home) & mask) < ((at - hole) & mask)) continue;
       table[hole] = table[at]!;
       hole = at;

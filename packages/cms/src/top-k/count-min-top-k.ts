@@ -89,7 +89,7 @@ export class CountMinTopK extends BaseTopK {
     addPlain(table, low | 0, high | 0, n);
     if (slot >= 0) {
       candidates.extras[slot]! += n;
-      // The old count plus n is an upper bound. The sketch may have a lower one.
+      // The old count plus n and the sketch's estimate are both upper bounds, so use the smaller one.
       candidates.raise(slot, Math.min(candidates.counts[slot]! + n, leastOf(table, low | 0, high | 0)));
       return;
     }

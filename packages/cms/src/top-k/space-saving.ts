@@ -36,7 +36,7 @@ export interface SpaceSavingOptions {
 export class SpaceSaving extends BaseTopK {
   /** Identifies the algorithm. */
   readonly algorithm = 'space-saving';
-  /** @internal `extra` is the most that a count may be too high. */
+  /** @internal The tracked keys. A key's `extra` is the maximum overestimate of its count. */
   candidates: Candidates;
   #total = 0;
 
@@ -137,7 +137,7 @@ export class SpaceSaving extends BaseTopK {
   }
 }
 
-/** Joins the entries of one key in two lists: adds the counts, and the amounts by which they may be too high. */
+/** Combines a key's entries from two lists by adding their counts and their maximum overestimates. */
 const joined = ({ key, count, extra }: Candidate, other: Count): Candidate => ({
   key,
   count: count + other.upper,

@@ -18,7 +18,7 @@ import {
 import { type Key, keyBytes } from '@dsys/hash';
 import { outOfRange, wrongType } from '../errors.js';
 
-/** Longest key that is kept, in bytes. */
+/** Maximum length of a stored key, in bytes. */
 export const MAX_KEY_BYTES: number = 64 * 1024;
 
 const STRING = 0;
@@ -27,12 +27,12 @@ const INTEGER = 2;
 const FLOAT = 3;
 
 /**
- * Returns the key itself, or a copy of its bytes, since the caller may reuse them. Throws for a key that is too long or
- * has been hashed.
+ * Returns a key that is safe to store. Byte arrays are copied, because the caller may reuse them. Throws if the key is
+ * too long or is a `HashedKey`.
  */
 export function storedKey(key: Key): Key {
   if (typeof key === 'string') {
-    // A UTF-16 unit takes at most three bytes, so most strings need not be measured.
+    // A UTF-16 code unit takes at most three bytes in UTF-8, so only long strings need to be encoded for this check.
     if (3 * key.length > MAX_KEY_BYTES && keyBytes(key).length > MAX_KEY_BYTES) throw tooLong(key);
     return key;
   }
@@ -48,7 +48,7 @@ const tooLong = (key: string | Uint8Array): RangeError =>
 export function writeKey(writer: ByteWriter, key: Key): void {
   if (typeof key === 'string') {
     writeU8(writer, STRING);
-    // `writeString` would reject half a surrogate pair, which is U+FFFD as a key.
+    // Key encoding replaces an unpaired surrogate with U+FFFD, whereas `writeString` would reject it.
     writeBytes(writer, keyBytes(key), MAX_KEY_BYTES);
   } else if (typeof key === 'object') {
     writeU8(writer, BYTES);
@@ -62,7 +62,7 @@ export function writeKey(writer: ByteWriter, key: Key): void {
   }
 }
 
-/** Reads a key. An integer is returned as a number if it is safe, else as a bigint of −2^63..2^63−1. */
+/** Reads a key. A safe integer is returned as a number, and any other integer as a signed 64-bit bigint. */
 export function readKey(reader: ByteReader): Key {
   const kind = readU8(reader, 'key.kind');
   if (kind === STRING) return readString(reader, 'key', MAX_KEY_BYTES);

@@ -23,7 +23,7 @@ const KIND = 'topk';
 const VERSION = 1;
 const SPACE_SAVING = 0;
 const COUNT_MIN = 1;
-/** The fewest bytes of an entry: the kind of key, an empty string, and two counts. */
+/** Minimum size of an entry: the key type, an empty string, and two counts. */
 const MIN_ENTRY_BYTES = 18;
 
 export function encodeTopK(summary: SpaceSaving | CountMinTopK): Uint8Array<ArrayBuffer> {
@@ -54,7 +54,7 @@ export interface StoredTopK {
   readonly table: Table | null;
 }
 
-/** Throws `DecodeError`. */
+/** Decodes either kind of top-k list. Throws `DecodeError` for invalid bytes. */
 export function decodeTopK(bytes: Uint8Array): StoredTopK {
   const { payload } = openEnvelope(bytes, { kind: KIND, versions: [VERSION], maxBytes: 2 ** 32 - 1 });
   const reader = new ByteReader(payload);
@@ -77,7 +77,10 @@ export function decodeTopK(bytes: Uint8Array): StoredTopK {
   return { candidates, total, table: null };
 }
 
-/** Reads the tracked keys. They must be distinct and in falling order, so that equal lists have equal bytes. */
+/**
+ * Reads the tracked keys. They must be distinct and sorted by descending count and hash, so that the encoding is
+ * canonical.
+ */
 function readCandidates(reader: ByteReader, capacity: number, total: number): Candidates {
   const count = readCount(reader, 'entries', { maxCount: capacity, minItemBytes: MIN_ENTRY_BYTES });
   const candidates = new Candidates(capacity);

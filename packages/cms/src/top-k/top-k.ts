@@ -21,11 +21,11 @@ export type TopK = SpaceSaving | CountMinTopK;
  * ```
  */
 export const TopK: {
-  /** Makes a list that tracks `capacity` keys. Throws `RangeError` for an invalid option. */
+  /** Creates a Space-Saving list that tracks `capacity` keys. Throws `RangeError` for an invalid option. */
   spaceSaving(options: SpaceSavingOptions): SpaceSaving;
   /** Creates a list of k keys, backed by a count-min sketch. Throws `RangeError` for an invalid option. */
   countMin(options: KOption & (ErrorOptions | ShapeOptions)): CountMinTopK;
-  /** Reads the output of `toBytes` of either kind. Throws `DecodeError` for invalid bytes. */
+  /** Restores either kind of list from the output of `toBytes`. Throws `DecodeError` for invalid bytes. */
   fromBytes(bytes: Uint8Array): TopK;
 } = {
   spaceSaving: (options) => SpaceSaving.create(options),
