@@ -1,13 +1,14 @@
 /**
- * Cyclic redundancy checks: the remainder of the key, read as a polynomial over one bit, divided by a fixed one.
+ * Cyclic redundancy checks. A CRC treats the key as a polynomial over GF(2), and is the remainder after division by a
+ * fixed generator polynomial.
  *
- *     CRC-16/XMODEM   x^16 + x^12 + x^5 + 1, highest bit first, starts at 0     Redis Cluster: slot = crc16(key) mod 16384
- *     CRC-32          0x04c11db7, lowest bit first, starts at and ends with ~   zlib, nginx, HAProxy, memcached clients
+ *     CRC-16/XMODEM   x^16 + x^12 + x^5 + 1, MSB first, initial value 0     Redis Cluster: slot = crc16(key) mod 16384
+ *     CRC-32          0x04c11db7, LSB first, inverted before and after      zlib, nginx, HAProxy, memcached clients
  *
- * A table holds the remainders of the 256 bytes, so that a byte costs one look-up. It is made at the first call.
+ * A 256-entry table, built on first use, reduces the work to one lookup per byte.
  *
- * Source: Redis Cluster specification, "Key distribution model" and its appendix; RFC 1952 §8 (CRC-32). Both of
- * '123456789', the check value of the CRC catalogues: 0x31c3 and 0xcbf43926.
+ * Source: Redis Cluster specification, "Key distribution model" and its appendix; RFC 1952 §8 (CRC-32). The standard
+ * check values, for the input '123456789', are 0x31c3 and 0xcbf43926.
  */
 import { byteCount, bytesOf, checkSeed, encodedBytes, type Key, SHORT_STRING } from './key.js';
 

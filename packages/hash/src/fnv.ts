@@ -3,11 +3,9 @@
  *
  *     FNV-1:  hash = (hash * prime) xor byte       FNV-1a:  hash = (hash xor byte) * prime
  *
- * It is here because old clients place keys with it. Use XXH32 in new code, which is faster and mixes the bits better.
- * The 64-bit prime is 2^40 + 435, so 64 bits cost little more on 32-bit lanes: times 2^40 is a shift.
+ * It is provided for compatibility with older clients that use it for key placement. Use XXH32 in new code, because it is faster and mixes the bits better. The 64-bit variants cost little more than the 32-bit ones, because their prime is 2^40 + 435 and multiplying by 2^40 is a shift.
  *
- * Source: draft-eastlake-fnv (The FNV Non-Cryptographic Hash Algorithm), §2 and §5 for primes and offset bases. FNV-1a
- * of 'a': 0xe40c292c in 32 bits, 0xaf63dc4c8601ec8c in 64.
+ * Source: draft-eastlake-fnv (The FNV Non-Cryptographic Hash Algorithm), §2 and §5 for primes and offset bases. The FNV-1a hash of 'a' is 0xe40c292c (32-bit) or 0xaf63dc4c8601ec8c (64-bit).
  */
 import { type ByteSign, byteCount, bytesOf, encodedBytes, type Key, SHORT_STRING, unusedBits } from './key.js';
 import { checkOut, result, toBigInt } from './lanes.js';
@@ -155,6 +153,6 @@ export function fnv1a_64Lanes(key: Key, out: Uint32Array, sign: ByteSign = 'unsi
   out[1] = high;
 }
 
-/** Upper lane of (high, low) * (2^40 + 435); the lower one is `imul(low, 435)`. */
+/** Returns the upper lane of (high, low) * (2^40 + 435). The lower lane is `imul(low, 435)`. */
 const highTimesPrime = (low: number, high: number): number =>
   (Math.imul(high, 435) + (low << 8) + (((low >>> 16) * 435 + (((low & 0xffff) * 435) >>> 16)) >>> 16)) | 0;

@@ -1,6 +1,5 @@
 /**
- * The hashes of HAProxy's `hash-type`: three one-line string hashes, and the integer mix that it calls
- * `avalanche` and also uses to place its servers. (Its fourth function is `crc32`.)
+ * The hash functions of HAProxy's `hash-type` setting: three simple string hashes and the `avalanche` integer mixer. HAProxy also uses the mixer to place its servers on the ring. Its fourth string hash, `crc32`, is in `crc.ts`.
  *
  *     sdbm   hash * 65599 + byte      djb2   hash * 33 + byte      wt6   two words with data-dependent rotations
  *
@@ -74,8 +73,7 @@ export function wt6(key: Key): number {
 }
 
 /**
- * HAProxy's avalanche: mixes a 32-bit integer so that every bit of it reaches every bit of the result, as an unsigned
- * 32-bit integer. `hash-type consistent FUNCTION avalanche` is `haproxyAvalanche(FUNCTION(key))`; point k of server
+ * Applies HAProxy's avalanche mixer to a 32-bit integer, so that every input bit affects every output bit. The result is unsigned. `hash-type consistent FUNCTION avalanche` is `haproxyAvalanche(FUNCTION(key))`; point k of server
  * `id` lies at `haproxyAvalanche(id * 4096 + k)`.
  *
  * @example

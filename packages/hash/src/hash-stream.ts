@@ -5,7 +5,10 @@ import { withCode } from './with-code.js';
 /** A source of bytes: an array of chunks, a Node stream, an async generator, a web stream (`response.body`). */
 export type ByteChunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array> | ReadableBytes;
 
-/** The part of a web `ReadableStream` that is used here. Not every runtime can iterate over one. */
+/**
+ * The subset of the web `ReadableStream` interface that this package uses. Not every runtime supports iterating over a
+ * stream.
+ */
 export interface ReadableBytes {
   /** Locks the stream and returns its reader. */
   getReader(): ReadableBytesReader;
@@ -99,7 +102,7 @@ async function consume<T>(
 
 interface Source {
   next(): Promise<{ done?: boolean | undefined; value?: unknown }>;
-  /** Closes the source. It is not awaited, since a source that hangs must not delay an abort. */
+  /** Closes the source without waiting, so that a hung source cannot delay an abort. */
   stop(reason: unknown): void;
 }
 
@@ -117,22 +120,23 @@ function open(chunks: ByteChunks): Source {
   return {
     next: async () => iterator.next(),
     stop: () => {
-      // The iterator closes a Node stream only between two chunks, and not before the first or while it waits for one.
+      // Destroy a Node stream explicitly. Its iterator does not close it before the first read or while a read is
+      // pending.
       (chunks as Destroyable).destroy?.();
       void (async () => iterator.return?.())().catch(ignore);
     },
   };
 }
 
-/** The method with which a Node stream is closed. */
+/** A source that may have the `destroy` method of a Node stream. */
 interface Destroyable {
   destroy?(): void;
 }
 
-/** An error from closing the source is ignored, since the reason for closing it is reported. */
+/** Ignores errors from closing the source, because the caller receives the original error. */
 const ignore = (): undefined => undefined;
 
-/** The promise, or a rejection as soon as the signal fires; leaves no listener behind. */
+/** Settles like `promise`, but rejects as soon as the signal is aborted. Removes its abort listener afterwards. */
 function orAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return promise;
   return new Promise<T>((resolve, reject) => {

@@ -84,13 +84,13 @@ export function hashedLanes(key: Key | HashedKey, out: Uint32Array): void {
 }
 
 /**
- * Does the same for a string of up to 16 characters. They go to the kernel as arguments of one call, since a load would have
- * to wait for words that were just stored:
+ * Fast path of `hashedLanes` for strings of up to 16 characters. The characters are passed to the kernel as arguments
+ * instead of through memory, because a load stalls on words that were just stored:
  *
  *     'user:4711'     a = 'user'   b = ':471'   c = '1'   d = 0     ofWords(9, a, b, c, d)
  *
- * A lookup in a Bloom filter takes 72 ns this way for 16 characters, and 97 by `xxh64Lanes`, which is also too large for an
- * engine to inline it.
+ * A Bloom filter lookup of a 16-character key takes 72 ns this way, and 97 ns with `xxh64Lanes`. That function is also
+ * too large for engines to inline.
  */
 function ofShortString(key: string, out: Uint32Array): void {
   const { length } = key;

@@ -1,10 +1,10 @@
 /**
- * Paul Hsieh's SuperFastHash, which twemproxy offers as `hsieh`: four bytes at a time as two 16-bit words, then the
- * remaining bytes, then six shifts. Keys collide more often than with a good hash. It is here for fleets that already
- * use it.
+ * Paul Hsieh's SuperFastHash, which twemproxy calls `hsieh`. It processes each four bytes as two 16-bit words, mixes in
+ * the remaining bytes, and finishes with six shifts. It has more collisions than a good hash function, and is provided
+ * for deployments that already use it.
  *
- * Source: P. Hsieh, "Hash functions" (2004-2008). Like twemproxy's version, this one starts from 0, not from the
- * length, and of the bytes left over only the third may be signed.
+ * Source: P. Hsieh, "Hash functions" (2004-2008). As in twemproxy, the initial value is 0 instead of the key length,
+ * and only the third trailing byte can be sign-extended.
  */
 import { type ByteSign, byteCount, bytesOf, type Key, unusedBits } from './key.js';
 

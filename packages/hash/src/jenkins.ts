@@ -1,6 +1,5 @@
 /**
- * Two hashes of Bob Jenkins. *One-at-a-time* takes byte by byte; libmemcached places keys with it by default. *lookup3*
- * (its `hashlittle`) takes twelve bytes at a time through three words that are mixed with each other.
+ * Two hash functions by Bob Jenkins. *One-at-a-time* processes one byte per step, and is the default key hash of libmemcached. *lookup3* (the `hashlittle` variant) mixes twelve bytes per step into three 32-bit state words.
  *
  * Source: B. Jenkins, "A hash function for hash table lookup" (one-at-a-time) and the reference lookup3.c (May 2006),
  * both public domain. One-at-a-time of 'a' is 0xca2e9442; lookup3 of 'Four score and seven years ago' is 0x17770551.
@@ -110,7 +109,9 @@ export function jenkinsLookup3(key: Key, initial = 0): number {
 
 const rotate = (word: number, by: number): number => (word << by) | (word >>> (32 - by));
 
-/** The little-endian word at `i`, of which `count` bytes are there (4 or more: all); the others are zero. */
+/**
+ * Reads the little-endian word at offset `i`. If `count` is less than 4, reads only `count` bytes and pads with zeros.
+ */
 function partOfWord(bytes: Uint8Array, i: number, count: number): number {
   let word = 0;
   for (let k = 0; k < 4 && k < count; k++) word |= bytes[i + k]! << (8 * k);

@@ -1,46 +1,45 @@
 /**
- * Computes XXH64 in a WebAssembly module (`kernel/assembly/xxh64.ts`, 1.8 kB). Its 128 KiB of memory hold:
+ * Computes XXH64 in a WebAssembly module, the *kernel* (`kernel/assembly/xxh64.ts`, 1.8 kB). Its 128 KiB of memory are
+ * laid out as follows:
  *
- *     lanes    16 KiB    u64 of each key of a batch: the key itself, where it is a word; then its hash
- *     ends      8 KiB    u32 between keys: key i lies between the ends i and i + 1
- *     bytes   100 KiB    the keys of a batch, where they are strings or bytes
+ *     lanes    16 KiB    one u64 slot per key of a batch: an integer key on input, the hash on output
+ *     ends      8 KiB    u32 offsets: key i starts at ends[i] and ends at ends[i + 1]
+ *     bytes   100 KiB    the string and byte keys of a batch
  *     result             u64: the hash of a single key
- *     part      4 KiB    its bytes, as many at a time as fit
+ *     part      4 KiB    input buffer for a single key; longer keys are processed in chunks
  *
- * The module is made synchronously at the first use. If that fails, because there is no WebAssembly or the page's
- * Content Security Policy forbids it, TypeScript computes the same bits in a separate buffer (`xxh64-plain.ts`). A
- * string of 16 characters takes 38 ns here, of which 25 go into reading it, and 69 there.
+ * The module is instantiated synchronously on first use. If WebAssembly is unavailable or the page's Content Security
+ * Policy forbids it, a TypeScript fallback (`xxh64-plain.ts`) computes the same hashes in a separate buffer. Hashing a
+ * 16-character string takes 38 ns with WebAssembly, including 25 ns to read the string, and 69 ns with the fallback.
  *
- * No user code runs between filling the part and reading the result, so all calls can share one.
+ * All calls can share the input buffer, because no user code runs between filling it and reading the result.
  */
 import { KERNEL } from './kernel.bytes.js';
 import { forbidWasm, isBigEndian, wasmExports } from './wasm.js';
 import { withCode } from './with-code.js';
 import { plainKernel } from './xxh64-plain.js';
 
-/** The two kernels: a WebAssembly module, or TypeScript where there is none. Both give the same bits. */
+/** The hash implementation: a WebAssembly module, or the TypeScript fallback. Both produce the same hashes. */
 export type HashKernel = 'wasm' | 'typescript';
 
-/** XXH64 of a key, part by part. */
+/** Computes the XXH64 of a key incrementally, through a fixed-size input buffer. */
 export interface Xxh64Kernel {
-  /** The part as 32-bit words. Their bytes count as little-endian on every machine. */
+  /** The input buffer as 32-bit words. Each word holds four input bytes in little-endian order, on every platform. */
   readonly words: Int32Array;
-  /** The same memory as bytes. Call `bytesToWords` after you have filled it through this view. */
+  /** The input buffer as bytes. Call `bytesToWords` after writing through this view. */
   readonly bytes: Uint8Array;
-  /** The hash, lower lane first, until the next one. */
+  /** The latest hash, low lane first. The next hash overwrites it. */
   readonly result: Uint32Array;
   /** Starts hashing a key of 32 bytes or more. */
   start(seedLow: number, seedHigh: number): void;
-  /** Processes `count` bytes of the part, a multiple of 32 and not 0. */
+  /** Processes `count` bytes of the input buffer. `count` must be a positive multiple of 32. */
   consume(count: number): void;
   /**
-   * Processes the last `total % 32` bytes, from byte `at` of the part on, a multiple of 4; the hash is in `result`
-   * then.
+   * Processes the last `total % 32` bytes and writes the hash to `result`. The bytes start at offset `at` of the input
+   * buffer, which must be a multiple of 4.
    */
   end(at: number, totalLow: number, totalHigh: number, seedLow: number, seedHigh: number): void;
-  /**
-   * Hashes up to 16 bytes with seed 0. Each word has four, the first one lowest; bytes after the last one are zeros.
-   */
+  /** Hashes up to 16 bytes with seed 0. The bytes are passed as four little-endian words, padded with zeros. */
   ofWords(length: number, a: number, b: number, c: number, d: number): void;
 }
 
@@ -48,15 +47,18 @@ export interface Xxh64Kernel {
 export interface WasmKernel extends Xxh64Kernel {
   /** All of the memory. */
   readonly buffer: ArrayBuffer;
-  /** Hashes the words `from..to − 1` of the lanes in place, as the integer keys that they are. */
+  /** Replaces the 64-bit integer keys in slots `from..to − 1` with their hashes. */
   hashWords(from: number, to: number): void;
-  /** Hashes `count` keys into the lanes from `lane` on; ends count from `shift` bytes into the memory. */
+  /**
+   * Hashes `count` keys and stores the hashes starting at slot `lane`. Offsets in `ends` are relative to address
+   * `shift`.
+   */
   hashRanges(lane: number, count: number, shift: number): void;
 }
 
 /**
- * Maximum number of keys per batch. With twice as many, strings of 16 characters would no longer fit, and would not be
- * read faster.
+ * Maximum number of keys per batch. A batch twice as large would be no faster, and would not fit into memory with
+ * 16-character keys.
  */
 export const BATCH = 2048;
 export const ENDS: number = 8 * BATCH;
@@ -66,7 +68,7 @@ const STATE = 126_928;
 export const CAPACITY: number = STATE - BYTES;
 const RESULT: number = STATE + 32;
 const PART: number = RESULT + 16;
-/** The size of the part, in bytes. */
+/** The size of the input buffer for single keys, in bytes. */
 export const PART_BYTES = 4096;
 
 /** The exports of the module. */
@@ -156,7 +158,7 @@ function instance(): WasmKernel | null {
   };
 }
 
-/** Turns `count` bytes of the part into words. On little-endian machines there is nothing to do. */
+/** Converts `count` bytes of the input buffer to native-endian words. Does nothing on little-endian machines. */
 export function bytesToWords({ words, bytes }: Xxh64Kernel, count: number): void {
   if (!isBigEndian()) return;
   for (let at = 0; at < count; at += 4)

@@ -1,9 +1,8 @@
 /**
- * The kinds of keys, and the bytes of each. Every hash of this package follows these rules, so that two programs that
- * agree on a key agree on its hash.
+ * Key types and their byte encodings. Every hash function in this package uses these encodings, so a key has the same hash in every program.
  *
  *     'größe'              67 72 c3 b6 c3 9f 65        a string is its UTF-8 bytes
- *     '\ud800'             ef bf bd                    a lone surrogate is U+FFFD, as TextEncoder has it
+ *     '\ud800'             ef bf bd                    a lone surrogate is U+FFFD, as in TextEncoder
  *     42, 42n              2a 00 00 00 00 00 00 00     an integer is 8 bytes, little-endian, two's complement
  *     −1, −1n, 2n**64n−1n  ff ff ff ff ff ff ff ff     so 2^64 − 1 and −1 are the same key
  *     '42'                 34 32                       a string is never a number
@@ -11,8 +10,7 @@
  *     −0                   00 00 00 00 00 00 00 00     the integer 0
  *     NaN                  00 00 00 00 00 00 f8 7f     one NaN, whatever its payload
  *
- * A number is an integer only within ±(2^53 − 1). Larger values are ambiguous (2^53 + 1 has
- * become 2^53), so 2**53 is hashed as the float64 that it is and 2n**53n as the integer that it is: they differ.
+ * Only numbers within ±(2^53 − 1) are encoded as integers, because larger values are ambiguous (2^53 + 1 rounds to 2^53). As a result, `2**53` is hashed as a float64 and `2n**53n` as an integer, so their hashes differ.
  */
 import { isBytes } from './is-bytes.js';
 import { withCode } from './with-code.js';
@@ -34,8 +32,8 @@ export type Key = string | Uint8Array | number | bigint;
 export type ByteSign = 'unsigned' | 'signed';
 
 /**
- * How many bits to shift a byte up and down again to give it the sign of C's `char`. Throws `TypeError` for an invalid
- * `ByteSign`.
+ * Returns the shift count n for which `(byte << n) >> n` reads a byte as a signed or unsigned C `char`. Throws
+ * `TypeError` for an invalid `ByteSign`.
  */
 export function unusedBits(sign: ByteSign): 0 | 24 {
   if (sign === 'unsigned') return 0;
@@ -50,30 +48,30 @@ export function checkSeed(seed: number): void {
 }
 
 /**
- * Up to these lengths a string is read with `charCodeAt`, above them one `encodeInto` is cheaper: 48 characters for a
- * function that computes with them in place, 24 for one that has them copied first. Measured on Node 20, 22 and 24, which
- * agree; the last comparisons of `bench/hash.ts` show it again.
+ * Maximum string lengths for which `charCodeAt` is faster than one `encodeInto` call: 48 characters if they are hashed
+ * directly, and 24 if they are copied first. The thresholds are the same on Node 20, 22 and 24. The last comparisons in
+ * `bench/hash.ts` reproduce the measurement.
  */
 export const SHORT_STRING = 48;
 const COPIED_STRING = 24;
 
 /**
- * The scratch buffer, made at its first use. A string of up to a third of its size cannot overflow it (a UTF-16 unit
- * takes 3 bytes at most); a longer one gets a separate array, which nothing keeps alive.
+ * The scratch buffer, allocated on first use. A UTF-16 code unit takes at most 3 bytes, so a string of up to a third of
+ * the buffer's size always fits. Longer strings are encoded into a temporary array.
  */
 let scratch: Uint8Array | undefined;
 let scratchView: DataView | undefined;
 let encoder: InstanceType<typeof TextEncoder> | undefined;
 
-/** The number of bytes in the result of the latest `encodedBytes` or `bytesOf`. They begin at 0. */
+/** The number of valid bytes at the start of the array that `encodedBytes` or `bytesOf` last returned. */
 export let byteCount = 0;
 
 /**
- * The bytes of a key: the array itself when the key is one, else a scratch buffer that the next call overwrites. Their
- * number is left in `byteCount`, since the buffer may be longer. Nothing here or in its callers calls back into user
- * code between filling the buffer and hashing it.
+ * Returns the bytes of a key, and stores their length in `byteCount`. A byte array is returned unchanged. Other keys
+ * are encoded into a scratch buffer, which may be longer than the key and is overwritten by the next call. Callers must
+ * not run user code before they have hashed the bytes.
  *
- * It is for functions that handle short ASCII strings themselves. All others call `bytesOf`.
+ * Use this function if the caller has its own fast path for short ASCII strings. Otherwise, use `bytesOf`.
  */
 export function encodedBytes(key: Key): Uint8Array {
   if (typeof key === 'string') return bytesOfString(key);
@@ -84,7 +82,7 @@ export function encodedBytes(key: Key): Uint8Array {
   return key;
 }
 
-/** Does the same, but copies a short ASCII string character by character. */
+/** Like `encodedBytes`, but with a fast path that copies short ASCII strings character by character. */
 export function bytesOf(key: Key): Uint8Array {
   if (typeof key === 'string' && key.length <= COPIED_STRING) {
     const bytes = scratchBytes();
@@ -114,7 +112,7 @@ export function bytesOf(key: Key): Uint8Array {
  */
 export function keyBytes(key: Key): Uint8Array {
   const bytes = bytesOf(key);
-  // `slice` of a Buffer would not be a copy.
+  // Avoid `slice`, which does not copy if the key is a Buffer.
   const copy = new Uint8Array(byteCount);
   copy.set(bytes.subarray(0, byteCount));
   return copy;
@@ -134,7 +132,7 @@ function bytesOfString(key: string): Uint8Array {
 
 function bytesOfNumber(key: number): Uint8Array {
   const bytes = scratchBytes();
-  // Engines may store any NaN. As a key, all of them are this one.
+  // Engines may use any bit pattern for NaN, so encode one canonical NaN.
   const isNone = Number.isNaN(key);
   if (isNone || Number.isSafeInteger(key)) {
     scratchView!.setInt32(0, key, true);
@@ -160,7 +158,10 @@ function scratchBytes(): Uint8Array {
   return scratch;
 }
 
-/** The upper 32 bits of a safe integer in two's complement; `n | 0` are the lower ones. Division by 2^32 is exact. */
+/**
+ * Returns the upper 32 bits of a safe integer in two's complement. The lower 32 bits are `n | 0`. Division by 2^32 is
+ * exact.
+ */
 export const highOfInteger = (n: number): number => Math.floor(n / 4_294_967_296) | 0;
 
 function notAKey(key: unknown): TypeError {

@@ -1,8 +1,5 @@
 /**
- * 64-bit arithmetic on 32-bit lanes. JavaScript has 64-bit integers only as BigInt, which allocates: a loop over keys
- * that makes one of each hash does 7 million XXH64 a second instead of 20, and in an engine that does not compile
- * BigInt to machine integers (JavaScriptCore) the arithmetic itself is forty times slower. So a 64-bit value is two
- * int32 here, high and low, and functions keep both in local variables:
+ * 64-bit arithmetic on 32-bit lanes. JavaScript's only 64-bit integer type is BigInt, which allocates. Creating a BigInt for each hash reduces XXH64 throughput from 20 to 7 million keys per second. In engines that do not compile BigInt to machine integers (JavaScriptCore), the arithmetic is also forty times slower. A 64-bit value is therefore represented as two int32 *lanes*, high and low, which functions keep in local variables:
  *
  *     x + y     low = (xLow + yLow) | 0                 high = (xHigh + yHigh + carry(xLow, yLow, low)) | 0
  *     x * y     low = imul(xLow, yLow)                  high = mulHigh(xHigh, xLow, yHigh, yLow)
@@ -26,14 +23,16 @@ export const mulWide = (a: number, b: number): number => {
   return (Math.imul(a1, b1) + (middle >>> 16) + ((Math.imul(a0, b1) + (middle & 0xffff)) >>> 16)) | 0;
 };
 
-/** Upper lane of the 64-bit product (modulo 2^64) of two 64-bit integers; the lower one is `Math.imul(aLow, bLow)`. */
+/**
+ * Returns the upper lane of the product of two 64-bit integers, modulo 2^64. The lower lane is `Math.imul(aLow, bLow)`.
+ */
 export const mulHigh = (aHigh: number, aLow: number, bHigh: number, bLow: number): number =>
   (mulWide(aLow, bLow) + Math.imul(aHigh, bLow) + Math.imul(aLow, bHigh)) | 0;
 
 /** The result of `multiply`: the 128-bit product, lowest lane first. */
 export const product: Int32Array = /* @__PURE__ */ new Int32Array(4);
 
-/** The full 128-bit product of two 64-bit integers, into `product`. */
+/** Writes the full 128-bit product of two 64-bit integers to `product`. */
 export function multiply(aHigh: number, aLow: number, bHigh: number, bLow: number): void {
   const cross1 = Math.imul(aLow, bHigh);
   const cross2 = Math.imul(aHigh, bLow);
@@ -63,17 +62,17 @@ export function multiply(aHigh: number, aLow: number, bHigh: number, bLow: numbe
 export const wordAt = (bytes: Uint8Array, i: number): number =>
   bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24);
 
-/** The lanes of a result that is about to become a bigint. This array never leaves the package. */
+/** Temporary storage for a hash before it is converted to a bigint. This array is never exposed to users. */
 export const result: Uint32Array = /* @__PURE__ */ new Uint32Array(4);
 
-/** The first `count` lanes, lowest first, as one unsigned integer. */
+/** Combines the first `count` lanes, least significant first, into an unsigned bigint. */
 export function toBigInt(lanes: Uint32Array, count: 2 | 4): bigint {
   let value = 0n;
   for (let i = count - 1; i >= 0; i--) value = (value << 32n) | BigInt(lanes[i]!);
   return value;
 }
 
-/** Lower lane of a 64-bit seed, of which only the lowest 64 bits count. */
+/** Returns the lower lane of a 64-bit seed. Throws `TypeError` if the seed is not a bigint. */
 export function lowOf(seed: bigint): number {
   if (typeof seed !== 'bigint')
     throw withCode(new TypeError(`a seed must be a bigint, got ${typeof seed}`), 'seed-type');

@@ -1,12 +1,12 @@
 /**
- * RFC 1321 §3.4: the sixty-four steps that mix one block of MD5 into its state, each written out: step i adds word X[k]
- * and constant T[i], applies the function of its round, rotates, and adds.
+ * The MD5 compression function (RFC 1321 §3.4), with all 64 steps unrolled. Step i adds the word X[k], the constant
+ * T[i] = floor(2^32 · |sin i|) and the round function's result to `a`, then rotates the sum and adds `b`:
  *
  *     a = b + ((a + F(b, c, d) + X[k] + T[i]) <<< s)
  *
- * Unrolling avoids array lookups, which cuts a lookup in a libmemcached ring from 210 ns to 155. Within a step, terms that are known early are added first, so that only the function, one
- * addition, the rotation and one more addition wait for the step before; for the same reason G is a sum of two terms
- * that share no bit, of which one does not depend on the step before. T[i] = floor(2^32 · |sin i|).
+ * Unrolling avoids array accesses, which reduces a lookup in a libmemcached ring from 210 ns to 155 ns. To shorten the
+ * dependency chain, each step first adds the terms that do not depend on the previous step. For the same reason, G is
+ * written as the sum of two terms with disjoint bits, only one of which depends on the previous step.
  */
 export function compress(block: Int32Array, state: Int32Array): void {
   const m0 = block[0]!;

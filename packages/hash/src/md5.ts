@@ -2,13 +2,9 @@
  * MD5, for placement only: NOT FOR SECURITY. Anyone can make two keys with the same MD5. Where that matters, use
  * SHA-256 from `@noble/hashes` or the platform.
  *
- * It is here because ketama, the placement that memcached clients agree on, is defined by it: the 16 bytes of
- * MD5('10.0.1.1:11211-0') are four points of a ring, and four bytes of MD5(key) are the key's position. A client
- * computes one per lookup, and the libraries are made for digests of messages: `@noble/hashes` does 0.6 million short
- * strings a second, `node:crypto` 0.9 (`createHash`) to 1.4 (`hash`), this 6-7 million, in every runtime. It is tested
- * against both.
+ * MD5 is provided because ketama, the consistent hashing scheme of memcached clients, is based on it. The 16 bytes of MD5('10.0.1.1:11211-0') give four points on the ring, and the first four bytes of MD5(key) give the key's position. A client computes one digest per lookup, but general-purpose libraries are slow for short strings. Per second, `@noble/hashes` hashes 0.6 million, and `node:crypto` 0.9 million (`createHash`) to 1.4 million (`hash`). This implementation hashes 6 to 7 million, runs in every runtime, and is tested against both libraries.
  *
- * Source: RFC 1321, §3; the steps of §3.4 are in `md5-steps.ts`. MD5 of no bytes is d41d8cd98f00b204e9800998ecf8427e.
+ * Source: RFC 1321, §3; the steps of §3.4 are in `md5-steps.ts`. The MD5 of the empty input is d41d8cd98f00b204e9800998ecf8427e.
  */
 import { byteCount, encodedBytes, type Key } from './key.js';
 import { checkOut } from './lanes.js';
@@ -17,7 +13,7 @@ import { compress } from './md5-steps.js';
 /** The longest string that fits into one block together with the padding bit and the 8-byte length. */
 const ONE_BLOCK = 55;
 
-/** 16 words of the message, and the digest so far. Filled and emptied within one call. */
+/** The current 16-word message block and the digest state. Neither carries data between calls. */
 const block: Int32Array = /* @__PURE__ */ new Int32Array(16);
 const state: Int32Array = /* @__PURE__ */ new Int32Array(4);
 
@@ -61,8 +57,7 @@ export function md5Lanes(key: Key, out: Uint32Array): void {
 }
 
 /**
- * Returns the first word of `md5Lanes`, as an unsigned 32-bit integer: the position of a key on a ketama ring. It is a
- * tenth faster than `md5Lanes`. For placement, not for security.
+ * Returns the first word of `md5Lanes`, as an unsigned 32-bit integer: the position of a key on a ketama ring. It is about 10 % faster than `md5Lanes`. For placement, not for security.
  *
  * @example
  * ```ts
@@ -102,7 +97,7 @@ function digest(key: Key): void {
   compress(block, state);
 }
 
-/** The one block of a short ASCII string; false for a string that is not ASCII. */
+/** Fills `block` with a short ASCII string, its padding and its length. Returns false if the string is not ASCII. */
 function fillFromString(key: string, length: number): boolean {
   let seen = 0;
   let i = 0;
@@ -128,7 +123,7 @@ function fillFromString(key: string, length: number): boolean {
   return seen < 0x80;
 }
 
-/** One block of `count` bytes; when there are fewer than 64, the padding bit follows them and then zeros. */
+/** Fills `block` with `count` bytes. If `count` is less than 64, appends the padding bit and zeros. */
 function fillFromBytes(bytes: Uint8Array, start: number, count: number): void {
   for (let word = 0; word < count >> 2; word++) {
     const i = start + 4 * word;

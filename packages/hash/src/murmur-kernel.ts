@@ -1,9 +1,10 @@
 /**
- * Computes the 64-bit hashes of Murmur for short keys in a WebAssembly module (`kernel/assembly/murmur.ts`, 0.8 kB). A
- * string of 16 characters takes 40 ns here, and 120 to 180 in TypeScript, whose 64-bit multiplications are made of many
- * small ones.
+ * Computes MurmurHash64A and MurmurHash3_x64_128 of short keys in a WebAssembly module (`kernel/assembly/murmur.ts`,
+ * 0.8 kB). Hashing a 16-character string takes 40 ns. The TypeScript fallback takes 120 to 180 ns, because it must
+ * emulate 64-bit multiplication.
  *
- * The module is made synchronously at the first use. If that fails, and for longer keys, TypeScript computes the same bits.
+ * The module is instantiated synchronously on first use. The fallback is used if instantiation fails or the key is too
+ * long, and produces the same hashes.
  */
 import { byteCount, encodedBytes, highOfInteger, type Key } from './key.js';
 import { KERNEL } from './murmur.bytes.js';
@@ -19,15 +20,15 @@ interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer };
   murmur64a(length: number, seedLow: number, seedHigh: number): void;
   murmur3(length: number, seedLow: number, seedHigh: number): void;
-  /** Hashes up to 16 bytes, four in each word, the first one lowest. Bytes after the last one are zeros. */
+  /** Hashes up to 16 bytes, passed as four little-endian words and padded with zeros. */
   murmur3OfWords(length: number, a: number, b: number, c: number, d: number, seedLow: number, seedHigh: number): void;
 }
 
 /** The module, and views of its memory. */
 export interface MurmurKernel extends Exports {
-  /** The key that `putKey` has put there. */
+  /** The input buffer, which `putKey` fills. */
   readonly words: Int32Array;
-  /** The hash of the key, lowest lane first, until the next one. */
+  /** The latest hash, lowest lane first. The next hash overwrites it. */
   readonly result: Uint32Array;
 }
 
@@ -49,7 +50,7 @@ function instance(): MurmurKernel | null {
   return { memory, murmur64a, murmur3, murmur3OfWords, words, result };
 }
 
-/** Puts the bytes of a key into the module. Returns how many there are, or -1 for a key that is too long. */
+/** Copies a key into the module's input buffer. Returns its length in bytes, or -1 if the key is too long. */
 export function putKey({ words }: MurmurKernel, key: Key): number {
   if (typeof key === 'string' && key.length < 32 && readShort(key, words)) return key.length;
   if (typeof key === 'number' && Number.isSafeInteger(key)) {

@@ -1,6 +1,5 @@
 /**
- * MurmurHash3 in 128 bits for 64-bit machines: the hash of Cassandra's tokens, of PostgreSQL's hll, of Guava's and
- * DataSketches' sketches. Two 64-bit lanes, h1 and h2, each fed by one word of every sixteen bytes and by the other.
+ * The 128-bit MurmurHash3 for 64-bit machines. It is used for Cassandra's tokens, and by the sketches in PostgreSQL's hll extension, Guava and DataSketches. The state is two 64-bit words, h1 and h2. Each absorbs half of every 16-byte block and is then mixed with the other.
  *
  * Source: A. Appleby, MurmurHash3.cpp (public domain), MurmurHash3_x64_128 and fmix64:
  * c1 = 0x87c37b91114253d5, c2 = 0x4cf5ad432745937f.
@@ -10,8 +9,7 @@ import { carry, checkOut, highOf, lowOf, mulHigh, result, toBigInt } from './lan
 import { type MurmurKernel, murmurKernel, putKey } from './murmur-kernel.js';
 
 /**
- * Returns the MurmurHash3_x64_128 of a key, as an unsigned 128-bit integer: h1 is its lower half, h2 its upper one. The
- * original takes 32 bits of seed; some programs take 64 (Guava extends the sign of its 32), and so does this function.
+ * Returns the MurmurHash3_x64_128 of a key, as an unsigned 128-bit integer: h1 is its lower half, h2 its upper one. The reference implementation takes a 32-bit seed. This function accepts 64 bits to match programs that use more (Guava sign-extends its 32-bit seed).
  *
  * @example
  * ```ts
@@ -45,8 +43,9 @@ export function murmur3_x64_128Lanes(key: Key, out: Uint32Array, seedLow = 0, se
 }
 
 /**
- * The hash of a string of up to 16 characters, which go to the kernel as arguments of one call: some 10 ns less for 16 of them. It
- * reads them as `hashed-key.ts` does. One function for both would call two kernels, which engines don't inline.
+ * Fast path for strings of up to 16 characters. Passing the characters to the kernel as arguments saves about 10 ns for
+ * 16 characters. The code is duplicated from `hashed-key.ts`, because a shared function would call two different
+ * kernels, which prevents inlining.
  */
 function ofShortString(key: string, out: Uint32Array, seedLow: number, seedHigh: number): void {
   const kernel = murmurKernel();
@@ -142,7 +141,7 @@ function plainMurmur3(key: Key, out: Uint32Array, seedLow: number, seedHigh: num
   addInto(out, 2, 0);
 }
 
-/** Sixteen bytes into h1 and h2. */
+/** Mixes one 16-byte block into h1 and h2. */
 function mixBlock(bytes: Uint8Array, i: number, out: Uint32Array): void {
   let low = out[0]!;
   let high = out[1]!;
@@ -184,7 +183,7 @@ function mixBlock(bytes: Uint8Array, i: number, out: Uint32Array): void {
   out[3] = timesFivePlus(sumLow, sumHigh, 0x38495ab5);
 }
 
-/** Upper lane of (high, low) * 5 + constant; the lower one is `(imul(low, 5) + constant) | 0`. */
+/** Returns the upper lane of (high, low) * 5 + constant. The lower lane is `(imul(low, 5) + constant) | 0`. */
 const timesFivePlus = (low: number, high: number, constant: number): number => {
   const product = Math.imul(low, 5);
   const sum = (product + constant) | 0;

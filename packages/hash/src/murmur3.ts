@@ -1,13 +1,15 @@
 /**
- * MurmurHash3 in 32 bits: a word is multiplied, rotated and multiplied (so that its bits spread), xored into the hash,
- * and the hash is rotated and multiplied by 5. The finalizer mixes what the last words could not.
+ * The 32-bit MurmurHash3. Each input word is mixed (multiply, rotate, multiply) and XORed into the hash, which is then
+ * rotated and multiplied by 5. A finalizer ensures that the last words also affect every output bit.
  *
- * Source: A. Appleby, MurmurHash3.cpp (public domain), MurmurHash3_x86_32 and fmix32. The hash of no bytes with seed 1
- * is 0x514e28b7.
+ * Source: A. Appleby, MurmurHash3.cpp (public domain), MurmurHash3_x86_32 and fmix32. The hash of the empty input with
+ * seed 1 is 0x514e28b7.
  */
 import { byteCount, checkSeed, encodedBytes, type Key, SHORT_STRING } from './key.js';
 
-/** The result of `ofShortString` for a string that is not ASCII. No hash has this value, since it is no int32. */
+/**
+ * Sentinel that `ofShortString` returns for a non-ASCII string. It is outside the int32 range, so no hash equals it.
+ */
 const NOT_ASCII = 2 ** 32;
 
 /**
@@ -64,7 +66,7 @@ function ofShortString(key: string, length: number, seed: number): number {
   return seen < 0x80 ? fmix32(hash ^ spread(rest) ^ length) : NOT_ASCII;
 }
 
-/** Mixes a word before it is xored into the hash. The word 0, for no remaining bytes, stays 0. */
+/** Mixes a word before it is XORed into the hash. It maps 0 to 0, so an empty tail has no effect. */
 const spread = (word: number): number => {
   const once = Math.imul(word, 0xcc9e2d51);
   return Math.imul((once << 15) | (once >>> 17), 0x1b873593);

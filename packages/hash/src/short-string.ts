@@ -1,6 +1,6 @@
 /**
- * Writes the characters of a short string into words of a kernel, four in each, the first one lowest. Returns false when
- * the string is not ASCII, so that these are not its bytes.
+ * Packs the characters of a short string into `words`, four per word in little-endian order. Returns false if the
+ * string is not ASCII, in which case `words` does not hold its UTF-8 encoding.
  */
 export function readShort(key: string, words: Int32Array): boolean {
   const { length } = key;

@@ -1,7 +1,5 @@
 /**
- * `@dsys/hash/stream`: XXH32 and XXH64 of bytes that come in chunks. It runs on `xxhash-wasm`, a WebAssembly module of
- * 3 kB: several times faster on long input than JavaScript. It starts asynchronously, as a stream does anyway. The
- * results are those of `xxh32` and `xxh64` of all chunks put together.
+ * `@dsys/hash/stream`: incremental XXH32 and XXH64 for chunked input. It uses `xxhash-wasm`, a 3 kB WebAssembly module that is several times faster than JavaScript on long inputs. Initialization is asynchronous. The results equal `xxh32` and `xxh64` of the concatenated chunks.
  *
  *     const checksum = await xxh64Stream(createReadStream('backup.tar'), { signal, onProgress: showBytes });
  *

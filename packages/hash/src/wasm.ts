@@ -1,6 +1,6 @@
 /**
- * The part of WebAssembly that is used here. Every runtime has it, but Node's types don't, so it is not among the
- * ambient names.
+ * The subset of the WebAssembly API that this package uses. It is declared here because Node's type definitions do not
+ * include it.
  */
 interface Universal {
   readonly WebAssembly: {
@@ -10,9 +10,10 @@ interface Universal {
 }
 
 /**
- * Makes a small module without imports from its bytes in base64, synchronously, and returns its exports. Returns `null`
- * when there is no WebAssembly, the page's Content Security Policy forbids it, the runtime lacks SIMD and the module
- * needs it, or the processor is big-endian, so that typed arrays would misread the module's memory.
+ * Synchronously instantiates a small, base64-encoded WebAssembly module that has no imports, and returns its exports.
+ * Returns `null` if WebAssembly is unavailable, the page's Content Security Policy forbids it, or the module needs SIMD
+ * and the runtime does not support it. Also returns `null` on big-endian machines, where typed arrays would misread the
+ * module's memory.
  */
 export function wasmExports<Exports>(base64: string): Exports | null {
   if (isBigEndian()) return null;
@@ -25,13 +26,13 @@ export function wasmExports<Exports>(base64: string): Exports | null {
   }
 }
 
-/** Whether typed arrays have the highest byte first. */
+/** Returns whether typed arrays are big-endian on this machine. */
 export const isBigEndian = (): boolean => new Uint8Array(Uint32Array.of(1).buffer)[0] !== 1;
 
 /** Whether a test is currently forcing the TypeScript fallback. */
 export let isForbidden = false;
 
-/** Sets `isForbidden`, and returns what it was. */
+/** Sets `isForbidden` and returns its previous value. */
 export function forbidWasm(isIt: boolean): boolean {
   const before = isForbidden;
   isForbidden = isIt;

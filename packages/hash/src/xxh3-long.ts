@@ -1,10 +1,10 @@
 /**
- * XXH3 of more than 240 bytes: eight 64-bit accumulators take a stripe of 64 bytes at a time, each xored with the secret
- * from a place eight bytes further on; after sixteen stripes (a block of 1,024 bytes) they are scrambled. At the end they
- * are merged by pairs.
+ * XXH3 for inputs of more than 240 bytes. Eight 64-bit accumulators process the input in 64-byte stripes. Each stripe
+ * is XORed with a window of the secret, which advances by eight bytes per stripe. The accumulators are scrambled after
+ * every 16 stripes (a 1,024-byte block), and merged in pairs at the end.
  *
- * Source: xxHash specification 0.2.0, "XXH3 Algorithm Description (for large inputs)", with the default secret, from
- * which deriveSecret() makes another for each seed but 0.
+ * Source: xxHash specification 0.2.0, "XXH3 Algorithm Description (for large inputs)". Seed 0 uses the default secret.
+ * For other seeds, deriveSecret() derives a secret from it.
  */
 import { carry, mulHigh, multiply, mulWide, wordAt } from './lanes.js';
 import { addFolded, addTo, avalanche, borrow, secretBytes } from './xxh3-parts.js';
@@ -12,10 +12,10 @@ import { addFolded, addTo, avalanche, borrow, secretBytes } from './xxh3-parts.j
 const STRIPE = 64;
 const STRIPES_A_BLOCK = 16;
 
-/** Accumulator k has its lower lane at 2k and its upper one at 2k + 1. Filled and emptied within one call. */
+/** Accumulator k is stored at indices 2k (low) and 2k + 1 (high). The array carries no data between calls. */
 const accumulators: Uint32Array = /* @__PURE__ */ new Uint32Array(16);
 
-/** The latest derived secret, with its seed. It is kept, since a program has few seeds. */
+/** Cache of the most recently derived secret and its seed. Programs typically use few seeds. */
 let derived: Uint8Array | undefined;
 let derivedLow = 0;
 let derivedHigh = 0;
@@ -54,8 +54,8 @@ export function long128(
 }
 
 /**
- * Steps 1 to 3. The accumulators are scrambled after each block but the last. The last block gives all its stripes but
- * the last one. Then follow the last 64 bytes of the input, even if some of them were used before.
+ * Steps 1 to 3 of the specification. The accumulators are scrambled after every block except the last. The final stripe
+ * is always the last 64 bytes of the input, so it may overlap the previous stripe.
  */
 function consume(bytes: Uint8Array, start: number, length: number, secret: Uint8Array): void {
   const primes = [
@@ -77,7 +77,10 @@ function consume(bytes: Uint8Array, start: number, length: number, secret: Uint8
   accumulate(bytes, end - STRIPE, secret, 192 - 71);
 }
 
-/** Every word goes into its own accumulator as a product of its halves, and into its neighbour as it is. */
+/**
+ * Processes one stripe. Each 64-bit word is XORed with the secret, and the product of the two halves is added to the
+ * word's accumulator. The original word is added to the adjacent accumulator.
+ */
 function accumulate(bytes: Uint8Array, start: number, secret: Uint8Array, secretAt: number): void {
   for (let lane = 0; lane < 16; lane += 2) {
     const i = start + 4 * lane;
@@ -100,7 +103,7 @@ function scramble(secret: Uint8Array): void {
   }
 }
 
-/** finalMerge(), on top of the initial value that is in `out[at]` already. */
+/** finalMerge(): adds the merged accumulators to the initial value in `out[at]`, then applies the avalanche. */
 function merge(out: Uint32Array, at: number, secret: Uint8Array, secretAt: number): void {
   for (let lane = 0; lane < 16; lane += 4) {
     const i = secretAt + 4 * lane;
@@ -115,7 +118,7 @@ function merge(out: Uint32Array, at: number, secret: Uint8Array, secretAt: numbe
   avalanche(out[at]!, out[at + 1]!, out, at);
 }
 
-/** deriveSecret(): the words of the secret, in turn plus and minus the seed. */
+/** deriveSecret(): alternately adds the seed to and subtracts it from the 64-bit words of the default secret. */
 function secretFor(seedLow: number, seedHigh: number): Uint8Array {
   if (seedLow === 0 && seedHigh === 0) return secretBytes();
   if (derived !== undefined && seedLow === derivedLow && seedHigh === derivedHigh) return derived;

@@ -1,6 +1,5 @@
 /**
- * XXH3 of up to 16 bytes: no loop. First and last bytes, which overlap, make one or two words; they are xored with a
- * piece of the secret that depends on the length, and mixed.
+ * XXH3 for inputs of up to 16 bytes, which needs no loop. The first and last bytes, which may overlap, form one or two words. These words are XORed with a length-dependent part of the secret and then mixed.
  *
  *     0: the secret alone     1-3: one 32-bit word     4-8: first and last 4 bytes     9-16: first and last 8 bytes
  *
@@ -151,9 +150,9 @@ function nineToSixteen128(
   avalanche(out[2]!, out[3]!, out, 2);
 }
 
-/** One to three bytes and their number in one word. */
+/** Packs an input of one to three bytes and its length into one word. */
 const combine = (bytes: Uint8Array, length: number): number =>
   bytes[length - 1]! | (length << 8) | (bytes[0]! << 16) | (bytes[length >> 1]! << 24);
 
-/** The bytes of a word in reverse. */
+/** Reverses the byte order of a 32-bit word. */
 const swap = (word: number): number => (word << 24) | ((word & 0xff00) << 8) | ((word >>> 8) & 0xff00) | (word >>> 24);

@@ -5,7 +5,7 @@
  * Each of three length classes has its own algorithm: up to 16 bytes, up to 240, and more.
  *
  * Source: xxHash fast digest algorithm (Yann Collet), specification 0.2.0, "XXH3 Algorithm Overview", with the default
- * secret. XXH3-64 of no bytes is 0x2d06800538d394c2.
+ * secret. XXH3-64 of the empty input is 0x2d06800538d394c2.
  */
 import { byteCount, bytesOf, checkSeed, type Key } from './key.js';
 import { checkOut, highOf, lowOf, result, toBigInt } from './lanes.js';

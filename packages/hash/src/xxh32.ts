@@ -5,11 +5,13 @@
  *     then one after the other:   the words left over ─► the bytes left over ─► avalanche
  *
  * Source: xxHash fast digest algorithm (Yann Collet), specification 0.2.0, "XXH32 algorithm description", whose steps
- * are named below; its primes are PRIME32_1 to PRIME32_5. XXH32 of no bytes with seed 0 is 0x02cc5d05.
+ * are named below; its primes are PRIME32_1 to PRIME32_5. XXH32 of the empty input with seed 0 is 0x02cc5d05.
  */
 import { byteCount, checkRange, checkSeed, encodedBytes, type Key, SHORT_STRING } from './key.js';
 
-/** The result of `ofShortString` for a string that is not ASCII. No hash has this value, since it is no int32. */
+/**
+ * Sentinel that `ofShortString` returns for a non-ASCII string. It is outside the int32 range, so no hash equals it.
+ */
 const NOT_ASCII = 2 ** 32;
 
 /**
@@ -101,9 +103,9 @@ function ofRange(bytes: Uint8Array, start: number, end: number, seed: number): n
 }
 
 /**
- * Hashes a string by its char codes, which are its bytes as long as all are below 128: `seen` gathers every bit that
- * occurred, and the hash is thrown away if one was too high. Reading the characters is two thirds of the time (22 of 30
- * ns for 16 of them), so each is read once, in place, and never stored.
+ * Hashes a string directly from its char codes, which equal its UTF-8 bytes if the string is ASCII. `seen` is the
+ * bitwise OR of all codes, and the hash is discarded if any code is 128 or higher. Reading the characters dominates the
+ * cost (22 of 30 ns for 16 characters), so each is read once and never copied.
  */
 function ofShortString(key: string, length: number, seed: number): number {
   const PRIME1 = 0x9e3779b1;

@@ -1,14 +1,12 @@
 /**
- * XXH64 without WebAssembly, for pages whose Content Security Policy forbids that. It takes the same steps over words
- * of 32 bits. A stripe of 32 bytes is four words of 64 bits, one for each accumulator:
+ * The TypeScript fallback for XXH64, used when WebAssembly is unavailable or forbidden by a Content Security Policy. It performs the same steps with 32-bit arithmetic. Each 32-byte stripe holds four 64-bit words, one per accumulator:
  *
  *     word 1 ─► accumulator 1 ─┐
  *     word 2 ─► accumulator 2 ─┤   round: acc = ((acc + word * P2) <<< 31) * P1
  *     word 3 ─► accumulator 3 ─┼─► converge: rotated and added up, then merged in one by one
  *     word 4 ─► accumulator 4 ─┘
  *
- * Source: xxHash fast digest algorithm, specification 0.2.0, whose steps 1 to 6 are meant below. `lanes.ts` explains
- * how two numbers stand for 64 bits.
+ * Source: xxHash fast digest algorithm, specification 0.2.0. The step numbers below refer to that document. `lanes.ts` explains how a 64-bit value is represented as two numbers.
  */
 import type { Xxh64Kernel } from './kernel.js';
 import { carry, mulHigh } from './lanes.js';
@@ -16,7 +14,7 @@ import { carry, mulHigh } from './lanes.js';
 // The primes are local constants because bundlers turn module-level constants into variables, which raises the time for
 // 16 characters from 69 to 86 ns.
 
-/** Makes a kernel whose part has `partBytes` bytes. */
+/** Creates a kernel with an input buffer of `partBytes` bytes. */
 export function plainKernel(partBytes: number): Xxh64Kernel {
   const P5 = 0x165667c5,
     P5_HIGH = 0x27d4eb2f;
@@ -53,7 +51,7 @@ export function plainKernel(partBytes: number): Xxh64Kernel {
   };
 }
 
-/** Step 1. */
+/** Step 1: initializes the accumulators. */
 function start(accumulators: Int32Array, seedLow: number, seedHigh: number): void {
   const P1 = 0x85ebca87,
     P1_HIGH = 0x9e3779b1;
@@ -74,7 +72,7 @@ function add(accumulators: Int32Array, k: number, aLow: number, aHigh: number, b
   accumulators[k + 1] = aHigh + bHigh + carry(aLow, bLow, low);
 }
 
-/** Step 2. */
+/** Step 2: processes the stripes. */
 function consume(accumulators: Int32Array, words: Int32Array, count: number): void {
   const P1 = 0x85ebca87,
     P1_HIGH = 0x9e3779b1;
@@ -96,7 +94,7 @@ function consume(accumulators: Int32Array, words: Int32Array, count: number): vo
   }
 }
 
-/** Step 3: all four into the first. */
+/** Step 3: merges all four accumulators into the first. */
 function converge(accumulators: Int32Array): void {
   const P1 = 0x85ebca87,
     P1_HIGH = 0x9e3779b1;
@@ -131,7 +129,7 @@ function converge(accumulators: Int32Array): void {
   accumulators[1] = high;
 }
 
-/** Steps 5 and 6 for the last `length` bytes, which begin with word `at`. */
+/** Steps 5 and 6: processes the last `length` bytes, starting at word index `at`, and applies the avalanche. */
 function finish(low: number, high: number, words: Int32Array, at: number, length: number, result: Uint32Array): void {
   const P1 = 0x85ebca87,
     P1_HIGH = 0x9e3779b1;

@@ -1,5 +1,5 @@
 /**
- * XXH64: the hash of every sketch here and the checksum of every envelope. It has two forms: a convenient bigint, and two 32-bit lanes, which are four times as fast.
+ * XXH64, which is used by all sketches and for envelope checksums. The result is available as a bigint or as two 32-bit lanes. The lane variant is four times as fast.
  *
  *     xxh64('abc')              0x44bc2cf5ad770999n
  *     xxh64Lanes('abc', out)    out[0] = 0xad770999 (low)   out[1] = 0x44bc2cf5 (high)
@@ -15,8 +15,9 @@ import { checkOut, highOf, lowOf, result, toBigInt } from './lanes.js';
 import { readShort } from './short-string.js';
 
 /**
- * Up to this length, bytes are joined to words one by one. Longer ones are copied, which needs a view but is faster
- * then. Strings are not encoded into the part directly, since `encodeInto` takes 500 ns longer in WebAssembly's memory.
+ * Inputs up to this length are packed into words byte by byte. Longer inputs are copied in bulk, which is faster even
+ * though it allocates a view. Strings are not encoded directly into the kernel's input buffer, because `encodeInto`
+ * takes 500 ns longer when it writes to WebAssembly memory.
  */
 const SHORT_BYTES = 1024;
 
@@ -93,7 +94,7 @@ export function xxh64Bytes(
   ofRange(bytes, start, end, out, seedLow, seedHigh);
 }
 
-/** Does the same without checking the range. */
+/** Like `xxh64Bytes`, but does not validate its arguments. */
 export function ofRange(
   bytes: Uint8Array,
   start: number,
@@ -108,7 +109,7 @@ export function ofRange(
   out[1] = kernel.result[1]!;
 }
 
-/** The hash of `bytes[start, end)`. */
+/** Hashes `bytes[start, end)` and leaves the hash in `kernel.result`. */
 function ofBytes(
   kernel: Xxh64Kernel,
   bytes: Uint8Array,
@@ -130,8 +131,8 @@ function ofBytes(
     kernel.end(count & ~31, count, 0, seedLow, seedHigh);
     return;
   }
-  // A new view is faster than `subarray`, which looks up the array's class. The fields are read before the kernel
-  // starts.
+  // Creating a view is faster than `subarray`, which looks up the array's constructor. These properties may be getters,
+  // so read them before starting the kernel.
   const { buffer, byteOffset } = bytes;
   kernel.start(seedLow, seedHigh);
   let from = start;

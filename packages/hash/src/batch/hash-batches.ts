@@ -39,7 +39,7 @@ type Visit = (lanes: Uint32Array, count: number) => void;
  * ```
  */
 export function hashBatches(keys: KeyBatch, visit: (lanes: Uint32Array, count: number) => void): number {
-  // The name also recognizes a column of another realm.
+  // Unlike `instanceof`, the type tag also identifies a typed array from another realm.
   const kind = Object.prototype.toString.call(keys).slice(8, -1);
   if (typeof visit !== 'function')
     throw withCode(new TypeError(`visit must be a function, got ${typeof visit}`), 'visit-type');
@@ -48,7 +48,7 @@ export function hashBatches(keys: KeyBatch, visit: (lanes: Uint32Array, count: n
   if (isPacked(keys)) return hashPacked(keys, visit);
   const iterate = (keys as Iterable<Key | HashedKey>)[Symbol.iterator];
   if (typeof iterate !== 'function') throw notKeys(kind);
-  // An array with the usual iterator is read in place.
+  // Fast path: an array with the default iterator is read by index, without copying.
   if (Array.isArray(keys) && iterate === Array.prototype[Symbol.iterator]) return hashArray(keys, visit);
   return hashIterable(keys as Iterable<Key | HashedKey>, visit);
 }
@@ -63,7 +63,7 @@ function inBatches(
   visit: Visit,
 ): number {
   let from = 0;
-  // Like an iterator, this loop also reads keys that a visit adds to the array.
+  // Like an array iterator, this loop also reads keys that `visit` appends to the array.
   while (from < keys.length) {
     withScratch((scratch) => {
       const count = fill(scratch, from, Math.min(BATCH, keys.length - from));
@@ -78,8 +78,8 @@ const hashArray = (keys: readonly (Key | HashedKey)[], visit: Visit): number =>
   inBatches(keys, (scratch, from, count) => hashKeys(scratch, keys, from, count), visit);
 
 /**
- * Collects a chunk before acquiring the scratch, so that the scratch is free while the iterable runs. Byte keys are
- * hashed immediately, because a generator may reuse its buffer.
+ * Collects each chunk before acquiring the scratch buffer, so that the buffer is free while the iterable runs. Byte
+ * keys are hashed immediately, because a generator may reuse its byte array.
  */
 function hashIterable(keys: Iterable<Key | HashedKey>, visit: Visit): number {
   const gathered: (Key | HashedKey)[] = [];
@@ -95,7 +95,7 @@ function hashIterable(keys: Iterable<Key | HashedKey>, visit: Visit): number {
 function hashColumn(keys: BigUint64Array, visit: Visit): number {
   const { buffer, byteOffset, length } = keys;
   const fill = (scratch: Scratch, from: number, count: number): number => {
-    // This throws if a visit has transferred the column's memory.
+    // This throws if `visit` has detached the typed array's buffer.
     const bytes = new Uint8Array(buffer, byteOffset + 8 * from, 8 * count);
     if (scratch.kernel === null) return hashKeys(scratch, keys, from, count);
     scratch.kernel.words.set(bytes);
@@ -118,7 +118,7 @@ function hashPacked(keys: PackedKeys, visit: Visit): number {
         kernel.hashRanges(0, count, BYTES - start);
         return count;
       }
-      // The first key is too long to be copied.
+      // The first key does not fit into the kernel's memory, so hash it separately.
       count = 1;
     }
     for (let i = 0; i < count; i++) {

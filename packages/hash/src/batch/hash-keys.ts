@@ -1,12 +1,14 @@
 /**
- * Hashes an array of keys into the lanes of a batch. With a kernel, each run of keys of the same type is hashed in one call. Without one, keys are hashed separately.
+ * Hashes an array of keys into a scratch buffer. With the WebAssembly kernel, consecutive keys of the same type are
+ * hashed in one call. Without it, each key is hashed separately.
  *
- *     'a' 'bc' 'd' 7 8 bytes 'e' …      texts: put together to one string, encoded once, cut again
- *     └── texts ─┘ └─┘ └───┘ └────      words: put into the lanes as they are
+ *     'a' 'bc' 'd' 7 8 bytes 'e' …      texts: concatenated, encoded once, then split by offset
+ *     └── texts ─┘ └─┘ └───┘ └────      words: integers, written directly to the lanes
  *                words bytes texts      bytes: concatenated
  *
- * Reading the strings takes the time, not hashing them. For 16 characters, Node 20: appended to one string and encoded
- * at once, 11 ns each; read by `charCodeAt`, 29; by an `encodeInto` each, 52; by `join` instead of appending, 16.
+ * Reading a string costs more than hashing it. On Node 20, reading a 16-character key takes 11 ns if the keys are
+ * concatenated and encoded together. The alternatives are slower: 16 ns with `join`, 29 ns with `charCodeAt`, and 52 ns
+ * with one `encodeInto` call per key.
  */
 import { type HashedKey, hashedLanes } from '../hashed-key.js';
 import { isBytes } from '../is-bytes.js';
@@ -18,12 +20,15 @@ type Keys = ArrayLike<Key | HashedKey>;
 
 /** A string of this many UTF-16 code units always fits, since a unit takes at most 3 bytes. */
 const MAX_TEXT: number = Math.floor(CAPACITY / 3);
-/** A text of fewer keys is not worth encoding. */
+/** Minimum number of strings for which batch encoding is worthwhile. */
 export const FEW = 4;
 
 let encoder: InstanceType<typeof TextEncoder> | undefined;
 
-/** Hashes `count` keys from `from` on into the lanes of a scratch, from the first lane on, and returns how many. */
+/**
+ * Hashes `count` keys, starting at index `from`, and writes the hashes to the start of `scratch.lanes`. Returns
+ * `count`.
+ */
 export function hashKeys(scratch: Scratch, keys: Keys, from: number, count: number): number {
   const to = from + count;
   const { kernel } = scratch;
@@ -36,7 +41,7 @@ export function hashKeys(scratch: Scratch, keys: Keys, from: number, count: numb
       if (typeof key === 'string') end = texts(scratch, kernel, keys, i, to, from);
       else if (typeof key === 'number') end = words(scratch, kernel, keys, i, to, from);
       else if (isBytes(key)) end = packed(kernel, keys, i, to, from);
-      // This key fits into no run: it is huge, another number, a bigint, a hashed key, or invalid.
+      // This key cannot be batched: it is too long, not a safe integer, a bigint, already hashed, or invalid.
       if (end === i) oneByOne(scratch, keys, i, ++end, from);
       i = end;
     }
@@ -44,7 +49,7 @@ export function hashKeys(scratch: Scratch, keys: Keys, from: number, count: numb
   return count;
 }
 
-/** Hashes `keys[start, end)`; a key has the lane `index - from`. */
+/** Hashes each key in `keys[start, end)` separately. The hash of key i is stored in slot `i - from`. */
 function oneByOne({ lanes, pair }: Scratch, keys: Keys, start: number, end: number, from: number): void {
   for (let i = start; i < end; i++) {
     hashedLanes(keys[i]!, pair);
@@ -70,7 +75,7 @@ function texts(scratch: Scratch, kernel: Kernel, keys: Keys, start: number, to: 
   return i;
 }
 
-/** Does the same for integers. */
+/** Hashes consecutive safe integers in `keys[start, to)`. Returns the index after the last one. */
 function words({ lanes }: Scratch, kernel: Kernel, keys: Keys, start: number, to: number, from: number): number {
   let i = start;
   for (; i < to; i++) {
@@ -83,7 +88,7 @@ function words({ lanes }: Scratch, kernel: Kernel, keys: Keys, start: number, to
   return i;
 }
 
-/** Does the same for bytes. */
+/** Hashes as many consecutive byte arrays in `keys[start, to)` as fit. Returns the index after the last one. */
 function packed({ ends, bytes, hashRanges }: Kernel, keys: Keys, start: number, to: number, from: number): number {
   let i = start;
   let end = 0;
@@ -98,13 +103,12 @@ function packed({ ends, bytes, hashRanges }: Kernel, keys: Keys, start: number, 
 }
 
 /**
- * Writes the UTF-8 bytes of a text into the memory, and turns its ends from UTF-16 units into byte positions. Returns
- * false when one key ends in half a surrogate pair and the next begins with the other half, since together they are
- * another character.
+ * Encodes the concatenated keys as UTF-8 into the kernel's memory, and converts `ends` from UTF-16 offsets to byte
+ * offsets. Returns false if a surrogate pair spans two keys, because its halves were then encoded as one character.
  */
 export function encode({ ends, bytes }: Kernel, text: string, count: number): boolean {
   encoder ??= new TextEncoder();
-  // If there are as many bytes as units, the text is ASCII.
+  // If the byte count equals the code unit count, the text is ASCII and the offsets are already correct.
   if (encoder.encodeInto(text, bytes).written === text.length) return true;
   let at = 0;
   let units = 0;

@@ -1,6 +1,6 @@
 /**
- * Keys stored contiguously in one array, as in columns of Arrow or Parquet. They are hashed in place, without
- * a string or a view for each.
+ * Keys stored contiguously in one array, as in an Arrow or Parquet column. They are hashed without allocating a string
+ * or a view per key.
  *
  *     bytes      o n e t w o t h r e e
  *     offsets    0     3     6         11       key i is bytes[offsets[i], offsets[i + 1])
@@ -67,7 +67,7 @@ export function packKeys(keys: Iterable<string | Uint8Array>): PackedKeys {
   return { bytes: bytes.slice(0, end), offsets: offsets.slice(0, count + 1) };
 }
 
-/** Puts the UTF-8 bytes of a text at `at`, and returns where they end. */
+/** Encodes `text` as UTF-8 at offset `at`, and returns the end offset. */
 function putText(encoder: InstanceType<typeof TextEncoder>, text: string, bytes: Uint8Array, at: number): number {
   if (text.length <= SHORT_STRING) {
     let i = 0;
@@ -105,7 +105,7 @@ export function checkPacked({ bytes, offsets }: PackedKeys): PackedKeys {
     if (offset < before) throw badOffsets(bytes, `${offset} after ${before}`);
     before = offset;
   }
-  // No offset is below the one before, so the last is the greatest.
+  // The offsets are non-decreasing, so only the last one needs a bounds check.
   if (count === 0 || before > bytes.length) throw badOffsets(bytes, count === 0 ? 'none' : `${before}`);
   return { bytes, offsets };
 }

@@ -1,31 +1,34 @@
 /**
- * The memory in which one batch at a time is made. It is part of the kernel's memory (`../kernel.ts`), if there is a
- * kernel.
+ * Scratch buffers for batch hashing. Each buffer serves one batch at a time. If WebAssembly is available, the buffer is
+ * a region of the kernel's memory (see `../kernel.ts`).
  */
 import { BATCH, BYTES, batchKernel, ENDS } from '../kernel.js';
 
-/** The memory of a batch. */
+/** The working memory for one batch. */
 export interface Scratch {
   taken: boolean;
-  /** Two lanes per key, low first. They are the first part of a kernel's memory. */
+  /** The hashes: two 32-bit lanes per key, low lane first. With a kernel, this is a view of the start of its memory. */
   readonly lanes: Uint32Array;
-  /** The lanes of one key. */
+  /** Temporary storage for the hash of a single key. */
   readonly pair: Uint32Array;
-  /** `null`: keys are hashed one by one. */
+  /** The WebAssembly kernel, or `null` if each key must be hashed separately. */
   readonly kernel: Kernel | null;
 }
 
-/** WebAssembly, and its memory. */
+/** The batch functions of the WebAssembly kernel, and views of its memory. */
 export interface Kernel {
-  /** The memory from its first lane on. */
+  /** A byte view that starts at the first lane. */
   readonly words: Uint8Array;
-  /** The ends of the keys, one more than keys. */
+  /** Key boundaries: key i starts at `ends[i]` and ends at `ends[i + 1]`. */
   readonly ends: Uint32Array;
-  /** The memory from `BYTES` on. */
+  /** A byte view that starts at offset `BYTES`. */
   readonly bytes: Uint8Array;
-  /** Hashes the words `from..to − 1` of the lanes in place, as the integer keys that they are. */
+  /** Replaces the 64-bit integer keys in slots `from..to − 1` with their hashes. */
   hashWords(from: number, to: number): void;
-  /** Hashes `count` keys into the lanes from `lane` on; ends count from `shift` bytes into the memory. */
+  /**
+   * Hashes `count` keys and stores the hashes starting at slot `lane`. Offsets in `ends` are relative to address
+   * `shift`.
+   */
   hashRanges(lane: number, count: number, shift: number): void;
 }
 
@@ -33,8 +36,8 @@ let ofWasm: Scratch | undefined;
 let ofTypescript: Scratch | undefined;
 
 /**
- * Runs `use` with a scratch that is free. A call from inside a batch gets another scratch, without a kernel. There is
- * only one kernel, since a WebAssembly memory takes gigabytes of address space.
+ * Calls `use` with a free scratch buffer. A reentrant call gets a temporary buffer without a kernel. Only one kernel is
+ * created, because each WebAssembly memory reserves gigabytes of address space.
  */
 export function withScratch<T>(use: (scratch: Scratch) => T): T {
   let scratch = batchKernel() === null ? (ofTypescript ??= plainScratch()) : (ofWasm ??= wasmScratch());

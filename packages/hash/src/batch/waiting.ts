@@ -5,8 +5,7 @@
  *     add('a') add('b') … add('z')   ──▸   'ab…z', hashed in one call   ──▸   takeHashes(lanes, 26)
  *                          count() ──┘
  *
- * For 16 characters, this takes 20 ns per key instead of 40, because reading a string this way takes 14 ns, against 25
- * with `charCodeAt`.
+ * For 16-character keys, this takes 20 ns per key instead of 40 ns. Reading a concatenated string takes 14 ns per key, compared with 25 ns using `charCodeAt`.
  *
  * All sketches share one buffer, so memory does not grow with their number. The buffer belongs to the most recently
  * updated sketch, and is flushed when another sketch adds a key. That is slower when sketches alternate, so deferral is
@@ -26,15 +25,17 @@ export interface HashTaker {
   takeHashes(lanes: Uint32Array, count: number): void;
 }
 
-/** Maximum number of buffered keys. 64 keys give half of the possible saving, and 1,024 nearly all of it. */
+/**
+ * Maximum number of buffered keys. Buffering 64 keys achieves half of the possible speedup, and 1,024 nearly all of it.
+ */
 const MOST_KEYS = 1024;
 /** After this many consecutive flushes with few keys, deferral is suspended for `TURNED_AWAY` keys. */
 const POOR_TURNS = 8;
 const TURNED_AWAY = 256;
 
 /**
- * The buffered keys and their sketch. Each turn allocates a new object, because the write barrier for storing young
- * strings in an old object costs 6 ns per key.
+ * The buffered keys and their sketch. A new object is allocated after each flush, because storing a young string in an
+ * old object triggers the garbage collector's write barrier, which costs 6 ns per key.
  */
 interface Turn {
   readonly taker: HashTaker;
@@ -70,9 +71,9 @@ export function deferKey(taker: HashTaker, key: string): boolean {
     now = moveIn(taker);
     if (now === undefined) return false;
   }
-  // The limits are literals because bundlers turn constants into variables, which costs 1 ns here. A substring keeps
-  // its parent alive, so the number of keys is limited too. At three bytes per code unit, the text fits into the
-  // kernel's memory.
+  // The limits are literals because bundlers turn constants into variables, which costs 1 ns here. The key count is
+  // also limited, because a substring keeps its parent string alive. The length limit ensures that the text fits into
+  // the kernel's memory even at three bytes per code unit.
   if (key.length > 128) return false;
   const text = now.text + key;
   now.text = text;
@@ -112,7 +113,7 @@ function moveIn(taker: HashTaker): Turn | undefined {
   return turn;
 }
 
-/** Ends a turn, and hashes its keys. */
+/** Flushes the buffer, and suspends deferral if too many consecutive flushes had few keys. */
 function endTurn(ended: Turn): void {
   turn = undefined;
   poorTurns = ended.count < FEW ? poorTurns + 1 : 0;
