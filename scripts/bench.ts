@@ -1,12 +1,12 @@
 /**
- * `npm run bench`: every package that has benchmarks, one after the other, or those that are named. A script `bench` of
- * `packages/raft` is called `raft`, and a script `bench:node` there `raft-node`.
+ * `npm run bench`: runs the named benchmarks, or all of them, one at a time. In `packages/raft`, the script `bench` is
+ * named `raft` and the script `bench:node` is named `raft-node`.
  *
- *     npm run bench                            all
- *     npm run bench -- hashring                one
- *     npm run bench -- hashring --quick        arguments after the name go to the benchmark
+ *     npm run bench                            all benchmarks
+ *     npm run bench -- hashring                one benchmark
+ *     npm run bench -- hashring --quick        options after the name are passed to the benchmark
  *
- * Exit code 1 when a benchmark failed, 2 on misuse.
+ * Exits with code 1 if a benchmark fails, and 2 on a usage error.
  */
 import { spawnSync } from 'node:child_process';
 import { ROOT } from './check/program.js';
@@ -29,14 +29,14 @@ function main(args: readonly string[]): number {
     return 2;
   }
   const chosen = able.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
-  // Benchmarks measure what is published, so `dist` has to be fresh.
+  // Benchmarks measure the published code, so `dist` must be up to date.
   const filters = chosen.map(({ member }) => `--filter=${member.manifest.name}^...`);
   const own = chosen.map(({ member }) => `--filter=${member.manifest.name}`);
   if (run('turbo', ['run', 'build', ...filters, ...own, '--output-logs=errors-only', '--ui=stream'], ROOT) !== 0)
     return 1;
   const failed = chosen.filter(({ name, member, script }) => {
     console.log(`\n• ${name}`);
-    // Each program of a script gets the options. `pnpm run` would hand them to the last one alone.
+    // Pass the options to every command in the script. `pnpm run` would pass them only to the last one.
     const programs = member.manifest.scripts![script]!.split(' && ').map((program) => program.split(' '));
     return !programs.every(([command, ...args]) => run(command!, [...args, ...passed], member.path) === 0);
   });

@@ -3,8 +3,7 @@
  *
  *     npm run new -- bloom --description "Bloom filters with exact error bounds."
  *
- * Writes packages/NAME, complete enough to build, type-check, test and pass `npm run check`, and enters it wherever
- * packages are listed. Exit code 2 on misuse; nothing is written then.
+ * Creates `packages/NAME` and registers it in every file that lists packages. The new package builds and passes its tests and `npm run check`. On a usage error, the command writes nothing and exits with code 2.
  */
 import { parseArgs } from 'node:util';
 import { ROOT } from './check/program.js';

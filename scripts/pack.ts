@@ -1,4 +1,4 @@
-/** Tarballs as npm would get them: `pnpm pack`, which rewrites `workspace:` and `catalog:` where npm would not. */
+/** Creates publishable tarballs with `pnpm pack`. Unlike `npm pack`, it rewrites `workspace:` and `catalog:` ranges. */
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { program } from './check/program.js';

@@ -1,13 +1,14 @@
 #!/usr/bin/env node
 /**
- * Makes the one package `dsys` of this repository when npm installs it from its git URL: `dsys/hashring` is
- * `@dsys/hashring`, `dsys/hash/batch` is `@dsys/hash/batch`, and so on, and the command `dsys` is there.
+ * Builds the repository as a single package, `dsys`, when npm installs it from its git URL. `@dsys/hashring` becomes
+ * `dsys/hashring`, `@dsys/hash/batch` becomes `dsys/hash/batch`, and so on. The package also provides the `dsys`
+ * command.
  *
- *     packages/hash/src/batch.ts ─► dist/packages/hash/src/batch.js, batch.d.ts     every source, file by file
- *                                   dist/entry/hash/batch.js, batch.d.ts            which `exports` in package.json shows
+ *     packages/hash/src/batch.ts ─► dist/packages/hash/src/batch.js, batch.d.ts     each source file, compiled separately
+ *                                   dist/entry/hash/batch.js, batch.d.ts            the target of `exports` in package.json
  *
- * npm clones the repository below its cache, installs the root's dependencies there, and runs `prepare` twice. In a
- * checkout of anybody's own this does nothing: `scripts/run.mjs` installs and builds there.
+ * npm clones the repository into its cache, installs the root's dependencies there, and runs `prepare` twice. In a
+ * normal checkout this script does nothing, because `scripts/run.mjs` handles installing and building.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -23,7 +24,7 @@ async function make() {
   const members = ['packages', 'apps'].flatMap((parent) =>
     readdirSync(join(root, parent)).map((name) => member(parent, name)),
   );
-  // The site is no library, and has no entries.
+  // Skip the docs site, which has no entry points.
   const libraries = members.filter(({ manifest }) => manifest.exports !== undefined);
   compile(ts, libraries);
   for (const { folder, manifest } of libraries) {
@@ -43,7 +44,9 @@ function member(parent, name) {
   return { folder, manifest: JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')) };
 }
 
-/** Specifier → the module that it stands for, from the root and without its ending. */
+/**
+ * Returns pairs of an import specifier and its module path, which is relative to the root and has no file extension.
+ */
 function entriesOf({ folder, manifest: { name, exports } }) {
   return Object.entries(exports).map(([subpath, { '@dsys/source': source }]) => [
     name + subpath.slice(1),
@@ -83,7 +86,7 @@ function compile(ts, libraries) {
     const imports = ts.preProcessFile(text).importedFiles.sort((a, b) => b.pos - a.pos);
     for (const { fileName, pos } of imports) {
       const module = modules.get(fileName);
-      // `pos` is where the quote stands.
+      // `pos` is the offset of the opening quote.
       if (module !== undefined)
         text = text.slice(0, pos + 1) + pathTo(module, from) + text.slice(pos + 1 + fileName.length);
     }
@@ -93,7 +96,7 @@ function compile(ts, libraries) {
   ts.createProgram({ rootNames, options, host }).emit();
 }
 
-/** How one module below `dist` names another. */
+/** Returns the relative specifier with which `from` imports `module`. Both are paths within `dist`. */
 function pathTo(module, from) {
   const path = relative(dirname(from), module).replaceAll('\\', '/');
   return `${path.startsWith('.') ? '' : './'}${path}.js`;

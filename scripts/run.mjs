@@ -29,7 +29,7 @@ const COMMANDS = {
   bench: ['run benchmarks against comparable libraries (-- NAME for one package)', () => script('bench.ts')],
   sim: [
     'run seeded simulations of a protocol (-- NAME; -- --list, -- --help)',
-    // From sources, so that nothing need be built.
+    // Runs from source, so no build is needed.
     () => run('tsx', ['--conditions=@dsys/source', join(root, 'scripts', 'sim.ts'), 'sim', ...rest]),
   ],
   mutants: [
@@ -92,20 +92,21 @@ async function long(scale) {
   if (part) env.DSYS_PART = part;
   const began = Date.now();
   clearResults('long');
-  // A test that measures wants the machine for itself; the rest of `npm test` runs as that does.
+  // Run one package at a time, because tests that measure performance need an idle machine. The extended tests use the
+  // same concurrency as `npm test`.
   const width = part === 'more' ? [] : ['--concurrency=1'];
   const status = await turbo(['test:long', ...filters(), '--continue=dependencies-successful', ...width]);
   return totals('long', status, began);
 }
 
-/** A new package changes manifests, so the lockfile follows. */
+/** Creates a package, then updates the lockfile to match the changed manifests. */
 function create() {
   const status = script('new-package.ts');
   if (status === 0 && !rest.includes('--help')) installWorkspace(false);
   return status;
 }
 
-/** `npm test -- hashring cli` means these packages only. */
+/** Converts package names, as in `npm test -- hashring cli`, to turbo filters. */
 function filters() {
   return rest
     .filter((name) => !name.startsWith('-'))
@@ -119,7 +120,10 @@ function clearResults(prefix) {
   }
 }
 
-/** What `vitest.base.ts` keeps of compiled sources, but for the latest three lockfiles. */
+/**
+ * Prunes the compiled-module cache that `vitest.base.ts` configures, keeping the entries for the three most recent
+ * lockfiles.
+ */
 function forgetOldModules() {
   const kept = join(root, 'node_modules', '.compiled');
   const folders = existsSync(kept) ? readdirSync(kept).map((name) => join(kept, name)) : [];
@@ -128,8 +132,8 @@ function forgetOldModules() {
 }
 
 /**
- * Adds up the results that every workspace's vitest left behind, also when turbo replayed them from its cache. With
- * `DSYS_DEMAND=1` everything must run: a skipped test is a failure of the run.
+ * Sums the vitest results of all workspaces, including results that turbo restored from its cache. With
+ * `DSYS_DEMAND=1`, a skipped test fails the run.
  */
 function totals(prefix, status, began) {
   const sum = { passed: 0, failed: 0, skipped: 0 };
@@ -142,7 +146,7 @@ function totals(prefix, status, began) {
       for (const suite of json.testResults) {
         const file = suite.name.slice(root.length + 1);
         times.push({ file, seconds: (suite.endTime - suite.startTime) / 1000 });
-        // A file that could not even be loaded has no tests to count; it is one failure.
+        // A file that failed to load has no tests, so count it as one failure.
         if (suite.status === 'failed' && suite.assertionResults.length === 0) {
           sum.failed++;
           failed.push(`${file} (could not be loaded)`);
@@ -170,7 +174,7 @@ function totals(prefix, status, began) {
   return status !== 0 ? status : sum.failed > 0 || demanded ? 1 : 0;
 }
 
-/** Files of tests, not counting what they wait for: several run at once. */
+/** Prints the ten slowest test files. The times exclude queueing, and overlap because files run concurrently. */
 function sayWhatTakesLongest(times) {
   const slowest = times.sort((a, b) => b.seconds - a.seconds).slice(0, 10);
   if (slowest.length === 0) return;
@@ -210,9 +214,10 @@ function help(only) {
 }
 
 /**
- * Our children see neither npm's own variables (they change how pnpm resolves its settings) nor telemetry. The two
- * variables at the end are part of every cache key of turbo: a result holds for one runtime, and a test that was
- * skipped for want of a program runs once the program is there.
+ * Returns the environment for child processes. It disables telemetry and removes npm's own variables, which would
+ * change how pnpm resolves its settings. `DSYS_RUNTIME` and `DSYS_FOUND` are part of every turbo cache key. A cached
+ * result therefore applies to only one runtime, and a test that was skipped for a missing program runs once that
+ * program is installed.
  */
 function environment() {
   const clean = {};
@@ -224,7 +229,7 @@ function environment() {
   clean.TURBO_TELEMETRY_DISABLED = '1';
   clean.DO_NOT_TRACK = '1';
   clean.TURBO_NO_UPDATE_NOTIFIER = '1';
-  // Turbo hands its tasks a terminal's colours even when its own output goes to a file.
+  // Turbo enables colors in its tasks even when its own output is redirected to a file.
   if (!process.stdout.isTTY && !process.env.FORCE_COLOR) Object.assign(clean, { NO_COLOR: '1', FORCE_COLOR: '0' });
   clean.DSYS_RUNTIME = `${process.platform}-${process.arch}-node-${process.version}`;
   clean.DSYS_FOUND = found().join(' ');
@@ -233,7 +238,7 @@ function environment() {
   return clean;
 }
 
-/** Which programs of `.ci/programs`, and which further versions of Node below `.tools/`, are on this machine. */
+/** Lists the installed programs from `.ci/programs`, and the additional Node.js versions in `.tools/`. */
 function found() {
   const path = join(root, '.ci', 'programs');
   const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n') : [];
@@ -248,7 +253,7 @@ function found() {
   return [...present, ...nodes];
 }
 
-/** One `*` in a path stands for any name. */
+/** Returns whether a path exists. The path may contain one `*`, which matches any file name. */
 function isThere(path) {
   const [before, after] = path.split('*');
   if (after === undefined) return existsSync(path);
@@ -268,7 +273,8 @@ function install() {
     if (status !== 0)
       stop('npm could not install pnpm', 'Check that the npm registry is reachable with `npm ping`.', status);
   }
-  // A second `npm run new` finds manifests that the lockfile does not know yet; it needs no more than what is there.
+  // Skip the install if `npm run new` already has its tools. After an earlier `npm run new`, the lockfile may be out of
+  // date, which would fail a frozen install.
   if (command === 'new' && existsSync(join(root, 'node_modules', '.bin', 'tsx'))) return;
   installWorkspace(command !== 'lock');
 }
@@ -295,13 +301,14 @@ function installWorkspace(byLockfile) {
 }
 
 function turbo(args) {
-  // One task more than cores: most of them fill a core by themselves, and some wait for a disk, a browser or other programs.
+  // Run one more task than there are cores. Most tasks saturate a core, but some wait for the disk, a browser or
+  // another program.
   const width = args.some((arg) => arg.startsWith('--concurrency'))
     ? []
     : [`--concurrency=${Math.max(2, availableParallelism()) + 1}`];
   say(`turbo run ${args.join(' ')}`);
   const how = ['--output-logs=new-only', '--log-order=grouped', '--ui=stream'];
-  // Turbo writes into a pipe here, and asks this variable whether to colour.
+  // Turbo's output is piped, so it emits colors only if this variable is set.
   const colours = process.stdout.isTTY && !process.env.NO_COLOR ? { FORCE_COLOR: '1' } : {};
   const surroundings = { root, env: { ...env, ...colours }, shell: windows, folders: workspaces(), say };
   return runTurbo(['run', ...args, ...width, ...how], surroundings);

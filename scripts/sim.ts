@@ -11,7 +11,7 @@ import { main, mutantsCommand } from '../tests/sim-kit/src/index.js';
 import { ROOT } from './check/program.js';
 
 const interrupted = new AbortController();
-process.once('SIGINT', () => interrupted.abort()); // A second one ends the process as usual.
+process.once('SIGINT', () => interrupted.abort()); // A second SIGINT terminates the process as usual.
 // A closed pipe is not an error.
 process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => process.exit(code === 'EPIPE' ? 0 : 1));
 

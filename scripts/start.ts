@@ -1,6 +1,5 @@
 /**
- * `npm start`: the site, served on this machine. Guides and demos are there within seconds; the API reference, which takes
- * minutes when sources have changed, is made while they are read.
+ * `npm start`: serves the docs site locally. The guides and demos are available within seconds. The API reference takes minutes to generate after a source change, so it is built in the background.
  *
  *     npm start
  *     npm start -- --port 8080
@@ -76,7 +75,7 @@ async function main(args: string[]): Promise<number> {
   return 0;
 }
 
-/** Whether turbo has the whole site of these sources already. */
+/** Returns whether turbo's cache has a full site build for the current sources. */
 function isCached(): boolean {
   const { stdout } = spawnSync('turbo', [...WHOLE, '--dry=json'], { cwd: root, encoding: 'utf8', shell: WINDOWS });
   const [, plan = ''] = /^(\{[\s\S]*)/m.exec(stdout ?? '') ?? [];
@@ -120,7 +119,7 @@ interface Options {
   readonly help: boolean;
 }
 
-/** The options, or what is wrong with them. */
+/** Parses the options. Returns an error message if they are invalid. */
 function read(args: string[]): Options | string {
   try {
     const { values } = parseArgs({

@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
-/** Each line of a task begins so, with or without colours. */
+/** Matches the `package:task: ` prefix of a task's output lines, with or without color codes. */
 const PREFIX = /^(?:\x1b\[[\d;]*m)*(@?[\w./-]+):(test:\w+|\w+): /gm;
 
 /** Resolves with turbo's exit code. */
@@ -38,7 +38,7 @@ export function runTurbo(args, { root, env, shell, folders, say, everyMs = 30_00
   });
 }
 
-/** Turbo begins a log when it begins a task. */
+/** Returns the running tasks. They are detected by their log files, which turbo creates when a task starts. */
 function underWay(folders, began, ended) {
   return folders.flatMap((folder) => {
     const logs = join(folder, '.turbo');

@@ -33,7 +33,7 @@ export async function buildPackages(root: string): Promise<{ failed: string[]; o
   };
 }
 
-/** These packages, and whatever depends on one of them, directly or not. */
+/** Returns the named packages and all their direct and transitive dependents. */
 export function withDependents(names: readonly string[], members: readonly Member[]): string[] {
   const all = new Set(names);
   for (let before = 0; before !== all.size; ) {

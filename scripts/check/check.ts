@@ -3,7 +3,7 @@
  * location, a problem and a remedy. `main.ts` runs the checks, and `fix.ts` applies automatic fixes.
  */
 
-/** One thing that must hold in this repository. */
+/** A static check of one condition that the repository must satisfy. */
 export interface Check {
   readonly name: string;
   /** One sentence that states the condition being checked. */
@@ -14,7 +14,7 @@ export interface Check {
   run(root: string, note: (line: string) => void): Promise<readonly Finding[]>;
 }
 
-/** One place where it does not hold. */
+/** A violation that a check found. */
 export interface Finding {
   /** `path:line`, a path, or a package; always relative to the root. */
   readonly at: string;

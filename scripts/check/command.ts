@@ -1,12 +1,13 @@
 /**
- * `npm run check`: everything that can be known without running the tests.
+ * `npm run check`: runs the static checks.
  *
- *     npm run check                   all of it
- *     npm run check -- conventions api       some of it
- *     npm run check -- --list         what there is
- *     npm run -s check -- --json      the findings as one JSON document, progress on stderr
+ *     npm run check                        run all checks
+ *     npm run check -- conventions api     run the named checks
+ *     npm run check -- --list              list the checks
+ *     npm run -s check -- --json           print the findings as JSON, and progress to stderr
  *
- * It writes nothing that git sees; `npm run fix` does. Exit code 1 when something was found, 2 on misuse.
+ * It does not modify tracked files; use `npm run fix` for that. Exits with code 1 if there are findings, and 2 on a
+ * usage error.
  */
 import { parseArgs } from 'node:util';
 import { api } from './api/api.js';
@@ -20,10 +21,13 @@ import { sizes } from './sizes.js';
 import { snippets } from './snippets/snippets.js';
 import { style } from './style.js';
 
-/** Quick ones first: a newcomer's typo shows in the first seconds. */
+/** Fast checks come first, so that simple mistakes are reported within seconds. */
 const CHECKS: readonly Check[] = [conventions, style, api, sizes, snippets, packages, docs];
 
-/** Two at a time: most of them wait for another program, and the smallest machine we care for has two cores. */
+/**
+ * Number of checks that run concurrently. Most of them wait for a child process, and the smallest supported machine has
+ * two cores.
+ */
 const WIDTH = 2;
 
 interface Verdict {
@@ -32,14 +36,14 @@ interface Verdict {
   readonly seconds: number;
 }
 
-/** Where it looks, and where it writes. */
+/** The repository root to check, and the output functions. */
 export interface CheckIo {
   readonly root: string;
   readonly log: (line: string) => void;
   readonly error: (line: string) => void;
 }
 
-/** Runs the command with these arguments, and gives its exit code. */
+/** Runs the command with the given arguments and returns its exit code. */
 export async function check(argv: readonly string[], io: CheckIo): Promise<number> {
   const { values, positionals } = parseArgs({
     args: [...argv],

@@ -3,16 +3,16 @@
  * against this table. A new dependency needs a record in `docs/decisions/`.
  */
 
-/** Library → the other libraries that its `src` may import. */
+/** Maps each library to the other libraries that its `src` may import. */
 export const ALLOWED_DEPENDENCIES: Readonly<Record<string, readonly string[]>> = {
   hash: [],
   codec: ['hash'],
-  // The two halves: data structures …
+  // Data structures.
   hashring: ['hash', 'codec'],
   bloom: ['hash', 'codec'],
   cms: ['hash', 'codec'],
   hll: ['hash', 'codec'],
-  // … and protocols. They meet only in quorum and in the apps.
+  // Protocols. Only quorum and the apps use both data structures and protocols.
   transport: ['codec'],
   wal: ['codec', 'hash'],
   core: ['codec', 'transport', 'wal'],
@@ -26,10 +26,10 @@ export const ALLOWED_DEPENDENCIES: Readonly<Record<string, readonly string[]>> =
   theorems: ['core', 'codec', 'check', 'sim'],
 };
 
-/** Scope of every library. */
+/** The npm scope of all libraries. */
 export const SCOPE = '@dsys/';
 
-/** Folders of a library's `src`, and names of its entry points, that may see clocks, sockets, files and processes. */
+/** The folders and entry points in a library's `src` that may use clocks, sockets, files and processes. */
 export const IO_FOLDERS: readonly string[] = ['driver'];
 export const IO_ENTRIES: readonly string[] = [
   'tcp',
@@ -41,7 +41,7 @@ export const IO_ENTRIES: readonly string[] = [
   'clients',
 ];
 
-/** Entry points that need Node by their nature. Every other one runs in a browser, which `tests/packed` tries. */
+/** Entry points that require Node.js. All others must run in a browser, which `tests/packed` verifies. */
 export const NODE_ENTRIES: readonly string[] = ['tcp', 'nats', 'file'];
 
 /** Whether a file, given by its path below a library's `src/`, may do I/O. */

@@ -1,4 +1,6 @@
-/** The site builds: every page, every link, and a reference in which every export is explained. Its components have right types. */
+/**
+ * Checks that the site builds, its links resolve, every export is documented, and its components pass type checking.
+ */
 import type { Check } from './check.js';
 import { program } from './program.js';
 import { readMembers } from './workspace.js';
@@ -18,7 +20,7 @@ export const docs: Check = {
       ];
     }
     note(`building apps/docs (${script})`);
-    // The compiler of Vue's templates takes half a minute, which `npm test` does not have.
+    // Type-checking the Vue templates takes half a minute, which is too slow for `npm test`.
     const tasks = site.manifest.scripts?.['components'] === undefined ? [script] : [script, 'components'];
     const args = ['run', ...tasks, '--filter=@dsys/docs', '--output-logs=errors-only', '--ui=stream'];
     const ended = await program('turbo', args, { cwd: root });

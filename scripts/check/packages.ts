@@ -75,7 +75,7 @@ export function contents(at: string, files: readonly string[]): Finding[] {
   return findings;
 }
 
-/** Ranges and conditions that mean something only in this repository. */
+/** Finds workspace-only dependency ranges and export conditions in a packed manifest. */
 export function nothingOfTheWorkspace(at: string, manifest: Manifest): Finding[] {
   const findings: Finding[] = [];
   for (const field of ['dependencies', 'peerDependencies', 'optionalDependencies', 'devDependencies'] as const) {
@@ -108,7 +108,10 @@ function toArrayBuffer(bytes: Uint8Array): ArrayBuffer {
   return bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.byteLength) as ArrayBuffer;
 }
 
-/** ESM only: `require` reaches the same files, and types and code are the same shape. */
+/**
+ * Runs attw ("Are the types wrong?") with the ESM-only profile, to check that the type declarations resolve and match
+ * the code.
+ */
 async function attwSays(at: string, tarball: string): Promise<Finding[]> {
   const args = [
     tarball,

@@ -8,22 +8,22 @@ import { fileURLToPath } from 'node:url';
 export const ROOT: string = fileURLToPath(new URL('../..', import.meta.url)).replace(/[/\\]$/, '');
 
 export interface Ended {
-  /** Exit code; 124 when time ran out, 127 when the program could not be started. */
+  /** The exit code: 124 on timeout, or 127 if the program could not be started. */
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** Both, in the order in which they came. */
+  /** stdout and stderr, interleaved in the order received. */
   readonly output: string;
 }
 
 export interface ProgramOptions {
   readonly cwd: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** SIGKILL after this many milliseconds. */
+  /** Timeout in milliseconds, after which the program is killed with SIGKILL. */
   readonly timeoutMs?: number;
 }
 
-/** Runs a program of `node_modules/.bin` or of PATH, without a shell and without stdin. Never rejects. */
+/** Runs a program from `node_modules/.bin` or PATH, without a shell or stdin. Never rejects. */
 export function program(command: string, args: readonly string[], options: ProgramOptions): Promise<Ended> {
   return new Promise((resolve) => {
     let stdout = '';
@@ -64,7 +64,10 @@ function plain(text: string): string {
   return text.replace(/\x1b\[[0-9;]*m/g, '');
 }
 
-/** As `run.mjs` sets it up, so that a script that is called directly finds the same tools; plain text instead of colours. */
+/**
+ * Returns the environment for child processes, with colors disabled. It has the same PATH as in `run.mjs`, so that a
+ * script finds the same tools when it is run directly.
+ */
 function environment(): Record<string, string> {
   const clean: Record<string, string> = {};
   for (const [name, value] of Object.entries(process.env)) {
@@ -80,7 +83,7 @@ function environment(): Record<string, string> {
   return clean;
 }
 
-/** At most `width` at a time; results in the order of the items. */
+/** Calls `work` for each item, with at most `width` calls in progress. Returns the results in input order. */
 export async function inParallel<T, R>(
   width: number,
   items: readonly T[],

@@ -1,4 +1,7 @@
-/** The headline imports stay within the budgets of `.size-limit.js`; every package has one. */
+/**
+ * Checks that every library has a bundle size budget in `.size-limit.js`, and that its main imports stay within that
+ * budget.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Check, Finding } from './check.js';
@@ -8,7 +11,7 @@ import { published, readMembers } from './workspace.js';
 const TABLE = '.size-limit.js';
 
 interface Measured {
-  /** `{ names } from specifier`, as the table builds it. */
+  /** The name of the row in `.size-limit.js`, in the form `{ names } from specifier`. */
   readonly name: string;
   readonly size: number;
   readonly sizeLimit: number;
@@ -20,7 +23,8 @@ export const sizes: Check = {
   holds: 'The headline import of each package stays within its budget, bundled for a browser and compressed.',
   needsBuild: true,
   async run(root, note) {
-    // It loads the plug-ins that the nearest manifest names, and looks for its table from there upwards.
+    // size-limit loads the plugins listed in the nearest manifest, and searches upward from there for its
+    // configuration.
     const tools = join(root, 'tools');
     const ended = await program('size-limit', ['--json'], { cwd: existsSync(tools) ? tools : root });
     const measured = parse(ended.stdout);
@@ -52,7 +56,7 @@ export const sizes: Check = {
   },
 };
 
-/** A list when it could measure; else an object with an error, or no JSON at all. */
+/** Parses size-limit's output. Returns undefined if it is an error object or is not JSON. */
 function parse(stdout: string): readonly Measured[] | undefined {
   try {
     const json: unknown = JSON.parse(stdout);

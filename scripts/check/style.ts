@@ -1,4 +1,4 @@
-/** Format, lint, manifests in agreement, nothing unused: three well-kept tools, each asked for a list. */
+/** Checks formatting and lint rules (biome), manifest consistency (sherif), and unused code and dependencies (knip). */
 import { relative } from 'node:path';
 import type { Check, Finding } from './check.js';
 import { program } from './program.js';
@@ -13,7 +13,7 @@ export const style: Check = {
   },
 };
 
-/** Its GitHub reporter prints one line a diagnostic: `::error title=RULE,file=PATH,line=N,…::MESSAGE`. */
+/** Runs biome. Its GitHub reporter prints one line per diagnostic: `::error title=RULE,file=PATH,line=N,…::MESSAGE`. */
 async function biome(root: string): Promise<Finding[]> {
   const args = ['check', '--error-on-warnings', '--reporter=github', '--max-diagnostics=none'];
   const ended = await program('biome', args, { cwd: root });
@@ -22,7 +22,7 @@ async function biome(root: string): Promise<Finding[]> {
     const match = /^::(\w+) title=([^,]*),file=([^,]*),line=(\d+)[^:]*::(.*)$/.exec(line);
     if (match === null || match[1] === 'notice') continue;
     const [, , rule, file, number, message] = match;
-    // Biome does not know all of Vue's CSS (`:deep(> p)`). Vue's own compiler reads these files when the site is built.
+    // Biome cannot parse some Vue CSS, such as `:deep(> p)`. Vue's compiler checks these files when the site is built.
     if (rule === 'parse' && file!.endsWith('.vue')) continue;
     const isLint = rule!.startsWith('lint/');
     findings.push({
@@ -39,7 +39,7 @@ async function biome(root: string): Promise<Finding[]> {
   return findings;
 }
 
-/** The root has dependencies: npm makes a package of it when it installs the repository from its URL. */
+/** Allows dependencies in the root manifest, which npm needs when it installs the repository from its git URL. */
 export const SHERIF: readonly string[] = ['--ignore-rule', 'root-package-dependencies'];
 
 async function sherif(root: string): Promise<Finding[]> {
@@ -47,7 +47,8 @@ async function sherif(root: string): Promise<Finding[]> {
   if (ended.status === 0) return [];
   const todo = 'run `npm run fix`, then `npm run lock`';
   const findings: Finding[] = [];
-  // A heading `N issues found in ./packages/x/package.json:`, then a line `⨯ error …` for each.
+  // The output has a heading, `N issues found in ./packages/x/package.json:`, followed by one `⨯ error …` line per
+  // issue.
   let at = 'package.json';
   for (const line of ended.stdout.split('\n')) {
     at = /issues? found in \.\/(\S+):$/.exec(line)?.[1] ?? at;

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 
-/** `package.json`, as far as anything here reads it. */
+/** The `package.json` fields that the scripts read. */
 export interface Manifest {
   readonly name: string;
   readonly version?: string;
@@ -31,10 +31,10 @@ export type Exports = Readonly<Record<string, Readonly<Record<string, string>>>>
 
 /** One workspace. */
 export interface Member {
-  /** From the root, with slashes: `packages/hash`. */
+  /** The path relative to the repository root, with forward slashes: `packages/hash`. */
   readonly folder: string;
   readonly path: string;
-  /** A library of `packages/`, a program of `apps/`, or something private to the repository. */
+  /** `library` for workspaces in `packages/`, `app` for those in `apps/`, and `private` for all others. */
   readonly kind: 'library' | 'app' | 'private';
   readonly manifest: Manifest;
 }
@@ -42,10 +42,10 @@ export interface Member {
 export interface Repository {
   readonly root: string;
   readonly members: readonly Member[];
-  /** Every file that is, or could be, committed; relative, with slashes, sorted. */
+  /** All tracked and untracked files that git does not ignore, as sorted relative paths with forward slashes. */
   readonly files: readonly string[];
   text(file: string): string;
-  /** Parsed once; positions only, no types. */
+  /** Returns the file's cached syntax tree, without type information. */
   source(file: string): ts.SourceFile;
 }
 
@@ -67,7 +67,7 @@ export function readRepository(root: string): Repository {
   return { root, members: readMembers(root), files: listFiles(root), text, source };
 }
 
-/** The workspaces of `pnpm-workspace.yaml`, which lists folders of these three shapes and nothing else. */
+/** Returns all workspaces. The folders searched here must match those in `pnpm-workspace.yaml`. */
 export function readMembers(root: string): Member[] {
   const folders = ['examples'];
   for (const parent of ['packages', 'apps', 'tests']) {
@@ -98,7 +98,10 @@ export function runtimeDependencies(manifest: Manifest): Record<string, string> 
 
 const GENERATED = new Set(['node_modules', 'dist', '.git', '.turbo', '.tools', '.results', '.snippets', 'coverage']);
 
-/** From git where there is one, so that `.gitignore` is obeyed; else by walking. Deleted files are left out. */
+/**
+ * Lists the repository's files, excluding deleted ones. Uses git if possible, so that `.gitignore` applies. Otherwise,
+ * it walks the directory tree.
+ */
 export function listFiles(root: string): string[] {
   if (existsSync(join(root, '.git'))) {
     const git = spawnSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
@@ -122,7 +125,7 @@ export function listFiles(root: string): string[] {
     .sort();
 }
 
-/** `path:line` of a place in a parsed file. */
+/** Formats a position in a parsed file as `path:line`. */
 export function placeOf(source: ts.SourceFile, position: number): string {
   return `${source.fileName}:${source.getLineAndCharacterOfPosition(position).line + 1}`;
 }

@@ -1,6 +1,6 @@
 /** The files of a new package. They build and pass all tests and checks without changes. */
 
-/** Path below the package → content. */
+/** Returns the contents of each file, keyed by its path relative to the package. */
 export function packageFiles(name: string, description: string): Record<string, string> {
   return {
     'package.json': manifest(name, description),
@@ -94,7 +94,10 @@ ${[
 ].join('\n')}`;
 }
 
-/** As biome formats it: `package.json` spread out, short lists of the other files on one line. */
+/**
+ * Formats JSON as biome does for `package.json`, with arrays expanded. For other files, `settings` puts short arrays on
+ * one line.
+ */
 function json(value: unknown): string {
   return `${JSON.stringify(value, null, 2)}\n`;
 }

@@ -1,4 +1,4 @@
-/** Writes a new package and enters it wherever packages are listed. */
+/** Creates a package and registers it in every file that lists packages. */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { packageFiles } from './template.js';
@@ -46,7 +46,7 @@ function withBudget(text: string, name: string): string {
   return insertBefore(text, /^\];$/m, `  row('{ firstIdea }', '@dsys/${name}', '1 kB'),\n`, '.size-limit.js');
 }
 
-/** The workspace that tries every tarball waits for every package to be built. */
+/** Adds the package to the dev dependencies of `tests/packed`, so that it is built before the tarball tests run. */
 function withOnlooker(text: string, name: string): string {
   const manifest = JSON.parse(text) as { devDependencies: Record<string, string> };
   const all = { ...manifest.devDependencies, [`@dsys/${name}`]: 'workspace:^' };
@@ -54,7 +54,7 @@ function withOnlooker(text: string, name: string): string {
   return `${JSON.stringify({ ...manifest, devDependencies: sorted }, null, 2)}\n`;
 }
 
-/** Before the first match: each table ends with a line that is its closing bracket alone. */
+/** Inserts `line` before the first match of `mark`, which matches the line with a table's closing bracket. */
 function insertBefore(text: string, mark: RegExp, line: string, file: string): string {
   const match = mark.exec(text);
   if (match === null)

@@ -39,7 +39,10 @@ export const api: Check = {
 
 const SHOWN = 12;
 
-/** Lines that are only in one of the two, in their order; enough to see what it is about. */
+/**
+ * Returns a short diff that lists the removed lines, then the added lines. Returns an empty string if the texts are
+ * equal.
+ */
 export function differences(before: string, after: string): string {
   const had = new Set(before.split('\n'));
   const has = new Set(after.split('\n'));

@@ -10,7 +10,10 @@ import type { Member } from '../workspace.js';
 const HEADER = `Written by \`npm run fix\` from the built declarations and verified by \`npm run check -- api\`.
 A change to this file affects users and needs a changeset.`;
 
-/** Folder of the package → its report. One program for all of them, so that the standard library is read once. */
+/**
+ * Returns each package's API report, keyed by folder. All packages share one TypeScript program, so that the standard
+ * library is parsed only once.
+ */
 export function apiReports(members: readonly Member[]): Map<string, string> {
   const rootNames = members.flatMap((member) => entryPoints(member).map((entry) => entry.file));
   const program = ts.createProgram(rootNames, {
@@ -193,7 +196,7 @@ function sorted(symbols: readonly ts.Symbol[]): ts.Symbol[] {
   return [...symbols].sort((a, b) => compare(a.name, b.name));
 }
 
-/** By code unit: the same on every machine. */
+/** Compares by UTF-16 code unit, so that the order does not depend on the locale. */
 function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

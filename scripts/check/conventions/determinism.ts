@@ -9,7 +9,7 @@ import { placeOf, type Repository } from '../workspace.js';
 
 const HAND_IT_IN = 'take it as an argument or an option; drivers own the clock, the timers and the randomness';
 
-/** Global → why it is not allowed. */
+/** Forbidden globals, each with the reason it is forbidden. */
 const GLOBALS: Readonly<Record<string, string>> = {
   Date: 'reads the clock',
   performance: 'reads the clock',
@@ -48,7 +48,10 @@ interface Use {
   readonly position: number;
 }
 
-/** Uses of the globals as values. A name that the file itself declares anywhere is taken for that declaration. */
+/**
+ * Finds uses of forbidden globals as values. A name that is declared anywhere in the file is assumed to refer to that
+ * declaration.
+ */
 export function worldlyNames(source: ts.SourceFile): Use[] {
   const own = declaredNames(source);
   const found: Use[] = [];
@@ -75,7 +78,7 @@ export function worldlyNames(source: ts.SourceFile): Use[] {
   return found;
 }
 
-/** `a.b` and `a['b']`. */
+/** Matches `a.b` and `a['b']`. */
 function memberAccess(node: ts.Node): { object: string; property: string } | undefined {
   if (ts.isPropertyAccessExpression(node) && ts.isIdentifier(node.expression)) {
     return { object: node.expression.text, property: node.name.text };
@@ -87,7 +90,10 @@ function memberAccess(node: ts.Node): { object: string; property: string } | und
   return undefined;
 }
 
-/** Whether the name stands for the global itself. `x instanceof Date` asks what x is, and reads no clock. */
+/**
+ * Returns whether the identifier uses the global as a value. `x instanceof Date` does not count, because it does not
+ * read the clock.
+ */
 function isValue(node: ts.Identifier): boolean {
   const parent = node.parent;
   if (ts.isBinaryExpression(parent) && parent.operatorToken.kind === ts.SyntaxKind.InstanceOfKeyword) return false;

@@ -35,7 +35,7 @@ export function importsOf(source: ts.SourceFile): Import[] {
 
 const BUILTINS = new Set(builtinModules);
 
-/** Every import of every TypeScript file of a workspace. */
+/** Checks every import in every workspace's TypeScript files. */
 export function dependenciesInImports(repository: Repository): Finding[] {
   const findings: Finding[] = [];
   for (const member of repository.members) {
@@ -72,7 +72,9 @@ function* spelling(specifier: string): Generator<Complaint> {
   }
 }
 
-/** Relative paths end at the workspace's border; the shared settings in the root are the exception. */
+/**
+ * Rejects relative imports that leave the workspace. The shared configuration files in the repository root are exempt.
+ */
 function* staysInside(specifier: string, file: string, member: Member): Generator<Complaint> {
   if (!specifier.startsWith('.')) return;
   const target = posix.join(posix.dirname(file), specifier);
@@ -81,9 +83,9 @@ function* staysInside(specifier: string, file: string, member: Member): Generato
   // Tests may import an example by path. Importing it by name would create a cycle, because examples depend on the
   // packages.
   if (file.startsWith(`${member.folder}/test/`) && target.startsWith('examples/')) return;
-  // Theorems are tried on the systems that other packages are simulated with, as they are. A manifest names those packages.
+  // The theorem tests reuse the simulated systems of other packages unchanged. The manifest lists those packages.
   if (file.startsWith(`${member.folder}/test/`) && /^packages\/[^/]+\/(?:sim|test\/systems)\//.test(target)) return;
-  // The workspaces that test the tooling and the tarballs are about `scripts/`.
+  // Private workspaces may import `scripts/`, because they test the tooling and the tarballs.
   if (member.kind === 'private' && target.startsWith('scripts/')) return;
   yield [
     `imports '${specifier}' from outside ${member.folder}`,

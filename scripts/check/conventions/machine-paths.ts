@@ -1,4 +1,4 @@
-/** Nothing in the repository speaks of the machine that somebody wrote it on. */
+/** Checks that no file contains machine-specific paths or registry URLs. */
 import type { Finding } from '../check.js';
 import type { Repository } from '../workspace.js';
 
@@ -6,7 +6,7 @@ interface Word {
   readonly pattern: RegExp;
   readonly what: string;
   readonly todo: string;
-  /** Only in these files; everywhere when absent. */
+  /** Restricts the rule to matching files. By default, it applies to all files. */
   readonly only?: RegExp;
 }
 

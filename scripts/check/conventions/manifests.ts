@@ -45,7 +45,7 @@ export function dependenciesInManifests(repository: Repository): Finding[] {
   return [...findings, ...cycles(repository.members)];
 }
 
-/** No cycle, dev dependencies included: turbo refuses those too. */
+/** Finds dependency cycles. Dev dependencies count, because turbo also rejects cycles through them. */
 function cycles(members: readonly Member[]): Finding[] {
   const byName = new Map(members.map((m) => [m.manifest.name, m]));
   const done = new Set<string>();
@@ -97,7 +97,7 @@ export function dependenciesHaveReasons(repository: Repository): Finding[] {
   return findings;
 }
 
-/** Only `name: range` lines, which is all that our catalog has. */
+/** Parses the pnpm catalog. Supports only `name: range` lines, which is the only form that the catalog uses. */
 function readCatalog(root: string): Map<string, string> {
   const catalog = new Map<string, string>();
   const file = join(root, 'pnpm-workspace.yaml');
@@ -207,7 +207,10 @@ function same(a: readonly string[] | undefined, b: readonly string[]): boolean {
   return a !== undefined && a.length === b.length && a.every((value, index) => value === b[index]);
 }
 
-/** The workspaces that look at every package name every package: turbo builds them first, and caches right. */
+/**
+ * Checks that `tests/packed` depends on every published package, so that turbo builds them first and invalidates its
+ * cache when they change.
+ */
 export function onlookersSeeAll(repository: Repository): Finding[] {
   const findings: Finding[] = [];
   const onlooker = repository.members.find((m) => m.folder === 'tests/packed');

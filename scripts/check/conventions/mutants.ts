@@ -1,4 +1,7 @@
-/** Putting a list's faults back takes minutes, and is left to the long run; that each still finds its place shows here. */
+/**
+ * Checks that each mutant's `find` text occurs exactly once in its source file. Running the mutants takes minutes, so
+ * that is left to the long tests.
+ */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Mutant } from '../../../tests/mutation-kit/src/mutation-tests.js';

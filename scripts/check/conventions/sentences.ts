@@ -1,11 +1,14 @@
-/** Sentences in comments that have no subject: a reader has to guess who does what. Hints, since some are good sentences all the same. */
+/**
+ * Finds comment sentences that appear to have no subject. They are reported as hints instead of errors, because some
+ * matches are valid sentences.
+ */
 import ts from 'typescript';
 import { placeOf, type Repository } from '../workspace.js';
 
-/** Begins with one of these, and is no question. */
+/** Matches a sentence that starts with one of these words and is not a question. */
 const WITHOUT_SUBJECT = /(?:^|[.!?:] )(Who|Whoever|What|Of) [^.!?]*(?:[.!]|$)/g;
 
-/** `path:line`, and the beginning of the sentence; in the order of the files. */
+/** Returns the location (`path:line`) and first words of each match, in file order. */
 export function sentencesWithoutSubject({ files, text, source }: Repository): { at: string; begins: string }[] {
   const found: { at: string; begins: string }[] = [];
   for (const file of files) {

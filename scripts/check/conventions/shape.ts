@@ -1,4 +1,7 @@
-/** The shape of a library's sources: names for everything, a welcome page per entry, nothing awaited while loading. */
+/**
+ * Checks the structure of library sources: no vague file names, no default exports, no code in `index.ts`, and no
+ * top-level `await`.
+ */
 import { posix } from 'node:path';
 import ts from 'typescript';
 import type { Finding } from '../check.js';

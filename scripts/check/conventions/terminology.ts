@@ -17,7 +17,7 @@ const DENIED: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/\bwhy so\b/i, 'design rationale'],
 ];
 
-/** Generated files, released programs and data, and this rule with its test. */
+/** Files that are not checked: generated files, released programs and data, and this rule and its test. */
 const EXEMPT = /\/(?:vectors|fixtures|golden)\/|\/api\.md$|terminology(?:\.test)?\.ts$/;
 
 /** Returns one finding per nonstandard term. Code spans and lines that mention a deprecation may contain old names. */

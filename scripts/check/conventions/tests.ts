@@ -1,4 +1,4 @@
-/** No test that runs alone, and none that is left out without saying why. */
+/** Rejects tests marked `.only`, and tests marked `.skip` or `.todo` without a reason. */
 import ts from 'typescript';
 import type { Finding } from '../check.js';
 import { placeOf, type Repository } from '../workspace.js';
@@ -32,7 +32,10 @@ interface Modified {
   readonly line: string;
 }
 
-/** `test.only(…)`, `describe.concurrent.skip(…)`, `it.todo(…)`; a condition (`skipIf`) is its own reason. */
+/**
+ * Finds calls such as `test.only(…)`, `describe.concurrent.skip(…)` and `it.todo(…)`. `skipIf` is allowed, because its
+ * condition documents the reason.
+ */
 export function modifiedTests(source: ts.SourceFile): Modified[] {
   const lines = source.text.split('\n');
   const found: Modified[] = [];

@@ -1,5 +1,5 @@
 /**
- * The programs in a Markdown page. A fence in TypeScript or JavaScript is one program unless its info string has a marker:
+ * Extracts programs from a Markdown page. Each TypeScript or JavaScript code block is one program, unless its info string has a marker:
  *
  *     ```ts                              compiled and run
  *     ```ts continued                    appended to the previous snippet
@@ -12,7 +12,7 @@ import type { Finding } from '../check.js';
 
 export interface Snippet {
   readonly file: string;
-  /** Line of the opening fence, from 1. */
+  /** The 1-based line number of the opening fence. */
   readonly line: number;
   readonly language: 'ts' | 'mjs' | 'cjs';
   readonly run: boolean;
@@ -84,7 +84,10 @@ interface Fence {
   readonly lines: readonly string[];
 }
 
-/** Fenced code blocks as CommonMark has them: three or more marks, indented or in a list, closed by at least as many. */
+/**
+ * Finds CommonMark fenced code blocks. A fence has three or more backticks or tildes, and may be indented or in a list
+ * item. The closing fence must be at least as long as the opening one.
+ */
 function* fences(page: string): Generator<Fence> {
   let open: { indent: number; marks: string; info: string; line: number; lines: string[] } | undefined;
   for (const [index, text] of page.split(/\r?\n/).entries()) {
@@ -112,7 +115,7 @@ export function promises(snippet: Snippet): { text: string; line: number }[] {
   });
 }
 
-/** The promised texts appear among the printed lines, in their order. */
+/** Checks that the expected lines appear in the program's output, in order. */
 export function brokenPromises(snippet: Snippet, stdout: string): Finding[] {
   const printed = stdout
     .trimEnd()

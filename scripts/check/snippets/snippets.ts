@@ -42,7 +42,10 @@ function ownFolder(parent: string): string {
   return mkdtempSync(join(parent, 'run-'));
 }
 
-/** READMEs anywhere, and the guides: what git knows of `docs/` and `apps/docs/`, generated pages left out. */
+/**
+ * Returns whether a file is a README, or a guide in `docs/` or `apps/docs/`. Generated pages are excluded because git
+ * ignores them.
+ */
 function isPage(file: string): boolean {
   return (
     basename(file) === 'README.md' || (/^(?:docs|apps\/docs)\/.+\.md$/.test(file) && basename(file) !== 'CHANGELOG.md')
@@ -64,7 +67,7 @@ function collect(root: string): { snippets: Snippet[]; misused: Finding[]; pages
   return { snippets: extracted.flatMap((e) => e.snippets), misused, pages: pages.length };
 }
 
-/** A library's README shows how it is used, in a program that runs. */
+/** Reports each library whose README has no runnable example. */
 function programless(root: string, all: readonly Snippet[]): Finding[] {
   const todo = 'show in ten to twenty lines what a user does with it';
   return published(readMembers(root))
@@ -74,12 +77,15 @@ function programless(root: string, all: readonly Snippet[]): Finding[] {
     .map((at) => ({ at, what: 'shows no program', todo }));
 }
 
-/** A readable name that leads back: `packages-hashring-README-12.ts`. */
+/** Returns a file name that identifies the snippet's source, such as `packages-hashring-README-12.ts`. */
 function nameOf({ file, line, language }: Snippet): string {
   return `${file.replace(/\.md$/, '').replaceAll('/', '-')}-${line}.${language}`;
 }
 
-/** Files, settings, and a `node_modules` in which every package and whatever a package depends on can be found. */
+/**
+ * Writes the snippets and their configuration, and creates a `node_modules` folder that links to every library and
+ * runtime dependency.
+ */
 function prepare(root: string, folder: string, all: readonly Snippet[]): void {
   mkdirSync(join(folder, 'out'));
   const links = new Map<string, string>();
