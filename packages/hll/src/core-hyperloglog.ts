@@ -79,7 +79,7 @@ export class CoreHyperLogLog {
     return this.parts.hash;
   }
 
-  /** The dialect of this package. */
+  /** The sketch's hashing rules. Only sketches with the same dialect can be merged. */
   get dialect(): Dialect {
     return DSYS;
   }
@@ -180,5 +180,5 @@ export function checkPrecision(precision: unknown): void {
 export const foreign = (given: string, call: string): HllError =>
   new HllError('foreign-hash', `this sketch does not accept ${given} because of its hash option; call ${call} instead`);
 
-/** The lanes of the key that is being added. */
+/** Scratch buffer for the two 32-bit halves of a key's hash. */
 let pair: Uint32Array | undefined;

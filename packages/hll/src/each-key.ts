@@ -2,7 +2,10 @@ import type { HashedKey, Key } from '@dsys/hash';
 import type { KeyBatch, PackedKeys } from '@dsys/hash/batch';
 import { HllError, outOfRange, wrongType } from './errors.js';
 
-/** Visits every key of a batch, for sketches whose hash has no batches. Returns the batch size. */
+/**
+ * Calls `visit` for each key of a batch, and returns the batch size. Used by sketches whose hash function has no batch
+ * API.
+ */
 export function eachKey(keys: KeyBatch, visit: (key: Key) => void): number {
   let count = 0;
   if (isPacked(keys)) {

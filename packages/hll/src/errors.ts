@@ -32,14 +32,18 @@ export interface Dialect {
   readonly rule: string;
 }
 
-/** A value with a dialect: every sketch of this package, also from another installed copy. */
+/**
+ * An object with a dialect. Every sketch implements this, including sketches from another installed copy of the
+ * package.
+ */
 export interface HasDialect {
   /** The sketch's dialect. */
   readonly dialect: Dialect;
 }
 
 /**
- * Throws unless both sketches have the same rules. It compares the texts, since two installed copies share no objects.
+ * Throws unless both sketches have the same dialect. Dialects are compared by value, because a sketch may come from
+ * another installed copy of the package.
  */
 export function checkDialect(mine: Dialect, other: HasDialect): void {
   const theirs = other?.dialect;

@@ -1,28 +1,29 @@
 /**
- * The estimator of UltraLogLog that needs one pass and no search: further generalized remaining area (FGRA). Each
- * register adds a value that depends on it alone, and the sum, to the power of −1 / τ, is the estimate. τ and η are
- * those that make the variance least: v / m, with v = 0.6119, so an error of 0.782 / √m, 3 % above maximum likelihood.
+ * The FGRA (further generalized remaining area) estimator for UltraLogLog, which needs one pass and no iterative
+ * solver. Each register contributes a term that depends only on its value, and the estimate is proportional to the sum
+ * raised to the power −1 / τ. The constants τ and η minimize the relative variance, v / m with v = 0.6119. The standard
+ * error is therefore 0.782 / √m, which is 3 % higher than with maximum likelihood.
  *
- * Registers near either end of the scale (empty or nearly empty ones, and full ones) don't follow that rule. Their part
- * is estimated from the numbers of the four kinds of such registers, by a root z = e^(−n/m).
+ * Nearly empty and saturated registers need range corrections. Each correction solves for z = e^(−n/m) from the counts
+ * of the four register values at that end of the range.
  *
- * Source: O. Ertl, UltraLogLog, PVLDB 17 (2024), arXiv:2308.16862, §3.4 and Algorithms 4 to 6; the constants are those
- * of its Table 2 in double precision, as in hash4j.
+ * Source: O. Ertl, UltraLogLog, PVLDB 17 (2024), arXiv:2308.16862, §3.4 and Algorithms 4 to 6. The constants come from
+ * Table 2, in double precision as in hash4j.
  */
 const TAU = 0.8194911375910897;
 const V = 0.6118931496978437;
 const ETA: readonly number[] = [4.663135422063788, 2.1378502137958524, 2.781144650979996, 0.9824082545153715];
 
-/** √v: standard error of FGRA times √m. */
+/** The relative standard error of FGRA multiplied by √m, which equals √v. */
 export const FGRA_ERROR = 0.78224;
 
 /** The estimate from a histogram of register bytes (see `ultra-registers.ts`). */
 export function fgraEstimate(counts: ArrayLike<number>, precision: number): number {
   const m = 2 ** precision;
-  // A register byte is 4u + 4p − 8 for rank u, so one, two or three hashes leave these four bytes.
+  // A register with rank u has the base value 4u + 4p − 8, so `first` is the value for rank 1.
   const first = 4 * precision - 4;
   let sum = 0;
-  // Registers that have seen rank 3 or more, and are not full.
+  // Sum the registers that have a rank of at least 3 and are not saturated.
   for (let register = first + 8; register < 252; register++) {
     const count = counts[register]!;
     if (count > 0)
@@ -35,12 +36,15 @@ export function fgraEstimate(counts: ArrayLike<number>, precision: number): numb
 
 const etaSum = (): number => ETA[0]! - ETA[1]! - ETA[2]! + ETA[3]!;
 
-/** ψ of the paper, (z² (η0−η1−η2+η3) + …): a product over two neighbouring bits, here not yet divided by anything. */
+/** The paper's polynomial ψ(z). `zz` must be z². */
 function psi(z: number, zz: number): number {
   return z * (zz * etaSum() + ETA[1]! - ETA[3]!) + zz * (ETA[2]! - ETA[3]!) + ETA[3]!;
 }
 
-/** c0 empty registers, and c4, c8, c10 with rank 1; rank 2 alone; ranks 1 and 2. */
+/**
+ * Returns the small-range contribution. The arguments count the registers that are empty (c0), or have seen only rank 1
+ * (c4), only rank 2 (c8), or both ranks (c10).
+ */
 function smallRange(c0: number, c4: number, c8: number, c10: number, m: number): number {
   if (c0 + c4 + c8 + c10 === 0) return 0;
   const alpha = m + 3 * (c0 + c4 + c8 + c10);
@@ -73,7 +77,10 @@ function sigma(z: number): number {
   return sum / z;
 }
 
-/** Adds the registers with the highest rank w, by their last two bits. */
+/**
+ * Returns the contribution of saturated registers, which have the maximum rank w. c0 to c3 count them by the value of
+ * their two low bits.
+ */
 function largeRange(c0: number, c1: number, c2: number, c3: number, m: number, w: number): number {
   const count = c0 + c1 + c2 + c3;
   if (count === 0) return 0;

@@ -28,7 +28,7 @@ export interface HyperLogLogMessage {
   readonly count: number;
   /** The martingale estimate, or NaN if there is none. */
   readonly martingale: number;
-  /** Hashes or tokens; or registers. */
+  /** The hashes, tokens or registers, depending on `representation`. */
   readonly state: Uint32Array | Uint8Array;
 }
 
@@ -78,7 +78,7 @@ export function toTransferable(
   return { message, transfer: [message.state.buffer] };
 }
 
-/** `instanceof` would fail between two installed copies, which share no classes. */
+/** Checks the dialect, because `instanceof` fails for a sketch from another installed copy of the package. */
 const isUltra = (sketch: HyperLogLog | UltraLogLog): sketch is UltraLogLog => sketch.dialect.name === 'ultraloglog';
 
 function messageOf({ precision, hash, representation, parts }: HyperLogLog): HyperLogLogMessage {

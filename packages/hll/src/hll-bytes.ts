@@ -39,7 +39,7 @@ const EXACT = 0;
 const SPARSE = 1;
 const DENSE = 2;
 
-/** Hash ids that all sketches here share: 1 is XXH64 with the seed that follows, 255 is the caller's own function. */
+/** Hash function IDs in the serialized header: 1 is XXH64 with the header's seed, and 255 is a caller-supplied hash. */
 const HASH_IDS: Record<HashSource, number> = { xxh64: 1, other: 255 };
 
 /**
@@ -114,7 +114,7 @@ export function decodeParts(bytes: Uint8Array, asView: boolean): Parts {
 function readRegisters(reader: ByteReader, precision: number, asView: boolean): Registers {
   const martingale = readMartingale(reader);
   const stored = readFixedBytes(reader, 'registers', registerBytes(precision));
-  // `Registers` also reads the byte after the registers, and ignores it. That byte exists, since the checksum follows
+  // `Registers` reads one byte past the last register and ignores its value. This is safe, because the checksum follows
   // the payload.
   const view = new Uint8Array(stored.buffer, stored.byteOffset, stored.length + 1);
   const registers = new Registers(precision, view);
@@ -132,7 +132,7 @@ export function readMartingale(reader: ByteReader): number {
   return martingale;
 }
 
-/** Rejects registers above the highest rank that a hash of 64 bits can have. */
+/** Rejects register values above the maximum rank of a 64-bit hash. */
 export function checkRanks(reader: ByteReader, registers: Registers, most: number): void {
   const counts = registers.histogram();
   for (let rank = 63; rank > most; rank--)

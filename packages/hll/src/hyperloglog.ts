@@ -69,7 +69,7 @@ export class HyperLogLog extends CoreHyperLogLog {
   /** Whether this sketch hashes keys itself. */
   readonly #hashes: boolean = super.parts.hash === 'xxh64';
 
-  /** @internal The state, with all deferred keys in it. */
+  /** @internal The state, after flushing any buffered keys. */
   override get parts(): Parts {
     flushKeys(this);
     return super.parts;
@@ -117,7 +117,7 @@ export class HyperLogLog extends CoreHyperLogLog {
     return new HyperLogLog(copied);
   }
 
-  /** Returns the 2^precision registers of a dense sketch of the same items, one byte each. */
+  /** Returns the 2^precision registers, one byte each. For an exact or sparse sketch, they are computed on demand. */
   registers(): Uint8Array<ArrayBuffer> {
     return registerValues(registersOf(this.parts));
   }

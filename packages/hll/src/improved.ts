@@ -1,24 +1,27 @@
 /**
- * Ertl's improved estimator. It is one formula for every count, without tables of measured bias and without a switch
- * between estimators, so its error has no bump.
+ * Ertl's improved estimator. A single formula covers all cardinalities, so it needs no empirical bias tables and has no
+ * error spike from switching between estimators.
  *
- * Flajolet's raw estimate α m² / Σ 2^−register is right as long as no register is still 0 and none is full. Ertl
- * replaces the terms of these two kinds by estimates, as if ranks continued below 1 and beyond q + 1 at the rate that
- * the numbers of such registers suggest: σ for the zeros, τ for the full ones.
+ * Flajolet's raw estimate, α m² / Σ 2^−register, is accurate only if no register is zero or saturated. Ertl replaces
+ * the terms for those registers with corrections, σ for zero registers and τ for saturated ones. The corrections use
+ * the number of such registers to extrapolate the rank distribution below 1 and above q + 1.
  *
  * Source: O. Ertl, New cardinality estimation algorithms for HyperLogLog sketches, 2017 (arXiv:1702.01284), Algorithm
- * 6. The division by 1 + (3 ln 2 − 1) / m removes the bias of a mean of 1 / sum, as in hash4j: 0.03 % at p = 12.
+ * 6. As in hash4j, dividing by 1 + (3 ln 2 − 1) / m removes the first-order bias, which is 0.03 % at p = 12.
  */
 import { outOfRange } from './errors.js';
 
-/** Standard error of the improved estimator times √m, for counts well above m; below it is smaller. √(3 ln 2 − 1). */
+/**
+ * The improved estimator's relative standard error multiplied by √m, which equals √(3 ln 2 − 1). It applies to
+ * cardinalities well above m; the error is lower for smaller ones.
+ */
 export const IMPROVED_ERROR = 1.03896;
-/** Standard error of the martingale times √m: √ln 2 (Ting 2014). */
+/** The martingale estimator's relative standard error multiplied by √m, which equals √ln 2 (Ting 2014). */
 export const MARTINGALE_ERROR = 0.83255;
 
 /**
- * The estimate from a histogram of register values. `q` is one below the highest rank there can be: `counts[q + 1]`
- * registers are full. Infinity when all are.
+ * Estimates the cardinality from a histogram of register values. The maximum rank is `q + 1`, so `counts[q + 1]` is the
+ * number of saturated registers. Returns Infinity if all registers are saturated.
  */
 export function improvedEstimate(counts: ArrayLike<number>, precision: number, q: number): number {
   const m = 2 ** precision;
@@ -67,12 +70,12 @@ export interface Bounds {
 }
 
 /**
- * The counts n for which this estimate is within `sigmas` standard errors of n: estimate / (1 ± sigmas · error). The
- * lower bound is at least `least`, which is certain. The upper bound is Infinity when sigmas · error reaches 1.
+ * Returns the confidence interval estimate / (1 ± sigmas · error). The lower bound is raised to `least`, a known
+ * minimum of the cardinality. The upper bound is Infinity if sigmas · error is 1 or more.
  */
 export function boundsAround(estimate: number, error: number, sigmas: number, least: number): Bounds {
   if (!(typeof sigmas === 'number' && sigmas >= 0)) throw outOfRange('sigmas', '0 or more', sigmas);
-  // An exact count has no width, even for infinitely many sigmas.
+  // The interval of an exact count has zero width, even if `sigmas` is Infinity.
   const width = error === 0 ? 0 : sigmas * error;
   return {
     lower: Math.min(estimate, Math.max(least, estimate / (1 + width))),

@@ -1,9 +1,9 @@
 /**
- * Finds the rates of three kinds of items that make the observed pairs of registers most likely, by Fisher scoring. See
- * `joint.ts`.
+ * Computes maximum-likelihood estimates of three rates (items only in A, only in B, and in both) from pairs of
+ * registers, using Fisher scoring. `joint.ts` describes the model.
  */
 
-/** The number of register pairs with A at k and B at l. */
+/** The number of register indexes at which sketch A has value k and sketch B has value l. */
 export interface Cell {
   readonly k: number;
   readonly l: number;
@@ -11,8 +11,8 @@ export interface Cell {
 }
 
 /**
- * Items per register: only in A, only in B, in both; and the covariance of these three, row by row, or null if they are
- * exact.
+ * The estimated items per register that are only in A, only in B, and in both. `covariance` is their 3 × 3 covariance
+ * matrix in row-major order, or null if the rates are exact.
  */
 export interface Fit {
   readonly rates: readonly [number, number, number];
@@ -21,7 +21,7 @@ export interface Fit {
 
 type Rates = readonly [a: number, b: number, x: number];
 
-/** Below this rate, in items per register, a kind counts as absent. */
+/** Rates below this number of items per register are treated as zero. */
 const ABSENT = 1e-7;
 const MOST_ROUNDS = 60;
 
@@ -30,8 +30,8 @@ export function fit(cells: readonly Cell[], most: number, start: Rates): Fit {
   for (const { count } of cells) m += count;
   let model = new Model(most, start);
   let reached = model.logOf(cells);
-  // The search runs over the logarithms of the rates, so that no rate can fall below zero. A step changes no rate by
-  // more than a factor of e².
+  // Optimize the logarithms of the rates, so that the rates stay positive. Each step changes a rate by a factor of at
+  // most e².
   for (let round = 0; round < MOST_ROUNDS; round++) {
     const { rates } = model;
     const gradient = model.gradientOf(cells).map((g, i) => g * rates[i]!);
@@ -60,15 +60,15 @@ export function fit(cells: readonly Cell[], most: number, start: Rates): Fit {
     model = better;
   }
   const [a, b, x] = model.rates.map((rate) => (rate < ABSENT ? 0 : rate));
-  // An empty set has no items, and none in common with the other.
+  // If a sketch is empty, its own rate and the intersection's rate are known to be zero.
   const [hasA, hasB] = [cells.some(({ k }) => k > 0), cells.some(({ l }) => l > 0)];
   return { rates: [a!, b!, x!], covariance: covarianceOf(model.rates, [hasA, hasB, hasA && hasB], most, m) };
 }
 
 /**
- * Computes the covariance at these rates. A rate that may be above 0 counts as at least its own standard error, since
- * the information is unbounded near 0. Otherwise a kind without a trace would count as definitely absent, though its
- * items may be hidden by those of others.
+ * Computes the covariance of the rates. Because the Fisher information is unbounded near 0, each rate that could be
+ * positive is first raised to its own standard error. Otherwise, an estimate of 0 would be reported with no error, even
+ * though other items may mask the items in that subset.
  */
 function covarianceOf(found: Rates, mayBe: readonly boolean[], most: number, m: number): number[] {
   let rates = found;
@@ -80,24 +80,27 @@ function covarianceOf(found: Rates, mayBe: readonly boolean[], most: number, m: 
   }
 }
 
-/** Logs of the probabilities that one register has a value, by value, and their derivatives by its rate. */
+/** For each value of a single register, its log-probability and the derivative with respect to the rate. */
 interface Single {
   readonly log: Float64Array;
   readonly slope: Float64Array;
 }
 
-/** The probabilities of pairs of registers at some rates. Off the diagonal they factor, so four columns make them all. */
+/**
+ * The distribution of a register pair for given rates. If the two values differ, the probability is a product of two
+ * single-register terms, so four tables cover all such pairs.
+ */
 class Model {
   readonly rates: Rates;
   readonly #most: number;
-  /** Rates a + x and b + x, for the lower register; b and a, for the upper one. */
+  /** The smaller register of a pair uses rate a + x (A) or b + x (B). The larger one uses rate a (A) or b (B). */
   readonly #lowA: Single;
   readonly #lowB: Single;
   readonly #highA: Single;
   readonly #highB: Single;
-  /** Four numbers for each value: the log, and its derivatives by a, b and x. */
+  /** For each pair of equal values, the log-probability and its derivatives with respect to a, b and x. */
   readonly #diagonal: Float64Array;
-  /** The log and the derivatives of the latest pair. */
+  /** Scratch buffer for the result of `#at`. */
   readonly #pair = new Float64Array(4);
 
   constructor(most: number, rates: Rates) {
@@ -127,8 +130,8 @@ class Model {
   }
 
   /**
-   * Returns the Fisher information of one pair of registers: the sum, over all its possible values, of probability
-   * times the gradient's square.
+   * Returns the Fisher information matrix of one register pair, which is the expected outer product of the
+   * log-probability's gradient.
    */
   information(): number[] {
     const sum = new Array<number>(9).fill(0);
@@ -144,8 +147,8 @@ class Model {
   }
 
   /**
-   * Returns the log and the derivatives for one pair. The lower register limits the common items, and the upper one has
-   * an item of its own at its rank.
+   * Returns the log-probability of a pair of values, and its derivatives. Shared items cannot have a rank above the
+   * smaller value, so the larger value must come from an item that is only in that set.
    */
   #at(k: number, l: number): Float64Array {
     const pair = this.#pair;
@@ -164,7 +167,7 @@ class Model {
   }
 }
 
-/** The share of items that raise a register to k: 2^−k, and the whole rest for the last rank. */
+/** The probability that an item has rank k. It is 2^−k, except that the maximum rank includes the whole tail. */
 const shareOf = (k: number, most: number): number => 2 ** -(k === most ? k - 1 : k);
 
 function single(most: number, rate: number): Single {

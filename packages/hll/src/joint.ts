@@ -1,19 +1,19 @@
 /**
- * Estimates how many items two sketches have in common. The obvious formula, |A| + |B| − |A ∪ B|, combines three
- * estimates whose errors grow with the sets, and falls below zero when the sets share little. Maximum likelihood looks
- * at the pairs of registers instead: in a model where items only in A, only in B, and in both come at rates a, b and x,
- * it finds the three rates that make the observed pairs most likely. Its error is two to three times smaller for sets
- * of similar size that share little.
+ * Estimates the intersection of two sketches. Inclusion-exclusion, |A| + |B| − |A ∪ B|, combines three estimates whose
+ * errors grow with the sets, and can be negative if the overlap is small. This module applies maximum likelihood to
+ * pairs of registers instead. In its model, items that are only in A, only in B, and in both arrive at rates a, b and
+ * x. The error is two to three times smaller for sets of similar size with a small overlap.
  *
- * With z = 2^−k and both registers at k, or one at k and the other above, the probabilities factor:
+ * With z = 2^−k, the probability of a pair of register values is:
  *
  *     A at k < B at l     ( 1 − e^−(a+x)z ) e^−(a+x)z  ·  ( 1 − e^−b z' ) e^−b z'          z' = 2^−l
  *     A = B = k           e^−(a+b+x)z · h,   h = (1 − e^−(a+x)z)(1 − e^−(b+x)z) + e^−(a+b+x)z (1 − e^−xz)
  *
- * since a register of A below one of B has seen neither the item that B has at l, nor one in common above k.
+ * The first case is a product because no shared item can have a rank above k, so B's value l must come from an item
+ * that is only in B.
  *
- * Source: O. Ertl 2017 (arXiv:1702.01284), §"Joint cardinality estimation". Differs from it: the equations are solved
- * by Fisher scoring, since the inverse of its matrix also gives the errors.
+ * Source: O. Ertl 2017 (arXiv:1702.01284), §"Joint cardinality estimation". Unlike the paper, this implementation uses
+ * Fisher scoring, because the inverse of the information matrix also provides the standard errors.
  */
 import { checkDialect, type HasDialect, HllError, wrongType } from './errors.js';
 import { improvedEstimate } from './improved.js';
@@ -22,7 +22,7 @@ import type { Parts } from './parts.js';
 import { tokenOf } from './place.js';
 import { MOST_PRECISION, sortedTokens } from './small.js';
 
-/** A sketch that can be compared with others of its kind: every HyperLogLog of this package. */
+/** A sketch that supports intersection estimates. Every HyperLogLog class in this package implements it. */
 export interface Joinable extends HasDialect {
   /** Base-2 logarithm of the number of registers. */
   readonly precision: number;
@@ -30,19 +30,19 @@ export interface Joinable extends HasDialect {
   readonly maxRank: number;
   /** Returns the registers, one byte each. */
   registers(): Uint8Array;
-  /** Makes a copy, as if it had been made with a lower precision. */
+  /** Returns a copy reduced to the given precision. */
   fold(precision: number): Joinable;
   /** @internal */
   readonly parts?: Parts;
 }
 
-/** A sketch that is turned into a HyperLogLog of the same items for the comparison: an `UltraLogLog`. */
+/** A sketch, such as `UltraLogLog`, that is converted to a HyperLogLog before it is compared. */
 export interface JoinableAsHyperLogLog extends HasDialect {
   /** Base-2 logarithm of the number of registers. */
   readonly precision: number;
   /** Makes a copy with a lower precision. */
   fold(precision: number): JoinableAsHyperLogLog;
-  /** Returns the HyperLogLog of the same items. */
+  /** Converts the sketch to a HyperLogLog that represents the same items. */
   toHyperLogLog(): Joinable;
 }
 
@@ -54,7 +54,7 @@ export interface Estimated {
   readonly error: number;
 }
 
-/** The sizes of two sets, of their parts and of their union. */
+/** The estimated differences, intersection, union and Jaccard similarity of two sets. */
 export interface Joint {
   /** Number of items only in the first set. */
   readonly onlyA: Estimated;
@@ -148,7 +148,7 @@ function joinable(sketch: Joinable | JoinableAsHyperLogLog, name: string): Joina
   return (sketch.precision > MOST_PRECISION ? sketch.fold(MOST_PRECISION) : sketch).toHyperLogLog();
 }
 
-/** Counts the common items one by one, if both sketches still have hashes or tokens. */
+/** Counts the shared items directly if both sketches are exact or sparse. Otherwise returns null. */
 function countSmall(a: Parts | undefined, b: Parts | undefined): Fit | null {
   if (a?.hashes != null && b?.hashes != null) {
     const { lanes, count } = a.hashes;
@@ -187,7 +187,7 @@ function cellsOf(a: Uint8Array, b: Uint8Array): Cell[] {
   return [...counts].map(([pair, count]) => ({ k: pair >>> 8, l: pair & 255, count }));
 }
 
-/** The start of the search: rates by inclusion and exclusion, kept above zero. */
+/** Computes initial rates for the solver by inclusion-exclusion, clamped to positive values. */
 function start(cells: readonly Cell[], precision: number, most: number): [number, number, number] {
   const estimate = (of: (cell: Cell) => number): number => {
     const counts = new Float64Array(most + 1);
@@ -202,7 +202,7 @@ function start(cells: readonly Cell[], precision: number, most: number): [number
   return [Math.max(countA - both, least), Math.max(countB - both, least), both];
 }
 
-/** Turns rates per register, and their covariance, into numbers of items. */
+/** Converts per-register rates and their covariance to item counts with standard errors. */
 function described({ rates: [a, b, x], covariance: c }: Fit, m: number): Joint {
   const variance = (da: number, db: number, dx: number): number => {
     if (c === null) return 0;

@@ -1,16 +1,16 @@
 /**
- * Adds many hashes to dense registers at once. A WebAssembly module (`kernel/assembly/registers.ts`, 0.4 kB) takes 3 ns
- * per key, and TypeScript 6. Registers are copied into its memory and back for each batch, so that a sketch always
- * consists of plain arrays. For 12 kB of registers, copying takes 0.3 ns per key.
+ * Adds batches of hashes to dense registers. The WebAssembly module (`kernel/assembly/registers.ts`, 0.4 kB) takes 3 ns
+ * per key, compared with 6 ns in TypeScript. The registers are copied into its memory and back for each batch, so that
+ * a sketch always consists of plain arrays. For 12 kB of registers, copying takes 0.3 ns per key.
  *
- * Where there is no WebAssembly, or `@dsys/hash/batch` is configured not to use it, TypeScript computes the same bits.
+ * If WebAssembly is unavailable or disabled in `@dsys/hash/batch`, a TypeScript fallback computes the same result.
  */
 import { hashKernel, wasmExports } from '@dsys/hash/batch';
 import { KERNEL } from './kernel.bytes.js';
 import { insertAll, type Parts } from './parts.js';
 import { NONE, type Registers } from './registers.js';
 
-/** Maximum number of hashes of a batch. */
+/** Maximum number of hashes per batch. */
 const MOST_KEYS = 2048;
 const SUMS: number = 8 * MOST_KEYS;
 const REGISTERS: number = SUMS + 32;
@@ -27,16 +27,16 @@ interface Exports {
 
 interface Kernel {
   readonly lanes: Uint32Array;
-  /** The martingale, and the coarse and the fine sum. */
+  /** The martingale estimate, followed by the `coarse` and `fine` sums of `Registers`. */
   readonly sums: Float64Array;
   readonly bytes: Uint8Array;
   readonly raise: Exports['raise'];
 }
 
-/** `null` when this runtime can't make the module. */
+/** The module instance: `undefined` before first use, and `null` if this runtime cannot instantiate it. */
 let kernel: Kernel | null | undefined;
 
-/** Adds a batch of hashes, given as pairs of lanes, low first. */
+/** Adds a batch of hashes. Each hash is a pair of 32-bit values, low half first. */
 export function insertBatch(parts: Parts, lanes: Uint32Array, count: number): void {
   const { registers } = parts;
   const isWorthIt = registers !== null && count <= MOST_KEYS && registers.bytes.length <= BYTES_A_HASH * count;

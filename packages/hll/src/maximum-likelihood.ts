@@ -1,15 +1,15 @@
 /**
- * Maximum likelihood for registers that are geometric: finds the x that maximises
+ * Solves the maximum-likelihood equation for geometrically distributed ranks. It finds the x that maximizes
  *
  *     e^(−a x) · Π (1 − e^(−x / 2^k))^b[k]
  *
- * where a is the sum over the unseen ranks, and b[k] the number of registers that have seen level k. The derivative has
- * one root, since a x + Σ b[k] h(x / 2^k) − Σ b[k], with h(y) = 1 − y / (e^y − 1), rises and is concave; the secant
- * method reaches it from the left without overshooting.
+ * where a is the total probability of the unobserved ranks, and b[k] is the number of registers that have observed
+ * level k. The maximum is the root of a x + Σ b[k] h(x / 2^k) − Σ b[k], with h(y) = 1 − y / (e^y − 1). This function is
+ * increasing and concave, so the root is unique and the secant method converges from the left without overshooting.
  *
- * Source: O. Ertl 2017 (arXiv:1702.01284), §"Maximum likelihood estimation", the bounds of equation 41 and the secant
- * of Algorithm 8. Differs from it: h is computed by expm1, which is fast enough here, and not by the doubling
- * recursion.
+ * Source: O. Ertl 2017 (arXiv:1702.01284), §"Maximum likelihood estimation", with the bounds from equation 41 and the
+ * secant method from Algorithm 8. Unlike the paper, this code computes h with expm1, which is fast enough, instead of
+ * the doubling recursion.
  */
 export function mostLikely(a: number, b: ArrayLike<number>, relativeError: number): number {
   if (a <= 0) return Infinity;
@@ -35,5 +35,7 @@ export function mostLikely(a: number, b: ArrayLike<number>, relativeError: numbe
   return x;
 }
 
-/** 1 − y / (e^y − 1), from 0 to 1. For small y it uses the series, since the quotient would lose digits. */
+/**
+ * Computes h(y) = 1 − y / (e^y − 1), which lies between 0 and 1. For small y, a Taylor series avoids loss of precision.
+ */
 const shortfall = (y: number): number => (y < 1e-4 ? y / 2 - (y * y) / 12 : 1 - y / Math.expm1(y));

@@ -1,10 +1,10 @@
-/** The state of a HyperLogLog, with the functions that add a hash or another state to it. */
+/** The state of a HyperLogLog, and the functions that insert hashes and merge states. */
 import { HllError } from './errors.js';
 import { rankOf, rankOfToken, tokenOf } from './place.js';
 import { NONE, Registers } from './registers.js';
 import { exactCapacity, Hashes, itemsBehind, Tokens, tokenCapacity } from './small.js';
 
-/** The source of the hashes: the sketch, by XXH64 with seed 0, or the user, by any function. */
+/** How hashes are computed: by the sketch with XXH64 and seed 0 (`'xxh64'`), or by the caller (`'other'`). */
 export type HashSource = 'xxh64' | 'other';
 
 /** The state of a sketch. Exactly one of `hashes`, `tokens` and `registers` is not null. */
@@ -32,7 +32,7 @@ export function insert(parts: Parts, low: number, high: number): boolean {
   return insertSmall(parts, low >>> 0, high >>> 0);
 }
 
-/** Adds `count` hashes, given as pairs of lanes, low first. */
+/** Adds `count` hashes. Each hash is a pair of 32-bit values, low half first. */
 export function insertAll(parts: Parts, lanes: Uint32Array, count: number): void {
   let done = 0;
   for (; done < count && parts.registers === null; done++) insertSmall(parts, lanes[2 * done]!, lanes[2 * done + 1]!);
@@ -53,12 +53,12 @@ function insertSmall(parts: Parts, low: number, high: number): boolean {
   const token = tokenOf(low, high);
   if (tokens!.count < tokenCapacity(precision)) return tokens!.add(token);
   if (tokens!.has(token)) return false;
-  // The martingale starts from a count that is almost exact, and sees every item from here on.
+  // Initialize the martingale with the nearly exact sparse estimate. It tracks every later insertion.
   toRegisters(parts, itemsBehind(tokens!.count));
   return insert(parts, low, high);
 }
 
-/** Turns full hashes into tokens, or into registers at precisions that keep no tokens. */
+/** Converts full hashes to tokens, or directly to registers if the precision is too low for a sparse representation. */
 function toTokens(parts: Parts): void {
   const { lanes, count } = parts.hashes!;
   parts.tokens = new Tokens();
@@ -74,7 +74,9 @@ function toRegisters(parts: Parts, martingale: number): void {
   parts.hashes = parts.tokens = null;
 }
 
-/** Returns the registers themselves, or registers made of the hashes or tokens, without a martingale. */
+/**
+ * Returns the registers of a dense sketch. For an exact or sparse sketch, builds new registers without a martingale.
+ */
 export function registersOf({ hashes, tokens, registers, precision }: Parts): Registers {
   if (registers !== null) return registers;
   const made = new Registers(precision);
@@ -89,7 +91,7 @@ export function isEmpty({ hashes, tokens, registers }: Parts): boolean {
   return (hashes ?? tokens)!.count === 0;
 }
 
-/** Adds all items of `from` to `parts`, which takes the lower of the two precisions. `from` stays as it is. */
+/** Merges `from` into `parts` at the lower of the two precisions. `from` is unchanged. */
 export function join(parts: Parts, from: Parts): void {
   if (from.hash !== parts.hash)
     throw new HllError(
@@ -106,8 +108,8 @@ export function join(parts: Parts, from: Parts): void {
   }
   lower(parts, from.precision);
   joinFilled(parts, from);
-  // A merge invalidates the martingale. Otherwise it would depend on the order of the two streams, and count their
-  // common items twice.
+  // A merge invalidates the martingale, because it would depend on the order of the two streams and count shared items
+  // twice.
   if (parts.registers !== null) parts.registers.martingale = NONE;
 }
 
@@ -131,7 +133,7 @@ function joinFilled(parts: Parts, from: Parts): void {
 function insertToken(parts: Parts, token: number): void {
   const { tokens, precision } = parts;
   if (tokens !== null) {
-    // The token is looked up first, since `add` may widen the table even for a token that is there already.
+    // Look up the token first, because `add` may grow the table even for a duplicate.
     if (tokens.has(token)) return;
     if (tokens.count < tokenCapacity(precision)) {
       tokens.add(token);
@@ -143,8 +145,8 @@ function insertToken(parts: Parts, token: number): void {
 }
 
 /**
- * Lowers the precision to `precision`, if it is above. Except for the martingale, the state is as if it had been that
- * low from the start.
+ * Reduces the state to `precision` if its precision is higher. Apart from the martingale, the result equals a state
+ * that was built at the lower precision.
  */
 export function lower(parts: Parts, precision: number): void {
   if (precision >= parts.precision) return;
@@ -172,7 +174,7 @@ function foldInto(into: Registers, from: Registers): void {
   }
 }
 
-/** Makes a copy that shares no memory. */
+/** Returns a deep copy. */
 export function copyParts({ precision, hash, hashes, tokens, registers }: Parts): Parts {
   const parts: Parts = { precision, hash, hashes: null, tokens: null, registers: registers?.copy() ?? null };
   if (hashes !== null) {

@@ -1,21 +1,21 @@
 /**
- * Finds the place of a 64-bit hash. The first p bits are the index of a register, and the rank is the position of the
- * first 1-bit after them, counted from 1 (the paper's ρ; Flajolet et al. 2007, Figure 3).
+ * Maps a 64-bit hash to a register index and a rank. The first p bits are the index. The rank is the 1-based position
+ * of the first set bit after them (ρ in Flajolet et al. 2007, Figure 3).
  *
  *     p = 4      1011 0001······      index 11, rank 4         one hash in sixteen has a rank of 4
- *                1011 1·········      index 11, rank 1         half of all have a rank of 1
+ *                1011 1·········      index 11, rank 1         half of all hashes have a rank of 1
  *                1011 000 … 000       index 11, rank 65 − p    as if a 1 came after the last bit
  *
- * So a register that has seen rank r has met about 2^r distinct items. Redis, PostgreSQL and DataSketches use other
- * bits and other hashes. Their folders have the rules.
+ * A register with rank r has therefore seen about 2^r distinct items. Redis, PostgreSQL and DataSketches use different
+ * bits and hash functions, which their subdirectories implement.
  *
- * A *token* is a hash cut down to 32 bits that still lands right at every precision up to 26: its first 26 bits, then,
- * in six bits, how many zeros follow (0..38). Two distinct hashes share one with a probability of 2^−26 / 3. This is
- * the token of hash4j (Ertl, "UltraLogLog", 2023, §"Sparse mode"), close to that of HyperLogLog++ (Heule et al. 2013,
- * §5.3).
+ * A *token* is a hash compressed to 32 bits that preserves the index and rank at every precision up to 26. It consists
+ * of the first 26 bits of the hash and a 6-bit count of the zeros that follow them (0..38). Two distinct hashes have
+ * the same token with probability 2^−26 / 3. The encoding comes from hash4j (Ertl, "UltraLogLog", 2023, §"Sparse mode")
+ * and resembles the sparse encoding of HyperLogLog++ (Heule et al. 2013, §5.3).
  */
 
-/** Bits of the index that a token keeps, and so the highest precision that it can serve. */
+/** Number of index bits in a token, which is also the highest precision that tokens support. */
 export const TOKEN_INDEX_BITS = 26;
 
 /** Maximum number of zeros that can follow the index of a token. */
@@ -40,14 +40,17 @@ export function rankOfToken(token: number, precision: number): number {
   return rest !== 0 ? Math.clz32(rest) + 1 : TOKEN_INDEX_BITS - precision + (token & 63) + 1;
 }
 
-/** Zeros of a hash from bit p up to its first 1-bit, for dialects that index by the low bits; 64 − p when there is no 1. */
+/**
+ * Counts the trailing zeros of a hash after discarding its low p bits. Returns 64 − p if all remaining bits are zero.
+ * Used by dialects that take the index from the low bits.
+ */
 export function zerosAbove(low: number, high: number, precision: number): number {
   const rest = low >>> precision;
-  // `rest & -rest` leaves the lowest 1 alone.
+  // `rest & -rest` isolates the lowest set bit.
   if (rest !== 0) return 31 - Math.clz32(rest & -rest);
   return high !== 0 ? 63 - precision - Math.clz32(high & -high) : 64 - precision;
 }
 
-/** Zeros before the first 1-bit of 64, 0..64. */
+/** Counts the leading zeros of a 64-bit value, 0..64. */
 export const leadingZeros = (low: number, high: number): number =>
   high !== 0 ? Math.clz32(high) : 32 + Math.clz32(low);

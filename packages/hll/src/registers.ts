@@ -14,10 +14,10 @@
 /** The value of `martingale` after a merge has invalidated it. */
 export const NONE: number = Number.NaN;
 
-/** 2^−rank for each rank, since computing a power would take longer than the rest of a change. */
+/** Lookup table of 2^−rank. Computing the power would dominate the cost of an update. */
 const POWERS = /* @__PURE__ */ Float64Array.from({ length: 64 }, (_, rank) => 2 ** -rank);
 
-/** Bytes that 2^p registers take. */
+/** The size of 2^p registers in bytes. */
 export const registerBytes = (precision: number): number => 3 * 2 ** (precision - 2);
 
 export class Registers {
@@ -26,20 +26,19 @@ export class Registers {
   martingale: number = NONE;
   /** The registers, and one more byte, so that a register can always be read from two bytes. */
   bytes: Uint8Array;
-  /** Whether `bytes` belong to the caller: then the first change copies them. */
+  /** Whether `bytes` is a view of the caller's buffer, which must be copied before the first write. */
   #isView: boolean;
   readonly #m: number;
   /**
-   * Σ 2^−register, in a part above 2^−32 and one below (`fine`): both sums are exact up to p = 21, so they depend on
-   * the registers alone and not on the order in which they grew. NaN means that `sum` must compute them when they are
-   * needed.
+   * Σ 2^−register, split into registers below 32 (`coarse`) and all others (`fine`). Both sums are exact up to p = 21,
+   * so they do not depend on the order of updates. NaN means that they are stale and `sum` must recompute them.
    */
   coarse: number = NONE;
   fine: number = NONE;
 
   /**
-   * Makes registers of zeros, or a view of the caller's bytes, which the first change copies. There must be one more
-   * byte after them, whose value is ignored.
+   * Creates zeroed registers, or a copy-on-write view of the caller's bytes. A view must include one extra byte after
+   * the registers, whose value is ignored.
    */
   constructor(precision: number, view?: Uint8Array) {
     this.precision = precision;
@@ -54,7 +53,7 @@ export class Registers {
     return ((this.bytes[at]! | (this.bytes[at + 1]! << 8)) >>> (bit & 7)) & 63;
   }
 
-  /** Raises a register to a rank of 1..63. Returns false when it was that high already. */
+  /** Raises a register to a rank of 1..63. Returns false if it already had that rank or a higher one. */
   raise(index: number, rank: number): boolean {
     const bit = index * 6;
     const at = bit >>> 3;
@@ -66,7 +65,8 @@ export class Registers {
   }
 
   /**
-   * Raises registers for `count` hashes, given as pairs of lanes, low first. It has `rankOf` and `raise` written out.
+   * Updates the registers for `count` hashes, each a pair of 32-bit values with the low half first. `rankOf` and
+   * `raise` are inlined for speed.
    */
   raiseAll(lanes: Uint32Array, count: number): void {
     const { precision } = this;
@@ -88,7 +88,7 @@ export class Registers {
 
   #change(at: number, shift: number, old: number, rank: number): void {
     if (this.#isView) this.own();
-    // Every comparison with NaN is false.
+    // This is false if the martingale is invalid (NaN).
     if (this.martingale >= 0) {
       this.sum();
       this.martingale += this.#m / (this.coarse + this.fine);
@@ -102,7 +102,7 @@ export class Registers {
     this.bytes[at + 1]! ^= turned >>> 8;
   }
 
-  /** Raises every register by one of the same precision, which invalidates the martingale. */
+  /** Takes the element-wise maximum with registers of the same precision. This invalidates the martingale. */
   unite(other: Registers): void {
     this.own();
     this.martingale = this.coarse = NONE;
@@ -153,7 +153,7 @@ export class Registers {
     return counts;
   }
 
-  /** Makes a copy with its own martingale. */
+  /** Returns an independent copy, including the martingale estimate. */
   copy(): Registers {
     const copy = new Registers(this.precision);
     copy.bytes.set(this.bytes.subarray(0, copy.bytes.length - 1));

@@ -1,10 +1,10 @@
 /**
- * The state of a sketch before it has registers. Up to `exactCapacity(p)` items, it keeps their 64-bit hashes, and its
- * count is exact. Then it keeps tokens (see `place.ts`), 4 bytes per item. Their count would be too low by at most one
- * in a hundred thousand, and is corrected for that. When tokens would take as much memory as registers, registers take
- * over.
+ * The exact and sparse representations for small cardinalities. Up to `exactCapacity(p)` items, a sketch stores their
+ * 64-bit hashes and its count is exact. It then stores 4-byte tokens (see `place.ts`). Token collisions cause an
+ * undercount of at most 1 in 100,000, which the estimate corrects. The sketch switches to registers when the tokens
+ * would need as much memory as the registers.
  *
- * The form depends only on the set of items, and not on the order of adds and merges.
+ * The representation depends only on the set of items, not on the order of insertions and merges.
  */
 import { rankOfToken } from './place.js';
 import type { Registers } from './registers.js';
@@ -14,18 +14,17 @@ export const LEAST_PRECISION = 4;
 export const MOST_PRECISION = 18;
 
 /**
- * Maximum number of hashes that are kept in full: 32 from precision 10 on, and none at precision 4, which has registers
- * from the start.
+ * Maximum number of full hashes: 32 at precision 10 and above, and 0 at precision 4, where a sketch is always dense.
  */
 export const exactCapacity = (precision: number): number => Math.min(32, (2 ** (precision - 5)) | 0);
 
 /**
- * Maximum number of tokens: three quarters of a table that takes about half the registers' bytes. None below precision
+ * Maximum number of tokens: three quarters of a table with one slot for every eight registers. It is 0 below precision
  * 6.
  */
 export const tokenCapacity = (precision: number): number => (precision < 6 ? 0 : 3 * 2 ** (precision - 5));
 
-/** Full hashes, in the order in which they came. */
+/** Full 64-bit hashes, in insertion order. */
 export class Hashes {
   readonly lanes: Uint32Array;
   count = 0;
@@ -40,7 +39,7 @@ export class Hashes {
     return false;
   }
 
-  /** Adds a hash that is not there yet. There must be spare capacity. */
+  /** Appends a hash. It must be new, and there must be spare capacity. */
   push(low: number, high: number): void {
     this.lanes[2 * this.count] = low;
     this.lanes[2 * this.count + 1] = high;
@@ -50,11 +49,14 @@ export class Hashes {
 
 /** A set of tokens: open addressing with linear probing, at most three quarters full. */
 export class Tokens {
-  /** The complements of the tokens. No token is 2^32−1, since its last six bits would be 63, so 0 is an empty slot. */
+  /**
+   * The bitwise complement of each token, so that 0 can mark an empty slot. No token equals 2^32−1, because its low six
+   * bits are at most 38.
+   */
   table: Uint32Array = new Uint32Array(8);
   count = 0;
 
-  /** Adds a token. Returns false when it was there already. */
+  /** Adds a token. Returns false if it was already present. */
   add(token: number): boolean {
     if (4 * this.count >= 3 * this.table.length) this.widen(2 * this.table.length);
     const slot = slotOf(this.table, token);
@@ -69,8 +71,9 @@ export class Tokens {
   }
 
   /**
-   * Makes the table at least this long, a power of two. Call it before you add tokens in the order of another table. In
-   * a shorter table they would pile up at the front, and each would be compared with all before it.
+   * Grows the table to at least `length` slots, which must be a power of two. Call it before copying tokens from
+   * another table in slot order. In a smaller table they would cluster at the start, and insertion would take quadratic
+   * time.
    */
   widen(length: number): void {
     const old = this.table;
@@ -94,7 +97,10 @@ export function sortedTokens({ table, count }: Tokens): Uint32Array {
   return tokens.sort();
 }
 
-/** Finds the slot of a token, or the slot for it. The multiplier is 2^32 divided by the golden ratio. */
+/**
+ * Returns the slot that holds a token, or the empty slot where it belongs. The multiplier is 2^32 divided by the golden
+ * ratio (Fibonacci hashing).
+ */
 function slotOf(table: Uint32Array, token: number): number {
   const mask = table.length - 1;
   let slot = Math.imul(token, 0x9e3779b1) >>> Math.clz32(mask);
@@ -103,7 +109,7 @@ function slotOf(table: Uint32Array, token: number): number {
 }
 
 /**
- * Estimates the number of items from the number of tokens. Among n items, n² / (6 · 2^26) share a token with an earlier
- * one.
+ * Estimates the number of items from the number of tokens, correcting for the n² / (6 · 2^26) collisions expected among
+ * n items.
  */
 export const itemsBehind = (count: number): number => count + (count * count) / (6 * 2 ** 26);

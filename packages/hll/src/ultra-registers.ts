@@ -8,20 +8,20 @@
  * registers are identical. Source: Ertl 2023 (arXiv:2308.16862), §2.
  */
 
-/** Returns the register after one more item of rank u. `top` is `rank + p − 2`, 0..63. */
+/** Returns a register's value after it observes a rank. `top` is `rank + p − 2`, 0..63. */
 export function seen(register: number, top: number): number {
   const old = register >>> 2;
   if (register === 0) return 4 * top;
   if (top > old) {
     const ahead = top - old;
-    // This moves the old top and the two bits below it to their places under the new top.
+    // Shift the old maximum and its two history bits to their positions relative to the new maximum.
     return 4 * top + (ahead > 2 ? 0 : (4 | (register & 3)) >>> ahead);
   }
   const behind = old - top;
   return behind === 1 ? register | 2 : behind === 2 ? register | 1 : register;
 }
 
-/** Joins two registers: the result has seen all ranks that either has seen. */
+/** Merges two registers, as if one register had observed the ranks of both. */
 export function union(a: number, b: number): number {
   if (a === 0 || b === 0) return a | b;
   const [upper, lower] = a >= b ? [a, b] : [b, a];
@@ -63,7 +63,7 @@ export class UltraRegisters {
     return true;
   }
 
-  /** Adds `count` hashes, given as pairs of lanes, low first. */
+  /** Adds `count` hashes. Each hash is a pair of 32-bit values, low half first. */
   seeAll(lanes: Uint32Array, count: number): void {
     const { precision } = this;
     const drop = 32 - precision;
@@ -84,7 +84,7 @@ export class UltraRegisters {
     }
   }
 
-  /** Adds all ranks that a register of the same precision has seen. */
+  /** Merges a register value of the same precision into the register at `index`. */
   unite(index: number, register: number): void {
     const old = this.bytes[index]!;
     const next = union(old, register);
@@ -154,7 +154,7 @@ export function isRegister(register: number, precision: number): boolean {
   return rank >= 1 && (rank > 1 || (register & 3) === 0) && (rank > 2 || (register & 1) === 0);
 }
 
-/** Returns the register of a HyperLogLog with the same items, which has only the highest rank. */
+/** Returns a register's highest rank, which is the value of the equivalent HyperLogLog register. */
 export const rankIn = (register: number, precision: number): number =>
   register === 0 ? 0 : (register >>> 2) + 2 - precision;
 
@@ -164,9 +164,9 @@ export function foldUltra(into: UltraRegisters, from: UltraRegisters): void {
   from.bytes.forEach((register, index) => {
     if (register === 0) return;
     const rest = index & (2 ** more - 1);
-    // The extra bits of the longer index now come first in the rank. If all of them are 0, each rank is `more` higher,
-    // and the register byte, which is shifted by the precision, stays the same. If one of them is set, the first one
-    // decides the rank of all items.
+    // The extra index bits become the leading bits of the rank. If they are all 0, every rank increases by `more` while
+    // the precision decreases by `more`, so the register byte is unchanged. Otherwise, the first set bit determines the
+    // rank of all the register's items.
     if (rest === 0) into.unite(index >>> more, register);
     else into.see(index >>> more, Math.clz32(rest) - 32 + more + 1);
   });

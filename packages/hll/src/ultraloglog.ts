@@ -1,7 +1,8 @@
 /**
- * UltraLogLog: HyperLogLog with two more bits per register, and so a quarter less memory for the same error. At 2^p
- * bytes its standard error is 0.66 / √m for a stream, 0.78 / √m after a merge (0.76 by maximum likelihood); a
- * HyperLogLog has 0.83 and 1.04 at 0.75 · 2^p bytes. The registers equal hash4j's, given XXH64 hashes.
+ * UltraLogLog extends HyperLogLog with two more bits per register, and needs a quarter less memory for the same error.
+ * It takes m = 2^p bytes. The standard error is 0.66 / √m for a single stream, and 0.78 / √m after a merge (0.76 / √m
+ * with maximum likelihood). For comparison, a HyperLogLog takes 0.75 · m bytes and has errors of 0.83 / √m and 1.04 /
+ * √m. The registers match hash4j's if it uses XXH64.
  *
  * Source: O. Ertl, UltraLogLog: a practical and more space-efficient alternative to HyperLogLog, PVLDB 17 (2024),
  * arXiv:2308.16862.
@@ -91,7 +92,7 @@ export class UltraLogLog {
     this.hash = hash;
   }
 
-  /** @internal The state, with all deferred keys in it. */
+  /** @internal The state, after flushing any buffered keys. */
   get parts(): UltraRegisters {
     flushKeys(this);
     return this.#parts;
@@ -139,7 +140,7 @@ export class UltraLogLog {
     return this.parts.precision;
   }
 
-  /** The dialect of this package, with registers of eight bits. */
+  /** The sketch's hashing rules, which are the same as for `HyperLogLog` but with 8-bit registers. */
   get dialect(): Dialect {
     return ULTRA;
   }
@@ -149,7 +150,7 @@ export class UltraLogLog {
     return this.parts.martingale >= 0;
   }
 
-  /** Bytes that the state takes: 2^precision. */
+  /** The size of the state in bytes: 2^precision. */
   get memoryBytes(): number {
     return this.parts.bytes.byteLength;
   }
@@ -194,7 +195,7 @@ export class UltraLogLog {
     return this.parts.see(high >>> (32 - precision), rankOf(low, high, precision));
   }
 
-  /** Estimates the number of distinct items, not rounded. O(1) by the martingale, else O(m). */
+  /** Estimates the cardinality, without rounding. O(1) with the martingale estimator, and O(m) otherwise. */
   estimate(estimator: UltraEstimator = 'best'): number {
     if (estimator !== 'best' && estimator !== 'likelihood' && estimator !== 'fgra')
       throw wrongType('estimator', '"best", "fgra" or "likelihood"', estimator);
@@ -215,8 +216,7 @@ export class UltraLogLog {
   }
 
   /**
-   * Adds the items of another sketch. The result has the lower of the two precisions. Throws `HllError` for another
-   * dialect.
+   * Merges another sketch into this one, at the lower of the two precisions. Throws `HllError` if the dialects differ.
    */
   merge(other: UltraLogLog): this {
     checkDialect(ULTRA, other);
@@ -259,8 +259,8 @@ export class UltraLogLog {
   }
 
   /**
-   * Makes the HyperLogLog of the same items, without the two extra bits of each register. It works for a precision of
-   * 4..18.
+   * Converts the sketch to a HyperLogLog by dropping the two extra bits of each register. The precision must be 4 to
+   * 18.
    */
   toHyperLogLog(): HyperLogLog {
     const { precision, hash } = this;
@@ -319,7 +319,8 @@ function likelihood(counts: Int32Array, precision: number): number {
     }
     const full = 65 - precision;
     const chance = (u: number): number => 2 ** -Math.min(u, full - 1);
-    // No rank above the top was seen, which adds 2^−top, unless there is no higher rank.
+    // Ranks above the register's highest rank were not observed. Their total probability is 2^−rank, or 0 for a
+    // saturated register.
     if (rank < full) unseen += count * 2 ** -rank;
     ranks[rank]! += count;
     for (const [below, bit] of [
@@ -344,5 +345,5 @@ function checkPrecision(precision: unknown, most: number): void {
     throw outOfRange('precision', `an integer ${LEAST_PRECISION}..${most}`, precision);
 }
 
-/** The lanes of the key that is being added. */
+/** Scratch buffer for the two 32-bit halves of a key's hash. */
 let pair: Uint32Array | undefined;

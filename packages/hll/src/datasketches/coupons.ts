@@ -1,9 +1,13 @@
 /**
- * The coupons that DataSketches keeps before it has registers. A coupon has 32 bits: 26 of an address and six of a
- * value (1..63). Up to eight are kept in a list. After that they move to a table of 32 slots, which doubles when it is
- * three quarters full and is replaced by registers when it reaches an eighth of their number. The order of the table is
- * part of the serialized form, so the probing is that of DataSketches: from the low bits of the coupon on, by steps of
- * the odd number that its other bits make.
+ * Coupons, which DataSketches stores until a sketch switches to registers. A coupon is a 32-bit integer with a 26-bit
+ * address and a 6-bit value (1..63).
+ *
+ * The first coupons are kept in a list of eight, and then move to a hash table with 32 slots. The table doubles when it
+ * is three quarters full. Once it has one slot for every eight registers, it is converted to registers instead of
+ * growing further.
+ *
+ * The serialized form depends on the order of the table, so probing must match DataSketches. It starts at the slot
+ * given by the coupon's low bits, and uses an odd stride derived from the remaining address bits.
  *
  * Source: Apache DataSketches, `hll` package (CouponList, CouponHashSet, AbstractCoupons.find).
  */
@@ -13,7 +17,7 @@ export const ADDRESS_MASK: number = 2 ** ADDRESS_BITS - 1;
 export const LIST_CAPACITY = 8;
 const LEAST_LOG_SLOTS = 5;
 
-/** Joins value and address to a coupon. */
+/** Packs an address and a value into a coupon. */
 export const couponOf = (address: number, value: number): number => ((value << ADDRESS_BITS) | address) >>> 0;
 export const rankIn = (coupon: number): number => coupon >>> ADDRESS_BITS;
 
@@ -23,7 +27,7 @@ export class Coupons {
   isTable = false;
   count = 0;
 
-  /** Adds a coupon. Returns false when it was there already. */
+  /** Adds a coupon. Returns false if it was already present. */
   add(coupon: number): boolean {
     const slot = this.isTable ? slotOf(this.slots, coupon) : this.#listSlot(coupon);
     if (this.slots[slot] !== 0) return false;

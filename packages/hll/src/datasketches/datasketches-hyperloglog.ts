@@ -32,9 +32,9 @@ export interface DataSketchesOptions {
 }
 
 /**
- * The encoding in which strings are hashed. The serialized form doesn't have it. `utf8`: `update(String)` of the
- * libraries, Spark, PostgreSQL. `utf16`: `update(char[])`, little-endian, as Hive does, and Druid unless its
- * `stringEncoding` is UTF-8.
+ * The encoding in which strings are hashed. It is not recorded in the serialized sketch. `utf8` matches
+ * `update(String)` in the DataSketches libraries, Spark and PostgreSQL. `utf16` (little-endian) matches
+ * `update(char[])`, which Hive uses. Druid also uses `utf16` unless its `stringEncoding` is UTF-8.
  */
 export type StringEncoding = 'utf8' | 'utf16';
 
@@ -62,7 +62,7 @@ const SEED = 9001;
 export class DataSketchesHyperLogLog {
   /** Highest value of a register. */
   readonly maxRank: number = MAX_RANK;
-  /** The default form in which `toBytes` writes registers. */
+  /** The register width that `toBytes` uses by default. */
   readonly type: DataSketchesType;
   /** The encoding in which strings are hashed. */
   readonly strings: StringEncoding;
@@ -96,8 +96,9 @@ export class DataSketchesHyperLogLog {
   }
 
   /**
-   * Reads a compact or updatable serialized sketch. For a sketch from Hive or Druid, pass `strings: 'utf16'`, or
-   * strings that it already contains are counted again. Throws `DecodeError` for invalid bytes.
+   * Reads a compact or updatable serialized sketch. For a sketch from Hive or Druid, pass `strings: 'utf16'`;
+   * otherwise, adding a string that it already contains counts that string twice. Throws `DecodeError` for invalid
+   * bytes.
    */
   static fromBytes(bytes: Uint8Array, options: Pick<DataSketchesOptions, 'strings'> = {}): DataSketchesHyperLogLog {
     const { strings = 'utf8' } = resolveOptions('DataSketchesHyperLogLog.fromBytes', options, { strings: true });
@@ -116,7 +117,7 @@ export class DataSketchesHyperLogLog {
     return DIALECTS[this.strings];
   }
 
-  /** Bits of the index, `lgConfigK`. A merge with a sketch of a lower precision lowers it. */
+  /** Base-2 logarithm of the number of registers (`lgConfigK`). Merging a lower-precision sketch reduces it. */
   get precision(): number {
     return this.#precision;
   }
@@ -134,14 +135,15 @@ export class DataSketchesHyperLogLog {
     return !Number.isNaN(this.#registers?.martingale);
   }
 
-  /** `update`. Returns true when the state changed. */
+  /** Adds a key, like `HllSketch.update`. Returns true if the state changed. */
   add(key: Key): boolean {
     if (key === '' || (key instanceof Uint8Array && key.length === 0)) return false;
     lanes ??= new Uint32Array(4);
     murmur3_x64_128Lanes(typeof key === 'string' && this.strings === 'utf16' ? utf16(key) : key, lanes, SEED);
     const low = lanes[0]! | 0;
     const rank = Math.min(leadingZeros(lanes[2]! | 0, lanes[3]! | 0), 62) + 1;
-    // Registers need no coupon. It would be a uint32, which an engine boxes wherever it does not inline a call.
+    // Update the register directly. A coupon is a uint32, which JavaScript engines may box in calls that are not
+    // inlined.
     if (this.#coupons === null) return this.#registers!.raise(low & ((1 << this.#precision) - 1), rank);
     return this.#take(couponOf(low & ADDRESS_MASK, rank));
   }
@@ -197,8 +199,8 @@ export class DataSketchesHyperLogLog {
   }
 
   /**
-   * Makes the union. The result has the lower of the two precisions. DataSketches' own union lowers it only for
-   * sketches with registers. Throws `HllError` for a sketch of another dialect.
+   * Merges another sketch into this one. The result always has the lower of the two precisions, whereas DataSketches'
+   * union reduces the precision only for sketches in HLL mode. Throws `HllError` if the dialects differ.
    */
   merge(other: DataSketchesHyperLogLog): this {
     checkDialect(this.dialect, other);
@@ -226,8 +228,8 @@ export class DataSketchesHyperLogLog {
   }
 
   /**
-   * Lowers the precision. The index is the low bits, and the rank doesn't depend on them, so the highest of the joined
-   * registers stays.
+   * Merges in registers of an equal or higher precision. The index comes from the low bits of the hash and the rank is
+   * independent of them, so each target register takes the maximum of the registers that map to it.
    */
   #fold(from: Registers): void {
     const m = 2 ** this.#precision;
@@ -262,7 +264,7 @@ export class DataSketchesHyperLogLog {
     return copy;
   }
 
-  /** Makes a smaller copy with a precision of 4..precision. */
+  /** Returns a copy reduced to a precision from 4 to the current one. */
   fold(precision: number): DataSketchesHyperLogLog {
     checkPrecision(precision, this.#precision);
     return this.copy().#lower(precision);
@@ -279,7 +281,7 @@ export class DataSketchesHyperLogLog {
     this.#registers = null;
   }
 
-  /** Returns bytes for `HllSketch.heapify`: compact, with registers in the form of `type`. */
+  /** Serializes the sketch in the compact format for `HllSketch.heapify`. `type` selects the register width. */
   toBytes(options: { type?: DataSketchesType } = {}): Uint8Array<ArrayBuffer> {
     const { type = this.type } = resolveOptions('DataSketchesHyperLogLog.toBytes', options, { type: true });
     checkType(type);
@@ -287,7 +289,7 @@ export class DataSketchesHyperLogLog {
   }
 }
 
-/** Returns the code units of a string, the low byte of each first. */
+/** Encodes a string as UTF-16LE. */
 function utf16(text: string): Uint8Array {
   const bytes = new Uint8Array(2 * text.length);
   for (let i = 0; i < text.length; i++) {
@@ -307,5 +309,5 @@ function checkType(type: unknown): void {
     throw wrongType('type', '"HLL_4", "HLL_6" or "HLL_8"', type);
 }
 
-/** The lanes of the key that is being added. */
+/** Scratch buffer for a key's 128-bit hash. */
 let lanes: Uint32Array | undefined;

@@ -13,7 +13,7 @@ export const EXCEPTION = 15;
 const leastLogSlots = (precision: number): number =>
   precision < 7 ? 2 : precision < 10 ? 3 : precision < 12 ? 4 : precision < 14 ? 5 : precision - 8;
 
-/** Returns the pairs in the order of the table, and its size. */
+/** Builds the exception table. Returns its pairs in slot order, and the base-2 logarithm of its size. */
 export function exceptionTable(pairs: readonly number[], precision: number): { pairs: number[]; logSlots: number } {
   if (pairs.length === 0) return { pairs: [], logSlots: 0 };
   let logSlots = leastLogSlots(precision);

@@ -2,7 +2,7 @@
  * The serialized form of a DataSketches HLL (serial version 1, family 7), little-endian; Java, C++ and Go write the
  * same:
  *
- *     byte 0    2, 3 or 10: words of four bytes before the data            5    flags: empty 4, compact 8, out of order 16
+ *     byte 0    preamble length in 4-byte words: 2, 3 or 10                5    flags: empty 4, compact 8, out of order 16
  *          1    serial version, 1                                          6    list: count; HLL_4: the lowest value
  *          2    family, 7                                                  7    mode (list 0, set 1, hll 2)
  *          3    precision, lgK                                                  + 4 · type (HLL_4 0, HLL_6 1, HLL_8 2)
@@ -10,10 +10,10 @@
  *
  *     list      8 coupons …
  *     set       8 count (4 bytes)    12 coupons …
- *     hll       8 martingale (float64)    16, 24 Σ 2^−register below and from 32 (float64)    32 how many have the lowest value
+ *     hll       8 martingale (float64)    16, 24 Σ 2^−register below and from 32 (float64)    32 registers at the lowest value
  *               36 count of exceptions    40 registers, then exceptions (HLL_4)
  *
- * Compact tables have only the filled slots. "Out of order" means that a merge has invalidated the martingale.
+ * Compact tables omit empty slots. "Out of order" means that a merge has invalidated the martingale.
  */
 import {
   ByteReader,
@@ -31,7 +31,7 @@ import { Registers, registerBytes } from '../registers.js';
 import { type Coupons, couponOf, rankIn } from './coupons.js';
 import { EXCEPTION, exceptionTable } from './exceptions.js';
 
-/** The form of the stored registers, with four, six or eight bits each. */
+/** The width of each serialized register: four, six or eight bits. */
 export type DataSketchesType = 'HLL_4' | 'HLL_6' | 'HLL_8';
 
 const TYPES: readonly DataSketchesType[] = ['HLL_4', 'HLL_6', 'HLL_8'];
@@ -42,7 +42,7 @@ const PREAMBLE_WORDS = [2, 3, 10];
 const EMPTY_FLAG = 4;
 const COMPACT_FLAG = 8;
 const OUT_OF_ORDER_FLAG = 16;
-/** Highest value of a register: 62 zeros and one. */
+/** Maximum register value: 62 leading zeros plus 1. */
 export const MAX_RANK = 63;
 
 /** The state of a sketch: either coupons or registers; the other is null. */
@@ -54,12 +54,12 @@ export interface DataSketchesState {
 export interface Stored {
   readonly precision: number;
   readonly type: DataSketchesType;
-  /** The coupons in their stored order. Add them one by one. */
+  /** The coupons in serialized order. The caller must add them to the sketch in this order. */
   readonly coupons: number[] | null;
   readonly registers: Registers | null;
 }
 
-/** Throws `DecodeError`. */
+/** Decodes a serialized sketch. Throws `DecodeError` for invalid bytes. */
 export function readSketch(bytes: Uint8Array): Stored {
   const reader = new ByteReader(bytes);
   const words = readU8(reader, 'preambleInts');
@@ -101,7 +101,7 @@ function readCoupons(
   isCompact: boolean,
 ): number[] {
   const count = mode === LIST ? listCount : readU32(reader, 'count');
-  // A table is at most three quarters full, and at most an eighth as large as the registers.
+  // A table is at most three quarters full, and has at most one slot for every eight registers.
   const most = mode === LIST ? 8 : precision < 8 ? 0 : 0.75 * 2 ** (precision - 3) + 1;
   if (count > most) throw reader.invalid('count', `at most ${most}`, count, 'decode-too-large');
   const slots = isCompact || count === 0 ? count : mode === LIST ? 8 : 2 ** Math.min(logSlots, 20);
@@ -117,7 +117,7 @@ function readCoupons(
     coupons.push(coupon);
   }
   if (coupons.length !== count) throw reader.invalid('count', `${coupons.length}, as many as there are`, count);
-  // An empty sketch may keep its eight slots.
+  // An empty updatable sketch may still include its eight list slots.
   if (count === 0 && !isCompact && reader.remaining === 32) readFixedBytes(reader, 'coupons', 32);
   reader.end();
   return coupons;
@@ -134,14 +134,14 @@ function readRegisters(reader: ByteReader, shape: Shape): Registers {
   const { precision, type, lowest } = shape;
   const martingale = readF64(reader, 'hipAccum');
   if (!(martingale >= 0 && martingale < Infinity)) throw reader.invalid('hipAccum', '0 or more', martingale);
-  // The sums and the number of lowest registers are computed from the registers, so the stored ones are skipped.
+  // Skip the stored sums and the count of registers at the minimum value, because both are recomputed.
   readFixedBytes(reader, 'kxq', 16);
   readU32(reader, 'numAtCurMin');
   const exceptionCount = readU32(reader, 'auxCount');
   const m = 2 ** precision;
   const registers = new Registers(precision);
   if (type === 'HLL_6') {
-    // The registers have the same six bits. The extra byte only spares a reader a special case.
+    // HLL_6 matches the in-memory layout. The extra byte is padding, so that any register can be read from two bytes.
     registers.bytes.set(readFixedBytes(reader, 'registers', registerBytes(precision) + 1));
     registers.bytes[registerBytes(precision)] = 0;
   } else if (type === 'HLL_8') {

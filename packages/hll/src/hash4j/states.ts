@@ -7,7 +7,7 @@ import { Registers, registerBytes } from '../registers.js';
 import { isRegister, UltraRegisters } from '../ultra-registers.js';
 import { UltraLogLog } from '../ultraloglog.js';
 
-/** Options for a state. */
+/** Options for reading a hash4j state. */
 export interface Hash4jOptions {
   /**
    * `'xxh64'` if the Java side hashes with XXH64 and seed 0. Otherwise pass `'other'`, which allows adding hashes but

@@ -4,7 +4,7 @@ import type { ByteReader } from '@dsys/codec';
 export class BitWriter {
   readonly #bytes: Uint8Array;
   #at = 0;
-  /** The lowest `#count` bits have not been written, at most 7 between two calls. */
+  /** Bit buffer. Its lowest `#count` bits, at most 7 between calls, have not been written yet. */
   #bits = 0;
   #count = 0;
 
@@ -21,7 +21,7 @@ export class BitWriter {
     }
   }
 
-  /** Fills up the last byte. */
+  /** Pads the last byte with zeros. */
   end(): void {
     if (this.#count > 0) this.write(0, 8 - this.#count);
   }
@@ -30,7 +30,7 @@ export class BitWriter {
 export class BitReader {
   readonly #bytes: Uint8Array;
   #at = 0;
-  /** The lowest `#count` bits have not been handed out, at most 7 between two calls. */
+  /** Bit buffer. Its lowest `#count` bits, at most 7 between calls, have not been returned yet. */
   #bits = 0;
   #count = 0;
 
@@ -38,7 +38,7 @@ export class BitReader {
     this.#bytes = bytes;
   }
 
-  /** Reads a number of `width` bits, which must be there. */
+  /** Reads a `width`-bit number. The caller must ensure that enough input remains. */
   read(width: number): number {
     while (this.#count < width) {
       this.#bits = (this.#bits << 8) | this.#bytes[this.#at++]!;
@@ -48,7 +48,7 @@ export class BitReader {
     return (this.#bits >>> this.#count) & ((1 << width) - 1);
   }
 
-  /** Throws unless the last byte is filled up with zeros. */
+  /** Throws unless the padding bits of the last byte are zero. */
   end(reader: ByteReader): void {
     if (this.read(this.#count) !== 0) throw reader.invalid('padding', 'zeros', 'ones', 'decode-not-canonical');
   }

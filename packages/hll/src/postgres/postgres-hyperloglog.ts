@@ -89,12 +89,12 @@ export class PostgresHyperLogLog {
     return POSTGRES;
   }
 
-  /** Bits of the index, `log2m`. */
+  /** Base-2 logarithm of the number of registers (`log2m`). */
   get precision(): number {
     return this.parameters.precision;
   }
 
-  /** Highest value of a register: 65 − precision, or less if its bits can't hold that. */
+  /** Maximum register value: 65 − precision, or the largest value that fits in `registerBits` if that is lower. */
   get maxRank(): number {
     return this.#maxRank;
   }
@@ -273,5 +273,5 @@ function checkInteger(option: string, value: unknown, least: number, most: numbe
     throw outOfRange(option, `an integer ${least}..${most}`, value);
 }
 
-/** The lanes of the key that is being added. */
+/** Scratch buffer for a key's 128-bit hash. */
 let lanes: Uint32Array | undefined;

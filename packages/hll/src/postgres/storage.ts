@@ -12,7 +12,7 @@
  *          3  SPARSE     for every register above 0: its index in log2m bits, its value in `width`
  *          4  FULL       every register in `width` bits
  *
- * The threshold is the number of full hashes to keep: 63 stands for as many as fit in the size of the registers,
+ * The threshold encodes the number of full hashes to keep: 63 for as many as fit in the space of the registers,
  * 0 for none, and n for up to 2^(n−1).
  */
 import { ByteReader, readFixedBytes, readU8 } from '@dsys/codec';
@@ -47,7 +47,7 @@ export interface PostgresParameters {
   readonly sparse: boolean;
 }
 
-/** The representations of the extension: nothing, full hashes, the registers above 0, or all registers. */
+/** The extension's storage representations: no data, full hashes, only the nonzero registers, or all registers. */
 export type PostgresRepresentation = 'empty' | 'explicit' | 'sparse' | 'full';
 
 /** The state of a sketch: either hashes or registers; the other is null. An empty list of hashes is EMPTY. */
@@ -62,7 +62,7 @@ const AUTO = 63;
 const MOST_EXPLICIT = 16_383;
 const TYPES: readonly PostgresRepresentation[] = ['empty', 'explicit', 'sparse', 'full'];
 
-/** Returns how many hashes are kept in full. */
+/** Returns the maximum number of hashes in the EXPLICIT representation. */
 export function explicitCapacity({ precision, registerBits, explicitThreshold }: PostgresParameters): number {
   if (explicitThreshold !== 'auto') return Math.min(explicitThreshold, MOST_EXPLICIT);
   return Math.min(Math.floor(fullBytes(precision, registerBits) / 8), MOST_EXPLICIT);
@@ -133,13 +133,16 @@ function readState(reader: ByteReader, type: PostgresRepresentation, parameters:
   return { explicit: null, registers };
 }
 
-/** Sets all registers, four at a time, as they lie in three bytes there. Their bits fill `data`, whose length was checked. */
+/**
+ * Unpacks FULL data into the 6-bit layout, writing four registers (three bytes) at a time. The caller must have checked
+ * the length of `data`.
+ */
 function fill(reader: ByteReader, { precision, bytes }: Registers, data: Uint8Array, width: number): void {
   const most = 65 - precision;
   const mask = (1 << width) - 1;
   let from = 0;
   let bits = 0;
-  let count = 0; // of bits that have been read and not used, the lowest ones
+  let count = 0; // Number of unconsumed low bits in `bits`.
   for (let at = 0; at < bytes.length - 1; at += 3) {
     let four = 0;
     for (let shift = 0; shift < 24; shift += 6) {

@@ -1,6 +1,6 @@
 /**
- * Keys for the functions `hll_hash_…` of PostgreSQL. Give a string for text, bytes for bytea, and a number or bigint
- * for bigint. Narrower types have fewer bytes and so other hashes, and need these functions.
+ * Key encoders that match PostgreSQL's `hll_hash_…` functions. Pass `text` as a string, `bytea` as bytes, and `bigint`
+ * as a number or bigint. Narrower types are hashed from fewer bytes, so they need these encoders.
  */
 import { outOfRange, wrongType } from '../errors.js';
 

@@ -1,19 +1,20 @@
 /**
- * The string in which Redis keeps a HyperLogLog (src/hyperloglog.c of Redis, "HLL representation"):
+ * The Redis string format for a HyperLogLog (src/hyperloglog.c in Redis, "HLL representation"):
  *
  *     ┌──────┬──────────┬───────┬──────────────┬───────────
  *     │ HYLL │ encoding │ 0 0 0 │ cached count │ registers
  *     └──────┴──────────┴───────┴──────────────┴───────────
  *     0      4          5       8              16
  *
- * The count has 64 bits, low byte first. Its top bit marks it as out of date. Dense registers (0) are 16,384 times six
- * bits, low bits first: 12,288 bytes. Sparse ones (1) are runs:
+ * The cached count is a little-endian 64-bit integer, and is stale if its top bit is set. The dense encoding (0) packs
+ * 16,384 six-bit registers into 12,288 bytes, low bits first. The sparse encoding (1) is run-length encoded:
  *
  *     00xxxxxx             1..64 zeros
  *     01xxxxxx yyyyyyyy    1..16,384 zeros
  *     1vvvvvxx             1..4 registers of value 1..32
  *
- * so that a value above 32 needs the dense form, as do more than 3,000 bytes (`hll-sparse-max-bytes`).
+ * Redis switches to the dense encoding if a value exceeds 32 or the string exceeds 3,000 bytes
+ * (`hll-sparse-max-bytes`).
  */
 import { ByteReader, ByteWriter, readFixedBytes, readU8, writeFixedBytes, writeU8, writeU32 } from '@dsys/codec';
 import { checkRanks } from '../hll-bytes.js';
@@ -29,20 +30,18 @@ const MOST_IN_RUN = 32;
 /** Redis' default of `hll-sparse-max-bytes`, header included. */
 export const SPARSE_MAX_BYTES = 3000;
 
-/** The two forms of a HyperLogLog string: registers in full, or runs of them. */
+/** The encoding of a Redis HyperLogLog: all registers (`dense`) or run-length encoded (`sparse`). */
 export type RedisEncoding = 'dense' | 'sparse';
 
-/** The contents of a string of Redis. */
+/** A decoded Redis HyperLogLog string. */
 export interface Hyll {
   readonly encoding: RedisEncoding;
-  /** The last result of PFCOUNT; null when an element was added since. */
+  /** The last result of PFCOUNT, or null if it is stale. */
   readonly cachedCount: bigint | null;
   readonly registers: Registers;
 }
 
-/**
- * Reads a string. Throws `DecodeError` for a string that Redis would call invalid, and for ranks that no element has.
- */
+/** Decodes a Redis string. Throws `DecodeError` if Redis would reject it, or if a register exceeds the maximum rank. */
 export function readHyll(bytes: Uint8Array): Hyll {
   const reader = new ByteReader(bytes);
   const magic = readFixedBytes(reader, 'magic', 4);
@@ -50,7 +49,7 @@ export function readHyll(bytes: Uint8Array): Hyll {
     throw reader.invalid('magic', '"HYLL"', hex(magic), 'decode-not-an-envelope');
   const encoding = readU8(reader, 'encoding');
   if (encoding > 1) throw reader.invalid('encoding', '0 (dense) or 1 (sparse)', encoding, 'decode-unknown-version');
-  // Redis never looks at these three.
+  // Redis ignores these three bytes.
   readFixedBytes(reader, 'unused', 3);
   const cached = readFixedBytes(reader, 'cachedCount', 8);
   const isStale = cached[7]! > 0x7f;
@@ -83,8 +82,8 @@ function readRuns(reader: ByteReader, registers: Registers): void {
 }
 
 /**
- * Writes a string. PFCOUNT answers with `count` without counting; with null, Redis counts. Returns null when the sparse
- * form can't hold the values.
+ * Encodes a Redis string. `count` is the cached result for PFCOUNT; if it is null, Redis recomputes it. Returns null if
+ * the sparse encoding cannot represent the registers.
  */
 export function writeHyll(
   registers: Registers,

@@ -1,10 +1,10 @@
 /**
- * The HyperLogLog of Redis and Valkey: it has the same registers as after PFADD, and reads and writes the strings of
- * GET and SET.
+ * A HyperLogLog that is compatible with Redis and Valkey. It computes the same registers as PFADD, reads the output of
+ * GET, and writes values for SET.
  *
  *     const visitors = RedisHyperLogLog.fromBytes(await redis.getBuffer('visitors'));
  *     visitors.add('203.0.113.9');
- *     await redis.set('visitors', Buffer.from(visitors.toBytes()));         PFCOUNT and PFMERGE take it
+ *     await redis.set('visitors', Buffer.from(visitors.toBytes()));         works with PFCOUNT and PFMERGE
  *
  * @module
  */

@@ -71,7 +71,7 @@ export class RedisHyperLogLog {
     return REDIS;
   }
 
-  /** The form of the string from which this sketch was read. */
+  /** The encoding of the string passed to `fromBytes`, or null for a new sketch. */
   get storedEncoding(): RedisEncoding | null {
     return this.#read?.encoding ?? null;
   }
@@ -81,7 +81,7 @@ export class RedisHyperLogLog {
     return this.#read?.cachedCount ?? null;
   }
 
-  /** PFADD of one element. Returns true when a register changed. */
+  /** Adds an element, like PFADD. Returns true if a register changed. */
   add(element: string | Uint8Array): boolean {
     if (typeof element === 'number' || typeof element === 'bigint')
       throw wrongType(
@@ -93,7 +93,7 @@ export class RedisHyperLogLog {
     return this.#registers.raise(this.#place.index, this.#place.rank);
   }
 
-  /** PFADD of many elements. Returns the batch size. */
+  /** Adds a batch of elements, like PFADD. Returns the batch size. */
   addMany(elements: Iterable<string | Uint8Array> | PackedKeys): number {
     return eachKey(elements, (element) => this.add(element as string | Uint8Array));
   }
@@ -103,7 +103,9 @@ export class RedisHyperLogLog {
     return improvedEstimate(this.#registers.histogram(), PRECISION, MAX_RANK - 1);
   }
 
-  /** Returns the result of PFCOUNT: the same estimate, rounded, without the correction of its bias of 1.08 / m. */
+  /**
+   * Returns the same result as PFCOUNT. Unlike `estimate()`, it is rounded and does not correct the bias of 1.08 / m.
+   */
   pfcount(): bigint {
     return BigInt(Math.round(this.estimate() * (1 + (3 * Math.LN2 - 1) / 2 ** PRECISION)));
   }
@@ -119,7 +121,7 @@ export class RedisHyperLogLog {
     return boundsAround(this.estimate(), this.error, sigmas, least);
   }
 
-  /** PFMERGE. Throws `HllError` for a sketch of another dialect. */
+  /** Merges another sketch into this one, like PFMERGE. Throws `HllError` if the dialects differ. */
   merge(other: RedisHyperLogLog): this {
     checkDialect(REDIS, other);
     // This class can't read the private registers of a sketch from another installed copy of this package.
@@ -151,7 +153,10 @@ export class RedisHyperLogLog {
     this.#registers = new Registers(PRECISION);
   }
 
-  /** Returns the string for SET. Throws `HllError` when you ask for the sparse form and it can't hold the values. */
+  /**
+   * Serializes the sketch as a value for SET. Throws `HllError` if you request the sparse encoding and a register
+   * exceeds 32.
+   */
   toBytes(options: RedisBytesOptions = {}): Uint8Array<ArrayBuffer> {
     const { encoding, cacheCount = true } = resolveOptions('RedisHyperLogLog.toBytes', options, {
       encoding: true,
