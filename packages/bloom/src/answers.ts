@@ -12,7 +12,7 @@ export function answersInBatches(
   keys: KeyBatch,
   answer: (lanes: Uint32Array, count: number, answers: Uint8Array, at: number) => void,
 ): Uint8Array<ArrayBuffer> {
-  // Only the length of a real array can be trusted.
+  // Preallocate the exact size only for arrays and typed arrays, whose `length` is reliable.
   const isArray = Array.isArray(keys) || ArrayBuffer.isView(keys);
   let answers = new Uint8Array(isArray ? (keys as unknown as { length: number }).length : 4096);
   let total = 0;

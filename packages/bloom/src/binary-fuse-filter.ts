@@ -231,7 +231,7 @@ function ofDistinct(hashes: BigUint64Array, fingerprintBits: 8 | 16): BinaryFuse
   return new BinaryFuseFilter({ ...table, keyCount: hashes.length });
 }
 
-/** Collects hashes, then sorts them and removes repetitions. */
+/** Collects hashes, then sorts and deduplicates them. */
 class DistinctHashes {
   #lanes = new Uint32Array(8192);
   #count = 0;

@@ -1,15 +1,16 @@
 /**
- * Sets and tests the bits of one hash, or of a batch of hashes, in either layout. All filters that have words use these
- * functions. Lanes are those of XXH64, low first.
+ * Sets and tests the bits for one hash or a batch of hashes, in either layout. Each XXH64 hash is passed as two 32-bit
+ * halves, low half first.
  *
- * Each function rejects words that were transferred to a worker, because a detached array would silently cause false negatives.
+ * Each function throws if the bit array was transferred to a worker, because a detached array would silently cause
+ * false negatives.
  */
 import { insertAnywhere, isAnywhere } from './classic.js';
 import { moved } from './errors.js';
 import type { BloomLayout } from './sizing.js';
 import { insertIntoBlock, isInBlock } from './split-block.js';
 
-/** The parameters that, with the number of words, give the positions of a hash's bits. */
+/** The parameters that, together with the filter's size, determine a hash's bit positions. */
 export interface Shape {
   readonly layout: BloomLayout;
   readonly hashCount: number;
@@ -35,7 +36,7 @@ export function insertAll(words: Uint32Array, { layout, hashCount }: Shape, lane
   }
 }
 
-/** Writes a 1 or a 0 for each hash into `answers`, from `at` on. */
+/** Tests a batch of hashes, and writes 1 (present) or 0 (absent) for each into `answers`, starting at index `at`. */
 export function searchAll(
   words: Uint32Array,
   { layout, hashCount }: Shape,

@@ -28,11 +28,15 @@ import {
 const KIND = 'bloom';
 const LAYOUTS: readonly BloomLayout[] = ['split-block', 'classic'];
 /**
- * Layout, hash count and word count. Together with the header, this aligns the words to 32 bytes within the envelope.
+ * Size of the serialized layout, hash count and word count. Together with the header, they align the bit array to 32
+ * bytes within the envelope.
  */
 const PARAMETER_BYTES = 6;
 
-/** Largest filter that defers hashing: 16 MiB. The shared key buffer keeps its filter alive until it is flushed. */
+/**
+ * Maximum size of a filter that buffers keys (16 MiB). The limit exists because the shared key buffer prevents the
+ * filter from being garbage-collected until it is flushed.
+ */
 const MOST_BITS = 2 ** 27;
 
 /** Options for {@link BloomFilter.fromBytes}. */
@@ -63,7 +67,7 @@ export interface FromBytesOptions {
  * ```
  */
 export class BloomFilter extends CoreBloomFilter {
-  /** Creates the smallest filter that keeps `falsePositiveRate` with `expected` items. Warns about unknown options. */
+  /** Creates the smallest filter that meets `falsePositiveRate` with `expected` items. Warns about unknown options. */
   static override forItems<F extends CoreBloomFilter>(this: MadeOfParts<F>, options: ItemOptions): F {
     // biome-ignore lint/complexity/noThisInStatic: `super` passes the subclass on as `this`.
     return super.forItems<F>(resolveOptions('BloomFilter.forItems', options, ITEM_OPTIONS, SIZING_POLICY));
@@ -129,7 +133,7 @@ export class BloomFilter extends CoreBloomFilter {
 /** The number of bytes that `writeFilter` writes. */
 export const filterBytes = ({ words }: BloomFilterParts): number => PARAMETER_BYTES + words.byteLength;
 
-/** Writes a filter: layout, hashes, number of words, words. */
+/** Writes a filter's layout, hash count, word count and bit array. */
 export function writeFilter(writer: ByteWriter, { layout, hashCount, words }: BloomFilterParts): void {
   writeU8(writer, LAYOUTS.indexOf(layout));
   writeU8(writer, hashCount);
@@ -137,7 +141,7 @@ export function writeFilter(writer: ByteWriter, { layout, hashCount, words }: Bl
   writeWords(writer, words);
 }
 
-/** Reads a filter. Every number is checked before memory is allocated for it. */
+/** Reads a filter, and validates its parameters before allocating memory. */
 export function readFilter(reader: ByteReader, view = false): BloomFilterParts {
   const layout = LAYOUTS[readU8(reader, 'layout')];
   if (layout === undefined) throw reader.invalid('layout', '0 (split-block) or 1 (classic)', 'another');

@@ -1,15 +1,15 @@
 /**
  * The classic layout: a key sets `hashCount` bits anywhere in the filter (Bloom, "Space/time trade-offs in hash coding
- * with allowable errors", 1970). It needs the fewest bits, but one access to memory for each bit of a key.
+ * with allowable errors", 1970). It is the most compact layout, but needs one memory access per bit.
  *
- * The positions come from one 64-bit hash by enhanced double hashing (Dillinger, Manolios, "Bloom filters in
- * probabilistic verification", 2004, §5.2): a is the upper half, b the lower one, and after each position `a += b`,
- * then `b += 1, 2, 3 …`, modulo 2^32.
+ * The positions are derived from one 64-bit hash by enhanced double hashing (Dillinger, Manolios, "Bloom filters in
+ * probabilistic verification", 2004, §5.2). Initially, a is the high half of the hash and b is the low half. After the
+ * i-th position, `a += b` and then `b += i`, both modulo 2^32.
  *
- *     a = 10110…00111      its position among the words: a × wordCount >>> 32      its bit in that word: a & 31
+ *     a = 10110…00111      word index: a × wordCount >>> 32      bit within the word: a & 31
  *
- * §5.2 reduces a modulo the number of bits. Selecting the word by multiplication and the bit by the lowest five bits
- * avoids the division. For filters of up to 2^32 bits, the bias is at most 1/32.
+ * The paper reduces a modulo the number of bits. This implementation avoids the division by selecting the word with a
+ * multiplication and the bit with the low five bits. For filters of up to 2^32 bits, the bias is at most 1/32.
  */
 import { multiplyHigh } from './multiply-high.js';
 

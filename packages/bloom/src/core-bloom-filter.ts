@@ -153,7 +153,7 @@ export class CoreBloomFilter implements BloomParameters {
     if (!(factor >= 1 && units % factor === 0 && factor % 1 === 0))
       throw outOfRange('factor', `a divisor of ${units}`, factor);
     const folded = new Uint32Array(words.length / factor);
-    // Word `from` of unit u goes to the same word of unit ⌊u / factor⌋.
+    // Each block or word u maps to index ⌊u / factor⌋. A word keeps its offset within its block.
     for (let from = 0; from < words.length; from++)
       folded[Math.floor(from / unit / factor) * unit + (from % unit)]! |= words[from]!;
     return this.#like(folded);
@@ -199,7 +199,7 @@ export class CoreBloomFilter implements BloomParameters {
     return this.#parts(this.own());
   }
 
-  /** Adds the key that was hashed last. */
+  /** Adds the key whose hash is in `pair`. */
   #insertLast(): void {
     const words = this.own();
     if (this.layout === 'split-block') insertIntoBlock(words, pair[0]! | 0, pair[1]! | 0);

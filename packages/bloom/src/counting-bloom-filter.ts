@@ -28,7 +28,7 @@ import { multiplyHigh } from './multiply-high.js';
 import { MAX_BITS, MAX_HASHES, planBloomFilter, SIZING_POLICY } from './sizing.js';
 
 const KIND = 'bloom-c';
-/** Width, hashes, words of counters. */
+/** Size of the serialized counter width, hash count and number of 32-counter groups. */
 const PARAMETER_BYTES = 6;
 
 /** Counter width in bits. Counters saturate at 15 or 255. */
@@ -98,7 +98,7 @@ export class CountingBloomFilter {
   readonly counters: Uint8Array;
   /** The value of a saturated counter. */
   readonly #most: number;
-  /** The number of groups of 32 counters. A position is found in them like a bit in the words of `classic.ts`. */
+  /** The number of groups of 32 counters. Each group corresponds to one word in the classic layout. */
   readonly #wordCount: number;
 
   /**
@@ -201,7 +201,10 @@ export class CountingBloomFilter {
     return removed;
   }
 
-  /** Adds the counts of another filter of the same parameters; counters stop at their maximum. Throws `BloomError` (`unlike-filters`). */
+  /**
+   * Adds the counts of another filter, saturating at the maximum counter value. Throws `BloomError` (`unlike-filters`)
+   * if the parameters differ.
+   */
   merge(other: CountingBloomFilter): this {
     const ours = this.#own();
     checkAlike<CountingBloomFilter>(this, other, ['counterBits', 'counterCount', 'hashCount']);
@@ -217,7 +220,10 @@ export class CountingBloomFilter {
     return this;
   }
 
-  /** Makes a plain filter of the current keys, in the classic layout. It takes a quarter or an eighth of the memory. */
+  /**
+   * Converts this filter to a classic `BloomFilter` with the same keys, which takes a quarter or an eighth of the
+   * memory.
+   */
   toBloomFilter(): BloomFilter {
     const counters = this.#own();
     const words = new Uint32Array(this.counterCount / 32);
@@ -310,7 +316,8 @@ export class CountingBloomFilter {
     for (let i = 0; i < this.hashCount; i++) {
       const place = places[i]!;
       const count = this.#at(counters, place);
-      // If two positions of a key coincide and the key was never added, its counter may be 0 the second time.
+      // When a false positive is removed and two of its positions coincide, the counter may already be 0 on the second
+      // visit.
       if (count === this.#most || count === 0) continue;
       if (this.counterBits === 8) counters[place]!--;
       else counters[place >>> 1]! -= 1 << ((place & 1) << 2);

@@ -19,7 +19,7 @@ export class BloomError extends Error {
   }
 }
 
-/** Throws if two filters differ in one of these parameters, and names the first. */
+/** Throws an error that names the first of these parameters in which the two filters differ. */
 export function checkAlike<F extends object>(ours: F, theirs: F, parameters: readonly (keyof F & string)[]): void {
   for (const parameter of parameters) {
     const [a, b] = [ours[parameter], theirs?.[parameter]];

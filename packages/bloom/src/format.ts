@@ -66,7 +66,7 @@ export function writeWords(writer: ByteWriter, words: Uint32Array): void {
   writeFixedBytes(writer, bytes, bytes.length);
 }
 
-/** Reads and copies words. It allocates memory only after it has seen that all of them are there. */
+/** Reads a copy of the words. It checks that the input is long enough before allocating memory. */
 export function readWords(reader: ByteReader, field: string, wordCount: number): Uint32Array<ArrayBuffer> {
   const words = new Uint8Array(readFixedBytes(reader, field, 4 * wordCount));
   return new Uint32Array(words.buffer);

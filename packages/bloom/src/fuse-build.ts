@@ -1,26 +1,27 @@
 /**
- * Builds a binary fuse filter, in which the xor of a key's three positions must be its fingerprint. Keys are peeled off
- * one by one: a position that only one key touches becomes that key's own, and the key's two other positions are freed.
- * Then the keys are filled in in reverse order. Each sets its own position when the other two are final.
+ * Builds a binary fuse filter, in which the XOR of a key's three slots must equal its fingerprint. Construction uses
+ * peeling: it repeatedly finds a slot that only one key maps to, assigns the slot to that key, and removes the key from
+ * all three of its slots. The assigned slots are then filled in reverse order, so that a key's other two slots already
+ * have their final values.
  *
- *     place      0    1    2    3    4    5         key x touches 0, 2, 5; y touches 2, 3, 5; z touches 1, 3, 4
- *     touched    1    1    2    2    1    2    →    x alone has 0: peel x; then y alone has 2: peel y; then z
+ *     slot       0    1    2    3    4    5         key x maps to 0, 2, 5; y to 2, 3, 5; z to 1, 3, 4
+ *     keys       1    1    2    2    1    2    →    peel x from slot 0, then y from slot 2, then z
  *
- * If some keys can't be peeled, which is rare, another seed is tried (Graf, Lemire 2022, §3).
+ * In the rare case that some keys cannot be peeled, construction restarts with another seed (Graf, Lemire 2022, §3).
  */
 import { assert } from '@dsys/codec';
 import { type FuseShape, locate, mixed, places } from './fuse-hash.js';
 
-/** Segments and seed, and the fingerprints. */
+/** A filled fingerprint table, with its seed and segment sizes. */
 export interface FuseTable extends FuseShape {
   readonly fingerprints: Uint8Array | Uint16Array;
 }
 
 const MAX_SEGMENT_LENGTH = 262_144;
-/** A seed fails with a chance below one in ten, so a hundred failures in a row don't happen. */
+/** Each seed fails with a probability below 0.1, so the probability of 100 consecutive failures is negligible. */
 const MAX_TRIES = 100;
 
-/** Chooses the length and the number of segments: §4, with the constants of xor_singleheader. */
+/** Chooses the segment length and count as in §4 of the paper, with the constants from xor_singleheader. */
 export function segmentsFor(keyCount: number): { segmentLength: number; segmentCount: number } {
   const segmentLength =
     keyCount === 0 ? 4 : Math.min(2 ** Math.floor(Math.log(keyCount) / Math.log(3.33) + 2.25), MAX_SEGMENT_LENGTH);
@@ -29,13 +30,16 @@ export function segmentsFor(keyCount: number): { segmentLength: number; segmentC
   return { segmentLength, segmentCount: Math.max(Math.ceil(capacity / segmentLength) - 2, 1) };
 }
 
-/** The table for distinct hashes, pairs of lanes with the low first. Deterministic: seeds come from a fixed sequence. */
+/**
+ * Builds the table from distinct hashes, each a pair of 32-bit values with the low half first. The result is
+ * deterministic, because seeds are tried in a fixed order.
+ */
 export function buildFuse(lanes: Uint32Array, fingerprintBits: 8 | 16): FuseTable {
   const keyCount = lanes.length / 2;
   const { segmentLength, segmentCount } = segmentsFor(keyCount);
   const placeCount = (segmentCount + 2) * segmentLength;
-  // For each position, the number of keys that touch it, and the xor of their indexes. If there is only one key, that
-  // is its index.
+  // For each slot, track the number of keys that map to it and the XOR of their indexes. When one key remains, the XOR
+  // is that key's index.
   const touched = new Uint8Array(placeCount);
   const numbers = new Uint32Array(placeCount);
   const queue = new Uint32Array(placeCount);
@@ -68,7 +72,7 @@ export function buildFuse(lanes: Uint32Array, fingerprintBits: 8 | 16): FuseTabl
     for (let i = keyCount - 1; i >= 0; i--) {
       const n = peeled[i]!;
       locate(lanes[2 * n]! | 0, lanes[2 * n + 1]! | 0, shape);
-      // The key's own position is still 0, so it may stay in the xor.
+      // The key's assigned slot is still 0, so including it in the XOR has no effect.
       fingerprints[owned[i]!] =
         mixed[0]! ^ mixed[1]! ^ fingerprints[places[0]!]! ^ fingerprints[places[1]!]! ^ fingerprints[places[2]!]!;
     }
@@ -78,8 +82,8 @@ export function buildFuse(lanes: Uint32Array, fingerprintBits: 8 | 16): FuseTabl
 }
 
 /**
- * Peels as many keys as possible, and returns their number. `peeled` has the keys in order, `owned` the position of
- * each.
+ * Peels as many keys as possible and returns their number. Writes the key indexes to `peeled` in peeling order, and
+ * their assigned slots to `owned`.
  */
 function peel(
   lanes: Uint32Array,
@@ -103,7 +107,7 @@ function peel(
     for (let i = 0; i < 3; i++) {
       const place = places[i]!;
       numbers[place]! ^= n;
-      // The count of a position becomes 1 only once, so the queue never has more entries than there are positions.
+      // A slot's count reaches 1 at most once, so the queue needs at most one entry per slot.
       if (--touched[place]! === 1) queue[waiting++] = place;
     }
   }

@@ -1,14 +1,14 @@
 /**
- * Finds the three positions of a key in a binary fuse filter, one in each of three neighbouring segments.
+ * Computes a key's three slots in a binary fuse filter, one in each of three consecutive segments.
  *
- *     mixed = fmix64(hash + seed)                             64 bits, other ones for each seed
- *     first      mixed * (segments * length) >>> 64           where the three segments begin, and a position in the first
+ *     mixed = fmix64(hash + seed)                             a different 64-bit value for each seed
+ *     first      mixed * (segments * length) >>> 64           selects the first segment and a slot in it
  *     second     first + length, its low bits ^ mixed >>> 18
  *     third      first + 2 * length, its low bits ^ mixed
- *     fingerprint                                             mixed ^ mixed >>> 32, 8 or 16 bits of it
+ *     fingerprint                                             the low 8 or 16 bits of mixed ^ mixed >>> 32
  *
- * Graf, Lemire, "Binary Fuse Filters: Fast and Smaller Than Xor Filters", 2022, §2; the mixing and the shifts are those
- * of the authors' xor_singleheader, so that fingerprints made by it are read here. fmix64 is MurmurHash3's.
+ * See Graf, Lemire, "Binary Fuse Filters: Fast and Smaller Than Xor Filters", 2022, §2. The mixing and shifts match the
+ * authors' xor_singleheader library, so that its tables can be queried here. fmix64 is MurmurHash3's finalizer.
  */
 import { multiplyHigh } from './multiply-high.js';
 
@@ -26,16 +26,16 @@ export interface FuseShape {
 
 /** The result of `locate`: the three positions. */
 export const places: Uint32Array = /* @__PURE__ */ new Uint32Array(3);
-/** The result of `locate`: the mixed hash, low first. */
+/** The result of `locate`: the mixed hash, low half first. */
 export const mixed: Int32Array = /* @__PURE__ */ new Int32Array(2);
 
-/** Finds the positions of a hash, and mixes it. */
+/** Mixes a hash with the seed and computes its three slots. The results are written to `mixed` and `places`. */
 export function locate(low: number, high: number, shape: FuseShape): void {
   const { seedLow, seedHigh, segmentLength, segmentCount } = shape;
   const sum = (low >>> 0) + (seedLow >>> 0);
   let a = sum | 0;
   let b = (high + seedHigh + (sum > 0xffff_ffff ? 1 : 0)) | 0;
-  // fmix64: xor with >>> 33, times a constant, twice, and once more the xor.
+  // fmix64: two rounds of XOR-shift by 33 and multiplication, followed by a final XOR-shift.
   a ^= b >>> 1;
   b = (multiplyHigh(a, 0xed558ccd) + Math.imul(b, 0xed558ccd) + Math.imul(a, 0xff51afd7)) | 0;
   a = Math.imul(a, 0xed558ccd);
@@ -45,7 +45,7 @@ export function locate(low: number, high: number, shape: FuseShape): void {
   a ^= b >>> 1;
 
   const range = segmentCount * segmentLength;
-  // Upper 64 bits of (b, a) * range, of which the upper half is 0.
+  // Compute (mixed * range) >>> 64. The result fits in 32 bits, because `range` does.
   const middle = (Math.imul(b, range) >>> 0) + (multiplyHigh(a, range) >>> 0);
   const first = (multiplyHigh(b, range) + (middle > 0xffff_ffff ? 1 : 0)) >>> 0;
   const mask = segmentLength - 1;

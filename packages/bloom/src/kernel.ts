@@ -1,19 +1,19 @@
 /**
- * Adds many keys to split blocks by SIMD. A WebAssembly module (`kernel/assembly/blocks.ts`, 0.3 kB) sets the bits of a
- * batch in its own blocks:
+ * Inserts batches of keys into a split-block filter using SIMD. Setting a key's eight bits takes 4 ns, compared with 10
+ * ns in TypeScript. The WebAssembly module (`kernel/assembly/blocks.ts`, 0.3 kB) works in its own memory, so the filter
+ * itself remains a plain array:
  *
- *     lanes    16 KiB    the hashes of a batch, copied here
- *     blocks             as many as the filter has; the memory grows to the largest filter and stays so
+ *     lanes    16 KiB    a copy of the batch's hashes
+ *     blocks             the same size as the filter; the memory grows as needed and never shrinks
  *
- * So the filter itself is always a plain array. Setting eight words takes 10 ns per key in TypeScript, and 4 ns here.
+ * Reading an array can run user code, such as a getter, that adds keys to the same filter. To avoid losing those keys,
+ * the module starts with empty blocks and ORs them into the filter at the end, which costs 0.8 ns per key for a full
+ * filter. Typed arrays and packed keys run no user code, so the filter is simply copied in and out, at 0.03 ns per key.
+ * Either method pays off once a batch has twice as many keys as the filter has blocks. (A full filter has about 25 keys
+ * per block.)
  *
- * Reading an array may run user code, such as a getter, which may add to the same filter. So for an array the
- * module's blocks begin empty, and are merged into the filter at the end. This loses no key, and takes 0.8 ns per key
- * in a full filter. A column or packed keys run no code, so the filter is copied in and out, in 0.03 ns per key. Both
- * pay off with twice as many keys as blocks (a full filter has about 25 keys per block).
- *
- * The module is made synchronously at the first use. If that fails (no SIMD, or a Content Security Policy), or the
- * filter is too large, TypeScript sets the same bits.
+ * The module is instantiated synchronously on first use. If that fails (because of missing SIMD support or a Content
+ * Security Policy), or if the filter is too large, a TypeScript fallback sets the same bits.
  */
 import { hashBatches, hashKernel, type KeyBatch, type PackedKeys, wasmExports } from '@dsys/hash/batch';
 import { moved } from './errors.js';
@@ -22,10 +22,10 @@ import { BLOCK_WORDS } from './split-block.js';
 
 /** Maximum number of keys per call. */
 const MOST_KEYS = 2048;
-/** The offset of the blocks. */
+/** The byte offset of the blocks in the module's memory. */
 const BLOCKS: number = 8 * MOST_KEYS;
 const PAGE = 65_536;
-/** Largest filter that is filled here, since the memory stays that large. */
+/** Maximum filter size for the SIMD path. It is limited because WebAssembly memory never shrinks. */
 const MAX_BYTES = 2 ** 24;
 
 interface Kernel {
@@ -37,16 +37,16 @@ interface Kernel {
 /** `undefined` before first use. `null` if WebAssembly is unavailable or an outer call is using the module. */
 let kernel: Kernel | null | undefined;
 
-/** The number of keys of a batch, if it is known without reading them. */
+/** Returns the number of keys in a batch, or 0 if that is not known without iterating over it. */
 function countOf(keys: KeyBatch): number {
   if (Array.isArray(keys) || ArrayBuffer.isView(keys)) return (keys as unknown as ArrayLike<unknown>).length;
-  // An invalid batch is noticed later, when it is read.
+  // An invalid batch is rejected later, when it is hashed.
   return ((keys as Partial<PackedKeys> | null)?.offsets?.length ?? 1) - 1;
 }
 
 /**
- * Adds all keys by SIMD, and returns their number. Returns `null`, without reading any key, when SIMD would not be
- * faster.
+ * Adds all keys using SIMD and returns the batch size. Returns `null` without reading any keys if SIMD is unavailable
+ * or would not be faster.
  */
 export function insertBySimd(words: Uint32Array, keys: KeyBatch): number | null {
   if (words.length === 0) throw moved();
@@ -62,7 +62,8 @@ export function insertBySimd(words: Uint32Array, keys: KeyBatch): number | null 
   kernel = null; // A reentrant call uses the TypeScript fallback.
   try {
     return hashBatches(keys, (lanes, count) => {
-      // The words are copied only now, since even packed keys may have run a getter before the first visit.
+      // Copy the words in the first callback and no earlier, because reading packed keys may first run a getter that
+      // modifies the filter.
       if (!hasBegun && isQuiet) blocks.set(words);
       else if (!hasBegun) blocks.fill(0);
       hasBegun = true;
@@ -83,7 +84,7 @@ function putOver(words: Uint32Array, blocks: Uint32Array): void {
   for (let i = 0; i < words.length; i++) words[i]! |= blocks[i]!;
 }
 
-/** Returns the module, with memory for this many bytes of blocks. */
+/** Returns the module, after growing its memory to hold `byteCount` bytes of blocks. */
 function kernelFor(byteCount: number): Kernel | null {
   if (kernel === undefined) kernel = wasmExports<Kernel>(KERNEL);
   if (kernel === null) return null;

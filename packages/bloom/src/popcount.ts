@@ -1,5 +1,5 @@
 /**
- * Counts the set bits of a word: in pairs, then fours, then bytes, whose sum is the result (Warren, "Hacker's Delight",
+ * Counts the set bits of a 32-bit word by summing groups of 2, 4 and 8 bits in parallel (Warren, "Hacker's Delight",
  * §5-1).
  */
 export const popcount = (word: number): number => {

@@ -62,7 +62,7 @@ export class RotatingBloomFilter {
   /** The generations, the newest first. All have the same parameters. */
   readonly #generations: BloomFilter[];
 
-  /** Creates an empty filter for a number of items a generation. Throws `RangeError` for an invalid option. */
+  /** Creates an empty filter sized for `expected` items per generation. Throws `RangeError` for an invalid option. */
   static forItems(options: RotatingOptions): RotatingBloomFilter {
     const {
       generations = 2,
@@ -75,7 +75,7 @@ export class RotatingBloomFilter {
       SIZING_POLICY,
     );
     checkGenerations(generations);
-    // A key is found in none of g generations with the chance (1 − p)^g, which is 1 − the rate.
+    // With a false positive rate of p in each of g generations, the overall rate is 1 − (1 − p)^g. Solve for p.
     const falsePositiveRate = wanted > 0 && wanted < 1 ? -Math.expm1(Math.log1p(-wanted) / generations) : wanted;
     const plan = computePlan({ ...items, falsePositiveRate });
     const empty = (): BloomFilterParts => ({ ...plan, words: new Uint32Array(plan.bitCount / 32) });
@@ -97,7 +97,7 @@ export class RotatingBloomFilter {
     return this.#generations.length;
   }
 
-  /** Bits of all generations. */
+  /** The total size of all generations in bits. */
   get bitCount(): number {
     return this.generations * this.#newest.bitCount;
   }
@@ -109,12 +109,12 @@ export class RotatingBloomFilter {
     this.#generations.unshift(oldest);
   }
 
-  /** Adds a key to the newest generation, also if it is in an older one. */
+  /** Adds a key to the newest generation, even if an older one already contains it. */
   add(key: Key | HashedKey): void {
     this.#newest.add(key);
   }
 
-  /** Adds a key. Returns true if it was definitely in no generation before. */
+  /** Adds a key. Returns true if it was definitely absent from all generations. */
   addIfNew(key: Key | HashedKey): boolean {
     hashedLanes(key, pair);
     const isNew = !this.#isIn(pair[0]! | 0, pair[1]! | 0);
@@ -139,8 +139,8 @@ export class RotatingBloomFilter {
   }
 
   /**
-   * Merges another filter with the same parameters, generation by generation. Rotate both at the same moments. Throws
-   * `BloomError` (`unlike-filters`).
+   * Merges another filter into this one, generation by generation. Both filters should be rotated on the same schedule.
+   * Throws `BloomError` (`unlike-filters`) if the parameters differ.
    */
   merge(other: RotatingBloomFilter): this {
     checkAlike<RotatingBloomFilter>(this, other, ['generations']);

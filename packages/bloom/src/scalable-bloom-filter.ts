@@ -7,7 +7,7 @@
  *     capacity       n            n · s         n · s²                     s = growth
  *     rate           P (1 − r)    P (1 − r) r   P (1 − r) r²               r = tightening
  *
- * The rates of all possible layers add up to P, so the whole filter keeps its rate.
+ * The rates of all possible layers add up to P, so the overall false positive rate never exceeds P.
  */
 import {
   outOfRange,
@@ -30,9 +30,9 @@ import { MAX_PAYLOAD_BYTES, openSketch, sealSketch } from './format.js';
 
 const KIND = 'bloom-s';
 const MAX_LAYERS = 64;
-/** Rate, tightening, growth, capacity, number of layers. */
+/** Size of the serialized false positive rate, tightening ratio, growth factor, initial capacity and layer count. */
 const PARAMETER_BYTES = 26;
-/** The number of keys in a layer. */
+/** Size of a layer's serialized key count. */
 const COUNT_BYTES = 8;
 
 /** Options for {@link ScalableBloomFilter.create}. */
@@ -137,12 +137,12 @@ export class ScalableBloomFilter {
     return this.#layers.reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** The number of layers. Each takes one look-up. */
+  /** The number of layers. A query may have to check each of them. */
   get layerCount(): number {
     return this.#layers.length;
   }
 
-  /** Bits of all layers. */
+  /** The total size of all layers in bits. */
   get bitCount(): number {
     return this.#layers.reduce((sum, { filter }) => sum + filter.bitCount, 0);
   }

@@ -1,8 +1,8 @@
 /**
- * Computes the size of a filter. For n items in m bits, all bits of a key that was never added are set with the chance
+ * Computes the size of a filter. For n items in m bits, the false positive rate is:
  *
  *     classic        (1 − e^(−kn/m))^k                                    k bits per key
- *     split-block    Σ Poisson(λ; j) · (1 − (31/32)^j)^8                  λ = 256 n / m items a block on average
+ *     split-block    Σ Poisson(λ; j) · (1 − (31/32)^j)^8                  λ = 256 n / m, the mean items per block
  *                    j≥0
  *
  * The sum runs over the number of items in a block (Putze, Sanders, Singler, 2007). Parquet's formula assumes equally
@@ -54,7 +54,7 @@ export interface BloomPlan extends BloomParameters {
 export const MAX_BITS: number = 2 ** 32;
 export const MAX_HASHES = 64;
 const BLOCK_BITS = 32 * BLOCK_WORDS;
-/** The rate below which `auto` takes the classic layout. */
+/** The false positive rate below which `auto` selects the classic layout. */
 const CLASSIC_BELOW = 0.001;
 
 /**
@@ -86,14 +86,14 @@ export function computePlan(options: ItemOptions): BloomPlan {
   const [bitCount, hashCount] = (isSplit ? planSplitBlock : planClassic)(expected, falsePositiveRate);
   const bitsPerItem = bitCount / expected;
   const rate = isSplit ? splitBlockRate(BLOCK_BITS / bitsPerItem) : classicRate(bitsPerItem, hashCount);
-  // The search for split blocks ends at 2^32 bits, even if they don't keep the rate.
+  // The split-block search stops at 2^32 bits even if the target rate has not been reached.
   if (!(bitCount <= MAX_BITS && rate <= falsePositiveRate * (1 + 1e-9)))
     throw outOfRange('expected', 'few enough for 2^32 bits', expected);
   return { layout: chosen, bitCount, hashCount, bitsPerItem, falsePositiveRate: rate };
 }
 
 function planSplitBlock(expected: number, wanted: number): [bitCount: number, hashCount: number] {
-  // Finds the least number of blocks that keeps the rate, which falls with every block.
+  // Binary search for the fewest blocks that meet the target rate. The rate decreases as blocks are added.
   let tooFew = 0;
   let blocks = MAX_BITS / BLOCK_BITS;
   while (blocks - tooFew > 1) {
@@ -108,13 +108,13 @@ function planClassic(expected: number, wanted: number): [bitCount: number, hashC
   let bits = Number.POSITIVE_INFINITY;
   let hashCount = 1;
   for (let k = 1; k <= MAX_HASHES; k++) {
-    // This is the formula of the rate, solved for the number of bits.
+    // The false positive rate formula, solved for the number of bits.
     const needed = (-k * expected) / Math.log1p(-(wanted ** (1 / k)));
     if (needed >= bits) continue;
     bits = needed;
     hashCount = k;
   }
-  // Near a rate of 1 no bits are needed, but a filter has at least one word.
+  // The formula gives zero bits for a rate very close to 1, but a filter needs at least one word.
   return [32 * Math.max(1, Math.ceil(bits / 32)), hashCount];
 }
 
@@ -162,7 +162,7 @@ export function classicRate(bitsPerItem: number, hashCount: number): number {
   return (-Math.expm1(-hashCount / bitsPerItem)) ** hashCount;
 }
 
-/** Throws if a filter can't have these parameters. Returns them, with the 8 hashes of a split-block. */
+/** Validates filter parameters and returns them. `hashCount` defaults to 8 for the split-block layout. */
 export function checkParameters(options: BloomParameters | LooseParameters): BloomParameters {
   const { layout, bitCount, hashCount } = requireOptions(options);
   const isSplit = layout === 'split-block';

@@ -1,26 +1,27 @@
 /**
- * The split-block layout: all bits of a key lie in one block of 256 bits, which is half a cache line, so that a key
- * costs one access to memory. A block is eight words, and a key sets one bit in each of them:
+ * The split-block layout: all of a key's bits lie in one 256-bit block (half a cache line), so each operation needs
+ * only one memory access. A block consists of eight 32-bit words, and a key sets one bit in each:
  *
- *     XXH64 of the key     high ───▸ which block                    low × salt ───▸ which bit, 0..31, of each word
+ *     XXH64 of the key     high ───▸ block index                    low × salt ───▸ bit index (0..31) in each word
  *
- *     block 17             ····1···   1·······   ······1·   …       (each word 32 bits wide, 8 of them)
+ *     block 17             ····1···   1·······   ······1·   …       (8 words of 32 bits)
  *
- * Blocks fill unevenly, and fuller ones give more false positives. For a rate of 1 %, this takes some 10 % more bits
- * than `classic`; `sizing.ts` accounts for it. The filter is that of Parquet, bit for bit (Apache Parquet format,
- * BloomFilter.md). The idea is from Putze, Sanders, Singler, "Cache-, hash- and space-efficient Bloom filters", 2007.
+ * Blocks fill unevenly, and fuller blocks cause more false positives. At a rate of 1 %, this layout therefore needs
+ * about 10 % more bits than `classic`, which `sizing.ts` accounts for. It is bit-compatible with Parquet (Apache
+ * Parquet format, BloomFilter.md). The idea comes from Putze, Sanders, Singler, "Cache-, hash- and space-efficient
+ * Bloom filters", 2007.
  */
 import { multiplyHigh } from './multiply-high.js';
 import { popcount } from './popcount.js';
 
-/** Words of a block. */
+/** Number of 32-bit words per block. */
 export const BLOCK_WORDS = 8;
 
-// The salts of BloomFilter.md are literals in each loop: bundlers turn constants of a module into variables.
+// The salts from BloomFilter.md are repeated as literals, because bundlers turn module-level constants into variables.
 
 /**
- * Sets the bits of one hash. It doesn't return whether a bit was unset before, since that would take 11 ns. Callers
- * that need it call `isInBlock` first.
+ * Sets the bits for one hash. It does not report whether any bit changed, because that would take 11 ns. Callers that
+ * need to know call `isInBlock` first.
  */
 export function insertIntoBlock(words: Uint32Array, low: number, high: number): void {
   const at = multiplyHigh(high, words.length >>> 3) << 3;
@@ -52,8 +53,8 @@ export function isInBlock(words: Uint32Array, low: number, high: number): boolea
 }
 
 /**
- * Returns the false positive rate for the current bits: the mean over all blocks of the product of their words'
- * shares of set bits.
+ * Returns the current false positive rate. A block's rate is the product of the fractions of set bits in its eight
+ * words, and the result is the mean over all blocks.
  */
 export function rateOfBlocks(words: Uint32Array): number {
   let sum = 0;

@@ -1,11 +1,11 @@
 /**
- * Guava's `BloomFilter`, bit for bit. It reads the bytes of `writeTo`, and writes bytes for `readFrom`.
+ * A bit-compatible version of Guava's `BloomFilter`. It reads the bytes of `writeTo`, and writes bytes for `readFrom`.
  *
  *     01       strategy: 0 MURMUR128_MITZ_32 (Guava 11..16), 1 MURMUR128_MITZ_64
  *     07       number of hash functions, unsigned
  *     00 00 00 0f      number of longs, then the longs, all big-endian; bit i is bit i % 64 of long i / 64
  *
- * The funnel's bytes of a key are hashed by MurmurHash3_x64_128 with seed 0. With the halves h1 and h2, the i-th bit is
+ * A key's funnel output is hashed by MurmurHash3_x64_128 with seed 0. With the halves h1 and h2, the i-th bit is
  * at `((h1 + i * h2) & 2^63 − 1) % bits`. (Guava, `BloomFilterStrategies`; checked against Guava 31.1.)
  */
 import {
@@ -24,7 +24,7 @@ import { modulo64 } from '../modulo.js';
 import { countBits } from '../popcount.js';
 import { MAX_BITS } from '../sizing.js';
 
-/** The ways in which Guava finds the bits of a key. Filters made by Guava 17 or later have `MURMUR128_MITZ_64`. */
+/** Guava's strategies for mapping a key to bits. Guava 17 and later create filters with `MURMUR128_MITZ_64`. */
 export type GuavaStrategy = 'MURMUR128_MITZ_32' | 'MURMUR128_MITZ_64';
 
 /** The arguments of `BloomFilter.create(funnel, expectedInsertions, fpp)`. */
@@ -134,13 +134,13 @@ export class GuavaBloomFilter {
     return 32 * this.words.length;
   }
 
-  /** Guava's `put`. */
+  /** Adds a key, like Guava's `put`. */
   add(key: Key): void {
     this.#find(key);
     for (let i = 0; i < this.hashCount; i++) this.words[Math.floor(places[i]! / 32)]! |= 1 << (places[i]! & 31);
   }
 
-  /** Guava's `mightContain`. */
+  /** Returns false if the key is definitely absent, like Guava's `mightContain`. */
   has(key: Key): boolean {
     this.#find(key);
     for (let i = 0; i < this.hashCount; i++)
@@ -148,24 +148,27 @@ export class GuavaBloomFilter {
     return true;
   }
 
-  /** Guava's `putAll`. Throws `BloomError` (`unlike-filters`). */
+  /**
+   * Adds all keys of another filter, like Guava's `putAll`. Throws `BloomError` (`unlike-filters`) if the parameters
+   * differ.
+   */
   merge(other: GuavaBloomFilter): this {
     checkAlike<GuavaBloomFilter>(this, other, ['strategy', 'bitCount', 'hashCount']);
     for (let i = 0; i < this.words.length; i++) this.words[i]! |= other.words[i]!;
     return this;
   }
 
-  /** Guava's `approximateElementCount`, before it is rounded. O(bits). */
+  /** Estimates the number of distinct keys, like Guava's `approximateElementCount` but without rounding. O(bits). */
   estimateCount(): number {
     return (-Math.log1p(-countBits(this.words) / this.bitCount) * this.bitCount) / this.hashCount;
   }
 
-  /** Guava's `expectedFpp`. O(bits). */
+  /** Estimates the current false positive rate, like Guava's `expectedFpp`. O(bits). */
   estimateFalsePositiveRate(): number {
     return (countBits(this.words) / this.bitCount) ** this.hashCount;
   }
 
-  /** The bytes of `writeTo`. */
+  /** Serializes the filter in the same format as Guava's `writeTo`. */
   toBytes(): Uint8Array<ArrayBuffer> {
     const { words } = this;
     const byteCount = HEADER_BYTES + words.byteLength;
@@ -184,8 +187,8 @@ export class GuavaBloomFilter {
   }
 
   /**
-   * Reads the bytes that Guava's `readFrom` reads. Throws `DecodeError` for an unknown strategy, an impossible size,
-   * and missing or extra bytes.
+   * Reads the output of Guava's `writeTo`. Throws `DecodeError` for an unknown strategy, an invalid size, or missing or
+   * extra bytes.
    */
   static fromBytes(bytes: Uint8Array): GuavaBloomFilter {
     const reader = new ByteReader(bytes);

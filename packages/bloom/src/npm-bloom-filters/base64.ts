@@ -1,4 +1,4 @@
-/** Base64 (RFC 4648 §4), which not every runtime has for bytes. */
+/** Base64 (RFC 4648 §4), implemented here because some runtimes have no Base64 API for byte arrays. */
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
 export function encodeBase64(bytes: Uint8Array): string {
@@ -24,7 +24,7 @@ export function decodeBase64(text: string): Uint8Array | null {
       if (digit < 0) return null;
       group = (group << 6) | digit;
     }
-    // A typed array ignores the bytes past its end, which the padding stands for.
+    // Bytes that correspond to padding fall past the end of the typed array, where writes are ignored.
     bytes[at++] = group >>> 16;
     bytes[at++] = group >>> 8;
     bytes[at++] = group;

@@ -31,7 +31,7 @@ export type NpmBloomFilterJson =
       /** Version 2 has arrays of 0 and 1. */
       readonly _filter: readonly (NpmBitSetJson | readonly number[])[];
       readonly _capacity: number;
-      /** The number of calls of `add`, in version 2 only. */
+      /** The number of `add` calls. Present only in version 2. */
       readonly _length?: number;
       readonly _seed?: number;
     };
@@ -162,7 +162,7 @@ export class NpmBloomFilter {
   }
 
   #hash(key: string | Uint8Array, more: number): number {
-    // The package replaces a seed of 0 by its default, like a missing one.
+    // npm `bloom-filters` treats a seed of 0 as missing, and uses its default seed instead.
     const seed = this.#seed + more === 0 ? DEFAULT_SEED : this.#seed + more;
     xxh64Lanes(key, lanes, seed >>> 0, 0);
     return lanes[0]!;

@@ -1,6 +1,6 @@
 /**
  * A column's Bloom filter in a Parquet file: a Thrift header with the number of bytes, then the blocks (Apache Parquet
- * format, BloomFilter.md). The blocks are those of `split-block.ts`, word for word.
+ * format, BloomFilter.md). The blocks use the layout in `split-block.ts`.
  *
  *     15 80 10        numBytes: 1024
  *     1c 1c 00 00     algorithm: BLOCK, the split-block layout

@@ -12,15 +12,15 @@ import { PARQUET_TYPES, type ParquetType } from './value.js';
 
 /** A column chunk that has a filter. */
 export interface ParquetBloomFilterPlace {
-  /** Number of the row group, from 0. */
+  /** Zero-based index of the row group. */
   readonly rowGroup: number;
   /** The column's path in the schema: `['address', 'city']`. */
   readonly path: readonly string[];
   /** The column's physical type, which `parquetKey` needs. */
   readonly type: ParquetType;
-  /** The filter's offset in the file. Give `readParquetBloomFilter` the bytes from here on. */
+  /** The filter's byte offset in the file. Pass the bytes starting at this offset to `readParquetBloomFilter`. */
   readonly offset: number;
-  /** The filter's length with its header; `null` when the writer left it out. */
+  /** The filter's length in bytes, including its header, or `null` if the writer omitted it. */
   readonly length: number | null;
 }
 

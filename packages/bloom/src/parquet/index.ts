@@ -1,6 +1,7 @@
 /**
- * The Bloom filters of Parquet files: `findParquetBloomFilters` finds them in a file, `readParquetBloomFilter` makes a
- * `BloomFilter` of one, `parquetKey` gives the key of a column's value, and `writeParquetBloomFilter` writes a filter.
+ * Reads and writes the Bloom filters in Parquet files. `findParquetBloomFilters` locates them, `readParquetBloomFilter`
+ * decodes one as a `BloomFilter`, `parquetKey` encodes a column value as a key, and `writeParquetBloomFilter` encodes a
+ * filter.
  *
  *     const [place] = findParquetBloomFilters(file);
  *     const filter = readParquetBloomFilter(file.subarray(place.offset));

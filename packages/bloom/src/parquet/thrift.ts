@@ -1,9 +1,10 @@
 /**
- * The part of Thrift's compact protocol that is needed to find a few fields in a file's metadata and to skip all others
- * (Apache Thrift, "Thrift Compact protocol"). A struct is fields, each a byte of type and step of the id, ended by 0:
+ * A minimal reader for Thrift's compact protocol (Apache Thrift, "Thrift Compact protocol"). It reads a few fields of a
+ * file's metadata and skips the rest. A struct is a sequence of fields terminated by a zero byte. Each field starts
+ * with a byte that holds its ID delta and its type:
  *
- *     15 80 10     0x15: id 0 + 1, type 5 (i32); varint 0x800, zigzag of 1024
- *     00           the end
+ *     15 80 10     0x15: ID delta 1, type 5 (i32); varint 0x800, the zigzag encoding of 1024
+ *     00           end of struct
  */
 import { type ByteReader, readFixedBytes, readU8, readVarint, readVarint64, readZigzag } from '@dsys/codec';
 
@@ -20,7 +21,7 @@ const I16 = 4;
 const DOUBLE = 7;
 const SET = 10;
 const MAP = 11;
-/** Maximum nesting depth. It is more than Parquet's metadata needs, and too small to overflow the stack. */
+/** Maximum nesting depth. It is enough for Parquet's metadata, and prevents a stack overflow. */
 const MAX_DEPTH = 32;
 
 /**
@@ -44,14 +45,14 @@ export function readStruct(
   }
 }
 
-/** Calls `item` for each item of a list of that type. */
+/** Calls `item` for each element of a list. Throws if the elements are not of the given type. */
 export function readItems(reader: ByteReader, name: string, type: number, item: () => void): void {
   const [found, count] = readListHead(reader, name);
   if (found !== type && count > 0) throw reader.invalid(name, `a list of type ${type}`, found);
   for (let i = 0; i < count; i++) item();
 }
 
-/** Text or bytes. */
+/** Reads a length-prefixed string or binary value. */
 export function readBinary(reader: ByteReader, name: string): Uint8Array {
   return readFixedBytes(reader, name, readVarint(reader, name));
 }
@@ -69,7 +70,7 @@ function skip(reader: ByteReader, name: string, type: number, depth: number): vo
   switch (type) {
     case TRUE:
     case FALSE:
-      return; // A field that is a boolean has its value in its type.
+      return; // A boolean field's value is encoded in its type.
     case BYTE:
       reader.take(1, name);
       return;

@@ -1,13 +1,14 @@
 /**
- * The keys of Parquet's filters: the bytes of a value's PLAIN encoding, without a length before them (BloomFilter.md).
- * An INT32 has 4 bytes, but our own integer keys have 8. A DOUBLE of 3 is not the integer 3.
+ * Encodes keys for Parquet's filters, which hash a value's PLAIN encoding without a length prefix (BloomFilter.md).
+ * This differs from the `@dsys/hash` key encoding: an INT32 takes 4 bytes instead of 8, and the DOUBLE 3 is not the
+ * same key as the integer 3.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { keyBytes } from '@dsys/hash';
 
 /**
- * The physical types of Parquet. Filters are filled by these; logical types (DATE, DECIMAL …) are stored as one of
- * them.
+ * Parquet's physical types, which determine how a value is hashed. Each logical type, such as DATE or DECIMAL, is
+ * stored as one of them.
  */
 export type ParquetType =
   | 'BOOLEAN'
@@ -32,7 +33,8 @@ export const PARQUET_TYPES: readonly ParquetType[] = [
 ];
 
 /**
- * Values in JavaScript: numbers for INT32, FLOAT and DOUBLE, numbers or bigints for INT64, text or bytes for arrays.
+ * A column value: a number for INT32, FLOAT and DOUBLE, a number or bigint for INT64, and a string or bytes for byte
+ * arrays.
  */
 export type ParquetValue = number | bigint | string | Uint8Array;
 

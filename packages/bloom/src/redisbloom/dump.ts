@@ -1,4 +1,4 @@
-/** Reads and writes the header of a dump and its bits. `redis-bloom-filter.ts` has the format. */
+/** Reads and writes RedisBloom dumps. `redis-bloom-filter.ts` describes the format. */
 import {
   ByteReader,
   ByteWriter,
@@ -15,16 +15,16 @@ import {
 import { MAX_BITS } from '../sizing.js';
 import type { RedisBloomChunk } from './redis-bloom-filter.js';
 
-/** One of the filters that a scalable filter consists of. */
+/** One sub-filter of a scalable filter. */
 export interface Layer {
   readonly bytes: Uint8Array;
   readonly bits: number;
   readonly error: number;
   readonly bitsPerEntry: number;
   readonly hashes: number;
-  /** The number of items that the layer is made for. */
+  /** The layer's capacity in items. */
   readonly entries: number;
-  /** If it is above 0, `bits` is this power of two. */
+  /** The base-2 logarithm of `bits` if the size was rounded to a power of two, and otherwise 0. */
   readonly log2: number;
   /** The number of items in the layer. */
   size: number;
@@ -34,11 +34,14 @@ export interface Layer {
 export interface Dump {
   readonly layers: Layer[];
   readonly options: number;
-  /** The factor between layers. 0, from `EXPANSION 0`, means that there will be no other layer. */
+  /** Ratio of each layer's capacity to the previous layer's. 0 (`EXPANSION 0`) means that the filter does not grow. */
   readonly growth: number;
 }
 
-/** Options of RedisBloom's: bits not rounded up to a power of two; entries are given as bits; 64-bit hashes; one layer only. */
+/**
+ * RedisBloom's option flags, in order: do not round the size up to a power of two; interpret the capacity as bits; use
+ * 64-bit hashes; do not add layers.
+ */
 export const NO_ROUND = 1;
 const ENTRIES_ARE_BITS = 2;
 export const FORCE_64 = 4;
@@ -72,7 +75,10 @@ export function writeHeader({ layers, options, growth }: Dump): Uint8Array {
   return writer.finish();
 }
 
-/** Reads a whole dump. It allocates memory for the bits only when all of them are there, and no others. */
+/**
+ * Reads a complete dump. It allocates the bit arrays only after checking that the chunks have exactly the expected
+ * length.
+ */
 export function readDump(chunks: Iterable<RedisBloomChunk>): Dump {
   if (typeof chunks?.[Symbol.iterator] !== 'function') throw wrongType('chunks', 'a list of chunks', chunks);
   let header: Uint8Array | undefined;

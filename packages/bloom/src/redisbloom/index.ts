@@ -1,6 +1,6 @@
 /**
- * RedisBloom's filters: `RedisBloomFilter.fromChunks` reads the replies of `BF.SCANDUMP`, and `chunks()` gives the
- * arguments of `BF.LOADCHUNK`.
+ * Compatibility with RedisBloom: `RedisBloomFilter.fromChunks` reads the replies from `BF.SCANDUMP`, and `chunks()`
+ * yields the arguments for `BF.LOADCHUNK`.
  *
  * @module
  */

@@ -1,13 +1,14 @@
 /**
- * RedisBloom's scalable filter (`BF.RESERVE`, `BF.ADD` …), bit for bit, by way of its `BF.SCANDUMP`: a header, then the
- * bits of all layers concatenated, cut into chunks. `BF.LOADCHUNK` takes the same.
+ * A bit-compatible implementation of RedisBloom's scalable filter (`BF.RESERVE`, `BF.ADD` and so on). `BF.SCANDUMP` and
+ * `BF.LOADCHUNK` transfer a filter as a header followed by the bit arrays of all layers, split into chunks.
  *
  *     header   size u64 ‖ layers u32 ‖ options u32 ‖ growth u32, then for each layer
  *              bytes u64 ‖ bits u64 ‖ size u64 ‖ error f64 ‖ bitsPerEntry f64 ‖ hashes u32 ‖ entries u64 ‖ log2 u8
  *
- * A key is hashed twice by MurmurHash64A, a with seed 0xc6a4a7935bd1e995 and b with seed a; its i-th bit is at
- * `(a + i * b) % bits`. It goes into the last layer if it is in none, and a full layer is followed by one `growth`
- * times larger, of half the error. (RedisBloom 2.4, `sb.c` and `bloom.c`; checked against 2.4.23.)
+ * A key is hashed twice with MurmurHash64A: a uses the seed 0xc6a4a7935bd1e995, and b uses a as its seed. The key's
+ * i-th bit is at `(a + i * b) % bits`. A key that no layer contains is added to the last layer. When that layer is
+ * full, a new one is added with `growth` times the capacity and half the error rate. (RedisBloom 2.4, `sb.c` and
+ * `bloom.c`; checked against 2.4.23.)
  */
 import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { murmur64aLanes } from '@dsys/hash';
@@ -50,18 +51,18 @@ export interface ReserveOptions {
   readonly nonScaling?: boolean;
 }
 
-/** A key of Redis: text or bytes. */
+/** An item to add or look up: a string or bytes. */
 export type RedisKey = string | Uint8Array;
 
 const MAX_HASHES = 1024;
-/** The ratio between the error rates of a layer and the one before. */
+/** Ratio of each layer's error rate to the previous layer's. */
 const TIGHTENING = 0.5;
 /** `BF_ERROR_RATE_CAP` of RedisBloom 8. */
 const ERROR_RATE_CAP = 0.25;
 /** The size of RedisBloom's own chunks. */
 const CHUNK_BYTES = 10 * 1024 * 1024;
 
-/** The hashes a and b of the current key, low first. */
+/** Scratch buffers for the hashes a and b of the current key, low half first. */
 const first = /* @__PURE__ */ new Uint32Array(2);
 const second = /* @__PURE__ */ new Uint32Array(2);
 
@@ -83,8 +84,8 @@ export class RedisBloomFilter {
   readonly #growth: number;
 
   /**
-   * Makes the filter that `BF.RESERVE` makes. Throws `RangeError` for an invalid option, or a size above 2^32 bits per
-   * layer.
+   * Creates an empty filter, like `BF.RESERVE`. Throws `RangeError` for an invalid option, or a size above 2^32 bits
+   * per layer.
    */
   static reserve(options: ReserveOptions): RedisBloomFilter {
     const {
@@ -141,8 +142,8 @@ export class RedisBloomFilter {
   }
 
   /**
-   * `BF.ADD`. Returns true when the key was in no layer. Throws `BloomError` (`filter-full`) when the filter is full
-   * and may not grow, and `RangeError` beyond 2^32 bits per layer.
+   * Adds a key, like `BF.ADD`. Returns true if the key was definitely new. Throws `BloomError` (`filter-full`) if the
+   * filter is full and cannot grow, and `RangeError` if a new layer would exceed 2^32 bits.
    */
   add(key: RedisKey): boolean {
     hashTwice(key);
@@ -162,15 +163,15 @@ export class RedisBloomFilter {
     return true;
   }
 
-  /** `BF.EXISTS`. */
+  /** Returns false if the key is definitely absent, like `BF.EXISTS`. */
   has(key: RedisKey): boolean {
     hashTwice(key);
     return this.#layers.some(isInLayer);
   }
 
   /**
-   * Returns the replies of `BF.SCANDUMP` without the empty one at the end. Give each to one `BF.LOADCHUNK key iterator
-   * data`.
+   * Yields the same chunks as `BF.SCANDUMP`, without the final empty reply. Send each one with `BF.LOADCHUNK key
+   * iterator data`.
    */
   *chunks(options: { readonly chunkBytes?: number } = {}): Generator<RedisBloomChunk> {
     const { chunkBytes = CHUNK_BYTES } = resolveOptions('RedisBloomFilter.chunks', options, { chunkBytes: true });
@@ -188,14 +189,16 @@ export class RedisBloomFilter {
   }
 }
 
-/** ln 2 and its square with RedisBloom's own digits, since `bitsPerEntry` is written into the header. */
+/**
+ * ln 2 and its square, rounded exactly as in RedisBloom, because the resulting `bitsPerEntry` is stored in the header.
+ */
 // biome-ignore lint/suspicious/noApproximativeNumericConstant: RedisBloom has exactly these digits.
 const LN_2 = 0.693147180559945;
 const LN_2_SQUARED = 0.480453013918201;
 
 /**
- * Makes a layer of RedisBloom's size: the bits per key follow from the error, and the sum is rounded up to whole 64-bit
- * words.
+ * Creates an empty layer, sized as in RedisBloom. The error rate determines the bits per key, and the total is rounded
+ * up to a multiple of 64 bits.
  */
 function emptyLayer(entries: number, error: number): Layer {
   const bitsPerEntry = -Math.log(error) / LN_2_SQUARED;
@@ -221,7 +224,7 @@ function eachBit({ bits, hashes }: Layer, visit: (place: number) => boolean): bo
   let low = first[0]!;
   let high = first[1]!;
   for (let i = 0; i < hashes; i++) {
-    // For a power of two RedisBloom masks, which gives the same remainder.
+    // RedisBloom uses a bit mask if the size is a power of two, which gives the same result.
     const place = modulo64(high, low, bits);
     if (!visit(place)) return false;
     const sum = low + second[0]!;
