@@ -1,5 +1,5 @@
 /**
- * The counter table, stored in row-major order, and the operations that all sketches share. A key has one cell in each row,
+ * The counter table, in row-major order, and the operations that all sketches share. A key has one cell in each row,
  * shared with other keys; its smallest cell is the least inflated by collisions.
  *
  *     row 0   │ 0 │ 7 │ 2 │ 0 │       a occurred 3 times, b 4, c 2

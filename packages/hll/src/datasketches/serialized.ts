@@ -10,8 +10,8 @@
  *
  *     list      8 coupons …
  *     set       8 count (4 bytes)    12 coupons …
- *     hll       8 martingale (float64)    16, 24 Σ 2^−register below and from 32 (float64)    32 registers at the lowest value
- *               36 count of exceptions    40 registers, then exceptions (HLL_4)
+ *     hll       8 martingale (float64)    16, 24 Σ 2^−register below and from 32 (float64)
+ *               32 count of registers at the lowest value    36 count of exceptions    40 registers, then exceptions (HLL_4)
  *
  * Compact tables omit empty slots. "Out of order" means that a merge has invalidated the martingale.
  */
