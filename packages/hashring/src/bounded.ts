@@ -69,7 +69,7 @@ interface Place {
   load: number;
   up: boolean;
   weight: number;
-  /** Whether the node has a point on the ring. Some dialects give light nodes none. */
+  /** Whether the node has a point on the ring. Some dialects assign no points to nodes with very low weights. */
   reachable: boolean;
 }
 

@@ -4,11 +4,14 @@ import { MAX_WEIGHT, type Member } from './node.js';
 import { checkPointCount } from './points.js';
 
 /**
- * The default placement rules, based on XXH32 with a fixed seed. The point of virtual node k is the hash of these bytes:
+ * The default placement rules, based on XXH32 with a fixed seed. The point of virtual node k is the hash of these
+ * bytes:
  *
  *     id in UTF-8 ‖ 00 ‖ k as u32 little-endian        "a", k = 258:   61 00 02 01 00 00
  *
- * A node of weight w has max(1, round(w · pointsPerNode)) points, numbered from 0. A higher weight only appends points, so reweighting moves keys only to or from that node. XXH64 was measured to take more than twice as long.
+ * A node of weight w has max(1, round(w · pointsPerNode)) points, numbered from 0. A higher weight only appends points,
+ * so reweighting moves keys only to or from that node. XXH32 is used because XXH64 took more than twice as long in
+ * benchmarks.
  */
 export const defaultDialect: RingDialect = {
   name: 'dsys',

@@ -8,7 +8,7 @@ export type { Key } from '@dsys/hash';
  *
  *     at-or-above   the first point p >= h, wrapping      nearly every ring
  *     above         the first point p >  h, wrapping      Python's bisect_right
- *     nearest       the point nearest either way, distance mod 2^32, tie to the lower one      HAProxy
+ *     nearest       the nearest point in either direction (mod 2^32); the lower one wins ties      HAProxy
  */
 export type Search = 'at-or-above' | 'above' | 'nearest';
 

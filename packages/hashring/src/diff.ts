@@ -23,7 +23,7 @@ export interface DiffOptions {
   readonly spread?: 'zone' | undefined;
 }
 
-/** The part of a ring that a plan needs. Any `Ring` has it. */
+/** The ring properties that a migration plan needs. Every `Ring` implements this interface. */
 export interface PlanSide {
   /** The ring's dialect. */
   readonly dialect: RingDialect;

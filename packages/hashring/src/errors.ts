@@ -51,7 +51,7 @@ export class RingError extends Error {
   }
 }
 
-/** Throws `RingError` bad-json for `field` unless `ok`. */
+/** Throws a `RingError` with code `bad-json` that names `field`, unless `ok` is true. */
 export function expectJson(ok: boolean, field: string, expected: string, found: unknown): asserts ok {
   if (!ok) throw new RingError('bad-json', mustBe(field, expected, found));
 }

@@ -69,7 +69,8 @@ function lastJump(buckets: number, next: () => void): number {
   if (buckets === 1) return 0;
   const first = [low, high] as const;
   let coins = (low ^ high) & (0xffffffff >>> Math.clz32(buckets - 1));
-  // The two lanes of the first word alternate. The parity of the remaining coins selects the next one.
+  // Alternate between the two halves of the first random word. The parity of the remaining coin flips selects the next
+  // half.
   let lane = parity(coins);
   while (coins !== 0) {
     const begin = 1 << (31 - Math.clz32(coins));
@@ -111,7 +112,7 @@ function splitMix64(): void {
   high ^= high >>> 31;
 }
 
-/** An xorshift generator (Marsaglia, 2003) of two steps, left 7 and right 9. */
+/** A two-step xorshift generator (Marsaglia, 2003) that shifts left by 7 and then right by 9. */
 function xorshiftL7R9(): void {
   high ^= (high << 7) | (low >>> 25);
   low ^= low << 7;

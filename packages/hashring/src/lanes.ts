@@ -1,6 +1,9 @@
-/** 64-bit products on two 32-bit lanes, for the generators of jump hashing. A BigInt would take five times as long. */
+/**
+ * 64-bit multiplication on 32-bit halves (lanes), for the random number generators of jump hashing. BigInt would be
+ * five times slower.
+ */
 
-/** Upper lane of the lower 64 bits of a · b; the lower one is `Math.imul(aLow, bLow)`. */
+/** Returns the upper lane of a · b modulo 2^64. The lower lane is `Math.imul(aLow, bLow)`. */
 export function productHigh(aLow: number, aHigh: number, bLow: number, bHigh: number): number {
   const a0 = aLow & 0xffff;
   const a1 = aLow >>> 16;

@@ -5,11 +5,11 @@ import { assert } from '@dsys/codec';
  * weight determines how often it chooses.
  */
 export interface Turn {
-  /** 0..tableSize - 1. */
+  /** The node's first preferred entry, from 0 to `tableSize` - 1. */
   readonly offset: number;
-  /** 1..tableSize - 1. */
+  /** The step between preferred entries, from 1 to `tableSize` - 1. */
   readonly skip: number;
-  /** Above 0. */
+  /** The node's weight, which must be positive. */
   readonly weight: number;
 }
 

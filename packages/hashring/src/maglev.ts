@@ -126,7 +126,7 @@ export class Maglev<N extends RingNode = RingNode> implements Ranked<N>, Removab
     return preferenceList(this.#roster, order, options).map((i) => this.nodes[i]!);
   }
 
-  /** Returns the exact shares of the table. */
+  /** Returns the exact share of the table entries that each node and zone owns. */
   ownership(): Ownership<N> {
     const shares = new Float64Array(this.size);
     for (const node of this.#table) shares[node]! += 1;

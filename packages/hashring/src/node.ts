@@ -20,7 +20,7 @@ export interface RingNodeObject {
   readonly zone?: string | undefined;
 }
 
-/** A node: its id, or your own object with an id. `owner` returns the same value that you put in. */
+/** A node: an ID string, or your own object with an `id`. `owner` returns the value that you passed in. */
 export type RingNode = string | RingNodeObject;
 
 /** A node of a ring, as plain data. */
@@ -47,14 +47,14 @@ export function memberOf(node: RingNode): Member {
   return { id: checkedName('id', id, 1), weight: checkedWeight(weight), zone: checkedName('zone', zone, 0) };
 }
 
-/** Returns the weight. Throws for an invalid one. */
+/** Validates a weight and returns it. */
 export function checkedWeight(weight: number): number {
   if (typeof weight === 'number' && weight > 0 && weight <= MAX_WEIGHT) return weight;
   throw outOfRange('weight', `a number above 0 and at most ${MAX_WEIGHT}`, weight);
 }
 
 function checkedName(option: string, name: unknown, minBytes: number): string {
-  // All lone surrogates become U+FFFD in UTF-8, so two such ids could have the same points and no order.
+  // UTF-8 encodes every lone surrogate as U+FFFD, so two distinct IDs could otherwise have identical points and bytes.
   if (typeof name !== 'string' || /\p{Cs}/u.test(name)) throw wrongType(option, 'a well-formed string', name);
   const bytes = new TextEncoder().encode(name).length;
   if (bytes >= minBytes && bytes <= MAX_ID_BYTES) return name;
@@ -62,8 +62,8 @@ function checkedName(option: string, name: unknown, minBytes: number): string {
 }
 
 /**
- * Orders well-formed strings as their UTF-8 bytes, that is by code point (UTF-16 order puts U+E000..U+FFFF after the
- * rest).
+ * Compares well-formed strings by their UTF-8 bytes, which is code point order. JavaScript's default UTF-16 order
+ * differs, because it sorts U+E000..U+FFFF after the supplementary characters.
  */
 export function compareUtf8(a: string, b: string): number {
   for (let i = 0; i < a.length && i < b.length; i++) {

@@ -6,10 +6,10 @@ import type { Placement } from './placement.js';
 import { checkLists } from './placement.js';
 import { Roster } from './roster.js';
 
-/** A 64-bit hash as two unsigned lanes, `[low, high]`, as `xxh64Lanes` of `@dsys/hash` writes them. */
+/** A 64-bit hash as two unsigned 32-bit halves, `[low, high]`, as written by `xxh64Lanes` from `@dsys/hash`. */
 export type Hash64 = ArrayLike<number>;
 
-/** Returns the lanes of a hash, which may also be a bigint of `xxh64`. Throws `TypeError` for an invalid hash. */
+/** Returns a hash as `[low, high]`, splitting it if it is a bigint. Throws `TypeError` for an invalid hash. */
 export function lanesOf(hash: Hash64 | bigint): Hash64 {
   if (typeof hash === 'bigint') return [Number(hash & 0xffff_ffffn), Number((hash >> 32n) & 0xffff_ffffn)];
   if (typeof hash?.[0] !== 'number' || typeof hash[1] !== 'number')
@@ -23,8 +23,8 @@ export type NumberedNode =
   | { readonly id: string; readonly weight?: undefined; readonly zone?: string | undefined };
 
 /**
- * Checks the nodes and returns them in their listed order. Throws `RingError` empty-ring or duplicate-node, and
- * `TypeError` for a weight, which would be ignored.
+ * Validates the nodes and returns them in their listed order. Throws `RingError` (`empty-ring` or `duplicate-node`).
+ * Throws `TypeError` if a node has a weight, because these strategies do not support weights.
  */
 export function numberedNodes<N extends NumberedNode>(nodes: Iterable<N>): readonly N[] {
   const checked = Roster.of(nodes, false).nodes;
@@ -45,7 +45,7 @@ export abstract class Numbered<N extends NumberedNode> implements Placement<N> {
   readonly capabilities: typeof CAN & { readonly strategy: string };
   readonly #hash: Uint32Array = new Uint32Array(2);
 
-  /** Takes nodes that `numberedNodes` has checked. */
+  /** The nodes must already have been validated by `numberedNodes`. */
   protected constructor(strategy: string, nodes: readonly N[]) {
     this.capabilities = { strategy, ...CAN };
     this.nodes = nodes;

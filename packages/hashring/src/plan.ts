@@ -163,8 +163,8 @@ export class MigrationPlan {
 }
 
 /**
- * Chooses a source for each joining node: the leaving nodes in order, and then the first holder when more nodes join
- * than leave.
+ * Chooses a source for each new replica of a range. New replicas are paired in order with the replicas that give up the
+ * range. Any remaining new replicas copy from the previous owner.
  */
 export function copiesOf(from: readonly string[], to: readonly string[]): Copy[] {
   const leaving = from.filter((id) => !to.includes(id));

@@ -17,27 +17,32 @@ export interface PointRun {
 }
 
 /**
- * All points of a ring in order, and an index that finds the first one at or above a position in constant time. The upper bits of a position select a bucket, which gives the start of a linear search. There are about as many buckets as points, so the search takes only a few steps. Four buckets, six points:
+ * The sorted points of a ring, with a bucket index that finds the first point at or above a position in expected
+ * constant time. The upper bits of the position select a bucket, which gives the starting point for the search. There
+ * are about as many buckets as points, so a search takes only a few steps. An example with four buckets and six points:
  *
  *     bucket        0 (00…)     1 (01…)     2 (10…)      3 (11…)
  *     points        a     b                 c   d  e     f
  *     start         0           2           2            5          6 (the end)
  *
- * The search for a position in bucket 1 begins at start[1] = 2 and finds c. After f there is a sentinel at the last
- * position, which belongs to the owner of a. So no search needs to check for the end.
+ * The search for a position in bucket 1 begins at start[1] = 2 and finds c. A sentinel after f, at the highest
+ * position, has the same owner as a. Searches therefore need no bounds check.
  */
 export class PointTable {
   readonly count: number;
   /**
-   * Positions in ascending order, with the sentinel 2^32 - 1 at `count`. Entries after the sentinel are unused, also in
-   * the arrays below.
+   * Positions in ascending order, with the sentinel 2^32 - 1 at index `count`. In this array and the ones below,
+   * entries after the sentinel are unused.
    */
   readonly positions: Uint32Array;
   /** Lower halves in a 64-bit dialect. */
   readonly lows: Uint32Array | null;
   /** Node index of each point. The sentinel has the same node as point 0. */
   readonly owners: Uint16Array | Uint32Array;
-  /** `start[b]` is the first point at or above `b << shift`; one entry more than buckets. */
+  /**
+   * `start[b]` is the index of the first point at or above `b << shift`. There is one extra entry after the last
+   * bucket.
+   */
   readonly start: Uint32Array;
   readonly shift: number;
 
@@ -57,12 +62,15 @@ export class PointTable {
     this.start = bucketStarts(positions, count, this.shift);
   }
 
-  /** The first point at or above a position: 0..count, where `count` is the sentinel and means point 0. */
+  /**
+   * Returns the index of the first point at or above a position. The result `count` is the sentinel, which represents
+   * point 0.
+   */
   atOrAbove(position: number): number {
     const { positions, start } = this;
     const bucket = position >>> this.shift;
     let i = start[bucket]!;
-    // Most searches end within three steps. Without branches they take half the time (measured).
+    // Most searches end within three steps. Making these steps branchless halves the measured time.
     i += +(positions[i]! < position);
     i += +(positions[i]! < position);
     i += +(positions[i]! < position);
@@ -70,7 +78,10 @@ export class PointTable {
   }
 }
 
-/** First index in `[low, high)` whose position is at or above `position`, else `high`. */
+/**
+ * Binary search: returns the first index in `[from, to)` whose position is at or above `position`, or `to` if there is
+ * none.
+ */
 function firstAtOrAbove(positions: Uint32Array, from: number, to: number, position: number): number {
   let low = from;
   let high = to;
@@ -112,8 +123,8 @@ export function runOf(points: readonly Uint32Array[], owners: ArrayLike<number>,
     if (lows === null) positions.set(own, begin);
     else for (let k = 0; k < own.length; k++) (k & 1 ? lows : positions)[begin + (k >> 1)] = own[k]!;
   }
-  // A radix sort is stable, so points at one position stay in the order in which nodes are listed here, or in the
-  // opposite one.
+  // Radix sort is stable, so points at the same position keep their initial order: node order, or its reverse if `ties`
+  // is `last`.
   let order = new Uint32Array(count);
   for (let i = 0; i < count; i++) order[i] = i;
   if (ties === 'last') order.reverse();
@@ -209,7 +220,7 @@ export function mergedTable(
   return new PointTable(kept + more, positions, lows, owners);
 }
 
-/** Throws when a ring would have too many points. Dialects call it before they make the points. */
+/** Throws if a ring would have too many points. Dialects call this before allocating the points. */
 export function checkPointCount(count: number): void {
   if (count > MAX_POINTS) throw outOfRange('number of points', `at most ${MAX_POINTS}`, count);
 }

@@ -22,12 +22,12 @@ export function preferenceList<N extends RingNode>(
   if (!Number.isInteger(n) || n < 1) throw outOfRange('n', 'an integer of 1 or more', n);
   if (spread !== undefined && spread !== 'zone') throw wrongType('spread', "'zone' or absent", spread);
   const isDown = typeof skip === 'function' ? skip : undefined;
-  // The nodes that were taken or are skipped. An unknown id has the index -1, which must not count as a seen node.
+  // Indices of the nodes already chosen or skipped. Unknown IDs map to -1, which must not be counted.
   const seen = new Set<number>();
   if (skip && !isDown) listed('skip', skip as Iterable<string>, (id) => seen.add(roster.indexOf(id)));
   seen.delete(-1);
 
-  // rounds[r] holds the nodes that come r-th in their zone. Without spreading, all nodes are in round 0.
+  // `rounds[r]` holds the r-th node found in each zone. Without zone spreading, all nodes are in round 0.
   const rounds: number[][] = [[]];
   const met = spread && new Map<string, number>();
   // Once every zone has supplied this many nodes, all rounds that the list needs are complete.

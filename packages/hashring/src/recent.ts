@@ -1,20 +1,21 @@
 /**
  * An adaptive cache of the owners of frequently requested string keys.
  *
- * Reading a string's characters is two thirds of a lookup. The engine caches the hash of a string that it has seen, so
- * a `Map` lookup takes a third of the time. For new strings the `Map` is pure overhead. Each hit therefore adds a point
- * and each miss subtracts one. At zero points the cache is cleared and bypassed, for twice as long each time:
+ * Reading a string's characters takes two thirds of a ring lookup. The engine caches the hash of a string that it has
+ * seen, so a `Map` lookup takes a third as long as a ring lookup. For new strings, the `Map` is pure overhead. The
+ * cache therefore keeps a score, which each hit increments and each miss decrements. When the score reaches zero, the
+ * cache is cleared and bypassed, with exponential backoff:
  *
  *     bypass ── 8,192 lookups ──► cache ── misses exceed hits by 4,096 ──► bypass ── 65,536 ──► cache …
  *
  * In V8 a substring keeps its parent string alive, so the cache stores copies of the keys.
  */
 const MOST_KEYS = 4096;
-/** A higher cap would keep the cache active too long after the workload changes. */
+/** Maximum score. A higher limit would keep the cache active too long after the workload changes. */
 const MOST_POINTS = 2 * MOST_KEYS;
 /** Maximum length of a cached key in UTF-16 code units, which limits the keys to 256 KiB in total. */
 const LONGEST = 32;
-/** At this limit, only one lookup in a thousand tries the cache. */
+/** Maximum length of a bypass period, in lookups. At this limit, only one lookup in a thousand uses the cache. */
 const LONGEST_REST = 2 ** 22;
 
 /** An adaptive cache from string keys to owner indices. */
@@ -23,7 +24,7 @@ export class Recent {
   rest = 8192;
   private nextRest = 65_536;
   private points = MOST_KEYS;
-  /** Indices in `nodes`. */
+  /** Maps each cached key to its owner's index in `nodes`. */
   private readonly owners = new Map<string, number>();
 
   /** Returns the cached index for a key, or −1. */

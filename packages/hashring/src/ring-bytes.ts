@@ -28,7 +28,7 @@ export interface RingJson {
   readonly dialect: string;
   /** Number of virtual nodes per unit of weight. */
   readonly pointsPerNode: number;
-  /** In the order of `ring.nodes`. A weight of 1 and an empty zone are left out. */
+  /** The nodes, in the order of `ring.nodes`. A weight of 1 and an empty zone are omitted. */
   readonly nodes: readonly { readonly id: string; readonly weight?: number; readonly zone?: string }[];
   /** The ring's fingerprint, which is verified on restore. */
   readonly fingerprint: string;

@@ -77,7 +77,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   static from<N extends RingNode>(source: Uint8Array | RingJson, options: RestoreOptions<N>): Ring<N>;
   static from(source: Uint8Array | RingJson, options: Partial<RestoreOptions<RingNode>> = {}): Ring<RingNode> {
     const { dialect = defaultDialect, revive } = resolveOptions('Ring.from', options, { dialect: true, revive: true });
-    // `isView` is also true for arrays of another realm (`node:vm`, an iframe).
+    // Unlike `instanceof`, `isView` also recognizes arrays from another realm (`node:vm` or an iframe).
     const ring = ArrayBuffer.isView(source)
       ? readRingBytes(source, dialect, ({ members, pointsPerNode }) => Ring.of(members, { dialect, pointsPerNode }))
       : ringOfJson(source, dialect);
@@ -88,7 +88,7 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
 
   /** Returns the index of the key's owner in `nodes`. Results for frequently requested strings are cached. */
   override ownerIndex(key: Key): number {
-    // A `Proxy` has no private fields, and reactive frameworks wrap state objects in one.
+    // `this` may be a `Proxy`, which has no private fields, because reactive frameworks wrap state objects in proxies.
     if (typeof key !== 'string' || !(#recent in this)) return super.ownerIndex(key);
     const recent = this.#recent;
     if (recent.rest > 0) {
@@ -118,8 +118,8 @@ export class Ring<N extends RingNode = RingNode> extends CoreRing<N> {
   }
 
   /**
-   * Returns the arcs of the ring, in order from position 0 to 2^32 without gaps. Neighbouring points of one node make
-   * one arc.
+   * Returns the ranges that cover the ring, in order from position 0 to 2^32. Adjacent ranges with the same owner are
+   * merged.
    */
   ranges(): readonly RingRange<N>[] {
     return rangesOf(this);
@@ -184,7 +184,7 @@ function ringOfJson(json: RingJson, dialect: RingDialect): Ring<RingNode> {
   return ring;
 }
 
-/** Returns a roster of the same members with the caller's nodes. */
+/** Returns a roster with the same members, whose node objects are created by `revive`. */
 function revived<N extends RingNode>({ members, dialect }: Ring<RingNode>, revive: (member: Member) => N): Roster<N> {
   const entries = members.map((member) => {
     const node = revive(member);

@@ -23,7 +23,7 @@ export interface RosterChange<N extends RingNode> {
 export class Roster<N extends RingNode> {
   readonly nodes: readonly N[];
   readonly members: readonly Member[];
-  /** The number of zones, the unnamed one included. */
+  /** The number of distinct zones. All nodes without a zone count as one zone. */
   readonly zoneCount: number;
   readonly #byId: boolean;
   readonly #indexes: ReadonlyMap<string, number>;
@@ -61,7 +61,7 @@ export class Roster<N extends RingNode> {
     return index;
   }
 
-  /** Index of the node of this id, or -1. */
+  /** Returns the index of the node with this ID, or -1. */
   indexOf(id: string): number {
     return this.#indexes.get(id) ?? -1;
   }
@@ -85,7 +85,7 @@ export class Roster<N extends RingNode> {
     const roster = new Roster(entries, this.#byId);
     const renumbered = new Int32Array(this.nodes.length).fill(-1);
     const fresh: number[] = [];
-    // The roster has sorted the entries.
+    // The `Roster` constructor has sorted `entries` in place, so their indices match the new roster.
     for (const [index, { from }] of entries.entries()) {
       if (from < 0) fresh.push(index);
       else renumbered[from] = index;
@@ -100,7 +100,7 @@ const unknownNode = (id: string): RingError =>
 const entriesOf = <N extends RingNode>(option: string, nodes: Iterable<N>): Entry<N>[] =>
   listed(option, nodes, (node) => ({ node, member: memberOf(node), from: -1 }));
 
-/** Maps the items of an iterable. Rejects a string, which is iterable but almost definitely passed by mistake. */
+/** Maps the items of an iterable. Rejects a string, which is iterable but almost certainly passed by mistake. */
 export function listed<T, R>(option: string, list: Iterable<T>, read: (item: T) => R): R[] {
   if (typeof list === 'string' || typeof list?.[Symbol.iterator] !== 'function')
     throw wrongType(option, 'an iterable', list);

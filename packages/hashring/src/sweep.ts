@@ -2,7 +2,7 @@ import type { RingDialect } from './dialect.js';
 import { CIRCLE, type PointTable } from './points.js';
 import { Walk } from './walk.js';
 
-/** The part of a ring that finds positions. */
+/** The ring properties needed to find the owner of a position. */
 export interface Placed {
   readonly table: PointTable;
   readonly dialect: RingDialect;

@@ -2,8 +2,8 @@ import type { Search } from './dialect.js';
 import { CIRCLE, type PointTable } from './points.js';
 
 /**
- * Visits the points of a ring in the order in which they would own a position if the earlier ones were missing:
- * clockwise from the owner, or, if the nearest point is the owner, outwards both ways by distance.
+ * Iterates over a ring's points in failover order for a position. Normally, the walk goes clockwise from the owning
+ * point. With `nearest` search, it goes outward in both directions, in order of distance.
  *
  *     clockwise                          nearest
  *     ──h──1──2──────3──                 ──5──2──h─1───3───────4──
@@ -14,12 +14,12 @@ export class Walk {
   readonly #table: PointTable;
   readonly #position: number;
   readonly #nearest: boolean;
-  /** The next point upwards and, for nearest, the next one downwards. */
+  /** The indices of the next point clockwise and, for `nearest` search, the next point counterclockwise. */
   #upper: number;
   #lower: number;
   /**
-   * Exclusive end of the range of positions that share this walk's visits so far; 2^32 at the end of the ring. In a
-   * 64-bit table, `untilLow` is the lower half.
+   * A walk from any position between this walk's start and `until` (exclusive) would have visited the same points so
+   * far. The value is at most 2^32. In a 64-bit table, `untilLow` holds the lower half.
    */
   until: number = CIRCLE;
   untilLow = 0;
@@ -34,7 +34,7 @@ export class Walk {
       this.until = positions[i]! + +!above;
       if (lows !== null) {
         this.untilLow = (lows[i]! + 1) >>> 0;
-        // The upper half changes only after the low half 2^32 - 1.
+        // Adding 1 carries into the upper half only if the lower half was 2^32 - 1.
         this.until -= +(this.untilLow > 0);
       }
     }
@@ -45,17 +45,17 @@ export class Walk {
     this.#lower = (this.#upper || count) - 1;
   }
 
-  /** The number of calls of `next` that visit every point once. */
+  /** The number of `next` calls needed to visit every point once. */
   get length(): number {
     return this.#table.count;
   }
 
-  /** Returns the node of the next point. */
+  /** Advances the walk and returns the point's node index. */
   nextNode(): number {
     return this.#table.owners[this.next()]!;
   }
 
-  /** Returns the next point. */
+  /** Advances the walk and returns the point's index in the table. */
   next(): number {
     const { positions, count } = this.#table;
     const upper = this.#upper;
@@ -63,7 +63,7 @@ export class Walk {
     const up = (positions[upper]! - this.#position) >>> 0;
     const down = (this.#position - positions[lower]!) >>> 0;
     if (this.#nearest && down <= up) {
-      // The order of these two points changes just above the middle between them.
+      // These two points swap order just past their midpoint.
       this.until = Math.min(this.until, this.#position + Math.floor((up - down) / 2) + 1);
       this.#lower = (lower || count) - 1;
       return lower;

@@ -1,12 +1,13 @@
 /**
- * A server address as memcached clients parse it. The clients hash host and port as text, so two ways of writing one address give different points.
+ * A server address as memcached clients parse it. The clients hash the host and port as text, so two notations for the
+ * same address produce different points.
  *
  *     10.0.0.1:11212      host 10.0.0.1, port 11212
  *     10.0.0.1            host 10.0.0.1, port 11211, the default of memcached
  *     10.0.0.1:0          the same: libmemcached treats port 0 as the default
  *     [fe80::1]:11212     host fe80::1, port 11212
- *     fe80::1             host fe80::1, port 11211: with two colons or more and no brackets, all of it is the host
- *     [[fe80::1]]:11212   host [fe80::1]: libmemcached hashes brackets that it finds in its list (`memcached_servers_parse`)
+ *     fe80::1             host fe80::1, port 11211: without brackets, a string with two or more colons is a host
+ *     [[fe80::1]]:11212   host [fe80::1]: libmemcached's `memcached_servers_parse` keeps the brackets in the host
  *     /run/mc.sock        a Unix socket, port 0
  *     /run/mc.sock:11211  a socket added by `memcached_server_add` or PHP's `addServer`, with the default port
  */
@@ -30,13 +31,15 @@ export function addressOf(id: string): Address {
   return host === undefined ? { host: id, port: MEMCACHED_PORT } : { host, port: Number(port) || MEMCACHED_PORT };
 }
 
-/** Returns `host`, or `host:port` when the port is not 11211. libmemcached begins its labels with it. */
+/**
+ * Returns `host`, or `host:port` if the port is not 11211. libmemcached uses this as the prefix of its point labels.
+ */
 export function shortAddress(id: string): string {
   const { host, port } = addressOf(id);
   return port === MEMCACHED_PORT ? host : `${host}:${port}`;
 }
 
-/** `host:port`, always. */
+/** Returns `host:port`, even for the default port. */
 export function fullAddress(id: string): string {
   const { host, port } = addressOf(id);
   return `${host}:${port}`;

@@ -180,8 +180,8 @@ function sampleKey(i: number): string {
 }
 
 /**
- * Half the width of the 95 % interval of a share in n samples. If none or all samples were hits, it follows the rule of
- * three.
+ * Returns the half-width of the 95 % confidence interval for a proportion measured from n samples. If the proportion is
+ * 0 or 1, it uses the rule of three (3 / n).
  */
 const sampleError = (share: number, n: number): number =>
   share === 0 || share === 1 ? 3 / n : 1.96 * Math.sqrt((share * (1 - share)) / n);

@@ -49,7 +49,9 @@ const searchInWords = (search: string): string =>
       ? 'the first one above the key'
       : 'the first one at or above the key';
 
-/** Writes a share with two significant digits. It is "0 %" or "100 %" only for an exact 0 or 1. */
+/**
+ * Formats a fraction as a percentage: with one decimal place from 10 % up, and with two significant digits below that.
+ */
 function percent(share: number): string {
   const value = 100 * share;
   if (value >= 99.995 && value < 100) return 'over 99.99 %';

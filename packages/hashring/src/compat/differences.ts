@@ -21,8 +21,8 @@ export type Difference =
     }
   | { readonly rule: 'search'; readonly a: string; readonly b: string }
   /**
-   * The order of points at one position. `positions` is the number of positions with points of several nodes, which
-   * alone are affected.
+   * The tie-breaking rules differ. This affects only positions where several nodes have a point, and `positions` is the
+   * number of those.
    */
   | { readonly rule: 'ties'; readonly a: string; readonly b: string; readonly positions: number }
   /** At least one of the presets is not a ring. */
@@ -38,7 +38,7 @@ const OUR_RULES: DialectRules = {
   labelOf: (id) => id,
 };
 
-/** Returns the rules of a ring's dialect, also for one without `rules`. */
+/** Returns the description of a dialect's rules, or a generic description if the dialect has no `rules`. */
 const rulesOf = (dialect: RingDialect): DialectRules =>
   dialect === defaultDialect
     ? OUR_RULES

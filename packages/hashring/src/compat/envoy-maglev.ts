@@ -18,21 +18,24 @@ export interface EnvoyMaglevOptions {
 }
 
 /**
- * Envoy's `maglev` load balancer: a table of M entries, filled by the hosts in turns, each taking the next free entry
- * of its own permutation (Eisenbud et al., NSDI 2016, §3.4). A key's hash selects one entry.
+ * Envoy's `maglev` load balancer (Eisenbud et al., NSDI 2016, §3.4). The hosts take turns filling a table of M entries.
+ * In each turn, a host claims the next free entry in its own permutation. A key's hash selects one entry.
  *
  *     offset = XXH64(id, 0) mod M      skip = XXH64(id, 1) mod (M - 1) + 1      entry j of the permutation = (offset + j · skip) mod M
  *
  * - Node id: the host's address, `10.0.0.1:8080`, or its hostname with `use_hostname_for_hashing`, or its `hash_key`
  *   metadata.
- * - Hosts take their turns in the order of their ids, as bytes. A host of the greatest weight gets an entry in every
- *   round, and a host with a third of that weight in every third round.
+ * - Hosts take turns in the byte order of their IDs. The host with the highest weight gets an entry in every round, and
+ *   a host with a third of that weight gets one in every third round.
  * - Key: XXH64 with seed 0, mod M.
  *
- * Written from Envoy's rules and checked against the tables in its own tests; not tested against a running Envoy.
- * Locality weights are not covered.
+ * This implementation is checked against the tables in Envoy's tests, but not against a running Envoy. Locality weights
+ * are not supported.
  *
- * Known defects: adding or removing a host also moves a few keys between other hosts (0.2 % of all keys at 10 hosts, 0.5 % at 100). Shares are uneven with fewer than 100 entries per host. Migration: a table has no ranges, so `diff` is not available. Use {@link compare} to see how many keys would move.
+ * Known defects: adding or removing a host also moves a few keys between other hosts (0.2 % of all keys at 10 hosts,
+ * 0.5 % at 100). Shares are uneven with fewer than 100 entries per host.
+ *
+ * Migration: a table has no ranges, so `diff` is not available. Use {@link compare} to see how many keys would move.
  *
  * @example
  * ```ts
@@ -140,7 +143,8 @@ export class EnvoyMaglev<N extends RingNode = RingNode> implements Removable<N>,
 const lanes = /* @__PURE__ */ new Uint32Array(2);
 
 /**
- * Returns a 64-bit hash, given in two lanes with the low one first, modulo m. With m below 2^23, no step reaches 2^53.
+ * Returns a 64-bit hash (two lanes, low first) modulo m. Because m is below 2^23, all intermediate values stay below
+ * 2^53 and are exact.
  */
 function remainder([low, high]: Uint32Array, m: number): number {
   return ((high! % m) * (2 ** 32 % m) + (low! % m)) % m;

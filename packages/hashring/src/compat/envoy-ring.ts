@@ -33,16 +33,16 @@ export interface EnvoyRingOptions {
  * - Node id: the host's address, `10.0.0.1:8080`, or its hostname with `use_hostname_for_hashing`, or its `hash_key`
  *   metadata.
  * - Label `id_k`. Hash of points: XXH64 with seed 0 (or MurmurHash64A). Search: first point at or above.
- * - Points: the ring is scaled so that the lightest host gets a whole number, `scale = min(⌈w · minimum⌉ / w, maximum)`
- *   with w its share, and each host, in the order of the list, gets points until the count reaches the running sum of
- *   scale · share, in double.
+ * - Points: the ring size is `scale = min(⌈w · minimum⌉ / w, maximum)`, where w is the smallest host's share of the
+ *   total weight. This gives that host a whole number of points. In list order, each host then gets points until the
+ *   total reaches the running sum of scale · share, computed in double precision.
  * - Key hash: XXH64 with seed 0, of the header value that the route's hash policy selects. Combining several policies
  *   is not covered.
- * - Equal points: `std::sort` leaves their order open; among 64-bit positions none are expected. Here: the first in the
- *   list.
+ * - Equal points: Envoy's order is unspecified because it uses `std::sort`, but collisions are not expected among
+ *   64-bit positions. In this implementation, the host listed first wins.
  *
- * Written from Envoy's rules and checked against the positions in its own tests; no Envoy was run. Locality weights are
- * not covered.
+ * This implementation is checked against the positions in Envoy's tests, but not against a running Envoy. Locality
+ * weights are not supported.
  *
  * Known defects: the ring size is divided among the hosts, so changing one host changes every host's point count and
  * moves keys between the others. An eleventh host moves 7 % of all keys in addition to the 9 % that it receives. With
@@ -114,7 +114,7 @@ export function envoyCounts(
   return shares.map((share) => {
     target += scale * share;
     const before = current;
-    // Envoy counts up one by one while current < target; both are exact, so this is the same.
+    // Envoy increments `current` while it is below `target`. Rounding up gives the same result.
     current = Math.max(before, Math.ceil(target));
     return current - before;
   });

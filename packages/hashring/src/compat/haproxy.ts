@@ -21,10 +21,10 @@ export interface HaproxyOptions {
    */
   readonly avalanche?: boolean | undefined;
   /**
-   * The source of a server's numeric `id`, which alone decides its points:
+   * The source of a server's numeric `id`, which determines the positions of its points:
    *
-   * - `'numeric'` (default): node ids are those numbers, as text (`'1'`, or `nodesOf([{ id: 1, … }])`);
-   * - `'listed'`: 1, 2, 3 … in the order of the list, as HAProxy numbers servers whose configuration gives none;
+   * - `'numeric'` (default): each node ID is the number as a string (`'1'`, or `nodesOf([{ id: 1, … }])`);
+   * - `'listed'`: 1, 2, 3 … in list order, which is how HAProxy numbers servers without a configured `id`;
    * - a record: the number for each node id.
    */
   readonly ids?: 'numeric' | 'listed' | Readonly<Record<string, number>> | undefined;
@@ -34,12 +34,12 @@ export interface HaproxyOptions {
  * HAProxy (2.6.12), `balance …` with `hash-type consistent`.
  *
  * - Points: 16 · weight, weights 1 to 256. Point k of server `id` is at mix(id · 4096 + k), where mix is Bob Jenkins'
- *   32-bit integer hash times 3,221,225,473. The address has no part in it (`hash-key addr`, since 3.0, is not
- *   covered).
- * - Key hash: sdbm, djb2, wt6 or crc32, and the same mix over it with `avalanche`. Search: the nearest point either
- *   way, distance mod 2^32, the lower one at equal distance.
- * - `balance source` is not covered: it hashes by none of these, but takes the address as a number.
- * - Equal points: only ids that differ by a multiple of 2^20 have them; the first in the list wins.
+ *   32-bit integer hash times 3,221,225,473. The address is not hashed (`hash-key addr`, added in 3.0, is not
+ *   supported).
+ * - Key hash: sdbm, djb2, wt6 or crc32, followed by the same mix if `avalanche` is set. Search: the nearest point in
+ *   either direction, by distance modulo 2^32. At equal distances, the lower point wins.
+ * - `balance source` is not supported, because it uses the address as a number instead of these hashes.
+ * - Equal points: these occur only if IDs differ by a multiple of 2^20. The server listed first wins.
  *
  * Known defects: 16 points per server balance poorly; with 100 servers, the largest share is 1.5 times the mean.
  * Multiplying all weights by 10 fixes this, but moves keys once. Without `avalanche`, sdbm and djb2 cluster similar

@@ -5,8 +5,8 @@ import type { Key } from '../dialect.js';
  *
  *     {user:42}:name    {user:42}:mail     both hash "user:42"
  *     a{}b              an empty tag is ignored: the whole key
- *     a{b               no closing mark: the whole key
- *     a{{b}}            from the first opening mark to the next closing one: "{b"
+ *     a{b               no closing delimiter: the whole key
+ *     a{{b}}            from the first opening delimiter to the next closing one: "{b"
  *
  * Redis Cluster and twemproxy follow the same rule; twemproxy has configurable delimiters, which may be equal (`$$`).
  */

@@ -12,9 +12,9 @@ import { Roster } from '../roster.js';
 export type RecordKey = string | Uint8Array;
 
 /**
- * The producer that chooses the partition: `java` is Apache Kafka's own client, `librdkafka` the default of the C
- * library (`partitioner=consistent_random`) and of the clients built on it, for Python, Go, .NET, PHP and Node. With
- * `partitioner=murmur2_random` those place keys as `java` does.
+ * The producer whose partitioner to match. `java` is Apache Kafka's Java client. `librdkafka` is the default
+ * partitioner (`consistent_random`) of the C library and of the Python, Go, .NET, PHP and Node.js clients built on it.
+ * If those clients use `partitioner=murmur2_random`, choose `java`.
  */
 export type KafkaClient = 'java' | 'librdkafka';
 
@@ -85,7 +85,7 @@ export class KafkaPartitions<N extends RingNode = RingNode> implements Placement
     this.client = client;
   }
 
-  /** One node for each partition. Throws `RingError` empty-ring, duplicate-node. */
+  /** Creates a placement with one node per partition. Throws `RingError` (`empty-ring` or `duplicate-node`). */
   static of<N extends RingNode>(
     nodes: Iterable<N>,
     options: { readonly client?: KafkaClient } = {},

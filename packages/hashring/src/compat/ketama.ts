@@ -8,8 +8,8 @@ import type { Key } from '../dialect.js';
  *     md5("10.0.1.1:11211-0")  =  4 words  =  points 0, 1, 2, 3
  *     md5("10.0.1.1:11211-1")  =  4 words  =  points 4, 5, 6, 7
  *
- * A key's position is the first word of its own MD5. A client with a limit on the text hashes only its first
- * `mostBytes`.
+ * A key's position is the first word of its own MD5. For clients that limit the label length, only the first
+ * `mostBytes` bytes are hashed.
  */
 export function ketamaPoints(
   label: string,

@@ -18,14 +18,15 @@ import { outOfRange } from '../errors.js';
 import { MD5_KEY, md5Position } from './ketama.js';
 
 /**
- * The key hashes of libhashkit, which libmemcached calls and twemproxy has copied. Several don't match their names:
+ * The key hashes of libhashkit, used by libmemcached and copied by twemproxy. Several have misleading names:
  *
  *     crc, crc32       bits 16 to 30 of the CRC-32: all keys fall into the first 1/131072 of a ring
  *     crc16            32 bits, because the register is never truncated to 16
  *     fnv1_64          the lower half of FNV-1 64
  *     murmur           MurmurHash2, seeded with 0xdeadbeef · length
  *
- * Some read bytes as C's `char`, which is signed on x86 and unsigned on ARM, so the two place non-ASCII keys differently.
+ * Some read bytes as C's `char`, which is signed on x86 and unsigned on ARM, so non-ASCII keys are placed differently
+ * on the two architectures.
  */
 export type NamedHash = PlainHash | CharHash;
 
@@ -120,7 +121,10 @@ export const TWEMPROXY_HASHES: Readonly<Record<TwemproxyHash, NamedHash>> = {
   jenkins,
 };
 
-/** Returns the hash that a client calls by this name. Throws `RangeError` that lists the names. */
+/**
+ * Looks up a hash function by the client's name for it. If the name is unknown, throws a `RangeError` that lists the
+ * valid names.
+ */
 export function hashNamed<K extends string>(
   hashes: Readonly<Record<K, NamedHash>>,
   hash: K,

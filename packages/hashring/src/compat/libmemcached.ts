@@ -25,16 +25,16 @@ export interface LibmemcachedOptions {
 }
 
 /**
- * libmemcached (1.1.4) with `MEMCACHED_BEHAVIOR_KETAMA`, and the clients that are built on it when they switch that on.
+ * libmemcached (1.1.4) with `MEMCACHED_BEHAVIOR_KETAMA`, and clients built on it that enable this behavior.
  *
- * - Node id: the server's address, `10.0.0.1:11211` or `10.0.0.1` (or `[fe80::1]:11211`, `/run/mc.sock`; a socket that
- *   PHP's `addServer` was given is `/run/mc.sock:11211`).
- * - Label `host-k`, or `host:port-k` when the port is not 11211. Points: 100, one per label. Hash of points and keys:
- *   Jenkins one-at-a-time, bytes from 0x80 on sign-extended (`hash` replaces both, `char` the sign). Search: first
- *   point at or above.
- * - As soon as one weight is above 1, the points are those of `libmemcachedWeighted()` and MD5 makes them, while keys
- *   are still hashed with the old function. (In libmemcached this depends on the order of calls: switching KETAMA on
- *   after the servers are listed forgets their weights.)
+ * - Node id: the server's address, `10.0.0.1:11211` or `10.0.0.1` (also `[fe80::1]:11211` or `/run/mc.sock`). For a
+ *   socket added with PHP's `addServer`, use `/run/mc.sock:11211`.
+ * - Label `host-k`, or `host:port-k` when the port is not 11211. Points: 100, one per label. Points and keys are hashed
+ *   with Jenkins one-at-a-time, with bytes from 0x80 up sign-extended. The `hash` option changes the function for both,
+ *   and `char` changes the signedness. Search: first point at or above.
+ * - If any weight is above 1, the points are computed with MD5 as in `libmemcachedWeighted()`, but the key hash stays
+ *   the same. In libmemcached, this depends on the order of calls: enabling KETAMA after adding the servers discards
+ *   their weights.
  * - Equal points: the order of the list.
  *
  * Known defects: 100 points balance worse than 160. The first server with a weight above 1 changes all points, so
@@ -73,21 +73,21 @@ export function libmemcached(options: LibmemcachedOptions = {}): CompatDialect {
 }
 
 /**
- * libmemcached (1.1.4) with `MEMCACHED_BEHAVIOR_KETAMA_WEIGHTED`, and the clients that are built on it when they switch
- * that on (PHP's `OPT_LIBKETAMA_COMPATIBLE`, pylibmc's `ketama_weighted`).
+ * libmemcached (1.1.4) with `MEMCACHED_BEHAVIOR_KETAMA_WEIGHTED`, and clients built on it that enable this behavior
+ * (PHP's `OPT_LIBKETAMA_COMPATIBLE`, pylibmc's `ketama_weighted`).
  *
  * - Node id: the server's address, as for `libmemcached()`.
  * - Label `host-k`, or `host:port-k` when the port is not 11211. Points: `4 · floor(f(f(f(f(w / W) · 160) / 4) · n) +
- *   1e-10))`, f rounding to float32. Hash: MD5, four little-endian words per digest; keys by its first word (`hash`
- *   replaces it for keys alone). Search: first point at or above.
+ *   1e-10))`, where f rounds to float32. Hash: MD5, four little-endian words per digest. A key's position is the first
+ *   word of its digest. The `hash` option changes only the key hash. Search: first point at or above.
  * - Equal points: the order of the list.
  *
  * Known defects: every server's number of points depends on the total weight and the server count, so changing one
- * server moves keys between others. This happens even with equal weights, because of float32 rounding
- * (pools of 25, 47, 50, 55, 61 … servers have 156 points per server, not 160: going from 24 to 25
- * servers 2.2 % of all keys move needlessly); a low weight gets no points at all; with `hash: 'crc'` all keys fall into
- * the first 1/131072 of the ring, in practice to one server. Debian's build aborts when there are more than
- * 100 servers.
+ * server moves keys between others. This happens even with equal weights, because of float32 rounding: pools of 25, 47,
+ * 50, 55, 61 … servers have 156 points per server instead of 160. Growing from 24 to 25 servers therefore moves 2.2 %
+ * of all keys unnecessarily. A server with a very low weight gets no points. With `hash: 'crc'`, all keys fall into the
+ * first 1/131072 of the ring, so in practice they go to one server. Debian's build aborts when there are more than 100
+ * servers.
  *
  * Migration: `twemproxy({ hash: 'md5' })` is the same ring, so a proxy can replace the clients without moving keys. For
  * other dialects, {@link compare} reports how many keys would move.
@@ -117,13 +117,13 @@ export function libmemcachedWeighted(options: LibmemcachedOptions = {}): CompatD
   };
 }
 
-/** Makes the dialect's name, which is stored with rings. Default options are left out. */
+/** Builds the dialect's name, which is stored in serialized rings. Options with default values are omitted. */
 function dialectName(base: string, usual: LibmemcachedHash, hash: LibmemcachedHash, char: ByteSign): string {
   const options = [...(hash === usual ? [] : [hash]), ...(char === 'signed' ? [] : [char])];
   return options.length === 0 ? base : `${base}(${options.join(',')})`;
 }
 
-/** The common rules of these rings. */
+/** The rules shared by both libmemcached dialects. */
 const KETAMA = {
   bits: 32,
   search: 'at-or-above',

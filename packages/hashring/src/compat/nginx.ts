@@ -3,15 +3,15 @@ import type { Member } from '../node.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
 /**
- * nginx (1.22.1), `upstream { hash KEY consistent; }`; the same ring as Perl's Cache::Memcached::Fast. Each point is
- * hashed together with the one before it:
+ * nginx (1.22.1), `upstream { hash KEY consistent; }`. Perl's Cache::Memcached::Fast uses the same ring. Each point is
+ * a hash of the address and the previous point:
  *
  *     point 0 = crc32(host 00 port  00 00 00 00)
  *     point k = crc32(host 00 port  point k - 1, little-endian)
  *
- * - Node id: the address as the `server` directive has it: `10.0.0.1:8080`, `backend.example`, `[::1]:80`,
- *   `unix:/run/app.sock`. The port is the digits after the last colon. Without digits it is empty, even if nginx then
- *   connects to port 80.
+ * - Node id: the address as written in the `server` directive: `10.0.0.1:8080`, `backend.example`, `[::1]:80`,
+ *   `unix:/run/app.sock`. The port is the digits after the last colon. If there are none, an empty port is hashed, even
+ *   though nginx connects to port 80.
  * - Points: 160 · weight, independent of the other servers. Key hash: CRC-32. Search: first point at or above.
  * - Equal points: the first in the list wins on glibc, whose `qsort` is a stable merge sort; elsewhere it is undefined.
  *
@@ -50,7 +50,7 @@ export function nginx(): CompatDialect {
   };
 }
 
-/** nginx has no limit. This one allows about a million points per server. */
+/** nginx does not limit weights. This limit allows about a million points per server. */
 const MAX_WEIGHT = 6_553;
 
 function pointsOf({ id, weight }: Member): Uint32Array {
@@ -58,7 +58,7 @@ function pointsOf({ id, weight }: Member): Uint32Array {
   const base = crc32(splitServer(id).join('\0'));
   const previous = new Uint8Array(4);
   for (let k = 0; k < points.length; k++) {
-    // A CRC can be continued, so the address is read only once.
+    // CRC-32 is incremental, so the address is hashed only once.
     const point = crc32(previous, base);
     points[k] = point;
     for (let byte = 0; byte < 4; byte++) previous[byte] = point >>> (8 * byte);
@@ -66,7 +66,7 @@ function pointsOf({ id, weight }: Member): Uint32Array {
   return points;
 }
 
-/** Host and port as `ngx_http_upstream_update_chash` finds them. */
+/** Splits an address into host and port as `ngx_http_upstream_update_chash` does. */
 function splitServer(id: string): [host: string, port: string] {
   if (/^unix:/i.test(id)) return [id.slice(5), ''];
   const [, host, port] = /^(.*):(\d*)$/s.exec(id) ?? [];

@@ -3,7 +3,7 @@ import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
 import { npmHashringDigests, sharesOf } from './point-count.js';
 import { type CompatDialect, fixedPoints } from './rules.js';
 
-/** The options of npm `hashring` that decide where keys go. */
+/** The npm `hashring` options that affect key placement. */
 export interface NpmDialectOptions {
   /**
    * The original's `'vnode count'`: digests per server of average weight.

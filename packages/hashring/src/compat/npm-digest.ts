@@ -4,10 +4,13 @@ import { wrongType } from '../errors.js';
 /** The result of a digest function for npm `hashring`: bytes, or text whose characters are the bytes. */
 export type NpmDigest = ArrayLike<number> | string;
 
-/** The second argument of npm `hashring`: a name of Node's `crypto.getHashes()`, or a function of the key. */
+/**
+ * The second argument of npm `hashring`: an algorithm name from Node's `crypto.getHashes()`, or a function that hashes
+ * a key.
+ */
 export type NpmAlgorithm = string | ((key: string) => NpmDigest);
 
-/** Reads digests for an `NpmHashring`: whole, or as the 32-bit words that become points. */
+/** Computes digests for `NpmHashring`, either as bytes or as the 32-bit words used for points. */
 export interface Digester {
   digest(key: string): ArrayLike<number>;
   /** Returns the first word of the digest, little-endian, which is the position of a key. */
@@ -16,7 +19,10 @@ export interface Digester {
   words(key: string, out: Uint32Array): void;
 }
 
-/** Returns the digester of an algorithm. Throws `TypeError` outside Node for an algorithm that only Node has. */
+/**
+ * Returns the digester for an algorithm. Throws `TypeError` if the algorithm needs `node:crypto` and that module is
+ * unavailable.
+ */
 export function digesterOf(algorithm: NpmAlgorithm): Digester {
   if (typeof algorithm === 'function') return slow(algorithm);
   if (algorithm.toLowerCase() === 'md5') return fastMd5();

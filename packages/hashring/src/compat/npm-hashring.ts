@@ -35,7 +35,7 @@ export class NpmHashring {
   /** The version of npm `hashring` that this class reproduces. */
   static readonly version = '3.2.0';
 
-  /** Digests of a server of average weight. */
+  /** The number of digests for a server of average weight. */
   readonly vnode: number;
   /** Points per digest. */
   readonly replicas: number;
@@ -53,7 +53,7 @@ export class NpmHashring {
   readonly #digester: Digester;
   readonly #recent: RecentAnswers;
   #table: PointTable | null = null;
-  /** The server of each owner in the table, which `swap` renames. */
+  /** The server name for each owner index in the table. `swap` replaces names here without rebuilding the table. */
   #names: string[] = [];
   /** Cached points, by digest count and name. Hashing dominates a rebuild, and most servers keep their points. */
   #made: ReadonlyMap<string, Uint32Array> = new Map();
@@ -124,7 +124,9 @@ export class NpmHashring {
     return this.#digester.word(`${key}`);
   }
 
-  /** The positions of each server's points, ascending; of all servers, or of those named. */
+  /**
+   * Returns each server's point positions in ascending order. If `servers` is given, only those servers are included.
+   */
   points(servers?: readonly string[]): Record<string, number[]> {
     const points: Record<string, number[]> = Object.create(null);
     for (const server of Array.isArray(servers) ? servers : Object.keys(this.vnodes)) points[server] = [];
@@ -148,8 +150,8 @@ export class NpmHashring {
   }
 
   /**
-   * Adds servers, and ignores those that are there already. Throws as the constructor does, and then leaves the ring as
-   * it was.
+   * Adds servers, ignoring any that are already in the ring. Throws the same errors as the constructor, in which case
+   * the ring is unchanged.
    */
   add(servers: NpmServers): this {
     const all = mergeServers(this.servers, parseServers(servers));

@@ -1,6 +1,6 @@
 /**
  * The servers that npm `hashring` accepts: a list of strings or objects, one string, or an object from server to
- * weight. They are read as by its dependency connection-parse 0.0.7, with every quirk that decides where keys go.
+ * weight. Parsing matches its dependency connection-parse 0.0.7, including every quirk that affects key placement.
  *
  *     ['10.0.0.1:11211', '10.0.0.2:11211']
  *     { '10.0.0.1:11211': 200, '10.0.0.2:11211': { weight: 100, vnodes: 50 } }
@@ -11,7 +11,7 @@ export type NpmServers =
   | readonly (string | NpmServerObject)[]
   | Readonly<Record<string, number | string | NpmServerOptions>>;
 
-/** A server as npm `hashring` takes it in an array. */
+/** A server object in the array form of npm `hashring`'s server list. */
 export interface NpmServerObject extends NpmServerOptions {
   /** Name or address. */
   readonly host: string;
@@ -27,7 +27,7 @@ export interface NpmServerOptions {
    * @defaultValue 1
    */
   readonly weight?: number | string | undefined;
-  /** The number of digests for this server. If it is absent or 0, it follows from the weight. */
+  /** The number of digests for this server. If it is omitted or 0, it is derived from the weight. */
   readonly vnodes?: number | string | undefined;
 }
 
@@ -79,14 +79,14 @@ function parseServer(server: string | NpmServerObject, value?: unknown): NpmServ
 }
 
 /**
- * Returns the servers from which `add` rebuilds the ring: the present and the new ones, once each, in the order of an
- * object's keys.
+ * Merges the existing and the added servers for `add`, without duplicates. The result is in JavaScript object key
+ * order.
  */
 export function mergeServers(present: readonly NpmServer[], added: readonly NpmServer[]): NpmServer[] {
   const byString: Record<string, NpmServer> = Object.create(null);
   for (const server of present) byString[server.string] = server;
   for (const server of added) byString[server.string] ??= server;
-  // Host and port are read from the text again, as connection-parse does here.
+  // Parse the host and port from the name again, as connection-parse does.
   return Object.values(byString).map((server) => parseServer(server.string, server));
 }
 

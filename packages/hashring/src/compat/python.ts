@@ -5,15 +5,15 @@ import { type CompatDialect, fixedPoints } from './rules.js';
 /**
  * Python's hash_ring (Doist, commit 22c91ce): ketama with three points per digest instead of four.
  *
- * - Node id: the node's string, whatever it is, hashed verbatim. Weights may be fractions.
+ * - Node id: any string, hashed verbatim. Weights may be fractions.
  * - Label `node-k`. Points: `3 · floor(40 · n · w / W)`. Hash: MD5, three words per digest. Search: first point
  *   strictly above (`bisect_right`).
- * - Equal points: one dictionary entry, the node listed last has it.
+ * - Equal points: the node listed last wins, because it overwrites the dictionary entry.
  *
  * Known defects: 120 points balance worse than 160; every node's number of points depends on W and n, so with unequal
  * weights a change of one node moves keys between others.
  *
- * Migration: to `libketama()`, where each digest has a fourth point, 22 % of the keys move among 10 nodes.
+ * Migration: switching to `libketama()`, which uses a fourth point per digest, moves 22 % of the keys with 10 nodes.
  *
  * @example
  * ```ts
@@ -39,13 +39,13 @@ export function pythonHashRing(): CompatDialect {
 }
 
 /**
- * Python's uhashring (commit 9c0e25c) with `hash_fn="ketama"`; its default hash, a 128-bit MD5 ring, is another one and
- * not covered.
+ * Python's uhashring (commit 9c0e25c) with `hash_fn="ketama"`. Its default mode, a 128-bit MD5 ring, places keys
+ * differently and is not supported.
  *
  * - Node id: the node's name, hashed verbatim. Weights are integers.
  * - Label `node-k`. Points: `4 · ((40 · n · w) // W)`, exact in integers. Hash: MD5, four words per digest. Search:
  *   first point strictly above.
- * - Equal points: one dictionary entry, the node listed last has it.
+ * - Equal points: the node listed last wins, because it overwrites the dictionary entry.
  *
  * Known defects: the same as `libketama()`. The two agree for equal servers, except at counts where float32 rounding
  * differs (61, 122, 237 …).
@@ -76,7 +76,7 @@ export function uhashring(): CompatDialect {
   };
 }
 
-/** The common rules of both rings. */
+/** The rules shared by both Python dialects. */
 const PYTHON = {
   bits: 32,
   search: 'above',

@@ -9,7 +9,7 @@ import { taggedPart } from './hash-tag.js';
 /** Number of hash slots of a Redis Cluster. */
 export const SLOT_COUNT = 16_384;
 
-/** Slots `first..last`, both included, as `CLUSTER SLOTS` and `redis-cli` write them. */
+/** An inclusive slot range, as reported by `CLUSTER SLOTS` and `redis-cli`. */
 export type SlotRange = readonly [first: number, last: number];
 
 /** A master and its slots. */
@@ -18,7 +18,7 @@ export interface SlotNode extends RingNodeObject {
   readonly slots: readonly SlotRange[];
 }
 
-/** Slots that go from one node to another. */
+/** A range of slots that moves from one node to another. */
 export interface SlotMove {
   /** The range of slots that moves. */
   readonly slots: SlotRange;
@@ -105,8 +105,8 @@ export class RedisCluster<N extends SlotNode = SlotNode> implements Placement<N>
   }
 
   /**
-   * Makes a cluster in which every slot has exactly one node. Throws `RangeError` naming a slot that has none or two,
-   * `RingError` empty-ring, duplicate-node.
+   * Creates a cluster in which every slot is assigned to exactly one node. Throws `RangeError` if a slot is unassigned
+   * or assigned twice, and `RingError` (`empty-ring` or `duplicate-node`) if the node list is invalid.
    */
   static of<N extends SlotNode>(nodes: Iterable<N>): RedisCluster<N> {
     const listed = Roster.of(nodes).nodes;
@@ -154,7 +154,7 @@ export class RedisCluster<N extends SlotNode = SlotNode> implements Placement<N>
     return this.nodes[owner]!;
   }
 
-  /** Returns the slots that have another node in `after`, as ranges in ascending order. */
+  /** Returns the slot ranges whose owner differs in `after`, in ascending order. */
   movesTo(after: RedisCluster<SlotNode>): SlotMove[] {
     const moves: { slots: [number, number]; from: string; to: string }[] = [];
     for (let slot = 0; slot < SLOT_COUNT; slot++) {
@@ -170,7 +170,7 @@ export class RedisCluster<N extends SlotNode = SlotNode> implements Placement<N>
   }
 }
 
-/** The index for a slot without a node. No cluster has this many nodes, since there are fewer slots. */
+/** Marks an unassigned slot. It is never a node index, because a cluster has at most 16,384 masters with slots. */
 const NOBODY = 0xffff;
 
 function checkedRange(range: SlotRange): SlotRange {

@@ -14,7 +14,7 @@ export interface Server {
   readonly weight?: number | undefined;
   /** A name that the client hashes in place of the address (twemproxy, Envoy's hostname). */
   readonly name?: string | undefined;
-  /** The client's id of the server, if it is neither name nor address: HAProxy's numeric `id`. */
+  /** An explicit ID for clients that hash neither the name nor the address, such as HAProxy's numeric `id`. */
   readonly id?: string | number | undefined;
 }
 
@@ -30,7 +30,8 @@ export type ServerNode<S extends Server> = Omit<S, 'id'> & { readonly id: string
  *     { host: '10.0.0.1', port: 80, id: 7 }             id '7'
  *     { host: 'fe80::1', port: 11211 }                  id '[fe80::1]:11211'
  *
- * The nodes are copies that keep all other fields. A list of IDs, such as `['10.0.0.1:11211']`, needs no conversion. Throws `TypeError` for a server without an ID, name or host.
+ * The nodes are copies that keep all other fields. A list of IDs, such as `['10.0.0.1:11211']`, needs no conversion.
+ * Throws `TypeError` for a server without an ID, name or host.
  */
 export function nodesOf<S extends Server>(servers: Iterable<S>): ServerNode<S>[] {
   if (typeof servers?.[Symbol.iterator] !== 'function' || typeof servers === 'string')

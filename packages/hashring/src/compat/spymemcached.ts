@@ -20,24 +20,24 @@ export interface SpymemcachedOptions {
  *
  * `client: 'libmemcached'`, libmemcached (1.1.4) `KETAMA_WEIGHTED` with distribution `CONSISTENT_KETAMA_SPY`:
  *
- * - Node id: the server's address. Label `/host:port-k`, the port always. Points, hashes and search as in
- *   `libmemcachedWeighted()`.
+ * - Node id: the server's address. Label `/host:port-k`, which always includes the port. Points, hashes and search as
+ *   in `libmemcachedWeighted()`.
  * - Equal points: the order of the list.
  *
- * `client: 'java'`, spymemcached (2.12.3) `KetamaConnectionFactory` with its own format of labels; written from its
- * source, not run against it:
+ * `client: 'java'`, spymemcached (2.12.3) `KetamaConnectionFactory` with its own label format. This mode follows the
+ * client's source code, but has not been tested against the running client:
  *
  * - Node id: the text of the `InetSocketAddress`, `host/10.0.0.1:11211` for a name, `10.0.0.1:11211` for an address.
  *   Label `id-k`, without a leading slash.
- * - Points: 160 for each server; where weights differ from 1, as in `libmemcachedWeighted()`.
- * - Equal points: the one that was put into the map last.
+ * - Points: 160 per server. If any weight differs from 1, they are computed as in `libmemcachedWeighted()`.
+ * - Equal points: the server listed last wins.
  *
  * Known defects: spymemcached dropped the leading slash in 2010, so libmemcached's mode matches no later release. The
  * label of a named server contains its resolved address, so its points move when the address changes. The defects of
  * `libmemcachedWeighted()` also apply.
  *
- * Migration: give servers by address, so that labels stop depending on the resolver; spymemcached's own format
- * `LIBMEMCACHED` has the labels of `libmemcachedWeighted()`.
+ * Migration: specify servers by IP address, so that labels do not depend on DNS. spymemcached's `LIBMEMCACHED` format
+ * uses the same labels as `libmemcachedWeighted()`.
  *
  * @example
  * ```ts

@@ -34,13 +34,13 @@ export interface TwemproxyOptions {
 /**
  * twemproxy (nutcracker 0.5.0), `distribution: ketama`.
  *
- * - Node id: the server's name when the pool's line has one (`10.0.0.1:11211:1 cache-01`), else its address,
- *   `10.0.0.1:11211`, or the path of a Unix socket.
- * - Label `name-k`, its first 272 bytes; without a name `host-k`, or `host:port-k` when the port is not 11211. A name
- *   that ends in `:11211` or begins with `/` cannot be distinguished from an address: rename it.
+ * - Node id: the server's name if its configuration line has one (`10.0.0.1:11211:1 cache-01`). Otherwise, use its
+ *   address, `10.0.0.1:11211`, or the path of a Unix socket.
+ * - Label `name-k`, truncated to 272 bytes. An unnamed server uses `host-k`, or `host:port-k` when the port is not
+ *   11211. A name that ends in `:11211` or begins with `/` cannot be distinguished from an address: rename it.
  * - Points: as `libmemcachedWeighted()`. Search: first point at or above.
- * - Key hash: the pool's `hash`, of the part of the key between the two characters of `hashTag` where there is such a
- *   part. The empty key has hash 0.
+ * - Key hash: the pool's `hash`. If the key has a hash tag (text between the two `hashTag` characters), only the tag is
+ *   hashed. The empty key has hash 0.
  * - Equal points: twemproxy sorts its servers by length of name, then by bytes; the first one wins.
  *
  * Known defects: the default hash, `fnv1a_64`, is truncated to 32 bits and ends with a small multiplier, so keys that
@@ -48,8 +48,8 @@ export interface TwemproxyOptions {
  * keys to one server. `crc16` is never truncated, so it is not a real CRC-16. `auto_eject_hosts` changes W and n, so
  * keys also move between the other servers.
  *
- * Migration: give each server its present label as a name (`10.0.0.1:6379:1 10.0.0.1:6379`); then it can move without
- * moving keys.
+ * Migration: use each server's current label as its name (`10.0.0.1:6379:1 10.0.0.1:6379`). Its address can then change
+ * without moving keys.
  *
  * @example
  * ```ts
@@ -97,15 +97,16 @@ const isEmpty = (key: Key): boolean => (typeof key === 'string' || key instanceo
 const MOST_LABEL_BYTES = 272;
 
 /**
- * Returns the name that `conf_add_server` makes of a line. A name stays as it is (`shard:01` is no address of port 1).
- * An address loses the port 11211. A Unix socket keeps the colon before the weight.
+ * Returns the server name that `conf_add_server` derives from a configuration line. An explicit name is unchanged
+ * (`shard:01` is not parsed as port 1). The port 11211 is removed from an address. A Unix socket path keeps the colon
+ * that precedes the weight.
  */
 const twemproxyName = (id: string): string =>
   id.startsWith('/') ? `${id}:` : id.replace(/^\[(.*:.*)\]/, '$1').replace(/:11211$/, '');
 
 /**
- * Removes points that lose a tie, since twemproxy breaks ties first by length of name, and a `Ring` by id or place in
- * the list. One ring of 100 servers in 30 has a tie.
+ * Removes points that lose a tie. twemproxy breaks ties by name length first, whereas `Ring` supports only ID or list
+ * order. About one in 30 rings of 100 servers has a tie.
  */
 function withoutBeaten(members: readonly Member[], points: readonly Uint32Array[]): Uint32Array[] {
   const left = [...points];
