@@ -3,7 +3,8 @@
  *
  *     npm run new -- bloom --description "Bloom filters with exact error bounds."
  *
- * Creates `packages/NAME` and registers it in every file that lists packages. The new package builds and passes its tests and `npm run check`. On a usage error, the command writes nothing and exits with code 2.
+ * Creates `packages/NAME` and registers it in every file that lists packages. The new package builds and passes its
+ * tests and `npm run check`. On a usage error, the command writes nothing and exits with code 2.
  */
 import { parseArgs } from 'node:util';
 import { ROOT } from './check/program.js';

@@ -1,5 +1,6 @@
 /**
- * `npm start`: serves the docs site locally. The guides and demos are available within seconds. The API reference takes minutes to generate after a source change, so it is built in the background.
+ * `npm start`: serves the docs site locally. The guides and demos are available within seconds. The API reference takes
+ * minutes to generate after a source change, so it is built in the background.
  *
  *     npm start
  *     npm start -- --port 8080

@@ -1,5 +1,6 @@
 /**
- * Runs turbo and lists the running tasks every 30 seconds, because turbo prints a task's output only when the task ends.
+ * Runs turbo and lists the running tasks every 30 seconds, because turbo prints a task's output only when the task
+ * ends.
  *
  *     • 90 s: packages/raft test, apps/docs site (31 done)
  */

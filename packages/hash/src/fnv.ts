@@ -3,9 +3,12 @@
  *
  *     FNV-1:  hash = (hash * prime) xor byte       FNV-1a:  hash = (hash xor byte) * prime
  *
- * It is provided for compatibility with older clients that use it for key placement. Use XXH32 in new code, because it is faster and mixes the bits better. The 64-bit variants cost little more than the 32-bit ones, because their prime is 2^40 + 435 and multiplying by 2^40 is a shift.
+ * It is provided for compatibility with older clients that use it for key placement. Use XXH32 in new code, because it
+ * is faster and mixes the bits better. The 64-bit variants cost little more than the 32-bit ones, because their prime
+ * is 2^40 + 435 and multiplying by 2^40 is a shift.
  *
- * Source: draft-eastlake-fnv (The FNV Non-Cryptographic Hash Algorithm), §2 and §5 for primes and offset bases. The FNV-1a hash of 'a' is 0xe40c292c (32-bit) or 0xaf63dc4c8601ec8c (64-bit).
+ * Source: draft-eastlake-fnv (The FNV Non-Cryptographic Hash Algorithm), §2 and §5 for primes and offset bases. The
+ * FNV-1a hash of 'a' is 0xe40c292c (32-bit) or 0xaf63dc4c8601ec8c (64-bit).
  */
 import { type ByteSign, byteCount, bytesOf, encodedBytes, type Key, SHORT_STRING, unusedBits } from './key.js';
 import { checkOut, result, toBigInt } from './lanes.js';

@@ -1,5 +1,6 @@
 /**
- * The hash functions of HAProxy's `hash-type` setting: three simple string hashes and the `avalanche` integer mixer. HAProxy also uses the mixer to place its servers on the ring. Its fourth string hash, `crc32`, is in `crc.ts`.
+ * The hash functions of HAProxy's `hash-type` setting: three simple string hashes and the `avalanche` integer mixer.
+ * HAProxy also uses the mixer to place its servers on the ring. Its fourth string hash, `crc32`, is in `crc.ts`.
  *
  *     sdbm   hash * 65599 + byte      djb2   hash * 33 + byte      wt6   two words with data-dependent rotations
  *
@@ -73,8 +74,9 @@ export function wt6(key: Key): number {
 }
 
 /**
- * Applies HAProxy's avalanche mixer to a 32-bit integer, so that every input bit affects every output bit. The result is unsigned. `hash-type consistent FUNCTION avalanche` is `haproxyAvalanche(FUNCTION(key))`; point k of server
- * `id` lies at `haproxyAvalanche(id * 4096 + k)`.
+ * Applies HAProxy's avalanche mixer to a 32-bit integer, so that every input bit affects every output bit. The result
+ * is unsigned. `hash-type consistent FUNCTION avalanche` is `haproxyAvalanche(FUNCTION(key))`; point k of server `id`
+ * lies at `haproxyAvalanche(id * 4096 + k)`.
  *
  * @example
  * ```ts

@@ -1,5 +1,6 @@
 /**
- * Two hash functions by Bob Jenkins. *One-at-a-time* processes one byte per step, and is the default key hash of libmemcached. *lookup3* (the `hashlittle` variant) mixes twelve bytes per step into three 32-bit state words.
+ * Two hash functions by Bob Jenkins. *One-at-a-time* processes one byte per step, and is the default key hash of
+ * libmemcached. *lookup3* (the `hashlittle` variant) mixes twelve bytes per step into three 32-bit state words.
  *
  * Source: B. Jenkins, "A hash function for hash table lookup" (one-at-a-time) and the reference lookup3.c (May 2006),
  * both public domain. One-at-a-time of 'a' is 0xca2e9442; lookup3 of 'Four score and seven years ago' is 0x17770551.

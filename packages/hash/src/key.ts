@@ -1,5 +1,6 @@
 /**
- * Key types and their byte encodings. Every hash function in this package uses these encodings, so a key has the same hash in every program.
+ * Key types and their byte encodings. Every hash function in this package uses these encodings, so a key has the same
+ * hash in every program.
  *
  *     'größe'              67 72 c3 b6 c3 9f 65        a string is its UTF-8 bytes
  *     '\ud800'             ef bf bd                    a lone surrogate is U+FFFD, as in TextEncoder
@@ -10,7 +11,8 @@
  *     −0                   00 00 00 00 00 00 00 00     the integer 0
  *     NaN                  00 00 00 00 00 00 f8 7f     one NaN, whatever its payload
  *
- * Only numbers within ±(2^53 − 1) are encoded as integers, because larger values are ambiguous (2^53 + 1 rounds to 2^53). As a result, `2**53` is hashed as a float64 and `2n**53n` as an integer, so their hashes differ.
+ * Only numbers within ±(2^53 − 1) are encoded as integers, because larger values are ambiguous (2^53 + 1 rounds to
+ * 2^53). As a result, `2**53` is hashed as a float64 and `2n**53n` as an integer, so their hashes differ.
  */
 import { isBytes } from './is-bytes.js';
 import { withCode } from './with-code.js';

@@ -1,5 +1,8 @@
 /**
- * 64-bit arithmetic on 32-bit lanes. JavaScript's only 64-bit integer type is BigInt, which allocates. Creating a BigInt for each hash reduces XXH64 throughput from 20 to 7 million keys per second. In engines that do not compile BigInt to machine integers (JavaScriptCore), the arithmetic is also forty times slower. A 64-bit value is therefore represented as two int32 *lanes*, high and low, which functions keep in local variables:
+ * 64-bit arithmetic on 32-bit lanes. JavaScript's only 64-bit integer type is BigInt, which allocates. Creating a
+ * BigInt for each hash reduces XXH64 throughput from 20 to 7 million keys per second. In engines that do not compile
+ * BigInt to machine integers (JavaScriptCore), the arithmetic is also forty times slower. A 64-bit value is therefore
+ * represented as two int32 *lanes*, high and low, which functions keep in local variables:
  *
  *     x + y     low = (xLow + yLow) | 0                 high = (xHigh + yHigh + carry(xLow, yLow, low)) | 0
  *     x * y     low = imul(xLow, yLow)                  high = mulHigh(xHigh, xLow, yHigh, yLow)

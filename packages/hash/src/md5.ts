@@ -2,9 +2,14 @@
  * MD5, for placement only: NOT FOR SECURITY. Anyone can make two keys with the same MD5. Where that matters, use
  * SHA-256 from `@noble/hashes` or the platform.
  *
- * MD5 is provided because ketama, the consistent hashing scheme of memcached clients, is based on it. The 16 bytes of MD5('10.0.1.1:11211-0') give four points on the ring, and the first four bytes of MD5(key) give the key's position. A client computes one digest per lookup, but general-purpose libraries are slow for short strings. Per second, `@noble/hashes` hashes 0.6 million, and `node:crypto` 0.9 million (`createHash`) to 1.4 million (`hash`). This implementation hashes 6 to 7 million, runs in every runtime, and is tested against both libraries.
+ * MD5 is provided because ketama, the consistent hashing scheme of memcached clients, is based on it. The 16 bytes of
+ * MD5('10.0.1.1:11211-0') give four points on the ring, and the first four bytes of MD5(key) give the key's position. A
+ * client computes one digest per lookup, but general-purpose libraries are slow for short strings. Per second,
+ * `@noble/hashes` hashes 0.6 million, and `node:crypto` 0.9 million (`createHash`) to 1.4 million (`hash`). This
+ * implementation hashes 6 to 7 million, runs in every runtime, and is tested against both libraries.
  *
- * Source: RFC 1321, §3; the steps of §3.4 are in `md5-steps.ts`. The MD5 of the empty input is d41d8cd98f00b204e9800998ecf8427e.
+ * Source: RFC 1321, §3; the steps of §3.4 are in `md5-steps.ts`. The MD5 of the empty input is
+ * d41d8cd98f00b204e9800998ecf8427e.
  */
 import { byteCount, encodedBytes, type Key } from './key.js';
 import { checkOut } from './lanes.js';
@@ -57,7 +62,8 @@ export function md5Lanes(key: Key, out: Uint32Array): void {
 }
 
 /**
- * Returns the first word of `md5Lanes`, as an unsigned 32-bit integer: the position of a key on a ketama ring. It is about 10 % faster than `md5Lanes`. For placement, not for security.
+ * Returns the first word of `md5Lanes`, as an unsigned 32-bit integer: the position of a key on a ketama ring. It is
+ * about 10 % faster than `md5Lanes`. For placement, not for security.
  *
  * @example
  * ```ts

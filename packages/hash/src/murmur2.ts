@@ -1,5 +1,7 @@
 /**
- * MurmurHash2 and its 64-bit variant MurmurHash64A. Each input word is mixed (multiply, xorshift, multiply) and then combined with the hash by a multiplication and an XOR. Kafka's partitioner and memcached clients use MurmurHash2. Redis's HyperLogLog uses MurmurHash64A.
+ * MurmurHash2 and its 64-bit variant MurmurHash64A. Each input word is mixed (multiply, xorshift, multiply) and then
+ * combined with the hash by a multiplication and an XOR. Kafka's partitioner and memcached clients use MurmurHash2.
+ * Redis's HyperLogLog uses MurmurHash64A.
  *
  * Source: A. Appleby, MurmurHash2.cpp (public domain): m = 0x5bd1e995, r = 24; m = 0xc6a4a7935bd1e995, r = 47.
  */

@@ -1,5 +1,7 @@
 /**
- * The 128-bit MurmurHash3 for 64-bit machines. It is used for Cassandra's tokens, and by the sketches in PostgreSQL's hll extension, Guava and DataSketches. The state is two 64-bit words, h1 and h2. Each absorbs half of every 16-byte block and is then mixed with the other.
+ * The 128-bit MurmurHash3 for 64-bit machines. It is used for Cassandra's tokens, and by the sketches in PostgreSQL's
+ * hll extension, Guava and DataSketches. The state is two 64-bit words, h1 and h2. Each absorbs half of every 16-byte
+ * block and is then mixed with the other.
  *
  * Source: A. Appleby, MurmurHash3.cpp (public domain), MurmurHash3_x64_128 and fmix64:
  * c1 = 0x87c37b91114253d5, c2 = 0x4cf5ad432745937f.
@@ -9,7 +11,9 @@ import { carry, checkOut, highOf, lowOf, mulHigh, result, toBigInt } from './lan
 import { type MurmurKernel, murmurKernel, putKey } from './murmur-kernel.js';
 
 /**
- * Returns the MurmurHash3_x64_128 of a key, as an unsigned 128-bit integer: h1 is its lower half, h2 its upper one. The reference implementation takes a 32-bit seed. This function accepts 64 bits to match programs that use more (Guava sign-extends its 32-bit seed).
+ * Returns the MurmurHash3_x64_128 of a key, as an unsigned 128-bit integer: h1 is its lower half, h2 its upper one. The
+ * reference implementation takes a 32-bit seed. This function accepts 64 bits to match programs that use more (Guava
+ * sign-extends its 32-bit seed).
  *
  * @example
  * ```ts

@@ -1,5 +1,6 @@
 /**
- * The 128-bit MurmurHash3 for 32-bit machines. The state is four 32-bit lanes. Each absorbs one word of every 16-byte block and is then mixed with the next lane.
+ * The 128-bit MurmurHash3 for 32-bit machines. The state is four 32-bit lanes. Each absorbs one word of every 16-byte
+ * block and is then mixed with the next lane.
  *
  * Source: A. Appleby, MurmurHash3.cpp (public domain), MurmurHash3_x86_128.
  */

@@ -1,5 +1,7 @@
 /**
- * `@dsys/hash/stream`: incremental XXH32 and XXH64 for chunked input. It uses `xxhash-wasm`, a 3 kB WebAssembly module that is several times faster than JavaScript on long inputs. Initialization is asynchronous. The results equal `xxh32` and `xxh64` of the concatenated chunks.
+ * `@dsys/hash/stream`: incremental XXH32 and XXH64 for chunked input. It uses `xxhash-wasm`, a 3 kB WebAssembly module
+ * that is several times faster than JavaScript on long inputs. Initialization is asynchronous. The results equal
+ * `xxh32` and `xxh64` of the concatenated chunks.
  *
  *     const checksum = await xxh64Stream(createReadStream('backup.tar'), { signal, onProgress: showBytes });
  *

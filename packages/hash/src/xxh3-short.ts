@@ -1,5 +1,6 @@
 /**
- * XXH3 for inputs of up to 16 bytes, which needs no loop. The first and last bytes, which may overlap, form one or two words. These words are XORed with a length-dependent part of the secret and then mixed.
+ * XXH3 for inputs of up to 16 bytes, which needs no loop. The first and last bytes, which may overlap, form one or two
+ * words. These words are XORed with a length-dependent part of the secret and then mixed.
  *
  *     0: the secret alone     1-3: one 32-bit word     4-8: first and last 4 bytes     9-16: first and last 8 bytes
  *

@@ -1,12 +1,14 @@
 /**
- * The TypeScript fallback for XXH64, used when WebAssembly is unavailable or forbidden by a Content Security Policy. It performs the same steps with 32-bit arithmetic. Each 32-byte stripe holds four 64-bit words, one per accumulator:
+ * The TypeScript fallback for XXH64, used when WebAssembly is unavailable or forbidden by a Content Security Policy. It
+ * performs the same steps with 32-bit arithmetic. Each 32-byte stripe holds four 64-bit words, one per accumulator:
  *
  *     word 1 ─► accumulator 1 ─┐
  *     word 2 ─► accumulator 2 ─┤   round: acc = ((acc + word * P2) <<< 31) * P1
  *     word 3 ─► accumulator 3 ─┼─► converge: rotated and added up, then merged in one by one
  *     word 4 ─► accumulator 4 ─┘
  *
- * Source: xxHash fast digest algorithm, specification 0.2.0. The step numbers below refer to that document. `lanes.ts` explains how a 64-bit value is represented as two numbers.
+ * Source: xxHash fast digest algorithm, specification 0.2.0. The step numbers below refer to that document. `lanes.ts`
+ * explains how a 64-bit value is represented as two numbers.
  */
 import type { Xxh64Kernel } from './kernel.js';
 import { carry, mulHigh } from './lanes.js';

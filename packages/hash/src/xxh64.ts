@@ -1,5 +1,6 @@
 /**
- * XXH64, which is used by all sketches and for envelope checksums. The result is available as a bigint or as two 32-bit lanes. The lane variant is four times as fast.
+ * XXH64, which is used by all sketches and for envelope checksums. The result is available as a bigint or as two 32-bit
+ * lanes. The lane variant is four times as fast.
  *
  *     xxh64('abc')              0x44bc2cf5ad770999n
  *     xxh64Lanes('abc', out)    out[0] = 0xad770999 (low)   out[1] = 0x44bc2cf5 (high)

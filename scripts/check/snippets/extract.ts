@@ -1,5 +1,6 @@
 /**
- * Extracts programs from a Markdown page. Each TypeScript or JavaScript code block is one program, unless its info string has a marker:
+ * Extracts programs from a Markdown page. Each TypeScript or JavaScript code block is one program, unless its info
+ * string has a marker:
  *
  *     ```ts                              compiled and run
  *     ```ts continued                    appended to the previous snippet

@@ -5,7 +5,8 @@
  *     add('a') add('b') … add('z')   ──▸   'ab…z', hashed in one call   ──▸   takeHashes(lanes, 26)
  *                          count() ──┘
  *
- * For 16-character keys, this takes 20 ns per key instead of 40 ns. Reading a concatenated string takes 14 ns per key, compared with 25 ns using `charCodeAt`.
+ * For 16-character keys, this takes 20 ns per key instead of 40 ns. Reading a concatenated string takes 14 ns per key,
+ * compared with 25 ns using `charCodeAt`.
  *
  * All sketches share one buffer, so memory does not grow with their number. The buffer belongs to the most recently
  * updated sketch, and is flushed when another sketch adds a key. That is slower when sketches alternate, so deferral is
