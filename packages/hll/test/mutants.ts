@@ -275,8 +275,8 @@ export const mutants: readonly Mutant[] = [
     id: 'D3',
     sentence: 'DataSketches: a merge into registers is not marked as out of order.',
     file: 'src/datasketches/datasketches-hyperloglog.ts',
-    find: 'if (this.#registers !== null) this.#registers.martingale = Number.NaN;\n    return this;\n  }\n\n  /**\n   * Lowers the precision. The index is',
-    replace: 'return this;\n  }\n\n  /**\n   * Lowers the precision. The index is',
+    find: 'if (this.#registers !== null) this.#registers.martingale = Number.NaN;\n    return this;\n  }\n\n  /**\n   * Merges in registers of an equal',
+    replace: 'return this;\n  }\n\n  /**\n   * Merges in registers of an equal',
     killedBy: DATASKETCHES,
   },
   {
