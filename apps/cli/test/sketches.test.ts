@@ -161,7 +161,7 @@ describe('dsys top', () => {
     await dsys(['top', '--capacity', '6', '--out', at('6.top')], { stdin: visits });
     expect(await dsys(['top', at('5.top'), at('6.top')])).toMatchObject({
       code: 3,
-      err: expect.stringContaining('watches 6 lines, the others watch 5'),
+      err: expect.stringContaining('tracks 6 lines, the others track 5'),
     });
     const other = file('other.top', TopK.countMin({ k: 3, width: 10, depth: 2 }).toBytes());
     expect((await dsys(['top', other])).err).toContain('not by SpaceSaving');

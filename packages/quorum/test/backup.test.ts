@@ -203,7 +203,7 @@ test('a restore rejects the old cluster name and non-empty storage', async () =>
   const backup = await openStoreBackup(inChunks(await backupOf([a]), 100));
   const founder = { cluster: 'new', member: { id: 'n1' } };
   await expect(restoreStore(openMemory(), { ...founder, cluster: 'old' }, backup)).rejects.toThrow(
-    /another than "old"/,
+    /different from "old"/,
   );
   await expect(restoreStore(openMemory(), founder, { records: [] })).rejects.toThrow(TypeError);
   const used = openMemory();

@@ -43,7 +43,7 @@ export interface Kill {
 
 /** Throws `BadInput` if the package has no mutant list. */
 export async function readRows(root: string, name: string): Promise<readonly Row[]> {
-  const file = join(root, 'packages', name, 'test', 'mutants-command.ts');
+  const file = join(root, 'packages', name, 'test', 'mutants.ts');
   if (!existsSync(file)) throw new BadInput(`packages/${name} has no test/mutants.ts`);
   const folder = mkdtempSync(join(tmpdir(), 'dsys-mutants-'));
   const outfile = join(folder, 'rows.mjs');
