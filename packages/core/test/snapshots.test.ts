@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test, vi } from 'vitest';
 import { removeOutdated, type SnapshotState, sha256, snapshotTaken, takeSnapshot } from '../src/snapshots/index.js';
-import { SnapshotTransfer, RETRY_MS } from './snapshot-transfer.js';
+import { RETRY_MS, SnapshotTransfer } from './snapshot-transfer.js';
 
 const BYTES = Uint8Array.from({ length: 1_000 }, (_, i) => i * 7);
 const isChunk = (message: object): message is { readonly offset: number; readonly bytes: Uint8Array } =>

@@ -1,14 +1,14 @@
 /** Deprecated names of exports, kept for compatibility. */
-import { type CoinShares } from './common-coin.js';
+import type { CoinShares } from './common-coin.js';
 import { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './every.js';
-import { type ExchangeTypes } from './exchange/exchange.js';
+import type { ExchangeTypes } from './exchange/exchange.js';
 import { type Counterexample, hexagonAttack } from './hexagon.js';
 import { type ToProtocolOptions, toProtocol } from './over-a-network/over-a-network.js';
-import { type RoundsTypes } from './over-a-network/types.js';
+import type { RoundsTypes } from './over-a-network/types.js';
 import { type FindSuspectsOptions, findSuspects } from './question.js';
-import { type Attack } from './quorum-register.js';
-import { type Value } from './rounds.js';
-import { type AdversaryView } from './strategies.js';
+import type { Attack } from './quorum-register.js';
+import type { Value } from './rounds.js';
+import type { AdversaryView } from './strategies.js';
 
 /** @deprecated Use {@link exploreAll}. */
 export const every: typeof exploreAll = exploreAll;

@@ -2,7 +2,7 @@
 import type { Protocol } from '@dsys/core';
 import type { MinimumActivity, Profile, Show, SimulateOptions, System, Tamper, World } from '@dsys/sim';
 import { checkCluster, type PbftCluster, type PbftTypes, pbft } from '../src/index.js';
-import { oneOrder, persistBeforeSend, coverage, stateOf } from './monitors.js';
+import { coverage, oneOrder, persistBeforeSend, stateOf } from './monitors.js';
 import { store } from './store.js';
 import { guardOf } from './symbolic.js';
 import { type Op, workloadOf } from './workload.js';

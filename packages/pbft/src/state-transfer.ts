@@ -9,7 +9,7 @@
  *     others   128 ═══ 256 ═══ 384 ═══ 512 ══►         the snapshot at 128 is retained during the transfer
  *     lagging  128 ◄── chunk ── chunk ── last chunk    then executes the buffered slots 129..512
  */
-import { chunkWritten, abortReceiving, sha256, snapshotName, receiveChunk } from '@dsys/core/snapshots';
+import { abortReceiving, chunkWritten, receiveChunk, sha256, snapshotName } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
 import { isStable } from './certificates.js';
 import { adoptStable, CHUNK_BYTES, discardOldSlots } from './checkpoints.js';

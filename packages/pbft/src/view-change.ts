@@ -12,7 +12,7 @@ import { adoptStable } from './checkpoints.js';
 import { primaryOf } from './cluster.js';
 import { type Certificate, type NewView, UNSIGNED, type ViewChange, type Vote } from './message.js';
 import { accept, advance } from './normal-case.js';
-import { queueAgain, forwardToPrimary, viewChangeTimeout } from './requests.js';
+import { forwardToPrimary, queueAgain, viewChangeTimeout } from './requests.js';
 import { isPrimary, lowWatermark, othersOf, type PbftState, slotAt } from './state.js';
 import type { Outputs } from './types.js';
 

@@ -4,7 +4,7 @@
  * separately.
  */
 import { Bench } from '@dsys/bench-kit';
-import { NO_FAULTS, type HistoryEvent, type Profile, simulate } from '@dsys/sim';
+import { type HistoryEvent, NO_FAULTS, type Profile, simulate } from '@dsys/sim';
 import { RUN, raftSystem } from '../sim/cluster.js';
 import { judge } from '../sim/workload.js';
 

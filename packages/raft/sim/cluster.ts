@@ -3,18 +3,18 @@ import type { Protocol } from '@dsys/core';
 import type { Monitor, Profile, Range, Show, SimulateOptions, System, Workload } from '@dsys/sim';
 import type { Configuration, RaftOptions, RaftTypes } from '../src/index.js';
 import { checkConverged } from './convergence.js';
-import { preVoteCoverage, quorumCoverage, coverage, splitVotes } from './coverage.js';
+import { coverage, preVoteCoverage, quorumCoverage, splitVotes } from './coverage.js';
 import { oneLeaderATerm, votersKnowWhoVotes, votesAreDurable } from './elections.js';
 import { matchesRise, ownTermFirst, successorsAreHelped, timersAreSet } from './leader-monitors.js';
 import { leaseCoverage, leasesAreKept, leasesBeginWithRounds } from './leases.js';
 import { logsAgree } from './logs.js';
 import {
+  checkMembersConverged,
   INITIAL_MEMBERS,
   type MembersOp,
   majoritiesElect,
-  memberOf,
   memberCoverage,
-  checkMembersConverged,
+  memberOf,
   membersWorkload,
   oneChangeAtATime,
   POOL,

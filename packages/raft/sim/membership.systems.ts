@@ -5,15 +5,15 @@ import { membersSystem, ms, RUN, raftSystem, runOf, SHOW } from './cluster.js';
 import { amongAvailable } from './convergence.js';
 import { recoveryIsSafe } from './corruption-recovery.js';
 import { votesAreDurable } from './elections.js';
-import { INITIAL_MEMBERS, judgeMembers, checkMembersConverged, membersWorkload, POOL } from './members.js';
+import { checkMembersConverged, INITIAL_MEMBERS, judgeMembers, membersWorkload, POOL } from './members.js';
 import { questionsAreTheirOwn } from './requests.js';
 import {
-  noUnreadableResponses,
   noUnreadableMessages,
-  withMixedReleases,
+  noUnreadableResponses,
   QUICK,
   RELEASES,
   RESTARTS,
+  withMixedReleases,
 } from './versions.js';
 import { newDisksAreNamed } from './wiped.js';
 import { judge, readers } from './workload.js';

@@ -1,6 +1,6 @@
 /** Raft with injected bugs, which simulation and model checking must find. */
 import type { CoreOf, Output, Protocol } from '@dsys/core';
-import { unwrapCore, intercept } from '@dsys/core/testing';
+import { intercept, unwrapCore } from '@dsys/core/testing';
 import { applyCommitted } from '../src/commit.js';
 import { type RaftCore, type RaftState, type RaftTypes, raft } from '../src/index.js';
 import { majority } from '../src/quorum.js';

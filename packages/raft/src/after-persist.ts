@@ -3,7 +3,7 @@ import { applyCommitted, maybeCommit } from './commit.js';
 import { removeOutdated } from './compaction.js';
 import { requestVotes } from './election.js';
 import { maybeInstall } from './install-snapshot.js';
-import { matchIndexHere, sendVote, acknowledge } from './send.js';
+import { acknowledge, matchIndexHere, sendVote } from './send.js';
 import type { Outputs, RaftState, Saved } from './state.js';
 
 /** Sends the messages that a completed write allows. `before` is the durable state before that write. */

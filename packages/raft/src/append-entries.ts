@@ -13,7 +13,7 @@ import { reportSizeLimit } from './entry-size-limit.js';
 import { onLeaderContact } from './follower.js';
 import { appendEntry } from './membership.js';
 import type { AppendEntries } from './message.js';
-import { matchIndexHere, sendInDoubt, send, acknowledge } from './send.js';
+import { acknowledge, matchIndexHere, send, sendInDoubt } from './send.js';
 import type { Outputs, RaftState } from './state.js';
 import { isTooNew } from './version.js';
 

@@ -5,7 +5,7 @@
  */
 import { assert } from '@dsys/codec';
 import type { Ref } from '@dsys/core';
-import { uidInRound, settleUid } from './cluster-uid.js';
+import { settleUid, uidInRound } from './cluster-uid.js';
 import { maybeTakeSnapshot } from './compaction.js';
 import type { LogEntry } from './entry.js';
 import { configurationsCommitted } from './membership.js';

@@ -3,14 +3,14 @@
  * does the rest. All covered entries are removed from the disk, but some stay in memory for slow followers.
  */
 import {
-  retentionIndex,
   removeOutdated as removeUnused,
+  retentionIndex,
   snapshotName,
   snapshotTaken,
   takeSnapshot as take,
 } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
-import { uidSuffix, uidAt } from './cluster-uid.js';
+import { uidAt, uidSuffix } from './cluster-uid.js';
 import { configurationAt, configurationsTrimmed } from './membership.js';
 import type { Outputs, RaftState } from './state.js';
 import { versionAt } from './version.js';

@@ -28,7 +28,7 @@ import type { NodeId } from '@dsys/transport';
 import { sendAfterPersist } from './after-persist.js';
 import { onAppendEntries } from './append-entries.js';
 import { isOfOtherCluster } from './cluster-uid.js';
-import { answerUnknown, applyCommitted, applyBacklogOf, learnCommit } from './commit.js';
+import { answerUnknown, applyBacklogOf, applyCommitted, learnCommit } from './commit.js';
 import { onSnapshotted, removeOutdated, takeSnapshot } from './compaction.js';
 import { maybeFinishRepair, onDoubtResult } from './corruption-recovery.js';
 import { onPersisted, onRefused, persistChanges, retryRefused } from './durability.js';
@@ -63,7 +63,6 @@ import { markRepaired, type Progress } from './progress.js';
 import { memberOf } from './quorum.js';
 import {
   answerReady,
-  requestReadIndex,
   confirmReads,
   endLease,
   onRead,
@@ -72,10 +71,11 @@ import {
   onReadTimeout,
   readDeadline,
   refuseReadIndex,
+  requestReadIndex,
   wantsRound,
 } from './reads.js';
-import { onPeerResponse, onAppendResult, replicate, sendHeartbeats } from './replication.js';
-import { send, acknowledge } from './send.js';
+import { onAppendResult, onPeerResponse, replicate, sendHeartbeats } from './replication.js';
+import { acknowledge, send } from './send.js';
 import { onInstallSnapshotResult, onSnapshotRead } from './snapshots.js';
 import { cloneState, type Outputs, type RaftState } from './state.js';
 import type { RaftTypes } from './types.js';

@@ -16,7 +16,7 @@ import { becomeLeader } from './leader.js';
 import { isNeededToLead } from './membership.js';
 import type { PreVote, PreVoteResult, RequestVote, TimeoutNow, Vote } from './message.js';
 import { allMembers, hasQuorum, isVoter, memberOf } from './quorum.js';
-import { emitRole, sendVote, send } from './send.js';
+import { emitRole, send, sendVote } from './send.js';
 import type { Outputs, RaftState } from './state.js';
 
 /** Handles an election timeout. */

@@ -7,7 +7,7 @@
 import type { NodeId } from '@dsys/transport';
 import { appendNoop } from './leader.js';
 import type { InDoubt } from './message.js';
-import { markRecovering, recordResponse, type Progress } from './progress.js';
+import { markRecovering, type Progress, recordResponse } from './progress.js';
 import { onAppendResult, replicate } from './replication.js';
 import { send } from './send.js';
 import type { Outputs, RaftState } from './state.js';

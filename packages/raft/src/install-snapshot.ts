@@ -7,7 +7,7 @@ import { assert } from '@dsys/codec';
 import { chunkWritten, compactLog, receiveChunk } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { SnapshotInfo } from '@dsys/wal';
-import { uidInName, settleUid } from './cluster-uid.js';
+import { settleUid, uidInName } from './cluster-uid.js';
 import { answerUnknown } from './commit.js';
 import { newSnapshotName } from './compaction.js';
 import { forgetDurable } from './durability.js';

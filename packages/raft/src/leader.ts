@@ -2,7 +2,7 @@
 import { assert } from '@dsys/codec';
 import type { Command } from '@dsys/core';
 import { abortReceiving } from '@dsys/core/snapshots';
-import { isOutOfRounds, timeJumpOf, roundBefore, adoptUid } from './cluster-uid.js';
+import { adoptUid, isOutOfRounds, roundBefore, timeJumpOf } from './cluster-uid.js';
 import { encodeVersion } from './codec/version.js';
 import { isDiskHung } from './durability.js';
 import type { EntryKind } from './entry.js';

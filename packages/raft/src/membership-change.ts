@@ -17,7 +17,7 @@ import { appendOwn } from './leader.js';
 import { transferAfterRemoval } from './leadership-transfer.js';
 import { isVoterHere } from './membership.js';
 import { checkTarget, leaveJoint, nextStep, refused, type Target } from './membership-plan.js';
-import { fitProgress, replicate, dropRemovedPeers } from './replication.js';
+import { dropRemovedPeers, fitProgress, replicate } from './replication.js';
 import type { CatchUp, Change, Outputs, RaftState } from './state.js';
 import type { RaftAnswer } from './types.js';
 

@@ -27,11 +27,11 @@ import { appendEntry, applyMetadata, EMPTY_CONFIGURATION, updatePeers } from './
 import type { RaftGroup, RaftOptions, Settings } from './options.js';
 import { withDefaults } from './options.js';
 import { hasQuorum } from './quorum.js';
-import { ImpossibleLog, logOf, type ReplayedState, type ReadsRecords, replaying, THIS_RELEASE } from './replay.js';
+import { ImpossibleLog, logOf, type ReadsRecords, type ReplayedState, replaying, THIS_RELEASE } from './replay.js';
 import type { SnapshotPoint } from './snapshot-point.js';
 import type { Outputs, RaftState } from './state.js';
 import type { RaftTypes } from './types.js';
-import { INITIAL_VERSION, applyWriteVersion } from './version.js';
+import { applyWriteVersion, INITIAL_VERSION } from './version.js';
 
 /** Thrown when the storage belongs to another node, cluster or incarnation. */
 export class WrongDisk extends WrongDiskOfAny {

@@ -18,10 +18,10 @@ import type { AppendEntries, AppendEntriesResult } from './message.js';
 import {
   becomeProbe,
   becomeReplicate,
-  recordResponse,
-  recordSent,
   type Progress,
   raiseMatch,
+  recordResponse,
+  recordSent,
   setLeaving,
   unknownProgress,
 } from './progress.js';

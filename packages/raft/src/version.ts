@@ -14,7 +14,7 @@
  * The leader's side is in `upgrading.ts`, and the rationale is in `docs/decisions/0041-raft-versions.md`.
  */
 import type { Input } from '@dsys/core';
-import { uidInName, uidFromTime } from './cluster-uid.js';
+import { uidFromTime, uidInName } from './cluster-uid.js';
 import { decodeVersion } from './codec/version.js';
 import type { LogEntry } from './entry.js';
 import type { RaftMessage } from './message.js';

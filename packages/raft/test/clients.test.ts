@@ -1,5 +1,5 @@
 /** Clients from `@dsys/core/clients` against a cluster, over mutual TLS and with the real clock. */
-import { createClientHandler, rpcTransport, listenForClients, openClient } from '@dsys/core/clients';
+import { createClientHandler, listenForClients, openClient, rpcTransport } from '@dsys/core/clients';
 import { systemClock } from '@dsys/core/driver';
 import { Authority } from '@dsys/machine-kit';
 import type { RaftNode } from '@dsys/raft/driver';

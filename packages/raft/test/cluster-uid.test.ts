@@ -2,7 +2,7 @@
  * Two clusters with the same name (G2): how the UID distinguishes them, and how a node behaves before it knows the UID.
  */
 import { describe, expect, test } from 'vitest';
-import { uidInRound, roundBefore } from '../src/cluster-uid.js';
+import { roundBefore, uidInRound } from '../src/cluster-uid.js';
 import type { RaftOptions } from '../src/index.js';
 import { Harness, members } from './harness.js';
 

@@ -1,7 +1,7 @@
 /** Corruption recovery: what a node that has lost durable records must not do, and how it is repaired. */
 import { expect, test } from 'vitest';
 import { Harness, sentBy } from './harness.js';
-import { append, matched, preVote, requestVote, inject, termsOf } from './message-builders.js';
+import { append, inject, matched, preVote, requestVote, termsOf } from './message-builders.js';
 import { Transcript } from './transcript.js';
 
 /** n1 is the leader, n2 is up to date and n3 is partitioned. Then n2 loses its entries from `index` on. */

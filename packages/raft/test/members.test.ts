@@ -1,7 +1,7 @@
 /** Membership changes, rule by rule (Raft §6; thesis chapter 4). */
 import { describe, expect, test } from 'vitest';
 import { Harness, members } from './harness.js';
-import { append, matched, preVote, requestVote, inject, vote, wholeSnapshot } from './message-builders.js';
+import { append, inject, matched, preVote, requestVote, vote, wholeSnapshot } from './message-builders.js';
 
 const ids = (list: readonly { readonly id: string }[] | null): string => (list ?? []).map(({ id }) => id).join(' ');
 /** Formats the current configuration as `voters / outgoing / learners`. */

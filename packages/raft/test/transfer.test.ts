@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { TimeoutNow } from '../src/index.js';
 import { Harness } from './harness.js';
-import { requestVote, inject } from './message-builders.js';
+import { inject, requestVote } from './message-builders.js';
 
 const timeoutNow = (term: number, round: number): TimeoutNow => ({ type: 'timeoutNow', term, incarnation: 1, round });
 

@@ -12,7 +12,7 @@ import type { HistoryEvent } from './history.js';
 import type { WorldEvent } from './monitor.js';
 import { type Frame, Network, type NetworkKind } from './network.js';
 import { happenTo } from './node-actions.js';
-import { type Asked, OperationLog, lineOf } from './operations.js';
+import { type Asked, lineOf, OperationLog } from './operations.js';
 import { acceptsClients, checkAfterRecovery, checkRenamedMembers } from './renamed.js';
 import type { Owed, ScheduledWorld } from './scheduled.js';
 import { SimNode, type Surroundings } from './sim-node.js';

@@ -11,9 +11,9 @@ import {
   type Settings,
   type Store,
   type StoreRequest,
+  type StoreScenarioOptions,
   type StoreTrial,
   settingsOf,
-  type StoreScenarioOptions,
 } from './try-store.js';
 import { withOptions } from './with-options.js';
 

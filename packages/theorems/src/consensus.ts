@@ -5,7 +5,7 @@
 import type { TransitionSystem } from '@dsys/check';
 import { resolveOptions, wrongType } from '@dsys/codec';
 import { checkedSystem } from './checked.js';
-import { configurationsOf, type Limits, limitsOf, tooManyStates, type Trace, traceTo } from './configurations.js';
+import { configurationsOf, type Limits, limitsOf, type Trace, tooManyStates, traceTo } from './configurations.js';
 import { type Decision, valuesIn } from './decisions.js';
 import { type Lasso, lasso } from './lasso.js';
 

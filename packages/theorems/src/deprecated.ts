@@ -1,6 +1,6 @@
 /** Deprecated names of exports, kept for compatibility. */
-import { type Assumption } from './assumptions.js';
-import { type Trace } from './configurations.js';
+import type { Assumption } from './assumptions.js';
+import type { Trace } from './configurations.js';
 import { checkConsensus } from './consensus.js';
 import { runStoreScenario, type StoreScenarioOptions } from './try-store.js';
 import { protocolWithout } from './without-one.js';

@@ -9,8 +9,8 @@
  * counters.
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
-import { type OptionNames } from '@dsys/codec';
-import { allowed, checkAssumption, type Assumption } from './assumptions.js';
+import type { OptionNames } from '@dsys/codec';
+import { type Assumption, allowed, checkAssumption } from './assumptions.js';
 import { replayLasso } from './check-lasso.js';
 import { checkedSystem, listOf } from './checked.js';
 import {
@@ -25,7 +25,7 @@ import { TheoremsError } from './errors.js';
 import { fairLoop, type Undecided } from './fair-loop.js';
 import { initialOf } from './initial.js';
 import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.js';
-import { expectedRun, isLoop, stronglyConnectedComponents, longestRun, type Steps } from './steps.js';
+import { expectedRun, isLoop, longestRun, type Steps, stronglyConnectedComponents } from './steps.js';
 import { withOptions } from './with-options.js';
 
 const OPTION_NAMES: OptionNames<LassoOptions<unknown>> = {

@@ -1,7 +1,7 @@
 /** Decisions, state equivalence and fairness. */
 import type { TransitionSystem } from '@dsys/check';
 import { wrongType } from '@dsys/codec';
-import { allowed, type Assumption } from './assumptions.js';
+import { type Assumption, allowed } from './assumptions.js';
 import { listOf } from './checked.js';
 import { checkFunction } from './configurations.js';
 import { type Decided, valuesIn } from './decisions.js';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkLasso, coresOf, lasso } from '../src/index.js';
 import { corridor, decided } from './corridor.js';
-import { duel, canonicalize } from './duel.js';
+import { canonicalize, duel } from './duel.js';
 
 const paxos = duel();
 const rules = { decided: ({ chosen }) => chosen, canonicalize };

@@ -1,7 +1,7 @@
 import { more, test } from '@dsys/machine-kit';
 import { expect } from 'vitest';
 import { checkLasso, coreSystem, lasso, valency } from '../src/index.js';
-import { decided, instance, patient, canonicalize } from './paxos-core.js';
+import { canonicalize, decided, instance, patient } from './paxos-core.js';
 
 more.each([
   [['n1', 'n2'], { configurations: 74, bivalent: 7, critical: 2 }],

@@ -4,7 +4,7 @@ import type { TransportWarning } from '../src/index.js';
 import { openNats } from '../src/nats/index.js';
 import { openWebSocket } from '../src/websocket/index.js';
 import { MemoryBroker, type MemoryClient } from './nats-broker.js';
-import { ManualClock, isUp, Network, until } from './tcp-network.js';
+import { isUp, ManualClock, Network, until } from './tcp-network.js';
 
 const network = new Network();
 afterEach(() => network.dispose());

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { encodeGreeting, GreetingReader, type Hello } from '../src/tcp/hello.js';
-import { eventsOf, ManualClock, isUp, Network, turns, until } from './tcp-network.js';
+import { eventsOf, isUp, ManualClock, Network, turns, until } from './tcp-network.js';
 
 const network = new Network();
 afterEach(() => network.dispose());

@@ -2,7 +2,7 @@ import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import type { TransportWarning } from '../src/index.js';
 import { chainOf, expiresSoon } from '../src/tcp/expiry.js';
-import { ManualClock, isUp, Network, until } from './tcp-network.js';
+import { isUp, ManualClock, Network, until } from './tcp-network.js';
 
 const network = new Network();
 const DAY = 86_400_000;

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { goodbye } from '../src/tcp/frames.js';
 import { encodeGreeting } from '../src/tcp/hello.js';
 import type { TcpTransport } from '../src/tcp/index.js';
-import { type ManualClock, isUp, Network, type Stranger, turns, until } from './tcp-network.js';
+import { isUp, type ManualClock, Network, type Stranger, turns, until } from './tcp-network.js';
 import { answer, framed, honest, lonelyNode, reasonTold, said } from './tcp-unauthenticated.js';
 
 const network = new Network();

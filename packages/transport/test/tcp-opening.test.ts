@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { eventsOf, ManualClock, isUp, Network, turns, until } from './tcp-network.js';
+import { eventsOf, isUp, ManualClock, Network, turns, until } from './tcp-network.js';
 
 const network = new Network();
 afterEach(() => network.dispose());

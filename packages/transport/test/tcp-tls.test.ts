@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import type { Credentials, TcpOptions, TcpTransport } from '../src/tcp/index.js';
 import { namesIn } from '../src/tcp/tls.js';
 import { openImpostor } from './tcp-impostor.js';
-import { eventsOf, ManualClock, isUp, Network, type Stranger, turns, until } from './tcp-network.js';
+import { eventsOf, isUp, ManualClock, Network, type Stranger, turns, until } from './tcp-network.js';
 
 const network = new Network();
 afterEach(() => network.dispose());

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { type Holder, type Liveness, listenerLiveness, processLiveness, parseHolder } from '../src/file/holder.js';
+import { type Holder, type Liveness, listenerLiveness, parseHolder, processLiveness } from '../src/file/holder.js';
 import { acquireLock } from '../src/file/lock.js';
 import { nodeFiles } from '../src/file/node-files.js';
 import { listenAsOwner, probeOwner, socketName } from '../src/file/owner-liveness.js';

@@ -29,12 +29,13 @@ const OTHERS: readonly (readonly [name: string, value: unknown, takes: RegExp])[
   ['{}', {}, /Options|Limits|Which|^\{|Partial|Parts|Parameters|Change|skip/],
   ['[]', [], /\[\]|Iterable|Batch|ArrayLike|Chunks/],
   ['a symbol', Symbol('x'), /^$/],
-  ['a function', () => 1, /=>|^BeginsRecovery/],
+  ['a function', () => 1, /=>|^(?:BeginsRecovery|RecoveryGenerator)/],
 ];
 
 /** Types that a caller chooses, and calls that our packages make of each other. */
 const ANY = /^(?:any|unknown|never|[A-Z])$/;
-const INTERNAL = / (?:deferKey|flushKeys|waits|settleKeys|withHashKernel|wasmExports|\w+\.(?:adopt|takeHashes))$/;
+const INTERNAL =
+  / (?:customTransport|deferKey|flushKeys|waits|settleKeys|withHashKernel|wasmExports|\w+\.(?:adopt|takeHashes))$/;
 /** A drop-in replacement, which accepts whatever the original does. */
 const DROP_IN = / npmHashring$/;
 

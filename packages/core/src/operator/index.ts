@@ -7,7 +7,7 @@
  * @module
  */
 
-export { type Question } from './deprecated.js';
+export type { Question } from './deprecated.js';
 export { type AdminOptions, withAllowedHosts } from './host-check.js';
 export { type IncomingRequest, listenerFor, type OutgoingReply } from './listener.js';
 export {

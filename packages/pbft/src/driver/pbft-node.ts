@@ -1,15 +1,15 @@
 import { isDecodeError, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Applied, CoreOf, StateMachine, Unknown } from '@dsys/core';
 import {
-  type CallOptions,
   type Busy,
-  startLogDriver,
   CALL_OPTION_NAMES,
+  type CallOptions,
   type Driver,
   type DriverEvents,
   LOG_NODE_OPTION_NAMES,
   LogNode,
   type LogNodeOptions,
+  startLogDriver,
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { CloseOptions } from '@dsys/wal';

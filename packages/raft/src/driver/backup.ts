@@ -1,5 +1,5 @@
 /** Online backup: a file with everything that was committed before the request. */
-import { type CallOptions, backUpLog, type ReadResult } from '@dsys/core/driver';
+import { backUpLog, type CallOptions, type ReadResult } from '@dsys/core/driver';
 import type { SnapshotStore } from '@dsys/wal';
 import { encodeBackupHead } from '../backup.js';
 import type { Configuration } from '../configuration.js';

@@ -1,14 +1,14 @@
 import { resolveOptions } from '@dsys/codec';
 import type { CoreOf, Ref } from '@dsys/core';
 import {
-  type CallOptions,
-  startLogDriver,
   CALL_OPTION_NAMES,
+  type CallOptions,
   type Driver,
   type DriverEvents,
   LogNode,
   type OpenResult as OpenResultOf,
   type ProposeResult as ProposeResultOf,
+  startLogDriver,
 } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';

@@ -12,6 +12,7 @@
  */
 import { wrongType } from '@dsys/codec';
 import {
+  type AdminRequest,
   BadRequest,
   backupReply,
   handlerFor,
@@ -22,7 +23,6 @@ import {
   type OutgoingReply,
   outcomeReply,
   probes,
-  type AdminRequest,
   type Reply,
   type Routes,
 } from '@dsys/core/operator';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { type RaftCore, raft } from '../../src/index.js';
 import { Harness } from '../harness.js';
-import { append, requestVote, inject, termsOf } from '../message-builders.js';
+import { append, inject, requestVote, termsOf } from '../message-builders.js';
 
 const votesFor = (harness: Harness): string[] =>
   harness.wire.flatMap(({ to, message }) => (message.type === 'vote' && message.granted ? [to] : []));

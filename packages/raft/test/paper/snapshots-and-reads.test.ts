@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { SnapshotPoint } from '../../src/index.js';
 import { Harness } from '../harness.js';
-import { append, matched, inject, termsOf, wholeSnapshot } from '../message-builders.js';
+import { append, inject, matched, termsOf, wholeSnapshot } from '../message-builders.js';
 
 const SNAPSHOT = new TextEncoder().encode('a\nb');
 

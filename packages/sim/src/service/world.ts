@@ -11,7 +11,7 @@ import { garbled } from '../garble.js';
 import type { HistoryEvent } from '../history.js';
 import { type Frame, Network } from '../network.js';
 import { happenTo } from '../node-actions.js';
-import { type Asked, OperationLog, lineOf } from '../operations.js';
+import { type Asked, lineOf, OperationLog } from '../operations.js';
 import { checkAfterRecovery, checkRenamedMembers } from '../renamed.js';
 import type { Owed, ScheduledWorld } from '../scheduled.js';
 import { Tampering } from '../tamper.js';

@@ -22,7 +22,7 @@ import { join } from 'node:path';
 import { WalError } from '../errors.js';
 import { errorCode, type FileSystem, isDiskFull, readWhole, removeIfThere } from './filesystem.js';
 import { ROOM_FOR_LOCK } from './folder.js';
-import { type Holder, type Liveness, listenerLiveness, processLiveness, parseHolder, thisProcess } from './holder.js';
+import { type Holder, type Liveness, listenerLiveness, parseHolder, processLiveness, thisProcess } from './holder.js';
 import { listenAsOwner, probeOwner, socketName } from './owner-liveness.js';
 
 /** A lock that is held. */

@@ -33,7 +33,7 @@ import {
 import { FileLog } from './log.js';
 import { type Machine, thisMachine } from './machine.js';
 import { durably, SegmentPool } from './pool.js';
-import { type Survey, sourceOf, scanLog } from './scan.js';
+import { type Survey, scanLog, sourceOf } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
 import { LogTail, type TailOptions } from './tail.js';
 

@@ -6,7 +6,7 @@ import { pathOf, readFolder, SNAPSHOTS } from './folder.js';
 import { readRecords } from './load.js';
 import { refuseInUse } from './lock.js';
 import { nodeFiles } from './node-files.js';
-import { sourceOf, scanLog } from './scan.js';
+import { scanLog, sourceOf } from './scan.js';
 import { FileSnapshots } from './snapshots.js';
 
 /** A read-only view of a closed log, as returned by {@link readLog}. */

@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import { DamagedSurvivor, recoverFromSurvivor, type RecoveryResult } from '@dsys/raft';
+import { DamagedSurvivor, type RecoveryResult, recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import { Option } from 'commander';
 import { type CommandSpec, grouped, integerOption } from '../../shared/command.js';
