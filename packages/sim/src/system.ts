@@ -40,8 +40,8 @@ export interface System<V extends Vocabulary, Op = unknown> {
   checkAfterRecovery?(world: World<V, Op>): string | null;
   /** @deprecated Use `checkAfterRecovery`. */
   atPeace?(world: World<V, Op>): string | null;
-  // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   /** Invariants that are checked during the run. */
+  // biome-ignore lint/suspicious/noExplicitAny: each monitor has a state of its own type.
   readonly monitors?: readonly Monitor<V, any>[];
   /**
    * Rewrites outgoing frames to simulate Byzantine nodes.

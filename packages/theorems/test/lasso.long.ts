@@ -9,7 +9,7 @@ test.each([
   ['a leader', { type: 'leader', may: (action) => action !== 'q begins' }, 26],
   ['a pause longer than any delay', { type: 'pause', waits: (action) => action.endsWith('begins') }, 16],
   ['a coin', { type: 'coin' }, 19.57],
-])('under %s, two Paxos proposers decide from any state', (_name, under, steps) => {
+])('under %s, two Paxos proposers decide from any state', (_name, assumption, steps) => {
   const found = lasso(duel(), { ...rules, assumption });
   expect(found).toMatchObject({ decides: true, configurations: 25_942 });
   expect(found.steps).toBeCloseTo(steps, 2);

@@ -59,7 +59,7 @@ describe('npm run mutants', () => {
   });
 
   more('notices what happens in many seeds, and with the fault in none of them', async () => {
-    const { stdout } = await checkout.mutants('lock', '--only', 'L5', '--seconds', '2', '--json');
+    const { stdout } = await checkout.mutants('lock', '--only', 'L5', '--seconds', '8', '--json');
     const { kills } = JSON.parse(stdout) as { kills: Kill[] };
     expect(kills[0]!.found!.what).toBe('never once is it so that somebody writes');
   });

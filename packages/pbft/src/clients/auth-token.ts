@@ -61,7 +61,7 @@ export function isValidToken(cluster: Cluster, replica: NodeId, name: string, ke
  */
 function textOf(cluster: Cluster, replica: NodeId, name: string): Uint8Array {
   const writer = new ByteWriter();
-  writeString(writer, 'dsys-pbft client at the door'); // Changing this prefix would invalidate all tokens.
+  writeString(writer, 'dsys-pbft client at the door'); // Deprecated wording; changing it would invalidate all tokens.
   writeFixedBytes(writer, cluster.mark, cluster.mark.length);
   writeString(writer, replica);
   writeString(writer, name);

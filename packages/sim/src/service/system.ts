@@ -27,8 +27,8 @@ export interface ServiceSystem<S, Op = unknown> {
   checkAfterRecovery?(world: ServiceWorld<S, Op>): string | null;
   /** @deprecated Use `checkAfterRecovery`. */
   atPeace?(world: ServiceWorld<S, Op>): string | null;
-  // biome-ignore lint/suspicious/noExplicitAny: each invariant has a state of its own type.
   /** Invariants that are checked during the run. */
+  // biome-ignore lint/suspicious/noExplicitAny: each invariant has a state of its own type.
   readonly invariants?: readonly ServiceInvariant<S, any>[];
   /**
    * Rewrites outgoing frames to simulate Byzantine nodes.
