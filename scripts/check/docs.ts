@@ -23,7 +23,7 @@ export const docs: Check = {
     // Type-checking the Vue templates takes half a minute, which is too slow for `npm test`.
     const tasks = site.manifest.scripts?.['components'] === undefined ? [script] : [script, 'components'];
     const args = ['run', ...tasks, '--filter=@dsys/docs', '--output-logs=errors-only', '--ui=stream'];
-    const ended = await program('turbo', args, { cwd: root });
+    const ended = await program('turbo', args, { cwd: root, timeoutMs: 1_500_000 });
     if (ended.status === 0) return [];
     const what = ended.output.trim().split('\n').slice(-40).join('\n      ');
     const todo = 'document each export where it is declared, fix broken links, then run `npm run check -- docs`';

@@ -50,7 +50,7 @@ clusterTest('a misconfigured node reports a remedy, and keeps its data for a cor
     await processes.kill('right');
     expect(await refusalOf({ '--id': 'n2', '--listen': peers })).toMatch(/n1.*n2/);
     expect(await refusalOf({ '--incarnation': '2' })).toMatch(/incarnation/);
-    expect(await refusalOf(certificate(-1))).toContain('Renew it');
+    expect(await refusalOf(certificate(-1))).toContain('renew it');
     expect(await refusalOf({ ...elsewhere, '--members': `n2=${peers}`, '--listen': peers })).toMatch(
       /members must .*n1/,
     );

@@ -76,12 +76,11 @@ export type OpenResult<No> =
     >;
 
 /** The events of a node: the protocol's events by type, and the driver's events. */
-export type LogNodeEvents<V extends ProtocolTypes> = Omit<
-  DriverEvents<V>,
-  'event' | Extract<V['event']['type'], 'warning'>
-> & {
-  readonly [Type in V['event']['type']]: Extract<V['event'], { readonly type: Type }>;
-};
+export type LogNodeEvents<V extends ProtocolTypes> = Omit<DriverEvents<V>, 'event' | 'warning'> &
+  // A protocol's own `warning` event takes precedence over the driver's.
+  Omit<Pick<DriverEvents<V>, 'warning'>, V['event']['type']> & {
+    readonly [Type in V['event']['type']]: Extract<V['event'], { readonly type: Type }>;
+  };
 
 /** The constructor argument of {@link LogNode}. */
 export interface LogNodeParts<V extends ProtocolTypes> {
