@@ -7,8 +7,10 @@
  *     npm start -- --dev            pages are rebuilt while you write
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { beingMade } from '../apps/docs/build/placeholder.js';
 import { type Served, serve, serveNear } from '../apps/docs/build/serve.js';
@@ -41,7 +43,7 @@ async function main(args: string[]): Promise<number> {
   if (options.dev)
     return run('pnpm', ['--filter=@dsys/docs', 'dev', ...(options.port ? ['--port', String(options.port)] : [])]);
 
-  const isWhole = isCached();
+  const isWhole = await isCached();
   if (!isWhole) process.stdout.write('• Building the guides and the demos, which takes about 20 seconds …\n');
   const status = isWhole
     ? run('turbo', [...WHOLE, '--output-logs=errors-only'])
@@ -76,13 +78,25 @@ async function main(args: string[]): Promise<number> {
   return 0;
 }
 
-/** Returns whether turbo's cache has a full site build for the current sources. */
-function isCached(): boolean {
-  const { stdout } = spawnSync('turbo', [...WHOLE, '--dry=json'], { cwd: root, encoding: 'utf8', shell: WINDOWS });
-  const [, plan = ''] = /^(\{[\s\S]*)/m.exec(stdout ?? '') ?? [];
-  if (plan === '') return false;
-  const { tasks } = JSON.parse(plan) as { tasks: readonly { taskId: string; cache: { status: string } }[] };
-  return tasks.some(({ taskId, cache }) => taskId === '@dsys/docs#site' && cache.status === 'HIT');
+/** Returns whether turbo's cache has a full site build for the current sources. If turbo fails, the site is rebuilt. */
+async function isCached(): Promise<boolean> {
+  const dryRun = spawn('turbo', [...WHOLE, '--dry=json'], {
+    cwd: root,
+    stdio: ['ignore', 'pipe', 'ignore'],
+    shell: WINDOWS,
+  });
+  try {
+    // The plan lists every input file, so it is streamed: `spawnSync` would cut it off at 1 MiB.
+    const [output] = await Promise.all([text(dryRun.stdout), once(dryRun, 'close')]);
+    const { tasks } = JSON.parse(output.slice(output.search(/^\{/m))) as Plan;
+    return tasks.some(({ taskId, cache }) => taskId === '@dsys/docs#site' && cache.status === 'HIT');
+  } catch {
+    return false;
+  }
+}
+
+interface Plan {
+  readonly tasks: readonly { readonly taskId: string; readonly cache: { readonly status: string } }[];
 }
 
 /** Builds the full site in the background, reports progress, and serves it when it is ready. */
