@@ -3,26 +3,32 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config';
 
+/** The files of each part of `npm run test:long`, which sets `DSYS_PART` from its flags. */
+const EXTENDED = 'test/**/*.extended.ts';
+const MUTANTS = 'test/mutants*.long.ts';
+const LONG = 'test/**/*.long.ts';
+const PARTS: Record<string, { include: string[]; exclude: string[] }> = {
+  extended: { include: [EXTENDED], exclude: [] },
+  mutants: { include: [MUTANTS], exclude: [] },
+  soak: { include: [LONG], exclude: [MUTANTS] },
+  all: { include: [EXTENDED, LONG], exclude: [] },
+};
+
 /**
- * How every workspace tests: sources through the `@dsys/source` condition (no build needed), results as JSON
- * for the totals that `npm test` prints. Which files, and where the results go, follows from the script that runs:
+ * The test configuration of every workspace. Tests import sources through the `@dsys/source` condition, so they need
+ * no build, and write their results as JSON for the totals. The script that runs selects the files:
  *
- *     test         test/**\/*.test.ts     .results/test.json
- *     test:built   test/**\/*.built.ts    .results/test-built.json    what needs `dist`: packed, browsers, commands
- *     test:long    test/**\/*.long.ts     .results/long.json          also `soak`; both set DSYS_SCALE
- *
- * DSYS_PART chooses some of the long ones, and `npm run test:long` sets it by its flags:
- *
- *     more         *.more.long.ts       seconds each: what `npm test` has no time for, and CI runs
- *     mutants      mutants*.long.ts     mutation tests
- *     others       neither of them
+ *     test         *.test.ts        short tests
+ *     test:built   *.built.ts       short tests that need `dist` or a browser
+ *     test:long    *.extended.ts    too slow for `npm test`; CI runs all of them
+ *                  *.long.ts        minutes each; CI runs a selection
  */
 export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
   const long = process.env['DSYS_SCALE'] !== undefined;
   const built = process.env['npm_lifecycle_event'] === 'test:built';
-  const [kind, results] = long ? ['long', 'long'] : built ? ['built', 'test-built'] : ['test', 'test'];
-  const part = long ? process.env['DSYS_PART'] : undefined;
-  const parts = { mutants: 'test/mutants*.long.ts', more: 'test/**/*.more.long.ts' };
+  const results = long ? 'long' : built ? 'test-built' : 'test';
+  const short = { include: [`test/**/*.${built ? 'built' : 'test'}.ts`], exclude: [] };
+  const { include, exclude } = long ? PARTS[process.env['DSYS_PART'] ?? 'all']! : short;
   return defineConfig({
     // All workspaces share one root, because it is part of the `fsModuleCache` key. Watch mode uses the workspace
     // instead, to watch fewer files.
@@ -31,8 +37,8 @@ export function tests(more: ViteUserConfig['test'] = {}): ViteUserConfig {
     ssr: { resolve: { conditions: ['@dsys/source'] } },
     test: {
       dir: process.cwd(),
-      include: [part === 'mutants' || part === 'more' ? parts[part] : `test/**/*.${kind}.ts`],
-      exclude: [...configDefaults.exclude, ...(part === 'others' ? Object.values(parts) : [])],
+      include,
+      exclude: [...configDefaults.exclude, ...exclude],
       passWithNoTests: long,
       reporters: ['default', 'json'],
       outputFile: { json: join(process.cwd(), `.results/${results}.json`) },

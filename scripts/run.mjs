@@ -55,13 +55,13 @@ const EXPLAIN_THEMSELVES = new Set(['check', 'bench', 'sim', 'mutants', 'new']);
 
 /** Flags of `test:long` and the part that each selects. */
 const LONG_PARTS = new Map([
-  ['--extended', 'more'],
+  ['--extended', 'extended'],
   ['--mutants', 'mutants'],
-  ['--soak', 'others'],
-  ['--more', 'more'], // deprecated
+  ['--soak', 'soak'],
+  ['--more', 'extended'], // deprecated
   ['--museums', 'mutants'], // deprecated
-  ['--others', 'others'], // deprecated
-  ['--without-museums', 'others'], // deprecated
+  ['--others', 'soak'], // deprecated
+  ['--without-museums', 'soak'], // deprecated
 ]);
 
 const [command = 'help', ...rest] = process.argv.slice(2);
@@ -98,7 +98,7 @@ async function long(scale) {
   clearResults('long');
   // Run one package at a time, because tests that measure performance need an idle machine. The extended tests use the
   // same concurrency as `npm test`.
-  const width = part === 'more' ? [] : ['--concurrency=1'];
+  const width = part === 'extended' ? [] : ['--concurrency=1'];
   const status = await turbo(['test:long', ...filters(), '--continue=dependencies-successful', ...width]);
   return totals('long', status, began);
 }

@@ -3,7 +3,7 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { diff, MigrationPlan, Ring } from '@dsys/hashring';
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { afterAll, beforeEach, expect } from 'vitest';
 import { FolderNode } from '../migrate/folder-node.js';
 import { MigratingClient } from '../migrate/migrating-client.js';
@@ -57,7 +57,7 @@ test('a killed migration resumes where it stopped', async () => {
   expect(lines.at(-1)).toBe(RIGHT);
 });
 
-more('Ctrl-C exits with 130 without incorrect reads, and the next run completes the migration', async () => {
+extended('Ctrl-C exits with 130 without incorrect reads, and the next run completes the migration', async () => {
   const child = start('migrate/migrate.ts', folder);
   const end = ended(child);
   let out = '';
@@ -69,7 +69,7 @@ more('Ctrl-C exits with 130 without incorrect reads, and the next run completes 
   expect((await run('migrate/migrate.ts', folder)).at(-1)).toBe(RIGHT);
 });
 
-more('a plan file is executed, and a plan for other rings is rejected', async () => {
+extended('a plan file is executed, and a plan for other rings is rejected', async () => {
   const path = join(folder, 'plan.json');
   writeFileSync(path, JSON.stringify(plan));
   expect((await run('migrate/migrate.ts', join(folder, 'data'), path)).at(-1)).toBe(RIGHT);

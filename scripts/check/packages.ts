@@ -60,7 +60,7 @@ export function contents(at: string, files: readonly string[]): Finding[] {
   for (const file of files) {
     if (!/^(?:package\.json|README\.md|LICENSE|CHANGELOG\.md|(?:dist|src)\/.+)$/.test(file)) {
       findings.push({ at, what: `the tarball holds ${file}`, todo: 'leave it out: "files" should be ["dist", "src"]' });
-    } else if (/(?:^|\/)(?:test|bench|vectors)\/|\.(?:test|long|built|tsbuildinfo)\b/.test(file)) {
+    } else if (/(?:^|\/)(?:test|bench|vectors)\/|\.(?:test|built|extended|long|tsbuildinfo)\b/.test(file)) {
       findings.push({ at, what: `the tarball holds ${file}`, todo: 'move it out of src' });
     }
     const map = /^dist\/.+\.(?:js|d\.ts)$/.test(file) ? `${file}.map` : undefined;

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { afterAll, expect } from 'vitest';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
@@ -73,7 +73,7 @@ test('exit codes reach the shell', async () => {
   expect(out).toBe('0\n1\n2\n3\n');
 });
 
-more('a million keys are read in a hundred megabytes, give or take, and each is counted', async () => {
+extended('a million keys are read in a hundred megabytes, give or take, and each is counted', async () => {
   // /usr/bin/time is not always installed, so the process reports its own peak memory on exit.
   const peak = join(folder, 'peak.mjs');
   writeFileSync(peak, `process.on('exit', () => process.stderr.write(String(process.resourceUsage().maxRSS)));`);
@@ -86,7 +86,7 @@ more('a million keys are read in a hundred megabytes, give or take, and each is 
   expect(Number(err)).toBeLessThan(160_000);
 });
 
-more('a million answers go through a pipe whole', async () => {
+extended('a million answers go through a pipe whole', async () => {
   const { code, out } = await shell('seq 1 1000000 | dsys ring explain --nodes a,b,c --next 0 | tail -1');
   expect(code).toBe(0);
   expect(out).toMatch(/^1000000\t[abc]\n$/);

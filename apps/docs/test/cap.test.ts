@@ -76,7 +76,7 @@ test.each<[string, Action[]]>([
   expect(reached).toEqual([]);
 });
 
-// `cap.more.long.ts` searches all settings, and runs of any length.
+// `cap.extended.ts` searches all settings, and runs of any length.
 test('no run of up to four clicks reaches the impossible goal with R = W = 1', () => {
   const all = attempts(4);
   // 2 cuts, times 4 pairs of a writer and a reader on opposite sides.

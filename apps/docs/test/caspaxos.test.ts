@@ -1,4 +1,4 @@
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { expect } from 'vitest';
 import { add } from '../demos/caspaxos/goals.js';
 import { casPaxosScene as scene } from '../demos/caspaxos/scene.js';
@@ -73,4 +73,4 @@ test('nodes that lose their votes lose an increment, and the page reports it', (
 });
 
 test('random actions violate no invariant, and Play continues afterwards', () => holdAtRandom(scene, 3));
-more('so it is with many seeds', () => holdAtRandom(scene, 60));
+extended('so it is with many seeds', () => holdAtRandom(scene, 60));

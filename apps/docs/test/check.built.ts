@@ -1,5 +1,5 @@
 /** *Check a history*, by mouse and by keyboard, in the built site. */
-import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { openPage, openSite, type Site, textOf, visit } from './browser.js';
 
@@ -12,7 +12,7 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  more('an edge is dragged until the history is legal, judged as it moves; the link has it', async () => {
+  extended('an edge is dragged until the history is legal, judged as it moves; the link has it', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await page.getByRole('button', { name: 'sequentially consistent only', exact: true }).click();
@@ -51,7 +51,7 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
     await close();
   });
 
-  more('a pasted history is drawn, and invalid input reports the error position', async () => {
+  extended('a pasted history is drawn, and invalid input reports the error position', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     const lines = ['invoke', 'ok'].map((type) => JSON.stringify({ process: 'p', type, f: 'dequeue', value: 7 }));

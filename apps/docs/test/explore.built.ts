@@ -1,5 +1,5 @@
 /** *Explore*, in the built site: the search in its worker, stopped and to its end. */
-import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.js';
 
@@ -21,7 +21,7 @@ describeWith([CHROMIUM], 'explore, in a browser', () => {
     await close();
   });
 
-  more('a link that the reader cuts leads to no state of the search', async () => {
+  extended('a link that the reader cuts leads to no state of the search', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -31,7 +31,7 @@ describeWith([CHROMIUM], 'explore, in a browser', () => {
     await close();
   });
 
-  more('the shortest trace to the violation is found in a worker and replayed', async () => {
+  extended('the shortest trace to the violation is found in a worker and replayed', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PALETTE } from '@dsys/drawing';
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { replay } from '@dsys/sim';
 import { describe, expect } from 'vitest';
 import { twoPhaseScene } from '../demos/explore/scene.js';
@@ -13,7 +13,7 @@ import { choices, demoOf } from '../demos/player/scene.js';
 const demo = demoOf(twoPhaseScene);
 
 describe('explore', () => {
-  more('finds the shortest way to the fault, which the player can go', () => {
+  extended('finds the shortest way to the fault, which the player can go', () => {
     const { violation, levels, isDone } = new Search({ variant: 'forgetful', actions: [] }).run(50_000);
     expect(isDone).toBe(true);
     expect(violation).toMatchObject({

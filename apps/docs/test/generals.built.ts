@@ -1,5 +1,5 @@
 /** The Byzantine generals, in the built site: by Play, by mouse, by keyboard, on a phone. */
-import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { openPage, openSite, type Site, textOf, visit } from './browser.js';
 
@@ -12,7 +12,7 @@ describeWith([CHROMIUM], 'the generals, in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  more('Play sends the commander’s orders immediately and continues to the decision', async () => {
+  extended('Play sends the commander’s orders immediately and continues to the decision', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await page.click('.kit-play');

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { diff, Ring } from '@dsys/hashring';
-import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { DEFAULTS } from '../demos/hashring/state.js';
@@ -78,7 +78,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more(
+  extended(
     'a link replays what was done, branches and all, and shows the digest that a test without a page gets',
     async () => {
       for (const name of readdirSync(new URL('runs/', import.meta.url))) {
@@ -96,7 +96,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     },
   );
 
-  more('the address follows what is done, and the copied link opens the same run elsewhere', async () => {
+  extended('the address follows what is done, and the copied link opens the same run elsewhere', async () => {
     const { page, close } = await open({ permissions: ['clipboard-read', 'clipboard-write'] });
     await page.click('[aria-label="Remove cache-2"]');
     await page.click('text=Add it');
@@ -112,7 +112,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('going back and doing something else keeps both futures', async () => {
+  extended('going back and doing something else keeps both futures', async () => {
     const { page, close } = await open();
     await page.click('[aria-label="Remove cache-2"]');
     await page.click('.kit-time >> text=Back');
@@ -123,7 +123,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('a corrupt link shows an error and leaves the demo usable', async () => {
+  extended('a corrupt link shows an error and leaves the demo usable', async () => {
     const { page, close } = await open({}, '#run=abc%00');
     expect(await textOf(page, '.kit-complaint')).toContain('This link is damaged');
     await page.click('[aria-label="Remove cache-1"]');
@@ -131,7 +131,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('own keys are placed in the page: nothing is sent, and no link holds them', async () => {
+  extended('own keys are placed in the page: nothing is sent, and no link holds them', async () => {
     const { page, close } = await open();
     await page.click('text=Use your own keys');
     await page.fill('textarea', 'secret-1\nsecret-2\nsecret-3\nsecret-2');
@@ -147,7 +147,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('a file can be dropped on the keys', async () => {
+  extended('a file can be dropped on the keys', async () => {
     const { page, close } = await open();
     await page.locator('[aria-labelledby=ring-keys]').scrollIntoViewIfNeeded();
     const data = await page.evaluateHandle(() => {
@@ -160,7 +160,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('actions that a strategy does not support are disabled, with the reason', async () => {
+  extended('actions that a strategy does not support are disabled, with the reason', async () => {
     const { page, close } = await open();
     await page.check('input[value=jump]');
     expect(await page.locator('[aria-label="Remove cache-2"]').isDisabled()).toBe(true);
@@ -173,7 +173,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('goals are reached by doing', async () => {
+  extended('goals are reached by doing', async () => {
     const { page, close } = await open();
     await page.locator('[name=points][value="1"]').check();
     await page.click('[aria-label="Remove cache-1"]');
@@ -181,7 +181,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('a key can be followed: position, next point, and who HAProxy would ask', async () => {
+  extended('a key can be followed: position, next point, and who HAProxy would ask', async () => {
     const { page, close } = await open();
     await page.fill('.ring-follow input', 'user:42');
     const { position, owner } = Ring.of(DEFAULTS.nodes, { pointsPerNode: DEFAULTS.pointsPerNode }).explain('user:42');
@@ -192,7 +192,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('nothing is wider than a phone, whatever was done', async () => {
+  extended('nothing is wider than a phone, whatever was done', async () => {
     const { page, close } = await open({ viewport: { width: 360, height: 740 }, hasTouch: true });
     await page.fill('.ring-add input', 'a-node-with-a-rather-long-name.example.o');
     await page.tap('text=Add it');
@@ -204,7 +204,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
-  more('its code is loaded on its page only', async () => {
+  extended('its code is loaded on its page only', async () => {
     const { page, requests, close } = await openPage(site);
     for (const path of ['index.html', 'demos/index.html', 'guide/hash-ring.html']) {
       await page.goto(site.url + path, { waitUntil: 'networkidle' });

@@ -1,4 +1,4 @@
-import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { openPage, openSite, overflow, pressPlay, type Site, textOf, visit, visitWithoutTime } from './browser.js';
 import filled from './multi-paxos-runs/a-hole-filled.json' with { type: 'json' };
@@ -21,7 +21,7 @@ describeWith([CHROMIUM], 'Multi-Paxos in a browser', () => {
     await close();
   });
 
-  more('by keyboard the way to a hole shows the hole in the table, and then the no-op', async () => {
+  extended('by keyboard the way to a hole shows the hole in the table, and then the no-op', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}${PATH}#goal-hole`);
     await page.getByRole('button', { name: 'Play' }).focus();
@@ -32,7 +32,7 @@ describeWith([CHROMIUM], 'Multi-Paxos in a browser', () => {
     await close();
   });
 
-  more(
+  extended(
     'on a phone, after the tour each press of Play has a command chosen, and a long log scrolls to its newest slot',
     async () => {
       const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });

@@ -1,4 +1,4 @@
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { replay } from '@dsys/sim';
 import { expect } from 'vitest';
 import { multiPaxosScene as scene } from '../demos/multi-paxos/scene.js';
@@ -79,4 +79,4 @@ test('nodes that lose their votes violate the invariant, and the page reports it
 });
 
 test('random actions violate no invariant, and Play continues afterwards', () => holdAtRandom(scene, 3));
-more('so it is with many seeds', () => holdAtRandom(scene, 60));
+extended('so it is with many seeds', () => holdAtRandom(scene, 60));

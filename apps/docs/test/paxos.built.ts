@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect } from 'vitest';
 import {
   openPage,
@@ -23,19 +23,22 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  more('on a phone, one key press plays the tour, after which the nodes are coloured by the chosen value', async () => {
-    const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
-    await visitWithoutTime(page, site.url + PATH);
-    await pressPlay(page);
-    expect(await textOf(page, '.kit-event')).toBe('Step 17 of 17');
-    expect(await textOf(page, '.kit-sentence')).toContain('it stays chosen');
-    const strokes = await page
-      .locator('.player-node:not(.down) .body')
-      .evaluateAll((all) => all.map((body) => body.style.getPropertyValue('--colour')));
-    expect(new Set(strokes)).toEqual(new Set(['var(--paxos-red)']));
-    expect(await overflow(page)).toBeLessThanOrEqual(0);
-    await close();
-  });
+  extended(
+    'on a phone, one key press plays the tour, after which the nodes are coloured by the chosen value',
+    async () => {
+      const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
+      await visitWithoutTime(page, site.url + PATH);
+      await pressPlay(page);
+      expect(await textOf(page, '.kit-event')).toBe('Step 17 of 17');
+      expect(await textOf(page, '.kit-sentence')).toContain('it stays chosen');
+      const strokes = await page
+        .locator('.player-node:not(.down) .body')
+        .evaluateAll((all) => all.map((body) => body.style.getPropertyValue('--colour')));
+      expect(new Set(strokes)).toEqual(new Set(['var(--paxos-red)']));
+      expect(await overflow(page)).toBeLessThanOrEqual(0);
+      await close();
+    },
+  );
 
   test('the first press of Play immediately highlights the target node, which pulses unless motion is reduced', async () => {
     const { page, close } = await openPage(site);
@@ -68,7 +71,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     await close();
   });
 
-  more('the cost comparison with Raft is computed when opened, also by keyboard', async () => {
+  extended('the cost comparison with Raft is computed when opened, also by keyboard', async () => {
     const { page, requests, close } = await openPage(site);
     await visit(page, site.url + PATH);
     const before = requests.length;
@@ -86,7 +89,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     await close();
   });
 
-  more.each(['paxos', 'multi-paxos', 'caspaxos'])(
+  extended.each(['paxos', 'multi-paxos', 'caspaxos'])(
     'each link to %s that was sent once shows what it showed when it was made',
     async (demo) => {
       const folder = new URL(`${demo}-runs/`, import.meta.url);
@@ -101,7 +104,7 @@ describeWith([CHROMIUM], 'Paxos in a browser', () => {
     },
   );
 
-  more('an acceptor that loses its state lets two values be chosen, and the page reports it', async () => {
+  extended('an acceptor that loses its state lets two values be chosen, and the page reports it', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}${PATH}#goal-forget`);
     await page.getByRole('button', { name: 'Play' }).focus();

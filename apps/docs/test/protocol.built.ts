@@ -1,5 +1,5 @@
 /** The player, by mouse and by keyboard, in the built site. */
-import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.js';
@@ -23,7 +23,7 @@ describeWith([CHROMIUM], 'a protocol step by step, in a browser', () => {
     await press(page, 'Deliver vote 0 from n2 to n1');
   }
 
-  more('an election by hand; back, forward, and to an event by its row', async () => {
+  extended('an election by hand; back, forward, and to an event by its row', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url + PATH);
     await openParts(page);
@@ -41,7 +41,7 @@ describeWith([CHROMIUM], 'a protocol step by step, in a browser', () => {
     await close();
   });
 
-  more('a seed chooses, the same each time', async () => {
+  extended('a seed chooses, the same each time', async () => {
     const sentences: string[] = [];
     for (let i = 0; i < 2; i++) {
       const { page, close } = await openPage(site, { viewport: { width: 360, height: 800 } });
@@ -55,7 +55,7 @@ describeWith([CHROMIUM], 'a protocol step by step, in a browser', () => {
     expect(sentences[0]).toBe(sentences[1]);
   });
 
-  more('on a rotated phone, the diagram fills the width and the current event stays visible', async () => {
+  extended('on a rotated phone, the diagram fills the width and the current event stays visible', async () => {
     const { page, close } = await openPage(site, { viewport: { width: 844, height: 390 } });
     await visit(page, site.url + PATH);
     await openParts(page);

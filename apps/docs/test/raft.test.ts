@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { pick, seededRandom } from '@dsys/core';
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { replay } from '@dsys/sim';
 import { describe, expect } from 'vitest';
 import { emptyHistory, line, record } from '../demos/kit/history.js';
@@ -185,7 +185,7 @@ describe('Raft in the player', () => {
     expect(played(diskLost).stage.world.violation()).toMatchObject({ invariant: 'Election Safety' });
   });
 
-  more('a person who chooses at random breaks no right variant, whatever is lost, repeated or crashed', () => {
+  extended('a person who chooses at random breaks no right variant, whatever is lost, repeated or crashed', () => {
     let leaders = 0;
     for (const variant of ['three', 'five', 'pre-vote', 'releases'])
       for (let seed = 1; seed <= 8; seed++) {

@@ -1,4 +1,4 @@
-import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { openPage, openSite, type Site, visit, type Watched } from './browser.js';
@@ -75,7 +75,7 @@ describeWith([CHROMIUM], 'search', () => {
     await site?.close();
   });
 
-  more.each(Object.entries({ ...TERMS, ...OTHER_TERMS }))(
+  extended.each(Object.entries({ ...TERMS, ...OTHER_TERMS }))(
     'one of the first three hits for "%s" explains it',
     async (term, explanation) => {
       const hits = (await search(page, term)).slice(0, 3).filter(({ url }) => url.includes('/guide/'));
@@ -83,17 +83,17 @@ describeWith([CHROMIUM], 'search', () => {
     },
   );
 
-  more('every word must match', async () => {
+  extended('every word must match', async () => {
     expect(await search(page, 'tombstone zebra')).toEqual([]);
   });
 
-  more('a short word matches only itself', async () => {
+  extended('a short word matches only itself', async () => {
     const hits = await search(page, 'CRDT');
     expect(hits.length).toBeGreaterThan(0);
     expect(hits.filter(({ title, excerpt }) => !/crdt/i.test(title + excerpt))).toEqual([]);
   });
 
-  more('guides rank above symbols, and boilerplate headings are not results', async () => {
+  extended('guides rank above symbols, and boilerplate headings are not results', async () => {
     expect((await search(page, 'ring'))[0]!.url).toContain('/guide/');
     const titles = (await search(page, 'returns')).map(({ title }) => title);
     expect(titles.filter((title) => title.endsWith('Returns'))).toEqual([]);

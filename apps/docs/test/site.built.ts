@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { CHROMIUM, describeWith, more, test } from '@dsys/machine-kit';
+import { CHROMIUM, describeWith, extended, test } from '@dsys/machine-kit';
 import type { AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect } from 'vitest';
@@ -33,7 +33,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
   });
   afterAll(() => site?.close());
 
-  /** Each kind of page; `more` looks at all. */
+  /** Each kind of page; the extended tests open all pages. */
   const KINDS = ['index.html', 'guide/hash-ring.html', 'demos/raft/index.html', 'reference/hashring/classes/Ring.html'];
   const RICH = ['index.html', 'demos/hashring/index.html', 'reference/hashring/classes/Ring.html'];
   /**
@@ -76,7 +76,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     expect((await Promise.all(KINDS.map((path) => look(path, false)))).flat()).toEqual([]);
   });
 
-  more(`all pages ${TITLE}`, async () => {
+  extended(`all pages ${TITLE}`, async () => {
     const found: string[] = [];
     const left = [...PAGES];
     const worker = async (): Promise<void> => {
@@ -105,7 +105,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  more(
+  extended(
     'the sidebar has seven groups that open by keyboard, and every demo has a thumbnail on the landing page',
     async () => {
       const { page, close } = await openPage(site);
@@ -141,7 +141,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  more('focus can be seen on everything that takes it', async () => {
+  extended('focus can be seen on everything that takes it', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url);
     const unseen: string[] = [];
@@ -160,7 +160,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  more('the text is readable without JavaScript', async () => {
+  extended('the text is readable without JavaScript', async () => {
     const { page, close } = await openPage(site, { javaScriptEnabled: false });
     for (const path of PAGES) {
       await page.goto(site.url + path);
@@ -169,7 +169,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  more('nothing moves for a reader who asked for that', async () => {
+  extended('nothing moves for a reader who asked for that', async () => {
     const { page, close } = await openPage(site, { reducedMotion: 'reduce' });
     await visit(page, site.url);
     const moving = await page.evaluate(
@@ -185,7 +185,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  more('the landing page removes a node from its ring and adds it again', async () => {
+  extended('the landing page removes a node from its ring and adds it again', async () => {
     const { page, close } = await openPage(site);
     await visit(page, site.url);
     await page.click('text=Remove node 3');
@@ -197,7 +197,7 @@ describeWith([CHROMIUM], 'the site in a browser', () => {
     await close();
   });
 
-  more('an unknown URL shows a not-found page', async () => {
+  extended('an unknown URL shows a not-found page', async () => {
     const { page } = await openPage(site);
     await visit(page, `${site.url}nowhere.html`);
     expect(await textOf(page, 'body')).toContain('404');

@@ -1,4 +1,4 @@
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { expect } from 'vitest';
 import { createSSRApp, shallowRef } from 'vue';
 import { renderToString } from 'vue/server-renderer';
@@ -26,7 +26,7 @@ const reread = <O, A, S>(demo: Demo<O, A, S>, { history, options }: RunInPage<O,
     demo,
   );
 
-more('user blobs are stored in the link, and a blob that does not fit is not opened', async () => {
+extended('user blobs are stored in the link, and a blob that does not fit is not opened', async () => {
   const run: ExplainRun = await runOf(explainDemo);
   const { data } = SAMPLES.find(({ id }) => id === 'redis-dense')!;
   for (let i = 0; run.complaint.value === ''; i++) run.act({ type: 'drop', name: `visitors ${i}`, data });

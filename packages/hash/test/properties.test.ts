@@ -1,4 +1,4 @@
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import fc from 'fast-check';
 import { describe, expect } from 'vitest';
 import * as hashes from '../src/index.js';
@@ -114,7 +114,7 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  more('a string of more than 1 MiB hashes as its bytes do, ASCII or not', () => {
+  extended('a string of more than 1 MiB hashes as its bytes do, ASCII or not', () => {
     for (const text of ['0123456789abcdef'.repeat(70_000), 'größe 🔑 '.repeat(120_000)]) {
       expect(of(text)).toBe(of(utf8(text)));
     }

@@ -1,4 +1,4 @@
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { diff, MigrationPlan, Ring, type RingDialect, type RingNodeObject } from '../src/index.js';
@@ -93,7 +93,7 @@ test('every new replica copies its range from an old replica', () => {
   );
 });
 
-more('with one replica, an added node receives all moved keys, in proportion to the old shares', () => {
+extended('with one replica, an added node receives all moved keys, in proportion to the old shares', () => {
   const before = Ring.of(['a', 'b', 'c']);
   const plan = diff(before, before.with('d'));
   expect(plan.matrix.map(({ to }) => to)).toEqual(['d', 'd', 'd']);
@@ -111,7 +111,7 @@ more('with one replica, an added node receives all moved keys, in proportion to 
   }
 });
 
-more('a plan round-trips through JSON', () => {
+extended('a plan round-trips through JSON', () => {
   holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
       const plan = diff(Ring.of(a, { pointsPerNode: 4 }), Ring.of(b, { pointsPerNode: 4 }), options);

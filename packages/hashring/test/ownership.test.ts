@@ -1,4 +1,4 @@
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { Ring, type RingDialect } from '../src/index.js';
@@ -71,7 +71,7 @@ test('without weights the measure of balance is max over mean', () => {
   expect(maxOverMean).toBeCloseTo(Math.max(...nodes.map(({ share }) => share)) * 3, 12);
 });
 
-more('at 100 nodes the default is within 15 % of even: the median of 40 sets of names', () => {
+extended('at 100 nodes the default is within 15 % of even: the median of 40 sets of names', () => {
   const balance = Array.from(
     { length: 40 },
     (_, set) => Ring.of(Array.from({ length: 100 }, (_, i) => `set-${set}-node-${i}`)).ownership().maxOverMean,

@@ -1,5 +1,5 @@
 /** A few simulation runs. For more, use `seeds.long.ts` or `npm run sim -- paxos`. */
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect } from 'vitest';
 import { RUN } from '../sim/cluster.js';
@@ -13,6 +13,6 @@ test.each(SINGLE)('%s: each instance decides one value under fault injection', (
   expect(totals.sometimes['two ballots conflict']).toBeGreaterThan(0);
 });
 
-more.each(Object.entries(variants))('the first seed detects the injected bug: %s', (_name, system) => {
+extended.each(Object.entries(variants))('the first seed detects the injected bug: %s', (_name, system) => {
   expect(runSeeds(system, RUN, 1, 1).failure).not.toBeNull();
 });

@@ -1,4 +1,4 @@
-/** Faults during membership changes. `membership-faults.more.long.ts` repeats the scenarios in format version 1. */
+/** Faults during membership changes. `membership-faults.extended.ts` repeats the scenarios in format version 1. */
 import { doorOf } from '@dsys/core/clients';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';

@@ -1,5 +1,5 @@
 /** Reproduces the results of Bailis et al., *Probabilistically Bounded Staleness* (VLDB 2012), for N = 3. */
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { describe, expect } from 'vitest';
 import { pbs } from '../src/index.js';
 
@@ -40,7 +40,7 @@ function foundFor(name) {
 }
 
 describe('the simulation matches the paper for R = W = 1', () => {
-  more.each([
+  extended.each([
     ['LNKD-SSD', 0.974, 0.66, 0.66],
     ['LNKD-DISK', 0.439, 0.66, 10.99],
     ['YMMR', 0.893, 5.58, 10.83],

@@ -1,4 +1,4 @@
-/** One simulation run each of two systems. For more, see `seeds.more.long.ts` or run `npm run sim -- quorum`. */
+/** One simulation run each of two systems. For more, see `seeds.extended.ts` or run `npm run sim -- quorum`. */
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
 import { SYSTEMS } from './seeds.js';

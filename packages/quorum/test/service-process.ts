@@ -1,4 +1,4 @@
-/** A node for `service-tcp.more.long.ts`. It prints its log lines, and runs one call per line of its standard input. */
+/** A node for `service-tcp.extended.ts`. It prints its log lines, and runs one call per line of its standard input. */
 import { createInterface } from 'node:readline';
 import { openQuorum } from '../src/service.js';
 

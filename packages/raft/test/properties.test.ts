@@ -1,4 +1,4 @@
-/** The protocol conformance tests. `properties.more.long.ts` runs them with other options. */
+/** The protocol conformance tests. `properties.extended.ts` runs them with other options. */
 import { testConformance } from '@dsys/scenario-kit/conformance';
 import { changing, subject } from './conformance.js';
 

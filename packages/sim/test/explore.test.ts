@@ -1,5 +1,5 @@
 /** Model checks simulated clusters with `@dsys/check`. */
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { describe, expect } from 'vitest';
 import { replay } from '../src/index.js';
 import { exploreSystem } from './exploring.js';
@@ -24,7 +24,7 @@ describe('exploration', () => {
     expect(violation?.invariant).toBe('one value is chosen');
   });
 
-  more('refutes register-1-2 with instant flushes, because reads are local', () => {
+  extended('refutes register-1-2 with instant flushes, because reads are local', () => {
     const { violation } = exploreSystem(registerWithoutOverlap, { fused: true, maxStates: 20_000 });
     expect(violation).toMatchObject({ invariant: 'a later read sees at least as much' });
     expect(violation?.path).toHaveLength(10);
@@ -38,7 +38,7 @@ describe('exploration', () => {
     }
   });
 
-  more('finds no violation in the lock with instant flushes', () => {
+  extended('finds no violation in the lock with instant flushes', () => {
     const { violation, isComplete, states } = exploreSystem(lock, { fused: true, maxStates: 20_000 });
     expect({ violation, isComplete, states }).toEqual({ violation: null, isComplete: true, states: 1_649 });
   });

@@ -1,4 +1,4 @@
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { describe, expect } from 'vitest';
 import { replay, type SimulationResult, shrink, simulate } from '../src/index.js';
 import { allHold, seeds } from './seeds.js';
@@ -15,7 +15,7 @@ describe('small protocols', () => {
       for (const [what, count] of Object.entries(sums)) expect(count, what).toBeGreaterThan(0);
   });
 
-  more.each(BROKEN.map((system) => [system.name, system] as const))(
+  extended.each(BROKEN.map((system) => [system.name, system] as const))(
     'the bug in %s is found and shrunk to at most 20 decisions that replay',
     (_name, system) => {
       let found: SimulationResult | null = null;

@@ -1,9 +1,9 @@
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { expect } from 'vitest';
 import { checkLasso, coreSystem, lasso, valency } from '../src/index.js';
 import { canonicalize, decided, instance, patient } from './paxos-core.js';
 
-more.each([
+extended.each([
   [['n1', 'n2'], { configurations: 74, bivalent: 7, critical: 2 }],
   [['n1', 'n2', 'n3'], { configurations: 1_237, bivalent: 65, critical: 6 }],
 ])('the Paxos core on %j is bivalent until one delivery settles the value', (acceptors, counts) => {

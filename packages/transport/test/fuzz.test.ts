@@ -1,4 +1,4 @@
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { expect } from 'vitest';
 import { attackCodecs, attackHelpers, attackLinks } from './fuzzing.js';
 
@@ -9,13 +9,13 @@ test('fuzzed inputs are rejected with a DecodeError and bounded allocation', () 
   }
 });
 
-more('20,000 corrupted messages only close links', async () => {
+extended('20,000 corrupted messages only close links', async () => {
   const { frames, ended } = await attackLinks(1, 20_000);
   expect(frames).toBeGreaterThan(1000);
   expect(ended).toBeGreaterThan(1000);
 });
 
-more('20,000 corrupted messages do not crash channels, RPC or streams', async () => {
+extended('20,000 corrupted messages do not crash channels, RPC or streams', async () => {
   const { dropped, handled } = await attackHelpers(1, 20_000);
   expect(dropped).toBeGreaterThan(1000);
   expect(handled).toBeGreaterThan(100);

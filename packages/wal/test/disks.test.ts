@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, lstatSync, mkdirSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeWith, type FileSystemKind, isMore, LoopDisk, MKFS, MOUNTS } from '@dsys/machine-kit';
+import { describeWith, type FileSystemKind, isExtended, LoopDisk, MKFS, MOUNTS } from '@dsys/machine-kit';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { openLog } from '../src/file/index.js';
 import { nodeFiles } from '../src/file/node-files.js';
@@ -49,7 +49,7 @@ function fill(disk: LoopDisk): string {
 const text = (bytes: number, number: number): Uint8Array => Buffer.from(`${number} `.padEnd(bytes, 'x'));
 
 /** `npm test` runs only one file system. */
-const KINDS: readonly FileSystemKind[] = isMore ? ['xfs', 'btrfs'] : ['ext4'];
+const KINDS: readonly FileSystemKind[] = isExtended ? ['xfs', 'btrfs'] : ['ext4'];
 
 for (const kind of KINDS)
   describeWith([MOUNTS, MKFS[kind]], `on ${kind}`, () => {

@@ -1,10 +1,10 @@
 /** Bit flips and truncated files. */
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { expect } from 'vitest';
 import { CrashFiles, TestMachine } from './crash-files.js';
 import { hex, open, record, reopen, SEGMENT, turn } from './crashing.js';
 
-more('flipping any bit of a small log is either detected or harmless', async () => {
+extended('flipping any bit of a small log is either detected or harmless', async () => {
   const files = new CrashFiles();
   const machine = new TestMachine(files);
   const log = await open(files, machine);

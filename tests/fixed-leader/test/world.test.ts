@@ -1,7 +1,7 @@
 import { explore, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
 import { intercept } from '@dsys/core/testing';
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { simulateSeeds, World } from '@dsys/sim';
 import { expect } from 'vitest';
 import type { FixedLeaderCore } from '../src/core.js';
@@ -35,7 +35,7 @@ test('exhaustive exploration of short runs finds no violation', () => {
   expect(sometimes['an entry is applied']).toBeGreaterThan(0);
 });
 
-more('exploration detects a leader that replicates entries before they are durable', () => {
+extended('exploration detects a leader that replicates entries before they are durable', () => {
   const hasty = intercept<FixedLeaderWords, FixedLeaderCore>(fixedLeader, {
     step(core, input, now) {
       if (input.type === 'persisted' && core.state.inFlight.every(({ id }) => id > input.id)) return [];

@@ -5,8 +5,8 @@ export { Authority, type CertificateOptions, type Credentials, certify } from '.
 export { backupOf, inChunks } from './chunks.js';
 export { type DiskFault, FaultyDisk } from './disk.js';
 export { type FileSystemKind, LoopDisk, MKFS, MOUNTS } from './loop-disk.js';
-export { isMore, more, test } from './more.js';
 export { HERE, NEWER, type Node } from './nodes.js';
 export * from './programs.js';
 export { Rack } from './rack.js';
 export { newFolder, newScratch } from './scratch.js';
+export { extended, isExtended, test } from './tiers.js';

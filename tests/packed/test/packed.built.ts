@@ -5,7 +5,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CURL, describeWith, HERE, isMore, more, NEWER, type Node, test } from '@dsys/machine-kit';
+import { CURL, describeWith, extended, HERE, isExtended, NEWER, type Node, test } from '@dsys/machine-kit';
 import { build, transform } from 'esbuild';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
@@ -37,7 +37,7 @@ beforeAll(async () => {
     const asked = readmePrograms(member).flatMap((program) => program.packages);
     return [own(member), { ours: [...new Set([member.manifest.name, ...asked])] }] as const;
   });
-  const quickStarts = isMore && {
+  const quickStarts = isExtended && {
     'raft-quick-start': { ours: RAFT_INSTALLS },
     'paxos-quick-start': { ours: ['@dsys/paxos'] },
     'sim-quick-start': SIM_IN_VITEST,
@@ -80,7 +80,7 @@ for (const member of members) {
 
     for (const node of [HERE, ...NEWER]) {
       // `npm test` has time for the current and the newest version only.
-      const check = node === HERE || node === NEWER.at(-1) ? test : more;
+      const check = node === HERE || node === NEWER.at(-1) ? test : extended;
       check(`has the same exports through import and require (${node.name})`, async () => {
         const imported = await importedBy(node);
         expect(Object.keys(imported)).toEqual(specifiers);
@@ -92,7 +92,7 @@ for (const member of members) {
       });
 
       for (const program of programs) {
-        more(`runs the README program at line ${program.line} (${node.name})`, async () => {
+        extended(`runs the README program at line ${program.line} (${node.name})`, async () => {
           const file = `readme-${program.line}.${program.language === 'cjs' ? 'cjs' : 'mjs'}`;
           writeFileSync(join(project.folder, file), await withoutTypes(program));
           const ended = await project.run(node.path, file);
@@ -143,7 +143,7 @@ for (const member of members) {
   });
 }
 
-if (isMore) {
+if (isExtended) {
   raftQuickStart();
   simInVitest(() => projects['sim-quick-start']!);
 }
@@ -162,7 +162,7 @@ function raftQuickStart(): void {
       });
       afterAll(() => shell.close());
 
-      more.each(callsOf(RAFT_README))('$line', async ({ line, printed }) => {
+      extended.each(callsOf(RAFT_README))('$line', async ({ line, printed }) => {
         const { found, expected } = await shell.run({ line: line.replace('node.mts', 'node.mjs'), printed });
         expect(found).toBe(expected);
       });

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { afterAll, describe, expect } from 'vitest';
 import { Checkout } from './checkout.js';
 
@@ -106,7 +106,7 @@ test('--help lists the options and exit codes', async () => {
 });
 
 describe('a batch', () => {
-  more('gives the same totals with one and two workers, and is inconclusive if no seed counts', async () => {
+  extended('gives the same totals with one and two workers, and is inconclusive if no seed counts', async () => {
     const [one, two] = [1, 2].map((workers) =>
       checkout.sim('lock', '--seeds', '4', '--json', '--workers', `${workers}`),
     );
@@ -122,7 +122,7 @@ describe('a batch', () => {
     });
   });
 
-  more('holds when seeds count', async () => {
+  extended('holds when seeds count', async () => {
     const { code, stdout } = await checkout.sim(
       'long',
       '--seeds',
@@ -159,7 +159,7 @@ describe('a batch', () => {
     expect(stdout).toMatch(/^seeds .*\nInterrupted: what is above is what was done\.\n$/s);
   });
 
-  more('with --twice finds a system that is not the same twice', async () => {
+  extended('with --twice finds a system that is not the same twice', async () => {
     expect((await checkout.sim('lock', '--seeds', '2', '--twice')).code).toBe(2);
     const { code, stdout } = await checkout.sim('moody', '--seeds', '1', '--twice');
     expect(code).toBe(1);
@@ -174,7 +174,7 @@ describe('a batch', () => {
     );
   });
 
-  more('is judged by what clients saw', async () => {
+  extended('is judged by what clients saw', async () => {
     const { code, stdout } = await checkout.sim('judged', '--seeds', '1');
     expect(code).toBe(1);
     expect(stdout).toMatch(/Seed 1: what clients saw can be explained\n {2}stale\n/);
@@ -210,7 +210,7 @@ describe('a seed that breaks something', async () => {
     expect(saved().actions.length).toBeLessThanOrEqual(20);
   });
 
-  more('is seen again by each of the two lines', async () => {
+  extended('is seen again by each of the two lines', async () => {
     const again = await checkout.sim('lock', '--variant', 'by-clock', '--seed', seed!, '--trace');
     expect(again.code).toBe(1);
     expect(again.stdout).toMatch(/ broken .*no older holder writes after a newer one: Token/);
@@ -221,7 +221,7 @@ describe('a seed that breaks something', async () => {
     expect(lines.at(-2)).toBe(`Broken: ${/(no older.*)/.exec(lines.at(-4)!)![1]}`);
   });
 
-  more('as JSON has its run', async () => {
+  extended('as JSON has its run', async () => {
     const { stdout } = await checkout.sim('lock', '--variant', 'by-clock', '--seed', seed!, '--json');
     expect(json(stdout)).toMatchObject({
       outcome: 'broken',
@@ -251,7 +251,7 @@ describe('a seed that breaks something', async () => {
   });
 });
 
-more('promise-based services can be run, shrunk, traced and replayed', async () => {
+extended('promise-based services can be run, shrunk, traced and replayed', async () => {
   const { code, stdout } = await checkout.sim('promises', '--variant', 'hasty', '--seeds', '20', '--twice');
   expect(code).toBe(1);
   expect(stdout).toContain("import { replayService } from '@dsys/sim';");

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { afterAll, describe, expect } from 'vitest';
 import { Checkout } from './checkout.js';
 
@@ -35,7 +35,7 @@ interface Kill {
 }
 
 describe('npm run mutants', () => {
-  more('reports the detecting seed or survival, and fails if too few mutants are detected', async () => {
+  extended('reports the detecting seed or survival, and fails if too few mutants are detected', async () => {
     const { code, stdout } = await checkout.mutants('lock', '--only', 'L1,L2,L3', '--seconds', '4', '--json');
     const { control, kills } = JSON.parse(stdout) as { control: Kill; kills: Kill[] };
     expect(kills.map(({ id, found }) => [id, found === null])).toEqual([
@@ -47,7 +47,7 @@ describe('npm run mutants', () => {
     expect(code).toBe(1);
   });
 
-  more('is a page, with the voice of each test and a word for what no schedule shows', async () => {
+  extended('is a page, with the voice of each test and a word for what no schedule shows', async () => {
     const { code } = await checkout.mutants('lock', '--only', 'L1,L3', '--seconds', '4', '--out', 'page.md');
     expect(code).toBe(0);
     const text = readFileSync(join(checkout.root, 'page.md'), 'utf8');
@@ -58,7 +58,7 @@ describe('npm run mutants', () => {
     expect(text).toContain('| L3 | It can’t be shown. | paper, test | no schedule | only people read it |');
   });
 
-  more('notices what happens in many seeds, and with the fault in none of them', async () => {
+  extended('notices what happens in many seeds, and with the fault in none of them', async () => {
     const { stdout } = await checkout.mutants('lock', '--only', 'L5', '--seconds', '8', '--json');
     const { kills } = JSON.parse(stdout) as { kills: Kill[] };
     expect(kills[0]!.found!.what).toBe('never once is it so that somebody writes');

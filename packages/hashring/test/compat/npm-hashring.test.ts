@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import fc from 'fast-check';
 // @ts-expect-error It has no types.
 import Untyped from 'hashring';
@@ -107,7 +107,7 @@ describe('matches npm hashring 3.2.0', () => {
     );
   });
 
-  more('after any series of add, remove and swap', () => {
+  extended('after any series of add, remove and swap', () => {
     const change = fc.oneof(
       fc.record({ op: fc.constant('add' as const), servers }),
       fc.record({ op: fc.constant('remove' as const), at: fc.nat({ max: 40 }) }),
@@ -149,7 +149,7 @@ describe('matches npm hashring 3.2.0', () => {
     }
   });
 
-  more('with 1 to 60 equal servers, where rounding takes points away', () => {
+  extended('with 1 to 60 equal servers, where rounding takes points away', () => {
     for (let n = 1; n <= 60; n++) {
       const list = Array.from({ length: n }, (_, i) => `10.0.0.${i}:11211`);
       expectSame(...both(list), ['a', 'b', 'c', 'd', 'e', 'f']);

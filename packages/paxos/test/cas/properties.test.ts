@@ -2,7 +2,7 @@
 
 import { below } from '@dsys/core';
 import { type ProtocolUnderTest, protocolCases } from '@dsys/core/testing';
-import { more, test } from '@dsys/machine-kit';
+import { extended, test } from '@dsys/machine-kit';
 import { nodeIds } from '@dsys/scenario-kit/conformance';
 import { type CasTypes, casPaxos, encodeRequest } from '../../src/index.js';
 
@@ -31,4 +31,4 @@ const subject: ProtocolUnderTest<CasTypes> = {
 /** These properties inspect each step several times and take about a second each. */
 const SLOW = /^(?:the same state|a clone|a core never modifies|a fingerprint|a run is reproducible)/;
 
-for (const { name, run } of protocolCases(subject, { seeds: 1 })) (SLOW.test(name) ? more : test)(name, run);
+for (const { name, run } of protocolCases(subject, { seeds: 1 })) (SLOW.test(name) ? extended : test)(name, run);

@@ -14,7 +14,7 @@ const seeds =
 describeWith([ETCD], 'our server compared with a real etcd', () => {
   test.each(seeds)('responses and watch events agree for seed %i', async (seed) => {
     onTestFailed(() =>
-      console.error(`Replay: DSYS_SCALE=1 DSYS_SEED=${seed} npx vitest run test/differential.more.long.ts`),
+      console.error(`Replay: DSYS_SCALE=1 DSYS_SEED=${seed} npx vitest run test/differential.extended.ts`),
     );
     // etcd derives its minimum lease TTL from the election timeout, so it gets its default one.
     const etcd = await startEtcd({ flags: ['--heartbeat-interval=100', '--election-timeout=1000'] });
