@@ -694,13 +694,13 @@ importers:
         specifier: workspace:^
         version: link:../codec
       '@dsys/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@dsys/hash':
         specifier: workspace:^
         version: link:../hash
       '@dsys/raft':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft
       '@dsys/transport':
         specifier: workspace:^
@@ -737,7 +737,7 @@ importers:
         specifier: workspace:^
         version: link:../codec
       '@dsys/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@dsys/transport':
         specifier: workspace:^
@@ -780,7 +780,7 @@ importers:
         specifier: workspace:^
         version: link:../codec
       '@dsys/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@dsys/transport':
         specifier: workspace:^
@@ -823,7 +823,7 @@ importers:
         specifier: workspace:^
         version: link:../codec
       '@dsys/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@dsys/hash':
         specifier: workspace:^
@@ -869,7 +869,7 @@ importers:
         specifier: workspace:^
         version: link:../codec
       '@dsys/core':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../core
       '@dsys/transport':
         specifier: workspace:^

@@ -14,4 +14,6 @@ export default library({
   synod: 'src/synod.ts',
   testing: 'src/testing/index.ts',
   service: 'src/service/index.ts',
+  'service-internal': 'src/service/shared.ts',
+  'service-tcp-internal': 'src/service/tcp-shared.ts',
 });

@@ -6,7 +6,8 @@
 import { outOfRange, requireOptions, resolveOptions } from '@dsys/codec';
 import { nextUint32 } from '@dsys/core';
 import { systemClock } from '@dsys/core/driver';
-import { shared, type TestClusterOptions } from '@dsys/core/service';
+import type { TestClusterOptions } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
 import { Member } from './service/member.js';
 import { STORE_OPTION_NAMES, settingsOf } from './service/options.js';

@@ -4,7 +4,8 @@
  * @module
  */
 import { requireOptions, resolveOptions } from '@dsys/codec';
-import { type ReplicateOptions, sharedTcp } from '@dsys/core/service-tcp';
+import type { ReplicateOptions } from '@dsys/core/service-tcp';
+import * as sharedTcp from '@dsys/core/service-tcp/internal';
 import { operatorListener } from './operator/routes.js';
 import { Member } from './service/member.js';
 import { STORE_OPTION_NAMES, settingsOf } from './service/options.js';

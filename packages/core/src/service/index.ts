@@ -26,7 +26,10 @@ export type {
   ServiceNodeStatus,
   ServiceProtocol,
 } from './protocol.js';
-/** @internal */
+/**
+ * @deprecated Import from `@dsys/core/service/internal`.
+ * @internal
+ */
 export * as shared from './shared.js';
 export {
   type SimulatedEnvironment,

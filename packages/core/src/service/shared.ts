@@ -1,4 +1,10 @@
-/** The parts of a service on which `@dsys/quorum/service` and `@dsys/kv` build. */
+/**
+ * The parts of a service on which `@dsys/quorum/service` and `@dsys/kv` build. This is not a stable API, so those
+ * packages depend on one exact version of this one. Version 0.1 exported it as `shared` from `@dsys/core/service`.
+ *
+ * @internal
+ * @module
+ */
 export {
   type Deadline,
   deadlineIn,

@@ -1,3 +1,9 @@
-/** The Node.js counterpart of `shared.ts`. */
+/**
+ * The Node.js counterpart of `@dsys/core/service/internal`. This is not a stable API. Version 0.1 exported it as
+ * `sharedTcp` from `@dsys/core/service-tcp`.
+ *
+ * @internal
+ * @module
+ */
 export { checkAddress } from './tcp-options.js';
 export { HOST_OPTION_NAMES, openHost, SUGGESTIONS } from './tcp-start.js';

@@ -5,6 +5,9 @@
  * @module
  */
 export type { AdminServerOptions, ConnectOptions, ReplicateOptions, SecurityOptions } from './tcp-options.js';
-/** @internal */
+/**
+ * @deprecated Import from `@dsys/core/service-tcp/internal`.
+ * @internal
+ */
 export * as sharedTcp from './tcp-shared.js';
 export { connect, startOverTcp } from './tcp-start.js';

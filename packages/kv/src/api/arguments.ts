@@ -1,6 +1,6 @@
 /** Checks of arguments and options that many methods share. */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { shared } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, ReadOptions } from '../backend.js';
 
 const STRICT = { strict: true };

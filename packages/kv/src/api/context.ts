@@ -1,6 +1,7 @@
 /** The state that a {@link Kv} shares with its watches, leases and recipes, and their common handling of failures. */
 import type { Clock } from '@dsys/core/driver';
-import { NotApplied, OutcomeUnknown, shared } from '@dsys/core/service';
+import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { KvBackend } from '../backend.js';
 
 export interface Context {

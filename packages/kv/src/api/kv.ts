@@ -1,5 +1,6 @@
 import type { Clock } from '@dsys/core/driver';
-import { NotApplied, shared } from '@dsys/core/service';
+import { NotApplied } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, KvBackend, ReadOptions } from '../backend.js';
 import type { KvRequest, ResponseTo } from '../model.js';
 import type { BackgroundOptions } from '../recipes/background.js';

@@ -6,7 +6,8 @@
  * therefore learns of the loss first, even if it cannot reach the store.
  */
 import { type OptionNames, outOfRange } from '@dsys/codec';
-import { NotApplied, shared } from '@dsys/core/service';
+import { NotApplied } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { CallOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { integerOf } from './arguments.js';

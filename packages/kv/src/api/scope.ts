@@ -1,6 +1,6 @@
 /** Cancellation of background work. */
 import type { Clock } from '@dsys/core/driver';
-import { shared } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 
 /** A signal that also aborts with any of its parents. Always abort it in the end, so that the parents drop it. */
 export class Scope {

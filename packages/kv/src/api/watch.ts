@@ -1,6 +1,6 @@
 /** Watches as async iterators. */
 import { outOfRange } from '@dsys/codec';
-import { shared } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, ChangeStream } from '../backend.js';
 import type { Change, WatchRequest } from '../model.js';
 import { CALL_NAMES, callOptionsOf, flagOf, positiveOf } from './arguments.js';

@@ -1,5 +1,6 @@
 /** Online backup. The file is a Raft backup, whose snapshot holds the store. */
-import { NotApplied, shared } from '@dsys/core/service';
+import { NotApplied } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { Embedded } from './embedded.js';
 
 /** The chunks of a backup file. Read them once, to the end or until `break`, which releases the snapshot. */

@@ -1,6 +1,7 @@
 /** The store's byte-level API on a running member. Writes go through the log, and reads through a read barrier. */
 import { checkInteger } from '@dsys/codec/schema';
-import { NotApplied, OutcomeUnknown, shared } from '@dsys/core/service';
+import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, ChangeStream, ReadOptions } from '../backend.js';
 import { KvError } from '../errors.js';
 import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../keys.js';

@@ -1,6 +1,7 @@
 /** Starts a member: a `replicate()` service whose state machine is the store, and the store's background tasks. */
 import type { Clock } from '@dsys/core/driver';
-import { NotApplied, OutcomeUnknown, type ServiceMember, shared } from '@dsys/core/service';
+import { NotApplied, OutcomeUnknown, type ServiceMember } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { RaftNode } from '@dsys/raft/driver';
 import { KvError } from '../errors.js';
 import type { Command } from '../store/commands.js';

@@ -1,6 +1,7 @@
 /** The public object of a running member. */
 import { requireOptions, resolveOptions } from '@dsys/codec';
-import { type MemberInfo, type Members, type ServiceEvents, type ServiceHealth, shared } from '@dsys/core/service';
+import type { MemberInfo, Members, ServiceEvents, ServiceHealth } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { RaftNode } from '@dsys/raft/driver';
 import type { NodeId } from '@dsys/transport';
 import { Kv } from '../api/kv.js';

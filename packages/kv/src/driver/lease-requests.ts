@@ -1,6 +1,6 @@
 /** Takes renewals and queries of leases to the leader's timers, over a channel of the peer transport. */
 import * as f from '@dsys/codec/schema';
-import { shared } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { type RequestReply, requestReply } from '@dsys/transport';
 import { LEASE_ID } from '../store/request-codec.js';
 import type { LeaseAnswer, LeaseTimers } from './lease-timers.js';

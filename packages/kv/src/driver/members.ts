@@ -1,5 +1,6 @@
 /** The 64-bit IDs of etcd's API, and leadership transfer. */
-import { type MemberInfo, NotApplied, OutcomeUnknown, shared } from '@dsys/core/service';
+import { type MemberInfo, NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { xxh64 } from '@dsys/hash';
 import type { NodeId } from '@dsys/transport';
 import type { Embedded } from './embedded.js';

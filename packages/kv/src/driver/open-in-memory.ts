@@ -2,7 +2,8 @@
 import { type OptionNames, outOfRange, requireOptions, resolveOptions } from '@dsys/codec';
 import { nextUint32 } from '@dsys/core';
 import { systemClock } from '@dsys/core/driver';
-import { type SimulatedEnvironment, type SimulatedOptions, shared } from '@dsys/core/service';
+import type { SimulatedEnvironment, SimulatedOptions } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { TuningOptions } from '@dsys/raft';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';

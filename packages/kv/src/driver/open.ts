@@ -1,7 +1,8 @@
 /** Starts a member on Node.js, with TCP, TLS and a log on disk. */
 import { requireOptions, resolveOptions } from '@dsys/codec';
-import { shared } from '@dsys/core/service';
-import { type ReplicateOptions, sharedTcp } from '@dsys/core/service-tcp';
+import * as shared from '@dsys/core/service/internal';
+import type { ReplicateOptions } from '@dsys/core/service-tcp';
+import * as sharedTcp from '@dsys/core/service-tcp/internal';
 import type { TuningOptions } from '@dsys/raft';
 import type { RaftNode } from '@dsys/raft/driver';
 import { operatorListener } from '@dsys/raft/operator';

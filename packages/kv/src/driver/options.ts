@@ -1,7 +1,8 @@
 /** The options of a member. */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
-import { type MemberOptions, shared } from '@dsys/core/service';
+import type { MemberOptions } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { TuningOptions } from '@dsys/raft';
 import { MAX_REQUEST_BYTES } from '../store/request-codec.js';
 import type { HistoryLimits } from './auto-compaction.js';

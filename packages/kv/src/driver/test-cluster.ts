@@ -1,7 +1,8 @@
 /** Runs several members without sockets or files: in one process for unit tests, or inside `@dsys/sim`. */
 import { requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 import { type Clock, systemClock } from '@dsys/core/driver';
-import { type SimulatedEnvironment, shared } from '@dsys/core/service';
+import type { SimulatedEnvironment } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
 import { type KvMember, kvMemberOf } from './kv-member.js';
 import { type SimulatedKvOptions, startSimulated } from './open-in-memory.js';

@@ -1,6 +1,6 @@
 /** Error reporting of the recipes that run in the background. */
 import type { OptionNames } from '@dsys/codec';
-import { shared } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { checkFunction } from '../api/arguments.js';
 
 /** Options of a recipe that runs in the background until it is closed. */

@@ -5,7 +5,7 @@
  * The claim comes before the run, so a tick runs at most once. It records the tick's start time instead of its number,
  * so that it stays comparable when the period changes.
  */
-import { shared } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { checkFunction, checkNames, integerOf } from '../api/arguments.js';
 import { bytesOf } from '../api/bytes.js';
 import { type Context, isOutage, retry } from '../api/context.js';

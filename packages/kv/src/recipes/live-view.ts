@@ -1,5 +1,6 @@
 /** A local copy of a range: it lists the keys, watches from that revision, and lists again if the watch fails. */
-import { NotApplied, shared } from '@dsys/core/service';
+import { NotApplied } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { textOf } from '../api/bytes.js';
 import { type Context, retry } from '../api/context.js';
 import { DEFAULT_PAGE_SIZE, pagesOf } from '../api/scan.js';

@@ -1,5 +1,6 @@
 /** Fair locks with fencing tokens. */
-import { NotApplied, OutcomeUnknown, shared } from '@dsys/core/service';
+import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { CALL_NAMES, callOptionsOf, checkFunction } from '../api/arguments.js';
 import { textOf } from '../api/bytes.js';
 import { type Context, isClosed, retry } from '../api/context.js';

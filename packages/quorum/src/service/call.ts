@@ -1,7 +1,8 @@
 /** Runs the node's requests under a deadline, and turns their failures into typed errors. */
 import { requireOptions, resolveOptions } from '@dsys/codec';
 import { NodeClosed, NodeFailed } from '@dsys/core/driver';
-import { NotApplied, OutcomeUnknown, type StoreFailureCode, shared } from '@dsys/core/service';
+import { NotApplied, OutcomeUnknown, type StoreFailureCode } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { Member } from './member.js';
 import type { StoreCallOptions } from './types.js';
 

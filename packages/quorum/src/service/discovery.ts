@@ -9,7 +9,8 @@
  * One round is enough, because the first epoch needs all initial members, and no node is ready before it.
  */
 import type { Peer } from '@dsys/core';
-import { StartupFailed, shared } from '@dsys/core/service';
+import { StartupFailed } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
 import { checkNodesSuffice } from '../prefix-config.js';
 import { idsOf } from '../topology/topology.js';

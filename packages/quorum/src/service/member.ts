@@ -1,7 +1,8 @@
 /** The life cycle of a store's node: start-up, replies to starting nodes, detection of its removal, and shutdown. */
 import type { Peer } from '@dsys/core';
 import { type Clock, NotInitialized } from '@dsys/core/driver';
-import { NotApplied, type ServiceHealth, StartupFailed, shared } from '@dsys/core/service';
+import { NotApplied, type ServiceHealth, StartupFailed } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { Transport } from '@dsys/transport';
 import { QuorumNode } from '../driver/quorum-node.js';
 import { idsOf } from '../topology/topology.js';

@@ -1,6 +1,7 @@
 /** Turns the addition or removal of one node into the complete member list that `changeMembers` takes. */
 import { wrongType } from '@dsys/codec';
-import { NotApplied, shared } from '@dsys/core/service';
+import { NotApplied } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { QuorumMember } from '../cluster.js';
 import type { ChangeNodesResult } from '../driver/requests.js';
 import { idsOf } from '../topology/topology.js';

@@ -1,6 +1,7 @@
 /** Validates the options of a store before anything is opened. */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { type MemberOptions, shared } from '@dsys/core/service';
+import type { MemberOptions } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { checkCluster, type QuorumCluster } from '../cluster.js';
 import { settingsOf as nodeSettingsOf } from '../options.js';
 import type { QuorumTuningOptions, StoreDefinition } from './types.js';

@@ -3,7 +3,8 @@
  * that no attempt had an effect, because etcd's API has no request IDs with which a server could detect a duplicate.
  */
 import type { Clock } from '@dsys/core/driver';
-import { NotApplied, OutcomeUnknown, shared } from '@dsys/core/service';
+import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { CallOptions } from '../../backend.js';
 import { etcdErrorName, Status } from '../grpc/index.js';
 import type { MethodName, RequestInitOf, ResponseOf } from '../proto/index.js';

@@ -1,6 +1,7 @@
 /** The public client: the store's interface, and the calls that describe the cluster. */
 import { systemClock } from '@dsys/core/driver';
-import { NotApplied, shared } from '@dsys/core/service';
+import { NotApplied } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { Kv } from '../../api/kv.js';
 import type { CallOptions } from '../../backend.js';
 import type { MethodName, RequestInitOf, ResponseOf } from '../proto/index.js';

@@ -1,7 +1,7 @@
 /** The options of `connectKv`, and their validation. */
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { shared } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { type Endpoint, parseEndpoints } from './endpoints.js';
 
 /** The TLS configuration of a client. Certificates and keys are PEM, as text or bytes, and not file names. */

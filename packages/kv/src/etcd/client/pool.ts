@@ -1,6 +1,6 @@
 /** Chooses the endpoint for each attempt. All calls use one endpoint until it fails, and then the next one in the list. */
 import type { Clock } from '@dsys/core/driver';
-import { shared } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { Call, encodeRequest } from './call.js';
 import { Connection } from './connection.js';
 import type { Endpoint } from './endpoints.js';

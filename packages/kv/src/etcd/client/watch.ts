@@ -3,7 +3,8 @@
  * from there, and drops anything older. The same mechanism provides backpressure: while its queue is full, it is not
  * subscribed, and the server's history holds the backlog.
  */
-import { NotApplied, shared } from '@dsys/core/service';
+import { NotApplied } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import type { CallOptions, ChangeStream } from '../../backend.js';
 import { Compacted, KvError } from '../../errors.js';
 import { ZERO_BYTE } from '../../keys.js';
