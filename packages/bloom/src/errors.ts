@@ -1,3 +1,5 @@
+import { BrandedError } from '@dsys/codec';
+
 /** The code of a {@link BloomError}. New codes may be added, but existing ones keep their meaning. */
 export type BloomErrorCode =
   /** The filters have different parameters and cannot be combined. */
@@ -23,7 +25,8 @@ export type BloomErrorCode =
  * }
  * ```
  */
-export class BloomError extends Error {
+export class BloomError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/bloom BloomError';
   override readonly name: string = 'BloomError';
   /** Identifies the kind of error. */
   readonly code: BloomErrorCode;

@@ -9,7 +9,7 @@
  * An operation that ends with `info`, or has no response, is *open*: it may take effect at any later time, or never.
  */
 
-import { wrongType } from '@dsys/codec';
+import { BrandedError, wrongType } from '@dsys/codec';
 
 /** An event of a client history. Additional fields are ignored. */
 export interface HistoryEvent {
@@ -62,7 +62,8 @@ export interface Operation {
  * }
  * ```
  */
-export class HistoryError extends Error {
+export class HistoryError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/check HistoryError';
   override readonly name: string = 'HistoryError';
   readonly code = 'bad-history';
   /** Zero-based index of the event, or one-based line number in NDJSON. */

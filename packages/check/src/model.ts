@@ -1,4 +1,4 @@
-import { wrongType } from '@dsys/codec';
+import { BrandedError, isError, isMap, isSet, wrongType } from '@dsys/codec';
 import type { Operation } from './history.js';
 
 /** The value that `Model.step` returns if an operation's result is impossible in the given state. */
@@ -37,14 +37,15 @@ export interface Model<State> {
 }
 
 /** A model threw an error or modified a frozen state. */
-export class ModelError extends Error {
+export class ModelError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/check ModelError';
   override readonly name: string = 'ModelError';
   readonly code = 'bad-model';
   /** The operation that caused the error. */
   readonly operation: Operation;
 
   constructor(model: string, operation: Operation, cause: unknown) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = isError(cause) ? cause.message : String(cause);
     super(`model "${model}" at operation ${operation.id} ("${operation.f}" by process ${operation.process}): ${why}`, {
       cause,
     });
@@ -85,8 +86,7 @@ export function textOf(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(textOf).join()}]`;
-  if (value instanceof Map || value instanceof Set)
-    return `${value instanceof Map ? 'map' : 'set'}${textOf([...value])}`;
+  if (isMap(value) || isSet(value)) return `${isMap(value) ? 'map' : 'set'}${textOf([...value])}`;
   const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
   if (fields.length === 0 && !isPlain(value)) throw wrongType('value', 'plain data', value);
   return `{${fields.map(([name, each]) => `${JSON.stringify(name)}:${textOf(each)}`).join()}}`;

@@ -1,9 +1,8 @@
+import { BrandedError } from '@dsys/codec';
+
 export { type BadOption, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
-/**
- * The stable code of a {@link CountMinError}. Compare `error.code` instead of using `instanceof`, which fails if two
- * copies of the package are installed.
- */
+/** The stable code of a {@link CountMinError}. */
 export type CountMinErrorCode =
   /**
    * The sketches cannot be combined because their size, counter width, window or kind differs. The message names the
@@ -32,7 +31,8 @@ export type CountMinErrorCode =
  * }
  * ```
  */
-export class CountMinError extends Error {
+export class CountMinError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/cms CountMinError';
   override readonly name: string = 'CountMinError';
   /** Identifies the kind of error. */
   readonly code: CountMinErrorCode;

@@ -2,6 +2,7 @@
  * Assertions. There are three kinds of failure: a bug in this code fails an `assert`; an invalid argument or invalid
  * bytes cause a typed error before any state changes; and an expected protocol rejection is a return value.
  */
+import { BrandedError } from './branded-error.js';
 
 /**
  * Thrown when an internal invariant does not hold, which indicates a bug. The program's state is no longer reliable, so
@@ -15,7 +16,8 @@
  * if (error instanceof InvariantViolation) console.error('This is a bug; please report it.', error);
  * ```
  */
-export class InvariantViolation extends Error {
+export class InvariantViolation extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/codec InvariantViolation';
   override readonly name: string = 'InvariantViolation';
   readonly code = 'invariant-violation';
 }

@@ -4,6 +4,7 @@
  *     nodes[3].weight at byte 41: expected at most 1000000, found 4294967295
  *     └── field ────┘ └ offset ┘           └─ expected ───┘        └ found ┘
  */
+import { BrandedError, BrandedRangeError } from './branded-error.js';
 
 /** Reason why decoding failed. Later releases may add codes, but existing ones keep their meaning. */
 export type DecodeCode =
@@ -56,7 +57,8 @@ export interface DecodeErrorDetails {
  * }
  * ```
  */
-export class DecodeError extends Error {
+export class DecodeError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/codec DecodeError';
   override readonly name: string = 'DecodeError';
   /** The reason for the failure. */
   readonly code: DecodeCode;
@@ -80,8 +82,7 @@ export class DecodeError extends Error {
 }
 
 /**
- * Tests for a {@link DecodeError} by its code. Unlike `instanceof`, this also works if two copies of the package are
- * installed.
+ * Tests for a {@link DecodeError} by its code.
  *
  * @example
  * ```ts
@@ -120,7 +121,8 @@ export type EncodeCode =
  * }
  * ```
  */
-export class EncodeError extends RangeError {
+export class EncodeError extends BrandedRangeError {
+  protected static override readonly errorBrand: string = '@dsys/codec EncodeError';
   override readonly name: string = 'EncodeError';
   /** The reason for the failure. */
   readonly code: EncodeCode;

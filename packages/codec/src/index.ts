@@ -12,6 +12,7 @@
 
 export { assert, InvariantViolation, unreachable } from './assert.js';
 export { type BadOption, mustBe, outOfRange, requireOptions, wrongType } from './bad-option.js';
+export { BrandedError, BrandedRangeError } from './branded-error.js';
 export {
   readBytes,
   readBytesCopy,
@@ -73,6 +74,7 @@ export { type Kept, keepFrom } from './kept-bytes.js';
 export { decodeOfKind } from './of-kind.js';
 export { type OptionNames, resolveOptions, type UnknownOptionPolicy } from './option-names.js';
 export { ByteReader, type Read, type Scope } from './reader.js';
+export { type BuiltInClass, builtInClassOf, isError, isMap, isSet, isUint8Array } from './realms.js';
 export { readVarint, readVarint64, readZigzag, writeVarint, writeVarint64, writeZigzag } from './varint.js';
 export { ByteWriter, type ByteWriterOptions, type Write } from './writer.js';
 export { writerPool } from './writers.js';

@@ -10,6 +10,7 @@
  *
  * @module
  */
+import { isUint8Array } from './realms.js';
 import { wrongType } from './bad-option.js';
 import { ByteReader } from './reader.js';
 
@@ -30,7 +31,7 @@ export const NEXT_VERSION = 2;
  */
 export function toVersion(version: number | undefined, bytes: Uint8Array): Uint8Array {
   if (version !== undefined && typeof version !== 'number') throw wrongType('version', 'a number', version);
-  if (!(bytes instanceof Uint8Array)) throw wrongType('bytes', 'a Uint8Array', bytes);
+  if (!isUint8Array(bytes)) throw wrongType('bytes', 'a Uint8Array', bytes);
   if (version !== NEXT_VERSION) return bytes;
   const longer = new Uint8Array(bytes.length + 1);
   longer.set(bytes);
@@ -52,7 +53,7 @@ export function toVersion(version: number | undefined, bytes: Uint8Array): Uint8
  * ```
  */
 export function toVersion1(bytes: Uint8Array): Uint8Array {
-  if (!(bytes instanceof Uint8Array)) throw wrongType('bytes', 'a Uint8Array', bytes);
+  if (!isUint8Array(bytes)) throw wrongType('bytes', 'a Uint8Array', bytes);
   if (bytes[0] !== NEXT_VERSION) return bytes;
   const first = bytes.slice(0, -1);
   const check = sum(first);
@@ -72,7 +73,7 @@ const sum = (bytes: Uint8Array): number => bytes.reduce((total, byte) => (total 
 export function needsNewer(records: readonly { readonly bytes: Uint8Array }[]): boolean {
   if (!Array.isArray(records)) throw wrongType('records', 'an array of records', records);
   return records.some((record) => {
-    if (!(record?.bytes instanceof Uint8Array)) throw wrongType('records', 'an array of log records', record);
+    if (!isUint8Array(record?.bytes)) throw wrongType('records', 'an array of log records', record);
     return record.bytes[0] === NEXT_VERSION;
   });
 }

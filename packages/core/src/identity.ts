@@ -4,6 +4,7 @@
  * and checks it in `recover`.
  */
 import {
+  BrandedError,
   type ByteReader,
   type ByteWriter,
   type Read,
@@ -28,7 +29,8 @@ export interface Identity {
 }
 
 /** The disk belongs to another node, cluster, group or incarnation. */
-export class WrongDisk extends Error {
+export class WrongDisk extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core WrongDisk';
   override readonly name: string = 'WrongDisk';
   readonly code: string = 'wrong-disk';
   /** The identity that is stored on the disk. */

@@ -6,6 +6,7 @@ import type { Position } from '@dsys/wal';
  * `DecodeError`, and `name` is `'OtherLog'`.
  */
 export class WrongProtocolLog extends DecodeError {
+  protected static override readonly errorBrand: string = '@dsys/core WrongProtocolLog';
   override readonly name: string = 'OtherLog';
 
   /**

@@ -1,3 +1,4 @@
+import { BrandedError } from '@dsys/codec';
 import type { Position } from '@dsys/wal';
 
 /** The expected and the reported positions of a flush's records. */
@@ -25,7 +26,8 @@ export interface Misplaced {
  * if (failure.cause instanceof StorageOutOfOrder) console.error(failure.cause.message);
  * ```
  */
-export class StorageOutOfOrder extends Error {
+export class StorageOutOfOrder extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core StorageOutOfOrder';
   override readonly name: string = 'StorageOutOfOrder';
   readonly code = 'storage-out-of-order';
 

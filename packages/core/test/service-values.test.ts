@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decodeCall, PAYLOAD_KIND, prefixed } from '../src/service/log-format.js';
@@ -10,6 +11,25 @@ describe('service values', () => {
     const payload = prefixed(PAYLOAD_KIND.call, encodeValue(['add', ...Array(10_001).fill(0)], 'argument'));
     expect(() => decodeCall(payload)).toThrow('more than 10000 arguments');
   });
+
+  test('a value from another realm has the same bytes as one from this realm', () => {
+    const code = `(() => {
+      const shared = { list: [1, [2]], date: new Date(7), dictionary: Object.create(null) };
+      const bytes = [new Uint8Array(0), Uint8Array.of(1, 2), new Uint8Array(5000).fill(3)];
+      return { shared, map: new Map([[shared, new Set([shared, 'a'])]]), bytes };
+    })()`;
+    const [ours, theirs] = [new Function(`return ${code}`)(), runInNewContext(code)];
+    expect(encodeValue(theirs, 'state', true)).toEqual(encodeValue(ours, 'state', true));
+    expect(roundTrip(theirs)).toEqual(ours);
+    expect(roundTrip(theirs.bytes[1])).toEqual(Uint8Array.of(1, 2));
+  });
+
+  test.each(['class Order {}', 'class Index extends Map {}', 'class Rows extends Array {}'])(
+    'an instance of %s from another realm is rejected',
+    (type) => {
+      expect(() => roundTrip(runInNewContext(`new (${type})()`))).toThrow(`an instance of ${type.split(' ')[1]}`);
+    },
+  );
 
   test('arbitrary values survive a round trip, and encode to the same bytes again', () => {
     const values = fc.anything({

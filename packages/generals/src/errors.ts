@@ -1,3 +1,5 @@
+import { BrandedError } from '@dsys/codec';
+
 /** The stable codes of a {@link GeneralsError}. */
 export type GeneralsErrorCode =
   /** An exploration needs more steps than its limit allows. */
@@ -25,7 +27,8 @@ export type GeneralsErrorCode =
  * }
  * ```
  */
-export class GeneralsError extends Error {
+export class GeneralsError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/generals GeneralsError';
   override readonly name: string = 'GeneralsError';
   readonly code: GeneralsErrorCode;
 

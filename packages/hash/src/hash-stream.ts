@@ -1,4 +1,4 @@
-import { isBytes } from './is-bytes.js';
+import { isUint8Array } from './is-uint8-array.js';
 import { createXxh32, createXxh64, type StreamingHash } from './streaming-hash.js';
 import { withCode } from './with-code.js';
 
@@ -86,7 +86,7 @@ async function consume<T>(
     for (;;) {
       const { done, value } = await orAborted(source.next(), signal);
       if (done === true) return hasher.digest();
-      if (!isBytes(value)) {
+      if (!isUint8Array(value)) {
         const hint = typeof value === 'string' ? '; pipe text through a TextEncoderStream first' : '';
         throw withCode(new TypeError(`a chunk must be a Uint8Array, got ${typeof value}${hint}`), 'chunk-type');
       }

@@ -5,6 +5,7 @@
  *     const visitor = hash('203.0.113.9');
  *     if (!seen.has(visitor)) uniques.add(visitor);
  */
+import { isUint8Array } from './is-uint8-array.js';
 import { xxh64Kernel } from './kernel.js';
 import { byteCount, encodedBytes, type Key } from './key.js';
 import { checkOut } from './lanes.js';
@@ -71,7 +72,7 @@ export function isHashedKey(value: unknown): value is HashedKey {
 export function hashedLanes(key: Key | HashedKey, out: Uint32Array): void {
   if (typeof key === 'string' && key.length <= 16 && out?.length >= 2) {
     ofShortString(key, out);
-  } else if (typeof key !== 'object' || key instanceof Uint8Array) {
+  } else if (typeof key !== 'object' || isUint8Array(key)) {
     xxh64Lanes(key, out);
   } else if (isHashedKey(key)) {
     checkOut(out, 2);

@@ -11,6 +11,7 @@ export { fnv1_32, fnv1_64, fnv1_64Lanes, fnv1a_32, fnv1a_64, fnv1a_64Lanes } fro
 export { djb2, haproxyAvalanche, sdbm, wt6 } from './haproxy.js';
 export { type HashedKey, hash, hashedLanes, isHashedKey } from './hashed-key.js';
 export { hsieh } from './hsieh.js';
+export { isUint8Array } from './is-uint8-array.js';
 export { jenkinsLookup3, jenkinsOneAtATime } from './jenkins.js';
 export { type ByteSign, type Key, keyBytes } from './key.js';
 export { md5, md5Lanes, md5Word } from './md5.js';

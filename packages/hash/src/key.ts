@@ -14,7 +14,7 @@
  * Only numbers within ±(2^53 − 1) are encoded as integers, because larger values are ambiguous (2^53 + 1 rounds to
  * 2^53). As a result, `2**53` is hashed as a float64 and `2n**53n` as an integer, so their hashes differ.
  */
-import { isBytes } from './is-bytes.js';
+import { isUint8Array } from './is-uint8-array.js';
 import { withCode } from './with-code.js';
 
 /**
@@ -79,7 +79,7 @@ export function encodedBytes(key: Key): Uint8Array {
   if (typeof key === 'string') return bytesOfString(key);
   if (typeof key === 'number') return bytesOfNumber(key);
   if (typeof key === 'bigint') return bytesOfBigInt(key);
-  if (!isBytes(key)) throw notAKey(key);
+  if (!isUint8Array(key)) throw notAKey(key);
   byteCount = key.length;
   return key;
 }
@@ -173,7 +173,8 @@ function notAKey(key: unknown): TypeError {
 
 /** Throws unless `[start, end)` lies within the bytes. */
 export function checkRange(bytes: Uint8Array, start: number, end: number): void {
-  if (!isBytes(bytes)) throw withCode(new TypeError(`bytes must be a Uint8Array, got ${typeof bytes}`), 'key-type');
+  if (!isUint8Array(bytes))
+    throw withCode(new TypeError(`bytes must be a Uint8Array, got ${typeof bytes}`), 'key-type');
   if (!(Number.isInteger(start) && Number.isInteger(end) && start >= 0 && start <= end && end <= bytes.length)) {
     throw withCode(
       new RangeError(`[start, end) must lie within 0..${bytes.length}, got [${String(start)}, ${String(end)})`),

@@ -1,5 +1,5 @@
 import xxhash, { type XXHash, type XXHashAPI } from 'xxhash-wasm';
-import { isBytes } from './is-bytes.js';
+import { isUint8Array } from './is-uint8-array.js';
 import { checkSeed } from './key.js';
 import { withCode } from './with-code.js';
 
@@ -58,7 +58,7 @@ const PIECE_BYTES = 65_536;
 function byPieces<T>(state: XXHash<T>): StreamingHash<T> {
   const hasher: StreamingHash<T> = {
     update(bytes) {
-      if (!isBytes(bytes)) {
+      if (!isUint8Array(bytes)) {
         throw withCode(new TypeError(`a chunk must be a Uint8Array, got ${typeof bytes}`), 'chunk-type');
       }
       for (let i = 0; i < bytes.length; i += PIECE_BYTES) state.update(bytes.subarray(i, i + PIECE_BYTES));

@@ -1,11 +1,8 @@
-import { mustBe } from '@dsys/codec';
+import { BrandedError, mustBe } from '@dsys/codec';
 
 export { type BadOption, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
-/**
- * The stable code of a {@link RingError}. Compare `error.code` instead of using `instanceof`, which fails if two copies
- * of the package are installed.
- */
+/** The stable code of a {@link RingError}. */
 export type RingErrorCode =
   /** No node is left, or none was given. */
   | 'empty-ring'
@@ -40,7 +37,8 @@ export type RingErrorCode =
  * }
  * ```
  */
-export class RingError extends Error {
+export class RingError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/hashring RingError';
   override readonly name: string = 'RingError';
   /** Identifies the kind of error. */
   readonly code: RingErrorCode;

@@ -1,3 +1,4 @@
+import { isUint8Array } from '@dsys/codec';
 import type { HashedKey, Key } from '@dsys/hash';
 import type { KeyBatch, PackedKeys } from '@dsys/hash/batch';
 import { HllError, outOfRange, wrongType } from './errors.js';
@@ -17,7 +18,7 @@ export function eachKey(keys: KeyBatch, visit: (key: Key) => void): number {
     }
     return count;
   }
-  if (typeof keys !== 'object' || keys === null || keys instanceof Uint8Array || !(Symbol.iterator in keys))
+  if (typeof keys !== 'object' || keys === null || isUint8Array(keys) || !(Symbol.iterator in keys))
     throw wrongType('keys', 'an iterable of keys, a 64-bit typed array or packed keys', keys);
   for (const key of keys as Iterable<Key | HashedKey>) {
     visit(asKey(key));

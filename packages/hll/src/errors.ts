@@ -1,9 +1,8 @@
+import { BrandedError } from '@dsys/codec';
+
 export { outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
 
-/**
- * The stable code of an {@link HllError}. Compare `error.code` instead of using `instanceof`, which fails if two copies
- * of the package are installed.
- */
+/** The stable code of an {@link HllError}. */
 export type HllErrorCode =
   /** Two sketches cannot be merged, since they hash keys or index registers differently. */
   | 'different-dialects'
@@ -28,7 +27,8 @@ export type HllErrorCode =
  * }
  * ```
  */
-export class HllError extends Error {
+export class HllError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/hll HllError';
   override readonly name: string = 'HllError';
   /** Identifies the kind of error. */
   readonly code: HllErrorCode;

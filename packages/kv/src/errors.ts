@@ -1,4 +1,5 @@
 /** The errors with which the store refuses a request. */
+import { BrandedError } from '@dsys/codec';
 
 /** The reason why the store refused a request. */
 export type KvErrorCode =
@@ -30,7 +31,8 @@ export type KvErrorCode =
  * if (error instanceof KvError && error.code === 'quota-exceeded') console.log('Delete some keys first.');
  * ```
  */
-export class KvError extends Error {
+export class KvError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/kv KvError';
   override readonly name: string = 'KvError';
   /** The reason for the refusal. */
   readonly code: KvErrorCode;
@@ -53,6 +55,7 @@ export class KvError extends Error {
  * ```
  */
 export class Compacted extends KvError {
+  protected static override readonly errorBrand: string = '@dsys/kv Compacted';
   override readonly name: string = 'Compacted';
   /** The oldest revision that can still be read or watched, or 0 if the server did not report it. */
   readonly compactRevision: number;
@@ -76,6 +79,7 @@ export class Compacted extends KvError {
  * ```
  */
 export class WatchStalled extends KvError {
+  protected static override readonly errorBrand: string = '@dsys/kv WatchStalled';
   override readonly name: string = 'WatchStalled';
   /** The first revision that was not delivered. A watch from this revision continues without a gap. */
   readonly resumeRevision: number;

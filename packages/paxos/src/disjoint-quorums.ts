@@ -5,6 +5,7 @@
  * A superset of a quorum is a quorum. Disjoint quorums therefore exist exactly if the members can be partitioned into
  * two sides, one containing a phase 1 quorum and the other a phase 2 quorum.
  */
+import { BrandedRangeError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { checkQuorumSystem } from './quorum-checks.js';
 import { type Grid, hasQuorum, type Listed, membersOf, type QuorumSystem } from './quorums.js';
@@ -22,7 +23,8 @@ export interface DisjointQuorums {
  * The quorum systems of the two phases do not intersect, so Paxos could choose two values. `phase1` and `phase2` are a
  * counterexample.
  */
-export class NonIntersectingQuorums extends RangeError implements DisjointQuorums {
+export class NonIntersectingQuorums extends BrandedRangeError implements DisjointQuorums {
+  protected static override readonly errorBrand: string = '@dsys/paxos NonIntersectingQuorums';
   override readonly name: string = 'QuorumsMissEachOther';
   readonly code = 'quorums-miss-each-other';
   readonly phase1: readonly NodeId[];

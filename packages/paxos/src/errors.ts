@@ -1,8 +1,10 @@
 /** Recovery errors that the Paxos variants share. */
+import { BrandedError } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 
 /** The storage contains records in a format that only a newer release can read. */
-export class NewerDisk extends Error {
+export class NewerDisk extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/paxos NewerDisk';
   override readonly name: string = 'NewerDisk';
   readonly code = 'paxos-newer-disk';
   /** Format version of the records. */
@@ -20,7 +22,8 @@ export class NewerDisk extends Error {
 }
 
 /** The storage was initialized with different acceptors or quorums. */
-export class QuorumConfigMismatch extends Error {
+export class QuorumConfigMismatch extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/paxos QuorumConfigMismatch';
   override readonly name: string = 'OtherQuorums';
   readonly code = 'other-quorums';
 

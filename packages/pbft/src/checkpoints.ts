@@ -4,6 +4,7 @@
  *
  *     slot 128 executed ─► snapshot ─► SHA-256 ─► CHECKPOINT ─► quorum: stable ─► persist, then compact the log
  */
+import { BrandedError } from '@dsys/codec';
 import { type Digest, sha256, snapshotName } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
 import { isStable } from './certificates.js';
@@ -20,7 +21,8 @@ export const CHUNK_BYTES: number = 256 << 10;
  * This replica's snapshot differs from the stable checkpoint. Either the state machine is not deterministic, or more
  * than `f` replicas are Byzantine.
  */
-export class StateDiverged extends Error {
+export class StateDiverged extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/pbft StateDiverged';
   override readonly name: string = 'StateDiverged';
   readonly code = 'state-diverged';
 

@@ -2,6 +2,7 @@
  * Caches values, such as digests, by the identity of small objects. Large objects use a `WeakMap`. A `WeakMap` for all
  * objects costs a tenth of a simulated replica's CPU time, because the garbage collector visits every entry.
  */
+import { isUint8Array } from '@dsys/codec';
 
 const PLACES = 256;
 
@@ -34,7 +35,7 @@ const MAX_BUFFER_BYTES = 64 << 10;
  * whole buffer alive.
  */
 export const isSmall = (bytes: Uint8Array): boolean =>
-  bytes instanceof Uint8Array && bytes.length <= SMALL_BYTES && bytes.buffer.byteLength <= MAX_BUFFER_BYTES;
+  isUint8Array(bytes) && bytes.length <= SMALL_BYTES && bytes.buffer.byteLength <= MAX_BUFFER_BYTES;
 
 /** Returns the cache place of a frame or request. Both usually end in a signature, whose bytes are random. */
 export const placeOf = (bytes: Uint8Array): number => (bytes.length < 64 ? bytes.length : bytes[bytes.length - 64]!);

@@ -1,5 +1,5 @@
 /** Crash recovery. Restores all votes from the log, so that the replica never contradicts them. */
-import { outOfRange } from '@dsys/codec';
+import { BrandedError, outOfRange } from '@dsys/codec';
 import { type Identity, isSameIdentity, type Recovered, type Recovery, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
 import { broadcastStatus } from './catching-up.js';
@@ -19,7 +19,8 @@ import type { Outputs, PbftTypes } from './types.js';
 import { sendViewChange, takeProposals } from './view-change.js';
 
 /** The storage was initialized for a cluster with the same name but different replicas, keys or limits. */
-export class OtherCluster extends Error {
+export class OtherCluster extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/pbft OtherCluster';
   override readonly name: string = 'OtherCluster';
   readonly code = 'other-cluster';
 

@@ -1,3 +1,4 @@
+import { BrandedError } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { readLog } from '@dsys/core/format';
 import type { Position, StoredRecord } from '@dsys/wal';
@@ -9,7 +10,8 @@ import type { PbftRecord } from './record.js';
 import type { Base, FinalSnapshot } from './state.js';
 
 /** The log has records in a format that only a newer release can read. */
-export class NewerDisk extends Error {
+export class NewerDisk extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/pbft NewerDisk';
   override readonly name: string = 'NewerDisk';
   readonly code = 'pbft-newer-disk';
 

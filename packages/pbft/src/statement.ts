@@ -22,6 +22,7 @@
  */
 import {
   type ByteWriter,
+  isUint8Array,
   writeBytes,
   writeFixedBytes,
   writerPool,
@@ -111,7 +112,7 @@ function beginAsClient(cluster: Cluster, client: string, byteCount: number): Byt
 /** Returns the bytes that a client signs for a request. Needed only to implement a custom client. */
 export function requestText(cluster: Cluster, request: Omit<Request, 'signature'>): Uint8Array {
   mustBeCluster(cluster);
-  if (!(request?.operation instanceof Uint8Array)) throw wrongType('request', 'a Request', request);
+  if (!isUint8Array(request?.operation)) throw wrongType('request', 'a Request', request);
   const { client, timestamp, operation } = request;
   const writer = beginAsClient(cluster, client, operation.length);
   writeVarint(writer, timestamp);

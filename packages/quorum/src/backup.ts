@@ -3,6 +3,7 @@
  * merges the records of all parts, as replicas do. The container format (kind `qbak`) comes from
  * `@dsys/core/snapshots`. Each part holds the node's log records: its identity, its rings and its keys.
  */
+import { BrandedError } from '@dsys/codec';
 import { type PartsFormat, readParts, sealPart } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { identityOf, planOf, type RingPlan, rulesOf } from './cluster.js';
@@ -31,7 +32,8 @@ export interface StoreBackup {
 }
 
 /** Thrown when a backup is truncated, corrupted or inconsistent. Its `name` is `WrongStoreBackup`. */
-export class InvalidBackup extends Error {
+export class InvalidBackup extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/quorum InvalidBackup';
   override readonly name: string = 'WrongStoreBackup';
   readonly code = 'quorum-wrong-backup';
 

@@ -1,4 +1,5 @@
 /** Recovers a node from its log. Stored records survive a restart; requests in progress do not. */
+import { BrandedError } from '@dsys/codec';
 import {
   type Identity,
   isSameIdentity,
@@ -36,7 +37,8 @@ import type { QuorumTypes } from './types.js';
  * Thrown on restart if the storage was initialized with a different `n` or `prefixes`, or with different `nodes` and
  * the membership has never changed. Its `name` is `OtherRing`.
  */
-export class ClusterConfigMismatch extends Error {
+export class ClusterConfigMismatch extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/quorum ClusterConfigMismatch';
   override readonly name: string = 'OtherRing';
   readonly code = 'other-ring';
 

@@ -1,3 +1,4 @@
+import { BrandedError } from '@dsys/codec';
 import { type Identity, runToCompletion } from '@dsys/core';
 import { type LogFormat, readLog } from '@dsys/core/format';
 import type { NodeId } from '@dsys/transport';
@@ -24,7 +25,8 @@ export interface Past {
 }
 
 /** Thrown on restart if the storage has records in a format version that this release cannot read. */
-export class NewerDisk extends Error {
+export class NewerDisk extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/quorum NewerDisk';
   override readonly name: string = 'NewerDisk';
   readonly code = 'quorum-newer-disk';
 

@@ -6,6 +6,7 @@
  *
  * A backup is restored like a survivor's disk: `recoverFromSurvivor` builds a new cluster from its records.
  */
+import { BrandedError } from '@dsys/codec';
 import { type BackupFormat, openBackupFile, sealBackupHead } from '@dsys/core/snapshots';
 import type { StoredRecord } from '@dsys/wal';
 import { encodeRecords } from './codec/records.js';
@@ -29,7 +30,8 @@ export interface Backup {
 }
 
 /** Thrown when a file is not a complete, valid backup. */
-export class WrongBackup extends Error {
+export class WrongBackup extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/raft WrongBackup';
   override readonly name: string = 'WrongBackup';
   readonly code = 'raft-wrong-backup';
 

@@ -7,7 +7,7 @@
  *     survivor        1 2 3 4 5 6 7       committed up to 5, as far as it knows
  *     new cluster     1 2 3 4 5 6 7 8     8 makes the survivor the only voter, which commits 6 and 7
  */
-import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
+import { BrandedError, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import { checkRecords } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
 import { encodeConfiguration } from './codec/configuration.js';
@@ -77,7 +77,8 @@ export interface RecoveryResult {
 }
 
 /** Thrown when the survivor has lost durable records and `acceptDamage` is not set. */
-export class DamagedSurvivor extends Error {
+export class DamagedSurvivor extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/raft DamagedSurvivor';
   override readonly name: string = 'DamagedSurvivor';
   readonly code = 'raft-damaged-survivor';
   /** The last entry that remains in the survivor's log. */

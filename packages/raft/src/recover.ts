@@ -3,7 +3,7 @@
  * learns it from the leader (Raft §5.3). At startup, only entries in a snapshot or in a durable state machine are known
  * to be committed.
  */
-import { assert, mustBe } from '@dsys/codec';
+import { assert, BrandedError, mustBe } from '@dsys/codec';
 import {
   type Identity,
   isSameIdentity,
@@ -51,6 +51,7 @@ import { applyWriteVersion, INITIAL_VERSION } from './version.js';
  * ```
  */
 export class WrongDisk extends WrongDiskOfAny {
+  protected static override readonly errorBrand: string = '@dsys/raft WrongDisk';
   override readonly code = 'raft-wrong-disk';
 }
 
@@ -71,7 +72,8 @@ export class WrongDisk extends WrongDiskOfAny {
  * }
  * ```
  */
-export class MissingSnapshot extends Error {
+export class MissingSnapshot extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/raft MissingSnapshot';
   override readonly name: string = 'MissingSnapshot';
   readonly code = 'raft-missing-snapshot';
   /** The missing snapshot. */

@@ -4,7 +4,7 @@
  *
  *     entries 90..99 │ entries 100..120 │ identity │ hardState │ snapshot up to 95        the log is 96..120
  */
-import { unreachable } from '@dsys/codec';
+import { BrandedError, unreachable } from '@dsys/codec';
 import { runToCompletion } from '@dsys/core';
 import { type LogFormat, readLog } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
@@ -45,7 +45,8 @@ export interface ReplayedState {
 /**
  * Thrown when stored records contradict each other, because they come from different logs or the storage has lost some.
  */
-export class ImpossibleLog extends Error {
+export class ImpossibleLog extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/raft ImpossibleLog';
   override readonly name: string = 'ImpossibleLog';
   readonly code = 'raft-impossible-log';
   /** The position of the first inconsistent record. */
@@ -76,7 +77,8 @@ export class ImpossibleLog extends Error {
  * }
  * ```
  */
-export class NewerDisk extends Error {
+export class NewerDisk extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/raft NewerDisk';
   override readonly name: string = 'NewerDisk';
   readonly code = 'raft-newer-disk';
   /** The format version that the storage requires. */

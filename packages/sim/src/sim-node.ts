@@ -1,6 +1,6 @@
 /** A simulated node that runs a protocol core. */
 
-import { isDecodeError } from '@dsys/codec';
+import { isDecodeError, isError } from '@dsys/codec';
 import {
   type Answer,
   type ApplyWork,
@@ -435,7 +435,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
   private failed(error: unknown): void {
     this.state = 'failed';
     this.diskFailed = (error as { code?: unknown }).code === 'log-failed';
-    this.failure = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    this.failure = isError(error) ? (error.stack ?? error.message) : String(error);
     this.executor?.failed(String(error));
   }
 
@@ -487,7 +487,7 @@ export class SimNode<V extends Vocabulary> implements ScheduledNode {
 
 /** Keeps only the top stack frame, because the rest of the stack differs in a replay. */
 function unreadable(error: unknown): Error {
-  const place = error instanceof Error ? (/\n\s+(at .*)/.exec(error.stack ?? '')?.[1] ?? '') : '';
+  const place = isError(error) ? (/\n\s+(at .*)/.exec(error.stack ?? '')?.[1] ?? '') : '';
   const made = new Error(`decodeMessage must throw a DecodeError for invalid bytes, but threw ${error} ${place}`);
   made.stack = made.message;
   return made;

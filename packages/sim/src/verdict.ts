@@ -1,3 +1,4 @@
+import { isMap, isSet } from '@dsys/codec';
 import type { Rename, Violation } from '@dsys/core';
 import type { Observer, Report } from './monitor.js';
 
@@ -117,7 +118,7 @@ export class Verdict<E extends { readonly type: string }> {
 
 /** Encodes values that JSON would otherwise drop or reject. */
 function asJson(_field: string, value: unknown): unknown {
-  if (value instanceof Map || value instanceof Set) return [...value];
+  if (isMap(value) || isSet(value)) return [...value];
   if (typeof value === 'bigint') return `${value}n`;
   return typeof value === 'number' && !Number.isFinite(value) ? `${value}` : value;
 }

@@ -3,7 +3,7 @@
  * verdict about a different system.
  */
 import { type Transition, type TransitionSystem, textOf } from '@dsys/check';
-import { mustBe, outOfRange, wrongType } from '@dsys/codec';
+import { builtInClassOf, mustBe, outOfRange, wrongType } from '@dsys/codec';
 import { TheoremsError } from './errors.js';
 
 /** Maximum number of items read from an iterator of states or steps. */
@@ -61,7 +61,7 @@ function frozen<S>(state: S): S {
   while (open.length > 0) {
     const part = open.pop();
     if (typeof part !== 'object' || part === null || Object.isFrozen(part)) continue;
-    if (Array.isArray(part) || Object.getPrototypeOf(part) === Object.prototype)
+    if (Array.isArray(part) || builtInClassOf(part) === 'Object')
       for (const each of Object.values(Object.freeze(part))) open.push(each);
   }
   return state;

@@ -3,7 +3,7 @@
  * are instant, so message order is the only source of nondeterminism apart from timeouts and proposals.
  */
 import { type TransitionSystem, worldSystem } from '@dsys/check';
-import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
+import { isMap, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import type { CoreOf, Input, Protocol, Vocabulary } from '@dsys/core';
 import { type SimAction, type System, World } from '@dsys/sim';
 import { checkFunction } from './configurations.js';
@@ -134,6 +134,6 @@ const propose = (value: string, ref: number) =>
  * ```
  */
 export function coresOf<V extends Vocabulary>(world: World<V, string>): CoreOf<V>[] {
-  if (!(world?.nodes instanceof Map)) throw wrongType('world', 'a state of a system created by coreSystem()', world);
+  if (!isMap(world?.nodes)) throw wrongType('world', 'a state of a system created by coreSystem()', world);
   return [...world.nodes.values()].flatMap(({ executor }) => (executor === null ? [] : [executor.core]));
 }

@@ -1,3 +1,5 @@
+import { BrandedError } from '@dsys/codec';
+
 /** The stable codes of a {@link TheoremsError}. */
 export type TheoremsErrorCode =
   /** The system has more states than `maxStates`: raise the limit, or make the system smaller. */
@@ -39,7 +41,8 @@ export type TheoremsErrorCode =
  * }
  * ```
  */
-export class TheoremsError extends Error {
+export class TheoremsError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/theorems TheoremsError';
   override readonly name: string = 'TheoremsError';
   readonly code: TheoremsErrorCode;
 

@@ -1,5 +1,5 @@
 /** Resolves deprecated option names for the duration of a call. */
-import { type OptionNames, resolveOptions } from '@dsys/codec';
+import { isError, type OptionNames, resolveOptions } from '@dsys/codec';
 
 /**
  * Calls `body` with the options under their current names. Programs compare `error.option`, so a validation error
@@ -15,7 +15,7 @@ export function withOptions<T extends object, R>(
   try {
     return body(resolved);
   } catch (error) {
-    if (error instanceof Error && 'option' in error && typeof error.option === 'string') {
+    if (isError(error) && 'option' in error && typeof error.option === 'string') {
       let { option } = error;
       for (const [name, current] of Object.entries<true | string>(names))
         if (current !== true && options[name as keyof T] !== undefined) option = option.replace(current, name);

@@ -1,5 +1,5 @@
 /** Option checks that several transports share. */
-import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
+import { builtInClassOf, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { TransportLimits } from './limits.js';
 
 export const LIMIT_NAMES: OptionNames<TransportLimits> = {
@@ -53,6 +53,6 @@ export function warnIfUnknown<T extends object>(
   names: NoInfer<OptionNames<T>>,
   suggestions: Readonly<Record<string, string>> = {},
 ): void {
-  if (typeof options === 'object' && options !== null && Object.getPrototypeOf(options) === Object.prototype)
+  if (typeof options === 'object' && options !== null && builtInClassOf(options) === 'Object')
     resolveOptions(caller, options, names, { suggestions });
 }

@@ -1,9 +1,8 @@
-import { mustBe, outOfRange, wrongType } from '@dsys/codec';
+import { BrandedError, mustBe, outOfRange, wrongType } from '@dsys/codec';
 import type { Position } from './storage.js';
 
 /**
- * Error codes of {@link WalError}. They are stable. Compare `error.code`, because `instanceof` fails if two copies of
- * the package are installed.
+ * Error codes of {@link WalError}. They are stable.
  */
 export type WalErrorCode =
   /** The disk is full. Compact the log or free disk space, then retry. */
@@ -43,7 +42,8 @@ export type WalErrorCode =
  * });
  * ```
  */
-export class WalError extends Error {
+export class WalError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/wal WalError';
   override readonly name: string = 'WalError';
   /** The reason for the failure. */
   readonly code: WalErrorCode;
@@ -93,6 +93,7 @@ export interface Damage {
  * ```
  */
 export class DamagedLog extends WalError implements Damage {
+  protected static override readonly errorBrand: string = '@dsys/wal DamagedLog';
   override readonly name: string = 'DamagedLog';
   readonly segment: string | null;
   readonly offset: number;

@@ -91,13 +91,13 @@ function memberAccess(node: ts.Node): { object: string; property: string } | und
 }
 
 /**
- * Returns whether the identifier uses the global as a value. `x instanceof Date` does not count, because it does not
- * read the clock.
+ * Returns whether the identifier uses the global as a value. `x instanceof Date` and `Date.prototype` do not count,
+ * because they do not read the clock.
  */
 function isValue(node: ts.Identifier): boolean {
   const parent = node.parent;
   if (ts.isBinaryExpression(parent) && parent.operatorToken.kind === ts.SyntaxKind.InstanceOfKeyword) return false;
-  if (ts.isPropertyAccessExpression(parent) && parent.name === node) return false;
+  if (ts.isPropertyAccessExpression(parent) && (parent.name === node || parent.name.text === 'prototype')) return false;
   if (ts.isQualifiedName(parent) || ts.isTypeReferenceNode(parent)) return false;
   const isLabel = ts.isPropertyAssignment(parent) || ts.isPropertySignature(parent) || ts.isPropertyDeclaration(parent);
   if (isLabel && parent.name === node) return false;

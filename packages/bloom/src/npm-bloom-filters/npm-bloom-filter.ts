@@ -8,7 +8,7 @@
  * A `PartitionedBloomFilter` has an array of bits for each i. (npm `bloom-filters` 3.0.4, `hashing.js` and
  * `bit-set.js`.)
  */
-import { mustBe, wrongType } from '@dsys/codec';
+import { BrandedError, mustBe, wrongType } from '@dsys/codec';
 import { xxh64Lanes } from '@dsys/hash';
 import { MAX_BITS } from '../sizing.js';
 import { decodeBase64, encodeBase64 } from './base64.js';
@@ -45,7 +45,8 @@ export interface NpmBitSetJson {
 }
 
 /** Thrown when JSON is not a supported filter from npm `bloom-filters`. */
-export class NpmFormatError extends Error {
+export class NpmFormatError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/bloom NpmFormatError';
   override readonly name: string = 'NpmFormatError';
   /** Identifies the kind of error. */
   readonly code = 'npm-format';

@@ -1,3 +1,4 @@
+import { BrandedError } from '../branded-error.js';
 import type { CheckOptions } from './codec-under-test.js';
 
 /** The details of a `CodecLawBroken`. */
@@ -15,7 +16,8 @@ export interface BrokenDetails {
 }
 
 /** Thrown when a codec violates a property. The message includes the case, its input, and a call that reproduces it. */
-export class CodecLawBroken extends Error {
+export class CodecLawBroken extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/codec CodecLawBroken';
   override readonly name: string = 'CodecLawBroken';
   readonly code = 'codec-law-broken';
   /** Name of the violated property. */

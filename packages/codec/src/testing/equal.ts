@@ -1,3 +1,5 @@
+import { builtInClassOf, isDate, isMap, isSet } from '../realms.js';
+
 /**
  * Tests two values for deep equality. Primitives are compared with `Object.is` (−0 differs from 0, and NaN equals NaN),
  * arrays and typed arrays element by element, maps and sets in any order, and objects by their own fields. Throws for
@@ -10,9 +12,9 @@ export function deepEqual(a: unknown, b: unknown): boolean {
   if (tag !== Object.prototype.toString.call(b)) return false;
   if (tag === '[object DataView]') return sameItems(bytesOf(a as DataView), bytesOf(b as DataView));
   if (Array.isArray(a) || ArrayBuffer.isView(a)) return sameItems(a as ArrayLike<unknown>, b as ArrayLike<unknown>);
-  if (a instanceof Map && b instanceof Map) return a.size === b.size && sameInAnyOrder([...a], [...b]);
-  if (a instanceof Set && b instanceof Set) return a.size === b.size && sameInAnyOrder([...a], [...b]);
-  if (a instanceof Date && b instanceof Date) return Object.is(a.getTime(), b.getTime());
+  if (isMap(a) && isMap(b)) return a.size === b.size && sameInAnyOrder([...a], [...b]);
+  if (isSet(a) && isSet(b)) return a.size === b.size && sameInAnyOrder([...a], [...b]);
+  if (isDate(a) && isDate(b)) return Object.is(a.getTime(), b.getTime());
   return sameFields(a, b);
 }
 
@@ -40,9 +42,10 @@ function sameInAnyOrder(a: readonly unknown[], b: readonly unknown[]): boolean {
 
 function sameFields(a: object, b: object): boolean {
   const prototype = Object.getPrototypeOf(a) as object | null;
-  if (prototype !== Object.getPrototypeOf(b)) return false;
+  const arePlain = builtInClassOf(a) === 'Object' && builtInClassOf(b) === 'Object';
+  if (!arePlain && prototype !== Object.getPrototypeOf(b)) return false;
   const keys = Object.keys(a);
-  if (keys.length === 0 && prototype !== null && prototype !== Object.prototype)
+  if (keys.length === 0 && prototype !== null && !arePlain)
     throw new TypeError(
       `cannot compare instances of ${a.constructor?.name}, which have no enumerable fields; pass an \`equal\` function`,
     );

@@ -1,3 +1,4 @@
+import { isError } from '../realms.js';
 import { isDecodeError } from '../errors.js';
 import { AllocationMeter, AllocationRefused } from './allocation.js';
 import { CodecLawBroken, toHex } from './broken.js';
@@ -149,5 +150,5 @@ export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 function describe(error: unknown): string {
-  return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+  return isError(error) ? `${error.name}: ${error.message}` : String(error);
 }

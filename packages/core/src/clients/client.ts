@@ -6,7 +6,15 @@
  *                          ▲                          │ redirect, retry later, lost, timeout
  *                          └──── the same bytes ◄──── back off, next node
  */
-import { isDecodeError, type OptionNames, outOfRange, requireOptions, resolveOptions, wrongType } from '@dsys/codec';
+import {
+  isDecodeError,
+  isUint8Array,
+  type OptionNames,
+  outOfRange,
+  requireOptions,
+  resolveOptions,
+  wrongType,
+} from '@dsys/codec';
 import { checkSignal } from '../driver/admission.js';
 import { type Clock, systemClock } from '../driver/clock.js';
 import { optionsOrIndex, warnOfUnknownOptions } from '../options-or-index.js';
@@ -228,7 +236,7 @@ export class Client {
    * Every node's state machine must be wrapped in `withSessions`.
    */
   async propose(payload: Uint8Array, options: RequestOptions = {}): Promise<ProposeResult> {
-    if (!(payload instanceof Uint8Array)) throw wrongType('payload', 'a Uint8Array', payload);
+    if (!isUint8Array(payload)) throw wrongType('payload', 'a Uint8Array', payload);
     const { signal } = optionsOrIndex(options);
     warnOfUnknownOptions('Client', options, { signal: true });
     checkSignal(signal ?? undefined);
@@ -249,7 +257,7 @@ export class Client {
 
   /** Runs a query on the state machine. The result reflects every command that was applied before the call. */
   async read(query: Uint8Array, options: RequestOptions = {}): Promise<QueryResult> {
-    if (!(query instanceof Uint8Array)) throw wrongType('query', 'a Uint8Array', query);
+    if (!isUint8Array(query)) throw wrongType('query', 'a Uint8Array', query);
     const { signal } = optionsOrIndex(options);
     warnOfUnknownOptions('Client', options, { signal: true });
     checkSignal(signal ?? undefined);

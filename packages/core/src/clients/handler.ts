@@ -2,7 +2,7 @@
  * The server side of the client protocol, independent of the transport. `listenForClients` serves it over HTTP, and
  * `requestReply` from `@dsys/transport` serves it over WebSockets and message ports.
  */
-import { isDecodeError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isDecodeError, isError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { optionsOrIndex } from '../options-or-index.js';
 import { decodeRequest, encodeReply, HEAD_BYTES, type Reply, type WireRequest } from './wire-format.js';
 
@@ -120,7 +120,7 @@ async function answer(
   } catch (error) {
     // This node has stopped, so redirect the client to any other node.
     if (ENDED.has((error as { code?: unknown }).code)) return { type: 'elsewhere', leader: null, url: null };
-    return refused(error instanceof Error ? error.message : String(error));
+    return refused(isError(error) ? error.message : String(error));
   }
   switch (result.outcome) {
     case 'applied':

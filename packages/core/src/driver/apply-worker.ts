@@ -4,6 +4,7 @@
  * Snapshots are streamed in time slices. Storage that is in memory or buffered resolves its promises without a turn of
  * the event loop, so an uninterrupted stream would delay heartbeats until it ends.
  */
+import { isUint8Array } from '@dsys/codec';
 import type { SnapshotInfo, SnapshotStore } from '@dsys/wal';
 import type { ApplyWork } from '../apply-queue.js';
 import type { Entry } from '../output.js';
@@ -163,12 +164,10 @@ async function* inTimeSlices(chunks: AsyncIterable<Uint8Array>, clock: Clock): A
 }
 
 function checkResults(results: readonly Uint8Array[], entries: readonly Entry[]): void {
-  if (Array.isArray(results) && results.length === entries.length && results.every(isBytes)) return;
+  if (Array.isArray(results) && results.length === entries.length && results.every(isUint8Array)) return;
   const got = Array.isArray(results) ? `${results.length} results` : typeof results;
   throw new TypeError(`apply must return one Uint8Array for each of its ${entries.length} entries, got ${got}`);
 }
-
-const isBytes = (value: unknown): boolean => value instanceof Uint8Array;
 
 const isThenable = (value: unknown): value is Promise<readonly Uint8Array[]> =>
   typeof (value as { then?: unknown } | null)?.then === 'function';

@@ -1,4 +1,4 @@
-import { outOfRange, wrongType } from '@dsys/codec';
+import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
 import type { NodeId, TransportWarning } from '@dsys/transport';
 import type { CloseOptions, Storage } from '@dsys/wal';
 import type { CoreOf } from '../core.js';
@@ -225,7 +225,7 @@ export class Driver<V extends ProtocolTypes> {
 
   private admit(command: Uint8Array, options: CallOptions): Promise<Answer<V> | Busy> {
     this.refuseUnlessRunning();
-    if (!(command instanceof Uint8Array)) throw wrongType('command', 'a Uint8Array', command);
+    if (!isUint8Array(command)) throw wrongType('command', 'a Uint8Array', command);
     const { commandBytes } = this.limits;
     if (command.length > commandBytes) throw outOfRange('command', `at most ${commandBytes} bytes`, command.length);
     const { signal } = optionsOrIndex(options);

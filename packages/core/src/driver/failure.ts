@@ -1,3 +1,4 @@
+import { BrandedError, isError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { Input } from '../input.js';
 import type { ProtocolTypes } from '../protocol-types.js';
@@ -52,7 +53,8 @@ const WHO: Record<FailedPart, string> = {
  * if (error instanceof NodeFailed) console.error(`${error.node} stopped: its ${error.part} failed`, error.cause);
  * ```
  */
-export class NodeFailed extends Error {
+export class NodeFailed extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core NodeFailed';
   override readonly name: string = 'NodeFailed';
   readonly code = 'node-failed';
   /** The node's ID. */
@@ -63,7 +65,7 @@ export class NodeFailed extends Error {
   readonly inputs: readonly TimedInput<ProtocolTypes>[];
 
   constructor({ node, part, cause, inputs }: Failure) {
-    const said = cause instanceof Error ? cause.message : String(cause);
+    const said = isError(cause) ? cause.message : String(cause);
     super(`node ${node} has stopped, ${WHO[part]}: ${said}. ${WHAT_TO_DO[part]}`, { cause });
     this.node = node;
     this.part = part;
@@ -72,7 +74,8 @@ export class NodeFailed extends Error {
 }
 
 /** A method was called on a closed node. */
-export class NodeClosed extends Error {
+export class NodeClosed extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core NodeClosed';
   override readonly name: string = 'NodeClosed';
   readonly code = 'node-closed';
 

@@ -10,7 +10,7 @@
  * each, and a quiet peer always finds space (Choudhury and Hahne, Dynamic Queue Length Thresholds, 1998, with alpha =
  * 1).
  */
-import { isDecodeError } from '@dsys/codec';
+import { isDecodeError, isError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { FrameAuthenticator } from './authenticator.js';
 
@@ -187,7 +187,7 @@ const bytesOf = ({ heldBytes, inboxBytes }: Waiting): number => heldBytes + inbo
 export function faultDetail(error: unknown): string {
   if (error === null) return '';
   if (isDecodeError(error)) return error.message;
-  return `not a DecodeError: ${error instanceof Error ? `${error.name}: ${error.message}` : String(error)}`;
+  return `not a DecodeError: ${isError(error) ? `${error.name}: ${error.message}` : String(error)}`;
 }
 
 const isPromise = (value: Uint8Array | null | Promise<Uint8Array | null>): value is Promise<Uint8Array | null> =>

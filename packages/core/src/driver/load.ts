@@ -77,7 +77,6 @@ export function recoveryOf(
   };
 }
 
-/** Compares the code, because `instanceof` fails across two installed copies of a package. */
 const isDamagedLog = (error: unknown): error is DamagedLog => codeOf(error) === 'log-damaged';
 
 /** Returns an error's `code`, if it has one. */

@@ -1,3 +1,4 @@
+import { isUint8Array } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { Ref } from '../input.js';
 import { warnOfUnknownOptions } from '../options-or-index.js';
@@ -177,7 +178,7 @@ export class LogNode<
    * core does. A stopped node must still reject the call.
    */
   private isTooLarge(command: Uint8Array): boolean {
-    const isAbove = command instanceof Uint8Array && command.length > this.driver.commandBytes;
+    const isAbove = isUint8Array(command) && command.length > this.driver.commandBytes;
     return isAbove && this.driver.status().state === 'running';
   }
 

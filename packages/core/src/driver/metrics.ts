@@ -3,6 +3,7 @@
  * imported and a small stub also works. Counters are plain numbers that are read on collection. Only durations and
  * sizes are recorded as they occur.
  */
+import { isMap } from '@dsys/codec';
 import type { NodeId, SendResult } from '@dsys/transport';
 import type { FrameFault } from './frames.js';
 import { callSafely } from './observe.js';
@@ -201,7 +202,7 @@ type Read = (put: (value: number, attributes?: Attributes) => void) => void;
 function by(label: string, read: () => ReadonlyMap<string, number> | Readonly<Record<string, number>>): Read {
   return (put) => {
     const table = read();
-    const rows = table instanceof Map ? table : Object.entries(table);
+    const rows = isMap(table) ? (table as Map<string, number>) : Object.entries(table);
     for (const [key, value] of rows) put(value, { [label]: key });
   };
 }

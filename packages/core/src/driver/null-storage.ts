@@ -2,11 +2,13 @@
  * Placeholders for a node without storage or a state machine. If the core uses one anyway, the node stops with
  * `MissingPart`, so that a write can never appear durable when it is not.
  */
+import { BrandedError } from '@dsys/codec';
 import type { Storage, StorageStatus } from '@dsys/wal';
 import type { StateMachine } from '../state-machine.js';
 
 /** The core used storage or a state machine, but the node was started without one. */
-export class MissingPart extends Error {
+export class MissingPart extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core MissingPart';
   override readonly name: string = 'MissingPart';
   readonly code = 'missing-part';
 

@@ -10,7 +10,7 @@
  * This check runs before anything is written. The core checks separately that the storage belongs to this node.
  */
 
-import { requireOptions } from '@dsys/codec';
+import { BrandedError, requireOptions } from '@dsys/codec';
 import type { CoreOf } from '../core.js';
 import { incrementalRecovery, recoveryGeneratorOf } from '../incremental-recovery.js';
 import { warnOfUnknownOptions } from '../options-or-index.js';
@@ -21,7 +21,8 @@ import { Driver } from './driver.js';
 import type { DriverOptions } from './options.js';
 
 /** `bootstrap` or `join` was called with storage that is already initialized. Its `name` is `'AlreadyBegun'`. */
-export class AlreadyInitialized extends Error {
+export class AlreadyInitialized extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core AlreadyInitialized';
   override readonly name: string = 'AlreadyBegun';
   readonly code: string = 'already-begun';
 
@@ -35,7 +36,8 @@ export class AlreadyInitialized extends Error {
  * `restart` was called with storage that is empty, or whose first write was interrupted by a crash. Its `name` is
  * `'NotBegun'`.
  */
-export class NotInitialized extends Error {
+export class NotInitialized extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core NotInitialized';
   override readonly name: string = 'NotBegun';
   readonly code: string = 'not-begun';
 

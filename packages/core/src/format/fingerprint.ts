@@ -11,6 +11,7 @@
  * @internal
  * @module
  */
+import { isUint8Array } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { Rename } from '../core.js';
 
@@ -124,7 +125,7 @@ function printer<T>(rules: Rules<T>, inner: Print<unknown> | undefined, hasLabel
     if (typeof value === 'string') return JSON.stringify(value);
     if (typeof value !== 'object') return `${value}`;
     if (value === null) return '-';
-    if (value instanceof Uint8Array) return hex(value);
+    if (isUint8Array(value)) return hex(value);
     if (Symbol.iterator in value) return items(value as Iterable<unknown>, context);
     const { tag, properties } = shapeOf(Object.keys(value));
     let printed = tag;

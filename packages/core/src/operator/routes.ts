@@ -9,7 +9,7 @@
  *
  * `outcomeReply` maps the outcome of an operation to a status.
  */
-import { joinBytes, requireOptions, wrongType } from '@dsys/codec';
+import { BrandedError, isError, joinBytes, requireOptions, wrongType } from '@dsys/codec';
 
 /** An admin API request, independent of the HTTP server. */
 export interface AdminRequest {
@@ -42,7 +42,8 @@ export type Route = (request: AdminRequest) => Reply | Promise<Reply>;
 export type Routes = Readonly<Record<string, Readonly<Record<string, Route>>>>;
 
 /** The request is invalid, and had no effect. */
-export class BadRequest extends Error {
+export class BadRequest extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core BadRequest';
   override readonly name: string = 'BadRequest';
   readonly code = 'bad-request';
   /** The HTTP status of the reply, 400 to 499. */
@@ -85,7 +86,7 @@ export async function replyTo(routes: Routes, request: AdminRequest, denial: Rep
   } catch (error) {
     if (error instanceof BadRequest) return problem(error.status, error.message);
     // Typically the node is closed or has failed, while its process is still running.
-    return problem(503, error instanceof Error ? error.message : String(error));
+    return problem(503, isError(error) ? error.message : String(error));
   }
 }
 

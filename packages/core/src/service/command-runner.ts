@@ -1,5 +1,5 @@
 /** Runs the application's commands and queries on its state, and serializes that state. */
-import { joinBytes } from '@dsys/codec';
+import { isError, joinBytes } from '@dsys/codec';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { SnapshotRefused } from '../driver/apply-worker.js';
@@ -101,7 +101,7 @@ export class CommandRunner {
 
 /** Stack and memory limits differ between processes, so other replicas may not have thrown. The texts are V8's. */
 const isResourceExhaustion = (error: unknown): boolean =>
-  error instanceof RangeError &&
+  (error instanceof RangeError || (isError(error) && error.name === 'RangeError')) &&
   /^Maximum call stack size exceeded|allocation failed|^Out of memory/i.test(error.message);
 
 function thrownError(error: unknown): ThrownError {

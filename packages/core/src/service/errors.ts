@@ -1,4 +1,5 @@
 /** The errors of a replicated service. Their class tells a caller whether the command took effect. */
+import { BrandedError, isError } from '@dsys/codec';
 
 /**
  * The reasons that only the quorum store reports.
@@ -43,7 +44,8 @@ export type NotAppliedCode =
  * if (error instanceof NotApplied && error.code === 'timeout') console.log('No majority is available. Try again later.');
  * ```
  */
-export class NotApplied extends Error {
+export class NotApplied extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core NotApplied';
   override readonly name: string = 'NotApplied';
   /** The reason for the failure. */
   readonly code: NotAppliedCode;
@@ -68,7 +70,8 @@ export type OutcomeUnknownCode = 'timeout' | 'aborted' | 'closed' | 'session-exp
  * if (error instanceof OutcomeUnknown) console.log('Read the state before you repeat the command.');
  * ```
  */
-export class OutcomeUnknown extends Error {
+export class OutcomeUnknown extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core OutcomeUnknown';
   override readonly name: string = 'OutcomeUnknown';
   /** The reason for the failure. */
   readonly code: OutcomeUnknownCode;
@@ -91,7 +94,8 @@ export class OutcomeUnknown extends Error {
  * if (error instanceof CommandFailed) console.log(error.command, error.cause.message);
  * ```
  */
-export class CommandFailed extends Error {
+export class CommandFailed extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core CommandFailed';
   override readonly name: string = 'CommandFailed';
   readonly code = 'command-failed';
   /** The name of the command or query. */
@@ -138,7 +142,8 @@ export type StartupFailedCode =
  * if (error instanceof StartupFailed) console.error(error.code, error.message);
  * ```
  */
-export class StartupFailed extends Error {
+export class StartupFailed extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core StartupFailed';
   override readonly name: string = 'StartupFailed';
   /** The reason for the failure. */
   readonly code: StartupFailedCode;
@@ -150,4 +155,4 @@ export class StartupFailed extends Error {
 }
 
 /** Returns the message of anything that was thrown. */
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const messageOf = (error: unknown): string => (isError(error) ? error.message : String(error));

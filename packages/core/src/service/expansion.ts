@@ -3,6 +3,7 @@
  * arbitrarily deep or exponentially large. `String(value)` or `JSON.stringify(value)` in a command would then overflow
  * the stack or hang, on every member and again after every restart.
  */
+import { isMap, isSet, isUint8Array } from '@dsys/codec';
 import { MAX_DEPTH } from './values.js';
 
 /** Limit on the data that a traversal visits repeatedly, in approximate bytes. */
@@ -36,13 +37,13 @@ export function checkExpansion(root: unknown): void {
 
 function sizeOf(value: unknown): number {
   if (typeof value === 'bigint') return VALUE_BYTES + value.toString(16).length;
-  return VALUE_BYTES + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0);
+  return VALUE_BYTES + (typeof value === 'string' || isUint8Array(value) ? value.length : 0);
 }
 
 function childrenOf(value: object): Iterable<unknown> {
-  if (Array.isArray(value) || value instanceof Set) return value;
-  if (value instanceof Map) return [...value.keys(), ...value.values()];
-  return value instanceof Uint8Array ? [] : [...Object.keys(value), ...Object.values(value)];
+  if (Array.isArray(value) || isSet(value)) return value;
+  if (isMap(value)) return [...value.keys(), ...value.values()];
+  return isUint8Array(value) ? [] : [...Object.keys(value), ...Object.values(value)];
 }
 
 const excessive = (what: string): Error =>

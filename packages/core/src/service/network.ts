@@ -5,11 +5,13 @@
  * - The *peer transport* carries the consensus protocol and forwarded commands. A node opens it only once it is known to
  *   be a member, so that a second process with the same ID can never displace a healthy member's connections.
  */
+import { BrandedError } from '@dsys/codec';
 import { multiplex, type NodeId, requestReply, type Transport } from '@dsys/transport';
 import type { Peer } from '../output.js';
 
 /** A request got no response. */
-export class RequestFailed extends Error {
+export class RequestFailed extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core RequestFailed';
   override readonly name: string = 'RequestFailed';
   /** `unreachable` and `unauthorized` mean that the request was not sent. After `lost`, it may have been handled. */
   readonly code: 'unreachable' | 'unauthorized' | 'lost';

@@ -1,5 +1,5 @@
 /** Builds the public object of a running member. */
-import { wrongType } from '@dsys/codec';
+import { isUint8Array, wrongType } from '@dsys/codec';
 import { callsOf, type Invoke } from './calls.js';
 import type { Deadline } from './deadline.js';
 import { NotApplied } from './errors.js';
@@ -51,7 +51,7 @@ export function serviceOf<N extends ServiceNode>(
     },
     async propose(command, options = {}) {
       if (runner !== null) throw wrongKind('propose');
-      if (!(command instanceof Uint8Array)) throw wrongType('command', 'a Uint8Array', command);
+      if (!isUint8Array(command)) throw wrongType('command', 'a Uint8Array', command);
       return caller.call(prefixed(PAYLOAD_KIND.custom, command), deadline(checkCallOptions(options)));
     },
     on: (name, listener) => replica.events.on(name, listener),

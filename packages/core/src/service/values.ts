@@ -6,6 +6,7 @@
  * Tags are from https://www.iana.org/assignments/cbor-tags: 2 and 3 `bigint`, 27 a named type, 28 and 29 shared
  * references, 258 `Set`, 259 `Map`.
  */
+import { builtInClassOf, isUint8Array } from '@dsys/codec';
 import { type EncodeOptions, encode, Tagged, Token, Tokenizer, Type } from 'cborg';
 
 const TAG = { positive: 2, negative: 3, named: 27, shared: 28, reference: 29, set: 258, map: 259 } as const;
@@ -52,24 +53,23 @@ function countReferences(value: unknown, path: unknown[], counts: Map<object, nu
     countReferences(child, path, counts, isState);
     path.pop();
   };
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype || prototype === null)
+  const type = builtInClassOf(value);
+  if (type === 'Object' || Object.getPrototypeOf(value) === null)
     for (const [key, child] of Object.entries(value)) visit(key, child);
-  else if (prototype === Array.prototype) {
+  else if (type === 'Array') {
     const items = value as unknown[];
     for (let i = 0; i < items.length; i++) {
       if (!(i in items)) throw unsupported([...path, i], 'a hole in a sparse array');
       visit(i, items[i]);
     }
-  } else if (prototype === Map.prototype)
+  } else if (type === 'Map')
     for (const [key, child] of value as Map<unknown, unknown>) {
       visit('(key)', key);
       visit(key, child);
     }
-  else if (prototype === Set.prototype) for (const item of value as Set<unknown>) visit('(item)', item);
-  else if (prototype !== Date.prototype && prototype !== Uint8Array.prototype)
-    if (isState || !(value instanceof Uint8Array))
-      throw unsupported(path, `an instance of ${value.constructor?.name ?? 'a class'}`);
+  else if (type === 'Set') for (const item of value as Set<unknown>) visit('(item)', item);
+  else if (type === null && (isState || !isUint8Array(value)))
+    throw unsupported(path, `an instance of ${value.constructor?.name ?? 'a class'}`);
 }
 
 function unsupported(path: readonly unknown[], what: string): TypeError {
@@ -111,13 +111,14 @@ function bigintToCbor(value: bigint): Tagged {
 
 function objectToCbor(value: object, inner: (child: unknown) => unknown): unknown {
   if (Array.isArray(value)) return value.map(inner);
-  if (value instanceof Uint8Array) return value;
-  if (value instanceof Date) return new Tagged(TAG.named, ['Date', value.getTime()]);
-  if (value instanceof Set) return new Tagged(TAG.set, Array.from(value, inner));
+  if (isUint8Array(value)) return value;
+  const type = builtInClassOf(value);
+  if (type === 'Date') return new Tagged(TAG.named, ['Date', (value as Date).getTime()]);
+  if (type === 'Set') return new Tagged(TAG.set, Array.from(value as Set<unknown>, inner));
   const entries = new Map<unknown, unknown>();
-  for (const [key, child] of value instanceof Map ? value : Object.entries(value))
+  for (const [key, child] of type === 'Map' ? (value as Map<unknown, unknown>) : Object.entries(value))
     entries.set(inner(key), inner(child));
-  if (value instanceof Map) return new Tagged(TAG.map, entries);
+  if (type === 'Map') return new Tagged(TAG.map, entries);
   return Object.getPrototypeOf(value) === null ? new Tagged(TAG.named, ['dictionary', entries]) : entries;
 }
 

@@ -1,5 +1,5 @@
 /** Session handling on the proposing node: validates a command before it enters the log, and unwraps its result. */
-import { wrongType } from '@dsys/codec';
+import { isUint8Array, wrongType } from '@dsys/codec';
 import type { ClientSession } from './client-session.js';
 import { decodeCommand, encodeCommand } from './commands.js';
 import { decodeResult } from './results.js';
@@ -13,7 +13,7 @@ export function commandOf(
   command: Uint8Array,
   { session, firstUnanswered }: ClientSession,
 ): { readonly sequence: number; readonly bytes: Uint8Array } {
-  const decoded = command instanceof Uint8Array ? decodeCommand(command) : null;
+  const decoded = isUint8Array(command) ? decodeCommand(command) : null;
   if (decoded === null || decoded === 'malformed' || decoded.type !== 'command' || decoded.session !== session)
     throw wrongType('command', `the bytes that command() of session ${session} returned`, command);
   const { sequence } = decoded;
@@ -27,7 +27,7 @@ export function commandOf(
  * command with a newer version would stop every node on every start.
  */
 export function refuseUnreadable(command: Uint8Array): void {
-  if (command instanceof Uint8Array && decodeCommand(command) === 'malformed')
+  if (isUint8Array(command) && decodeCommand(command) === 'malformed')
     throw wrongType(
       'command',
       "a session command, because it starts with e4 73 73 (wrap other bytes with encodeCommand({ type: 'plain', payload }))",

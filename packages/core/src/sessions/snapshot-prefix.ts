@@ -3,7 +3,7 @@
  *
  *     e4 73 73 74 │ version 1 │ length of the table, u32 little-endian │ table │ the state machine's own bytes
  */
-import { DecodeError, joinBytes, wrongType } from '@dsys/codec';
+import { DecodeError, isUint8Array, joinBytes, wrongType } from '@dsys/codec';
 import { MAX_TABLE_BYTES } from './table.js';
 
 const HEAD = [0xe4, 0x73, 0x73, 0x74, 1] as const;
@@ -36,7 +36,7 @@ const PIECE_BYTES = 64 * 1024;
  * `next()`, in which the state machine may capture its state.
  */
 export function prependSessionTable(table: Uint8Array, snapshot: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-  if (!(table instanceof Uint8Array)) throw wrongType('table', 'a Uint8Array', table);
+  if (!isUint8Array(table)) throw wrongType('table', 'a Uint8Array', table);
   checkChunks(snapshot);
   return joined(frameTable(table), snapshot);
 }

@@ -8,6 +8,7 @@ import {
   assert,
   ByteReader,
   ByteWriter,
+  isError,
   joinBytes,
   openEnvelope,
   peekEnvelope,
@@ -136,7 +137,7 @@ function recordsIn<Head extends { readonly snapshot: SnapshotHead }>(
     records = each.map((bytes, i) => ({ position: i + 1, bytes }));
     head = read(records);
   } catch (error) {
-    throw wrong(error instanceof Error ? error.message : String(error), { cause: error });
+    throw wrong(isError(error) ? error.message : String(error), { cause: error });
   }
   if (head === null) throw wrong('its header does not identify a log and a snapshot');
   return { head, records };

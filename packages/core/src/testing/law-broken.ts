@@ -1,5 +1,8 @@
+import { BrandedError } from '@dsys/codec';
+
 /** A protocol failed a conformance test. The message has the property, the violation and the call that replays it. */
-export class ProtocolLawBroken extends Error {
+export class ProtocolLawBroken extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/core ProtocolLawBroken';
   override readonly name: string = 'ProtocolLawBroken';
   readonly code = 'protocol-law-broken';
   /** The name of the failed test. */

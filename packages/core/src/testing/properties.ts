@@ -1,3 +1,4 @@
+import { isError } from '@dsys/codec';
 import { codecLaws } from '@dsys/codec/testing';
 import type { CoreOf } from '../core.js';
 import type { ProtocolTypes } from '../protocol-types.js';
@@ -158,7 +159,7 @@ export const LAWS: readonly Law[] = [
         } catch (error) {
           trial.fault ??= {
             law: 'messages',
-            what: error instanceof Error ? error.message : String(error),
+            what: isError(error) ? error.message : String(error),
             cause: error,
           };
         }

@@ -1,3 +1,5 @@
+import { builtInClassOf, isMap, isSet } from '@dsys/codec';
+
 /**
  * Serializes a value, including bytes, maps and sets. Equal values with the same insertion order produce equal text.
  */
@@ -5,7 +7,7 @@ export function shown(value: unknown): string {
   return (
     JSON.stringify(value, (_key, part: unknown) => {
       if (ArrayBuffer.isView(part)) return `bytes ${(part as Uint8Array).join()}`;
-      if (part instanceof Map || part instanceof Set) return [part.constructor.name, ...part];
+      if (isMap(part) || isSet(part)) return [part.constructor.name, ...part];
       return typeof part === 'bigint' ? `${part}n` : part;
     }) ?? 'undefined'
   );
@@ -15,10 +17,10 @@ export function shown(value: unknown): string {
 export function notPlain(value: unknown, path: string): string | null {
   if (typeof value === 'function' || typeof value === 'symbol') return `${path} is a ${typeof value}`;
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return null;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  const isCollection = Array.isArray(value) || value instanceof Map || value instanceof Set;
-  if (!isCollection && prototype !== Object.prototype && prototype !== null) return `${path} is a class instance`;
-  const parts = value instanceof Map || value instanceof Set ? [...value].entries() : Object.entries(value);
+  const isRecord = builtInClassOf(value) === 'Object' || Object.getPrototypeOf(value) === null;
+  const isCollection = Array.isArray(value) || isMap(value) || isSet(value);
+  if (!isCollection && !isRecord) return `${path} is a class instance`;
+  const parts = isMap(value) || isSet(value) ? [...value].entries() : Object.entries(value);
   for (const [key, part] of parts) {
     const found = notPlain(part, `${path}.${key}`);
     if (found !== null) return found;

@@ -1,6 +1,6 @@
 /** Hashes many keys and delivers the hashes in chunks, so that a sketch can loop over them without a call per key. */
 import { type HashedKey, hash } from '../hashed-key.js';
-import { isBytes } from '../is-bytes.js';
+import { isUint8Array } from '../is-uint8-array.js';
 import { BATCH, BYTES, CAPACITY } from '../kernel.js';
 import type { Key } from '../key.js';
 import { withCode } from '../with-code.js';
@@ -43,7 +43,7 @@ export function hashBatches(keys: KeyBatch, visit: (lanes: Uint32Array, count: n
   const kind = Object.prototype.toString.call(keys).slice(8, -1);
   if (typeof visit !== 'function')
     throw withCode(new TypeError(`visit must be a function, got ${typeof visit}`), 'visit-type');
-  if (typeof keys !== 'object' || keys === null || isBytes(keys)) throw notKeys(kind);
+  if (typeof keys !== 'object' || keys === null || isUint8Array(keys)) throw notKeys(kind);
   if (kind === 'BigUint64Array' || kind === 'BigInt64Array') return hashColumn(keys as BigUint64Array, visit);
   if (isPacked(keys)) return hashPacked(keys, visit);
   const iterate = (keys as Iterable<Key | HashedKey>)[Symbol.iterator];
@@ -85,7 +85,7 @@ function hashIterable(keys: Iterable<Key | HashedKey>, visit: Visit): number {
   const gathered: (Key | HashedKey)[] = [];
   let total = 0;
   for (const key of keys) {
-    if (gathered.push(isBytes(key) ? hash(key) : key) < BATCH) continue;
+    if (gathered.push(isUint8Array(key) ? hash(key) : key) < BATCH) continue;
     total += hashArray(gathered, visit);
     gathered.length = 0;
   }

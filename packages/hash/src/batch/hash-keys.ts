@@ -11,7 +11,7 @@
  * with one `encodeInto` call per key.
  */
 import { type HashedKey, hashedLanes } from '../hashed-key.js';
-import { isBytes } from '../is-bytes.js';
+import { isUint8Array } from '../is-uint8-array.js';
 import { BYTES, CAPACITY } from '../kernel.js';
 import { highOfInteger, type Key } from '../key.js';
 import type { Kernel, Scratch } from './scratch.js';
@@ -40,7 +40,7 @@ export function hashKeys(scratch: Scratch, keys: Keys, from: number, count: numb
       let end = i;
       if (typeof key === 'string') end = texts(scratch, kernel, keys, i, to, from);
       else if (typeof key === 'number') end = words(scratch, kernel, keys, i, to, from);
-      else if (isBytes(key)) end = packed(kernel, keys, i, to, from);
+      else if (isUint8Array(key)) end = packed(kernel, keys, i, to, from);
       // This key cannot be batched: it is too long, not a safe integer, a bigint, already hashed, or invalid.
       if (end === i) oneByOne(scratch, keys, i, ++end, from);
       i = end;
@@ -94,7 +94,7 @@ function packed({ ends, bytes, hashRanges }: Kernel, keys: Keys, start: number, 
   let end = 0;
   for (; i < to; i++) {
     const key = keys[i]!;
-    if (!isBytes(key) || end + key.length > CAPACITY) break;
+    if (!isUint8Array(key) || end + key.length > CAPACITY) break;
     bytes.set(key, end);
     ends[i - start + 1] = end += key.length;
   }

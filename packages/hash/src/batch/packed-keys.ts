@@ -5,7 +5,7 @@
  *     bytes      o n e t w o t h r e e
  *     offsets    0     3     6         11       key i is bytes[offsets[i], offsets[i + 1])
  */
-import { isBytes } from '../is-bytes.js';
+import { isUint8Array } from '../is-uint8-array.js';
 import { SHORT_STRING } from '../key.js';
 import { withCode } from '../with-code.js';
 
@@ -35,7 +35,7 @@ const MAX_BYTES = 2 ** 32 - 1;
  * ```
  */
 export function packKeys(keys: Iterable<string | Uint8Array>): PackedKeys {
-  if (typeof keys !== 'object' || keys === null || isBytes(keys) || !(Symbol.iterator in keys))
+  if (typeof keys !== 'object' || keys === null || isUint8Array(keys) || !(Symbol.iterator in keys))
     throw notKeys(typeof keys);
   const encoder = new TextEncoder();
   let bytes = new Uint8Array(1024);
@@ -47,7 +47,7 @@ export function packKeys(keys: Iterable<string | Uint8Array>): PackedKeys {
       // A UTF-16 unit takes three bytes at most.
       bytes = roomFor(bytes, end, 3 * key.length);
       end = putText(encoder, key, bytes, end);
-    } else if (isBytes(key)) {
+    } else if (isUint8Array(key)) {
       bytes = roomFor(bytes, end, key.length);
       bytes.set(key, end);
       end += key.length;
@@ -95,7 +95,7 @@ export const isPacked = (keys: object): keys is PackedKeys => 'bytes' in keys &&
 
 /** Reads the two arrays once, and verifies that every key lies within the bytes before anything is hashed. */
 export function checkPacked({ bytes, offsets }: PackedKeys): PackedKeys {
-  if (!isBytes(bytes) || Object.prototype.toString.call(offsets) !== '[object Uint32Array]') {
+  if (!isUint8Array(bytes) || Object.prototype.toString.call(offsets) !== '[object Uint32Array]') {
     throw withCode(new TypeError('packed keys must be { bytes: Uint8Array, offsets: Uint32Array }'), 'packed-type');
   }
   const count = offsets.length;

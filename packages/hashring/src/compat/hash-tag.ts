@@ -1,3 +1,4 @@
+import { isUint8Array } from '@dsys/codec';
 import type { Key } from '../dialect.js';
 
 /**
@@ -16,7 +17,7 @@ export function taggedPart(key: Key, open: string, close: string): Key {
     const end = start === 0 ? -1 : key.indexOf(close, start);
     return end > start ? key.slice(start, end) : key;
   }
-  if (key instanceof Uint8Array) {
+  if (isUint8Array(key)) {
     const start = key.indexOf(open.charCodeAt(0)) + 1;
     const end = start === 0 ? -1 : key.indexOf(close.charCodeAt(0), start);
     return end > start ? key.subarray(start, end) : key;

@@ -1,3 +1,4 @@
+import { isUint8Array } from '@dsys/codec';
 import { crc32, murmur2 } from '@dsys/hash';
 import { outOfRange, resolveOptions, wrongType } from '../errors.js';
 import type { RingNode } from '../node.js';
@@ -43,7 +44,7 @@ export function kafkaPartition(key: RecordKey, partitions: number, client: Kafka
   if (!(Number.isInteger(partitions) && partitions >= 1 && partitions < 2 ** 31)) {
     throw outOfRange('partitions', 'an integer, 1..2147483647', partitions);
   }
-  if (typeof key !== 'string' && !(key instanceof Uint8Array))
+  if (typeof key !== 'string' && !isUint8Array(key))
     throw wrongType('key', 'a string, or a Uint8Array with the serialized key', key);
   if (client === 'java') return (murmur2(key, KAFKA_SEED) & 0x7fffffff) % partitions;
   checkClient(client);

@@ -1,3 +1,4 @@
+import { isUint8Array } from '@dsys/codec';
 import { type ByteSign, keyBytes } from '@dsys/hash';
 import type { Key } from '../dialect.js';
 import { outOfRange, resolveOptions } from '../errors.js';
@@ -88,7 +89,7 @@ export function twemproxy(options: TwemproxyOptions = {}): CompatDialect {
   };
 }
 
-const isEmpty = (key: Key): boolean => (typeof key === 'string' || key instanceof Uint8Array) && key.length === 0;
+const isEmpty = (key: Key): boolean => (typeof key === 'string' || isUint8Array(key)) && key.length === 0;
 
 /**
  * The size of the label buffer in `ketama_update`. A server with a longer name gets few distinct points, and twemproxy

@@ -1,3 +1,4 @@
+import { isUint8Array } from '@dsys/codec';
 import { type Key, murmur3_x64_128Lanes } from '@dsys/hash';
 import type { KeyBatch } from '@dsys/hash/batch';
 import { eachKey } from '../each-key.js';
@@ -137,7 +138,7 @@ export class DataSketchesHyperLogLog {
 
   /** Adds a key, like `HllSketch.update`. Returns true if the state changed. */
   add(key: Key): boolean {
-    if (key === '' || (key instanceof Uint8Array && key.length === 0)) return false;
+    if (key === '' || (isUint8Array(key) && key.length === 0)) return false;
     lanes ??= new Uint32Array(4);
     murmur3_x64_128Lanes(typeof key === 'string' && this.strings === 'utf16' ? utf16(key) : key, lanes, SEED);
     const low = lanes[0]! | 0;

@@ -1,5 +1,5 @@
 /** Converts keys and values between the application's types and bytes. */
-import { outOfRange, wrongType } from '@dsys/codec';
+import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
 
 /** A key or value. A string is stored as UTF-8. Bytes are copied, so you may reuse the buffer at once. */
 export type Bytes = string | Uint8Array;
@@ -21,11 +21,7 @@ function shortAscii(text: string): Uint8Array | null {
   return bytes;
 }
 
-/** Unlike `instanceof`, this accepts arrays from another realm, such as a test runner's sandbox. */
-export const isByteArray = (value: unknown): value is Uint8Array =>
-  ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array';
-
-export const isBytes = (value: unknown): value is Bytes => typeof value === 'string' || isByteArray(value);
+export const isBytes = (value: unknown): value is Bytes => typeof value === 'string' || isUint8Array(value);
 
 /** Returns bytes that the caller can no longer change. */
 export function bytesOf(argument: string, value: Bytes): Uint8Array {
@@ -36,7 +32,7 @@ export function bytesOf(argument: string, value: Bytes): Uint8Array {
     if (LONE_SURROGATE.test(value)) throw outOfRange(argument, 'a string without lone surrogates', value);
     return encoder.encode(value);
   }
-  if (isByteArray(value)) return new Uint8Array(value);
+  if (isUint8Array(value)) return new Uint8Array(value);
   const hint = argument === 'value' ? ' (use putJson or JSON.stringify for other types)' : '';
   throw wrongType(argument, `a string or Uint8Array${hint}`, value);
 }

@@ -5,7 +5,7 @@
  * renewal. The holder measures the same interval on its monotonic clock, and gives up a fraction of it earlier. It
  * therefore learns of the loss first, even if it cannot reach the store.
  */
-import { type OptionNames, outOfRange } from '@dsys/codec';
+import { BrandedError, type OptionNames, outOfRange } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { CallOptions } from '../backend.js';
@@ -94,7 +94,8 @@ const DESCRIPTIONS: Readonly<Record<LeaseEndedCode, string>> = {
  * console.log((lock.signal.reason as LeaseEnded).code); // → released
  * ```
  */
-export class LeaseEnded extends Error {
+export class LeaseEnded extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/kv LeaseEnded';
   override readonly name: string = 'LeaseEnded';
   /** The reason why it ended. */
   readonly code: LeaseEndedCode;

@@ -1,7 +1,7 @@
 /** Reads and verifies a backup file, with or without the trailer of `backup-trailer.ts`. */
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import { peekEnvelope, wrongType } from '@dsys/codec';
+import { isUint8Array, peekEnvelope, wrongType } from '@dsys/codec';
 import { type Backup, openBackup, WrongBackup } from '@dsys/raft';
 import { DIGEST_BYTES, paddingAfter } from './backup-trailer.js';
 
@@ -25,7 +25,7 @@ class ChunkReader {
     while (this.held.length < byteCount) {
       const { done, value } = await this.chunks.next();
       if (done) break;
-      if (!(value instanceof Uint8Array)) throw wrongType('a chunk of backup', 'a Uint8Array', value);
+      if (!isUint8Array(value)) throw wrongType('a chunk of backup', 'a Uint8Array', value);
       this.held = this.held.length === 0 ? value : Buffer.concat([this.held, value]);
     }
     return Buffer.from(this.held.subarray(0, byteCount));

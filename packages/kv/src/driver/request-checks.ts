@@ -1,5 +1,5 @@
 /** Checks a request before it reaches the log, and turns refusals into errors. */
-import { outOfRange, wrongType } from '@dsys/codec';
+import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { Compacted, KvError, type KvErrorCode } from '../errors.js';
 import type { Comparison, KeyRange, KvRequest } from '../model.js';
@@ -98,6 +98,6 @@ function checkOneOf(option: string, value: string, allowed: readonly string[]): 
 }
 
 function lengthOf(option: string, bytes: Uint8Array): number {
-  if (!(bytes instanceof Uint8Array)) throw wrongType(option, 'a Uint8Array', bytes);
+  if (!isUint8Array(bytes)) throw wrongType(option, 'a Uint8Array', bytes);
   return bytes.length;
 }

@@ -5,6 +5,7 @@
  * The claim comes before the run, so a tick runs at most once. It records the tick's start time instead of its number,
  * so that it stays comparable when the period changes.
  */
+import { isError } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import { checkFunction, checkNames, integerOf } from '../api/arguments.js';
 import { bytesOf } from '../api/bytes.js';
@@ -127,7 +128,7 @@ class Scheduler {
       run.signal.throwIfAborted();
     } catch (error) {
       // A job that stops because the schedule was closed has not failed.
-      const isAbort = error === run.signal.reason || (error instanceof Error && error.name === 'AbortError');
+      const isAbort = error === run.signal.reason || (isError(error) && error.name === 'AbortError');
       if (!(signal.aborted && isAbort)) report(error);
     }
   }

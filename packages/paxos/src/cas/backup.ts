@@ -3,6 +3,7 @@
  * proposer would build on, so the backup includes every chosen value. The file uses the `creg` format from
  * `@dsys/core/snapshots`. Each node's part has its identity record followed by its vote records.
  */
+import { BrandedError } from '@dsys/codec';
 import { encodeBackupPart, type PartsFormat, readParts } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { compareBallots } from '../ballot.js';
@@ -27,7 +28,8 @@ export interface RegisterBackup {
 }
 
 /** The file is not a complete, valid CASPaxos backup. */
-export class WrongRegisterBackup extends Error {
+export class WrongRegisterBackup extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/paxos WrongRegisterBackup';
   override readonly name: string = 'WrongRegisterBackup';
   readonly code = 'paxos-wrong-backup';
 

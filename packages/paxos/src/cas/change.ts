@@ -3,7 +3,7 @@
  * other nodes receive the result. A proposer may run a function more than once per request, so it must have no side
  * effects.
  */
-import { outOfRange, wrongType } from '@dsys/codec';
+import { isError, isUint8Array, outOfRange, wrongType } from '@dsys/codec';
 import { MAX_NAME_BYTES } from './codec/limits.js';
 import { isSameValue } from './vote.js';
 
@@ -92,7 +92,7 @@ export function withBuiltIn(changes: Changes): ReadonlyMap<string, ChangeFunctio
 }
 
 /** Avoids `slice`, which returns a view for a Buffer. */
-const copyOf = <T>(value: T): T => (value instanceof Uint8Array ? (new Uint8Array(value) as T) : value);
+const copyOf = <T>(value: T): T => (isUint8Array(value) ? (new Uint8Array(value) as T) : value);
 
 /** The result of applying a change function. */
 export type Changed =
@@ -103,7 +103,7 @@ export type Changed =
 /** Formats a thrown value, which may not be convertible to a string. */
 function shown(error: unknown): string {
   try {
-    return error instanceof Error ? `${error.message}` : String(error);
+    return isError(error) ? `${error.message}` : String(error);
   } catch {
     return 'a value that cannot be converted to a string';
   }
@@ -123,7 +123,7 @@ export function changed(
   }
   if (next === false) return { isApplied: false, value };
   if (next === null) return { isApplied: true, value: null };
-  if (!(next instanceof Uint8Array)) {
+  if (!isUint8Array(next)) {
     // An async function's promise is never awaited, so prevent an unhandled rejection from terminating the process.
     Promise.resolve(next).catch(() => undefined);
     return { fault: `it must return a Uint8Array, null or false, got ${typeof next}` };

@@ -2,6 +2,7 @@
 import {
   ByteReader,
   isDecodeError,
+  isUint8Array,
   readString,
   requireOptions,
   writeBytes,
@@ -35,7 +36,7 @@ const writerFor = /* @__PURE__ */ writers();
  */
 export function encodeRequest(request: CasRequest): Uint8Array {
   const { key, change, argument } = requireOptions(request);
-  if (!(argument instanceof Uint8Array)) throw wrongType('argument', 'a Uint8Array', argument);
+  if (!isUint8Array(argument)) throw wrongType('argument', 'a Uint8Array', argument);
   if (typeof key !== 'string') throw wrongType('key', 'a string', key);
   const writer = writerFor(argument.length + key.length + 32);
   writeString(writer, key, MAX_KEY_BYTES);

@@ -1,4 +1,4 @@
-import { outOfRange, unreachable, wrongType } from '@dsys/codec';
+import { isUint8Array, outOfRange, unreachable, wrongType } from '@dsys/codec';
 import type { Applied, Ref, Unknown } from '@dsys/core';
 import { type CallOptions, callOptions, type Driver, type DriverEvents, ProtocolNode } from '@dsys/core/driver';
 import { backUp } from '../cas/backup.js';
@@ -122,7 +122,7 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
   set(key: string, value: Uint8Array, options: CallOptions = {}): Promise<CasResult> {
     const { valueBytes } = this.core.state.settings;
     // This is the hot path, so the method is not `async` and allocates no extra promise.
-    if (value instanceof Uint8Array && value.length <= valueBytes) return this.change(key, 'set', value, options);
+    if (isUint8Array(value) && value.length <= valueBytes) return this.change(key, 'set', value, options);
     return Promise.reject(valueFault('value', value, valueBytes));
   }
 
@@ -171,7 +171,7 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
     const { changes } = this.core.state.group;
     if (typeof name !== 'string') throw wrongType('name', 'a string', name);
     if (!changes.has(name)) throw outOfRange('name', `one of ${[...changes.keys()].join(', ')}`, name);
-    if (!(argument instanceof Uint8Array)) throw wrongType('argument', 'a Uint8Array', argument);
+    if (!isUint8Array(argument)) throw wrongType('argument', 'a Uint8Array', argument);
     const command = encodeRequest({ key, change: name, argument });
     const room = this.driver.commandBytes - command.length + argument.length;
     if (argument.length > room) {
@@ -244,7 +244,7 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
 
   private checkValue(name: string, value: Uint8Array): void {
     const { valueBytes } = this.core.state.settings;
-    if (!(value instanceof Uint8Array && value.length <= valueBytes)) throw valueFault(name, value, valueBytes);
+    if (!(isUint8Array(value) && value.length <= valueBytes)) throw valueFault(name, value, valueBytes);
   }
 }
 

@@ -1,5 +1,5 @@
 /** The results of a `CasRegister`'s requests, and the validation of their arguments. */
-import { ByteWriter, outOfRange, writeString, wrongType } from '@dsys/codec';
+import { BrandedError, ByteWriter, isUint8Array, outOfRange, writeString, wrongType } from '@dsys/codec';
 import type { Busy } from '@dsys/core/driver';
 import { MAX_KEY_BYTES } from '../cas/codec/limits.js';
 import type { CasChangeAnswer } from '../cas/types.js';
@@ -41,13 +41,14 @@ export type RegisterBackupResult =
   | { readonly outcome: 'unavailable' };
 
 /** A change function threw or returned an invalid value. The register is unchanged. */
-export class ChangeFailed extends Error {
+export class ChangeFailed extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/paxos ChangeFailed';
   override readonly name: string = 'ChangeFailed';
   readonly code = 'change-failed';
 }
 
 export const valueFault = (name: string, value: Uint8Array, valueBytes: number): Error =>
-  value instanceof Uint8Array
+  isUint8Array(value)
     ? outOfRange(name, `at most ${valueBytes} bytes`, value.length)
     : wrongType(name, 'a Uint8Array', value);
 

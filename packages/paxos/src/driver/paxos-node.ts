@@ -1,4 +1,4 @@
-import { ByteReader, type OptionNames, outOfRange, resolveOptions, unreachable } from '@dsys/codec';
+import { BrandedError, ByteReader, type OptionNames, outOfRange, resolveOptions, unreachable } from '@dsys/codec';
 import type { Answer, CoreOf, Protocol } from '@dsys/core';
 import {
   type Busy,
@@ -62,7 +62,8 @@ export interface PaxosStatus extends DriverStatus {
 }
 
 /** `propose` was called on a node that is not in the instance's `proposers`. */
-export class NotAProposer extends Error {
+export class NotAProposer extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/paxos NotAProposer';
   override readonly name: string = 'NotAProposer';
   readonly code = 'not-a-proposer';
 

@@ -1,5 +1,5 @@
 /** Restores a Multi-Paxos or CASPaxos backup into the storage of a new cluster's first node. */
-import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isMap, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
 import type { RegisterBackup } from '../cas/backup.js';
@@ -81,7 +81,7 @@ export async function restoreLog(storage: Storage, target: RestoreTarget, backup
  * ```
  */
 export async function restoreRegisters(storage: Storage, target: RestoreTarget, backup: RegisterBackup): Promise<void> {
-  if (!(backup?.registers instanceof Map)) throw wrongType('backup', 'a RegisterBackup', backup);
+  if (!isMap(backup?.registers)) throw wrongType('backup', 'a RegisterBackup', backup);
   const { cluster, member } = resolveOptions('restoreRegisters', target, TARGET_NAMES);
   const group = checkRegisters({ cluster, members: [member] });
   if ((member.incarnation ?? 1) !== 1) throw outOfRange('member.incarnation', '1', member.incarnation);

@@ -2,6 +2,7 @@
  * A Multi-Paxos backup is a snapshot with a header. The file uses the `plog` format from `@dsys/core/snapshots`. The
  * header has an identity record and a snapshot record.
  */
+import { BrandedError } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { type BackupFormat, openBackupFile, sealBackupHead } from '@dsys/core/snapshots';
 import { encodeRecords } from './codec/records.js';
@@ -23,7 +24,8 @@ export interface LogBackup {
 }
 
 /** The file is not a complete, valid Multi-Paxos backup. */
-export class WrongLogBackup extends Error {
+export class WrongLogBackup extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/paxos WrongLogBackup';
   override readonly name: string = 'WrongLogBackup';
   readonly code = 'paxos-wrong-backup';
 

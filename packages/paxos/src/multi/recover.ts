@@ -1,4 +1,5 @@
 /** Crash recovery. The promise, votes and snapshot are restored from storage; all other state is reset. */
+import { BrandedError } from '@dsys/codec';
 import {
   type Identity,
   isSameIdentity,
@@ -42,7 +43,8 @@ import type { MultiPaxosTypes } from './types.js';
  * }
  * ```
  */
-export class AcceptorStateLost extends Error {
+export class AcceptorStateLost extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/paxos AcceptorStateLost';
   override readonly name: string = 'LostVotes';
   readonly code = 'lost-votes';
 

@@ -7,7 +7,7 @@
  *
  * Concurrent requests first travel as one bundle, under one signature.
  */
-import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isUint8Array, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { ProposeResult, RequestOptions } from '@dsys/core/clients';
 import { type Clock, systemClock } from '@dsys/core/driver';
 import { type NodeId, type RequestReply, requestReply, type WatchedTransport } from '@dsys/transport';
@@ -220,7 +220,7 @@ export class PbftClient {
    */
   async propose(operation: Uint8Array, options: RequestOptions = {}): Promise<ProposeResult> {
     const { signal } = resolveOptions('PbftClient.propose', options, { signal: true });
-    if (!(operation instanceof Uint8Array)) throw wrongType('operation', 'a Uint8Array', operation);
+    if (!isUint8Array(operation)) throw wrongType('operation', 'a Uint8Array', operation);
     const { requestBytes } = this.cluster;
     if (operation.length > requestBytes)
       return {

@@ -6,7 +6,7 @@
  * reconfiguration, all messages have at least version 2 and name their epoch. Only bundles are negotiated: a message
  * that holds a bundled request has version 3.
  */
-import { ByteReader, readU32, writerPool, writeU32, wrongType } from '@dsys/codec';
+import { ByteReader, isUint8Array, readU32, writerPool, writeU32, wrongType } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { Cluster } from '../cluster.js';
 import type { InEpoch, NewView, PbftMessage, Request, ViewChange } from '../message.js';
@@ -135,7 +135,7 @@ export function decodeMessage({ shortMark }: Pick<Cluster, 'shortMark'>, bytes: 
 
 /** Encodes a signed request, as a client sends it and as `PbftNode.request` accepts it. */
 export function encodeRequest(request: Request): Uint8Array {
-  if (!(request?.operation instanceof Uint8Array)) throw wrongType('request', 'a Request', request);
+  if (!isUint8Array(request?.operation)) throw wrongType('request', 'a Request', request);
   if (request.bundle !== undefined) throw wrongType('request', 'a Request without a bundle', request);
   const writer = writerFor(request.operation.length + 200);
   f.writeFormatVersion(writer, VERSION);

@@ -5,7 +5,7 @@
  *     envelope "pbft-bk": cluster name │ history │ stable checkpoint │ checksum
  *     the snapshot
  */
-import { outOfRange, resolveOptions } from '@dsys/codec';
+import { BrandedError, outOfRange, resolveOptions } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import {
   appendAll,
@@ -31,7 +31,8 @@ import { endOf } from '../slots.js';
 import { checkpointText } from '../statement.js';
 
 /** A backup is corrupted or forged, or belongs to another cluster. */
-export class WrongBackup extends Error {
+export class WrongBackup extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/pbft WrongBackup';
   override readonly name: string = 'WrongBackup';
   readonly code = 'pbft-wrong-backup';
 

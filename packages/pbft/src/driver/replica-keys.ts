@@ -1,12 +1,13 @@
 /** Checks that a replica was given its own private key. */
-import { outOfRange } from '@dsys/codec';
+import { BrandedError, outOfRange } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { Cluster } from '../cluster.js';
 import { isMember } from '../reconfiguration/epoch-change.js';
 import type { PbftState } from '../state.js';
 
 /** The private key does not match this replica's public key in the cluster configuration. */
-export class WrongKey extends Error {
+export class WrongKey extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/pbft WrongKey';
   override readonly name: string = 'WrongKey';
   readonly code = 'wrong-key';
 

@@ -1,5 +1,5 @@
 /** Verifies the chain of configurations, starting from the initial one, which the caller trusts. */
-import { wrongType } from '@dsys/codec';
+import { BrandedError, wrongType } from '@dsys/codec';
 import { hexToBytes } from '@noble/hashes/utils.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
 import { decodeAs, encodeAs, TRANSITION } from '../codec/reconfiguration.js';
@@ -9,7 +9,8 @@ import { finalCheckpointText } from '../statement.js';
 import { PublicKey } from './keys.js';
 
 /** A history is malformed or forged, or belongs to another cluster. */
-export class InvalidHistory extends Error {
+export class InvalidHistory extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/pbft InvalidHistory';
   override readonly name: string = 'InvalidHistory';
   readonly code = 'pbft-invalid-history';
 

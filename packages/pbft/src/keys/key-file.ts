@@ -5,7 +5,7 @@
  *     PUBLIC KEY    SEQUENCE { algorithm, BIT STRING key }
  *     PRIVATE KEY   SEQUENCE { version, algorithm, OCTET STRING { OCTET STRING seed }, optional fields }
  */
-import { wrongType } from '@dsys/codec';
+import { BrandedError, isUint8Array, wrongType } from '@dsys/codec';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 
 /** Size of a public or private key, in bytes. */
@@ -14,7 +14,8 @@ const KEY_BYTES = 32;
 const MAX_FILE_BYTES = 64 << 10;
 
 /** A key is malformed or is not a valid Ed25519 key. */
-export class BadKey extends Error {
+export class BadKey extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/pbft BadKey';
   override readonly name: string = 'BadKey';
   readonly code = 'bad-key';
 }
@@ -35,7 +36,7 @@ const TAG = { integer: 2, bitString: 3, octetString: 4, oid: 6, sequence: 0x30 }
 
 /** Returns a copy of the key's bytes. Throws `BadKey`, whose message never contains the key. */
 export function parseKey(key: Uint8Array | string, kind: Kind): Uint8Array {
-  const isBytes = key instanceof Uint8Array;
+  const isBytes = isUint8Array(key);
   if (!isBytes && typeof key !== 'string') throw wrongType('key', 'a Uint8Array or a string', key);
   if (isBytes && key.length === KEY_BYTES) return new Uint8Array(key); // A Buffer's `slice` does not copy.
   if (key.length > MAX_FILE_BYTES)

@@ -4,7 +4,7 @@
  *     openssl genpkey -algorithm ed25519 ─► PEM ─► SigningKey.from ─► sign(message) ─► 64 bytes
  *                                                      └► publicKey ─► configuration ─► PublicKey.from ─► verify
  */
-import { wrongType } from '@dsys/codec';
+import { isUint8Array, wrongType } from '@dsys/codec';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { Ed25519 } from './algorithm.js';
 import { checkPoint, portableEd25519, publicKeyOf } from './ed25519.js';
@@ -107,7 +107,7 @@ export class SigningKey {
 }
 
 function mustBeBytes(option: string, value: Uint8Array): void {
-  if (!(value instanceof Uint8Array)) throw wrongType(option, 'a Uint8Array', value);
+  if (!isUint8Array(value)) throw wrongType(option, 'a Uint8Array', value);
 }
 
 let chosen: Ed25519 | null = null;

@@ -2,7 +2,15 @@
  * The remote client. It sends each request to the node that last responded, and fails over to the next node. A write
  * that may have reached a node is never retried, because it would become its own sibling, or count twice in a counter.
  */
-import { isDecodeError, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import {
+  BrandedError,
+  isDecodeError,
+  isUint8Array,
+  type OptionNames,
+  outOfRange,
+  resolveOptions,
+  wrongType,
+} from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import {
   type AttemptResult,
@@ -120,7 +128,8 @@ export interface StoreClientOptions {
 /**
  * Thrown when a node rejects a request that no retry can fix, such as a counter update on a key with a different rule.
  */
-export class RequestRefused extends Error {
+export class RequestRefused extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/quorum RequestRefused';
   override readonly name: string = 'RequestRefused';
   readonly code = 'request-refused';
 }
@@ -371,7 +380,7 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
       WRITE_OPTION_NAMES,
       ({ w, sloppyQuorum = false, context = null, signal }) => {
         if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
-        if (context !== null && !(context instanceof Uint8Array)) throw wrongType('context', 'a Uint8Array', context);
+        if (context !== null && !isUint8Array(context)) throw wrongType('context', 'a Uint8Array', context);
         return request(
           { type: 'write', key, rule, count: countOf('w', w), standIns: sloppyQuorum, value, context },
           signal,
@@ -392,7 +401,7 @@ export function openStoreWith(words: ClientCodec, options: StoreClientOptions): 
   return {
     get: async (key, given) => (await read(key, null, given)) as GetResult,
     async put(key, value, given) {
-      if (!(value instanceof Uint8Array)) throw wrongType('value', 'a Uint8Array', value);
+      if (!isUint8Array(value)) throw wrongType('value', 'a Uint8Array', value);
       return write(key, null, value, given);
     },
     delete: async (key, given) => write(key, null, null, given),

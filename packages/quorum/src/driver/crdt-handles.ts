@@ -1,5 +1,5 @@
 /** Client handles for the CRDTs: counters, sets and maps. */
-import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isUint8Array, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkText } from '../check-text.js';
 import { MAX_KEY_BYTES } from '../codec/limits.js';
 import { amountEntry, countIn, elementsIn, fieldEntry, fieldName, fieldsIn, putting, removing } from '../crdt.js';
@@ -124,6 +124,6 @@ const CHANGE_OPTION_NAMES: OptionNames<ChangeOptions> = {
 };
 
 function checkBytes(option: string, bytes: Uint8Array): Uint8Array {
-  if (!(bytes instanceof Uint8Array)) throw wrongType(option, 'a Uint8Array', bytes);
+  if (!isUint8Array(bytes)) throw wrongType(option, 'a Uint8Array', bytes);
   return bytes;
 }

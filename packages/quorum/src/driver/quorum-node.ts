@@ -1,4 +1,4 @@
-import { wrongType } from '@dsys/codec';
+import { isUint8Array, wrongType } from '@dsys/codec';
 import {
   type CallOptions,
   type Clock,
@@ -179,7 +179,7 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
    */
   async put(key: string, value: Uint8Array, options: PutOptions = {}): Promise<PutResult> {
     checkKey(this.core.state, key, null);
-    if (!(value instanceof Uint8Array)) throw wrongType('value', 'a Uint8Array', value);
+    if (!isUint8Array(value)) throw wrongType('value', 'a Uint8Array', value);
     return this.write(key, value, options);
   }
 

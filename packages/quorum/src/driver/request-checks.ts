@@ -1,5 +1,5 @@
 /** Validates the arguments of a `QuorumNode`'s requests, and converts them to the fields of the core's inputs. */
-import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isUint8Array, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { checkNodeId } from '@dsys/transport';
 import { checkText } from '../check-text.js';
@@ -77,7 +77,7 @@ export function checkPut(
     return { context, standIns: sloppyQuorum, timeMs: timestampMs };
   });
   const w = countOf(state, 'w', key, options.w);
-  if (context !== undefined && !(context instanceof Uint8Array)) throw wrongType('context', 'a Uint8Array', context);
+  if (context !== undefined && !isUint8Array(context)) throw wrongType('context', 'a Uint8Array', context);
   const seen = context === undefined ? [] : decodeContext(key, context);
   return { context: seen, timeMs, w, standIns };
 }

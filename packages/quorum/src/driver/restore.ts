@@ -1,5 +1,5 @@
 /** Creates the storage of a new cluster's first node from a backup. */
-import { resolveOptions, wrongType } from '@dsys/codec';
+import { isMap, resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
 import { inNewStore, type StoreBackup } from '../backup.js';
@@ -34,7 +34,7 @@ export interface RestoreTarget {
  * ```
  */
 export async function restoreStore(storage: Storage, target: RestoreTarget, backup: StoreBackup): Promise<void> {
-  if (!(backup?.records instanceof Map)) throw wrongType('backup', 'a StoreBackup', backup);
+  if (!isMap(backup?.records)) throw wrongType('backup', 'a StoreBackup', backup);
   const { cluster, member } = resolveOptions('restoreStore', target, { cluster: true, member: true });
   const placement = checkCluster({ cluster, nodes: [member] });
   checkNewDisk(storage, { cluster, old: backup.cluster });

@@ -10,7 +10,7 @@
  * If the store rejects a request, the status is 409, 503 or 504, and the body has the `outcome` of `changeMembers`,
  * `addPrefix` or `backup`.
  */
-import { wrongType } from '@dsys/codec';
+import { isError, wrongType } from '@dsys/codec';
 import type { Health } from '@dsys/core/driver';
 import {
   type AdminOptions,
@@ -151,8 +151,7 @@ async function changeReply(result: Promise<{ readonly outcome: string }>): Promi
   try {
     return outcomeReply(await result, ['changed']);
   } catch (error) {
-    if (error instanceof Error && (error as { code?: unknown }).code === 'bad-option')
-      throw new BadRequest(400, error.message);
+    if (isError(error) && (error as { code?: unknown }).code === 'bad-option') throw new BadRequest(400, error.message);
     throw error;
   }
 }

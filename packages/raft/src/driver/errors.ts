@@ -18,6 +18,7 @@ import { AlreadyInitialized as BaseAlreadyInitialized, NotInitialized as BaseNot
  * ```
  */
 export class AlreadyInitialized extends BaseAlreadyInitialized {
+  protected static override readonly errorBrand: string = '@dsys/raft AlreadyInitialized';
   override readonly code = 'raft-already-begun';
 
   constructor(id: string) {
@@ -43,6 +44,7 @@ export class AlreadyInitialized extends BaseAlreadyInitialized {
  * ```
  */
 export class NotInitialized extends BaseNotInitialized {
+  protected static override readonly errorBrand: string = '@dsys/raft NotInitialized';
   override readonly code = 'raft-not-begun';
 
   constructor(id: string) {

@@ -1,5 +1,5 @@
 /** Initializes the storage of a new cluster's first node from a survivor's disk or a backup. */
-import { outOfRange, wrongType } from '@dsys/codec';
+import { BrandedError, outOfRange, wrongType } from '@dsys/codec';
 import { appendAll } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
 import { encodeRecords } from '../codec/records.js';
@@ -7,7 +7,8 @@ import type { RecoveryResult } from '../disaster-recovery.js';
 import type { RaftRecord } from '../record.js';
 
 /** Thrown when the copied snapshot does not match the size or checksum in its record. */
-export class WrongSnapshot extends Error {
+export class WrongSnapshot extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/raft WrongSnapshot';
   override readonly name: string = 'WrongSnapshot';
   readonly code = 'raft-wrong-snapshot';
 }

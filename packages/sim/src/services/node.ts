@@ -1,4 +1,5 @@
 /** A simulated node that runs an async service. */
+import { isError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
 import { type DiskHarm, harmDisk } from '../disk-faults.js';
@@ -108,7 +109,7 @@ export class ServiceNode<S> implements ScheduledNode {
   fail(error: unknown, life: Life<S> | null = this.life): void {
     if (life === null || life.isOver) return;
     const isDisk = (error as { code?: unknown } | null)?.code === 'log-failed';
-    this.stop(error instanceof Error ? (error.stack ?? error.message) : String(error), isDisk);
+    this.stop(isError(error) ? (error.stack ?? error.message) : String(error), isDisk);
   }
 
   /**

@@ -6,6 +6,7 @@
  * Other code in the process is unaffected, because calls are intercepted only between an event and the end of its
  * microtasks. Browsers have no `process.nextTick` to detect that end, so an unrelated call may be intercepted there.
  */
+import { BrandedError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { runtime, turnsOf } from './turn.js';
 
@@ -20,7 +21,8 @@ import { runtime, turnsOf } from './turn.js';
  * if (error instanceof RealWorldError) console.error(`Use the simulator's version of ${error.called} at ${error.place}`);
  * ```
  */
-export class RealWorldError extends Error {
+export class RealWorldError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/sim RealWorldError';
   override readonly name: string = 'RealWorldError';
   readonly code = 'real-world';
   /** The function that was called: `setTimeout`, `new Date()`. */

@@ -1,3 +1,5 @@
+import { BrandedError } from '@dsys/codec';
+
 /** Reason why a request or stream failed. The values of `error.code` are stable. */
 export type CallErrorCode =
   /** This code and the next two are results of `send`. */
@@ -29,7 +31,8 @@ export type CallErrorCode =
  * const isSafeToRetry = (error: unknown) => error instanceof CallError && error.code === 'busy';
  * ```
  */
-export class CallError extends Error {
+export class CallError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/transport CallError';
   override readonly name: string = 'CallError';
   /** The reason for the failure. */
   readonly code: CallErrorCode;

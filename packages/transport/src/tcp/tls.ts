@@ -17,7 +17,7 @@ import {
   type SecureContext,
   type TLSSocket,
 } from 'node:tls';
-import type { OptionNames } from '@dsys/codec';
+import { isUint8Array, type OptionNames } from '@dsys/codec';
 import { outOfRange, wrongType } from '@dsys/codec';
 import type { NodeId } from '../transport.js';
 import { chainOf, type Validity, validityOf } from './expiry.js';
@@ -160,7 +160,7 @@ function nodeCredentials({ cert, key, ca, crl, passphrase }: Credentials): NodeC
 const pem = (text: string | Uint8Array): string => (typeof text === 'string' ? text : new TextDecoder().decode(text));
 
 const pems = (texts: string | Uint8Array | readonly (string | Uint8Array)[]): string[] =>
-  (typeof texts === 'string' || texts instanceof Uint8Array ? [texts] : texts).map(pem);
+  (typeof texts === 'string' || isUint8Array(texts) ? [texts] : texts).map(pem);
 
 /** The parts of a certificate that are needed after its signature was verified. */
 export interface Shown {

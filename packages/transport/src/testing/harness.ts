@@ -1,3 +1,4 @@
+import { BrandedError } from '@dsys/codec';
 import type { NodeId, SendResult, Transport } from '../transport.js';
 
 /**
@@ -37,7 +38,8 @@ export interface TransportHarness {
 export type HarnessAbility = 'stall' | 'cut' | 'heal' | 'addresses' | 'openImpostor' | 'openLife';
 
 /** Thrown when a transport violates the delivery contract. */
-export class ConformanceError extends Error {
+export class ConformanceError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/transport ConformanceError';
   override readonly name = 'ConformanceError';
   readonly code = 'not-conformant';
 }

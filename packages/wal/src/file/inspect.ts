@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { resolveOptions } from '@dsys/codec';
+import { isError, resolveOptions } from '@dsys/codec';
 import { WalError } from '../errors.js';
 import type { WalkEnd, WalkEvent } from '../format/walk.js';
 import { walkLog } from '../format/walk.js';
@@ -111,7 +111,7 @@ export async function* inspectLog(folder: string, options: InspectOptions = {}):
     try {
       if (verifySnapshots) for await (const _ of snapshots.read(snapshot.name)) void _;
     } catch (error) {
-      fault = error instanceof Error ? error.message : String(error);
+      fault = isError(error) ? error.message : String(error);
     }
     yield { type: 'snapshot', snapshot, fault };
   }

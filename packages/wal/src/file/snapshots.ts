@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { resolveOptions } from '@dsys/codec';
+import { isError, resolveOptions } from '@dsys/codec';
 import { integerWithin, WalError } from '../errors.js';
 import {
   decodeSnapshotTrailer,
@@ -280,7 +280,7 @@ const damaged = (name: string, what: string): WalError =>
   );
 
 function failed(name: string, error: unknown): WalError {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = isError(error) ? error.message : String(error);
   const code = isDiskFull(error) ? 'log-full' : 'snapshot-failed';
   return new WalError(code, `snapshot "${name}" could not be written: ${message}. The partial file was discarded`, {
     cause: error,

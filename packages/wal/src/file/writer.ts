@@ -7,6 +7,7 @@
  *
  * Batches are never reordered. A batch skips the first state if a segment is ready.
  */
+import { isError } from '@dsys/codec';
 import { checkRecords, recordTooLarge, WalError } from '../errors.js';
 import { bytesOnDisk } from '../format/record.js';
 import type { Appended, Position } from '../storage.js';
@@ -289,7 +290,7 @@ export class LogWriter {
 
   /** Puts the log into the failed state. A failed write is never retried. */
   fail(error: unknown): WalError {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = isError(error) ? error.message : String(error);
     const what = isDiskFull(error) ? 'the disk ran out of space in a preallocated segment' : message;
     this.failure ??= new WalError(
       'log-failed',

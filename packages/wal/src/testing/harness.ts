@@ -1,3 +1,4 @@
+import { BrandedError } from '@dsys/codec';
 import type { Storage } from '../storage.js';
 
 /**
@@ -29,7 +30,8 @@ export interface StorageHarness {
 export type HarnessAbility = 'crash' | 'damage' | 'failNextFlush' | 'setFull' | 'hang' | 'damageSnapshot';
 
 /** Thrown when a storage violates the `Storage` contract. */
-export class ConformanceError extends Error {
+export class ConformanceError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/wal ConformanceError';
   override readonly name = 'ConformanceError';
   readonly code = 'not-conformant';
 }

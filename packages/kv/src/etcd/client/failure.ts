@@ -1,4 +1,5 @@
 /** Classifies the failure of one attempt. The class decides whether a request may be sent again. */
+import { BrandedError } from '@dsys/codec';
 import type { KvError } from '../../errors.js';
 import { type EtcdErrorName, etcdErrorName, GrpcError, Status, toKvError } from '../grpc/index.js';
 
@@ -11,7 +12,8 @@ import { type EtcdErrorName, etcdErrorName, GrpcError, Status, toKvError } from 
  */
 export type FailureKind = 'unavailable' | 'unauthenticated' | 'rejected' | 'interrupted' | 'unreadable';
 
-export class Failure extends Error {
+export class Failure extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/kv Failure';
   readonly kind: FailureKind;
   /** The status that the server sent, if any. */
   readonly status: GrpcError | undefined;

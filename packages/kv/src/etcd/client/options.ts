@@ -1,6 +1,6 @@
 /** The options of `connectKv`, and their validation. */
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
-import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isUint8Array, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import { type Endpoint, parseEndpoints } from './endpoints.js';
 
@@ -148,7 +148,7 @@ function secureContextOf(tls: ClientTlsOptions): SecureContext {
   // Node.js ignores a `ca` that is not PEM, and the handshake would then fail with a misleading error.
   for (const [name, value] of Object.entries({ ca, cert, key }))
     for (const pem of [value ?? []].flat())
-      if (!(typeof pem === 'string' || pem instanceof Uint8Array) || !Buffer.from(pem).includes('-----BEGIN '))
+      if (!(typeof pem === 'string' || isUint8Array(pem)) || !Buffer.from(pem).includes('-----BEGIN '))
         throw wrongType(`tls.${name}`, 'the content of a PEM file (read it with readFileSync)', Object(pem));
   try {
     return createSecureContext({ ca, cert, key, passphrase } as SecureContextOptions);

@@ -1,4 +1,5 @@
 /** etcd's errors. Clients recognize them by their text, so it is part of the protocol (etcd 3.5, api/v3rpc/rpctypes). */
+import { isError } from '@dsys/codec';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { Compacted, KvError, type KvErrorCode } from '../../errors.js';
 import { ProtoError } from '../proto/index.js';
@@ -100,5 +101,5 @@ export function toGrpcError(error: unknown): GrpcError {
     if (error.code === 'timeout' || error.code === 'unavailable' || error.code === 'session-expired')
       return etcdError('timeout');
   }
-  return new GrpcError(Status.UNKNOWN, error instanceof Error ? error.message : String(error));
+  return new GrpcError(Status.UNKNOWN, isError(error) ? error.message : String(error));
 }

@@ -1,4 +1,5 @@
 /** gRPC's status codes, and the headers that carry a status or a deadline (grpc/grpc, doc/PROTOCOL-HTTP2.md). */
+import { BrandedError } from '@dsys/codec';
 import { Buffer } from 'node:buffer';
 
 export const Status = {
@@ -22,7 +23,8 @@ export const Status = {
 } as const;
 
 /** A call ended with a status other than OK. */
-export class GrpcError extends Error {
+export class GrpcError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/kv GrpcError';
   override readonly name: string = 'GrpcError';
   /** The gRPC status code. */
   readonly status: number;

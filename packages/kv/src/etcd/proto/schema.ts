@@ -1,4 +1,5 @@
 /** The TypeScript types of the messages, and the form of the field tables that the codecs use. */
+import { BrandedError } from '@dsys/codec';
 import { NO_BYTES } from '../../keys.js';
 import { ENUMS, MESSAGES } from './messages.js';
 
@@ -123,7 +124,8 @@ export function isOmitted(field: Field, value: unknown): boolean {
 export const MAX_DEPTH = 264;
 
 /** Bytes or JSON are not a message of the expected type, or exceed a limit. */
-export class ProtoError extends Error {
+export class ProtoError extends BrandedError {
+  protected static override readonly errorBrand: string = '@dsys/kv ProtoError';
   override readonly name: string = 'ProtoError';
   readonly code: 'malformed' | 'too-complex';
 

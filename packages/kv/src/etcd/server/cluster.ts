@@ -2,6 +2,7 @@
  * etcd's Cluster service. A member's name is its node ID, and its one peer URL is `http://` followed by its address.
  * Client URLs are in the store's metadata.
  */
+import { isError } from '@dsys/codec';
 import { type MemberInfo, NotApplied } from '@dsys/core/service';
 import type { KvMember } from '../../driver/kv-member.js';
 import { etcdError, GrpcError, Status } from '../grpc/index.js';
@@ -117,7 +118,7 @@ const isRejection = (error: unknown): error is NotApplied => error instanceof No
 /** Reports the refusals for which etcd has no text, such as an address that would need TLS. */
 export function rethrow(error: unknown): never {
   if (isRejection(error)) throw new GrpcError(Status.FAILED_PRECONDITION, error.message);
-  if (error instanceof Error && (error as { readonly code?: unknown }).code === 'bad-option')
+  if (isError(error) && (error as { readonly code?: unknown }).code === 'bad-option')
     throw new GrpcError(Status.INVALID_ARGUMENT, error.message);
   throw error;
 }

@@ -1,6 +1,6 @@
 /** The options of the server, and the rule that a port other than loopback must be secured. */
 import type { SecureContextOptions } from 'node:tls';
-import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isUint8Array, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { createHostCheck } from '@dsys/core/operator';
 import { parseAddress } from '@dsys/transport/port';
@@ -174,7 +174,7 @@ function tlsOf(given: EtcdServerTls): SecureContextOptions {
 }
 
 function pemOf(option: string, given: string | Uint8Array): string {
-  const text = given instanceof Uint8Array ? new TextDecoder().decode(given) : given;
+  const text = isUint8Array(given) ? new TextDecoder().decode(given) : given;
   // The error leaves the value out, because it may be a key.
   if (typeof text !== 'string' || !text.includes('-----BEGIN '))
     throw wrongType(

@@ -1,4 +1,5 @@
 /** Sends requests to ports. It keeps one connection per address, and opens it on demand. */
+import { isUint8Array } from '@dsys/codec';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { NodeId } from '../../transport.js';
@@ -88,7 +89,7 @@ class Connection {
       const settle = (outcome: Uint8Array | PortError): void => {
         this.pending.delete(number);
         signal.removeEventListener('abort', abort);
-        if (outcome instanceof Uint8Array) resolve(outcome);
+        if (isUint8Array(outcome)) resolve(outcome);
         else reject(outcome);
       };
       const abort = (): void => {
