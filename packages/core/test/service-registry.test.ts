@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { decodeSystemCommand, encodeSystemCommand } from '../src/service/log-format.js';
+import { decodeSystemCommand, encodeLevelEntry, encodeSystemCommand } from '../src/service/log-format.js';
 import {
   applySystemCommand,
   decodeRegistry,
@@ -14,6 +14,7 @@ const after = (...commands: SystemCommand[]) =>
   commands.reduce((registry, command, i) => applySystemCommand(registry, command, i + 1), EMPTY_REGISTRY);
 
 const INVITE: SystemCommand = { type: 'inviteAddress', address: 'a:1', isLearner: true };
+const RAISE = { type: 'raiseLevel', level: 2, epoch: 0 } as const;
 const claim = (id: string, epoch: number, address = 'a:1'): SystemCommand => ({
   type: 'claimAddress',
   id,
@@ -42,7 +43,25 @@ describe('frozen samples', () => {
     expect(decodeRegistry(encodeRegistry(snapshot))).toEqual(snapshot);
   });
 
+  test('a snapshot at format level 2 is written in version 3', () => {
+    const raised = after(
+      { type: 'raiseLevel', level: 2, epoch: 0 },
+      { type: 'raiseIndex', to: 7 },
+      { type: 'resetClock' },
+    );
+    const hex = '030100000100000009020501';
+    expect(hexOf(encodeRegistry({ ...raised, now: 9 }))).toBe(hex);
+    expect(decodeRegistry(bytesOf(hex))).toEqual({ ...raised, now: 9, formatLevel: 2, indexOffset: 5, clockEpoch: 1 });
+  });
+
+  test('the entry that raises the format level has version 2', () => {
+    expect(hexOf(encodeLevelEntry(2, 3))).toBe(`02${'00'.repeat(18)}01100203`);
+  });
+
   test.each<[string, SystemCommand]>([
+    ['01100203', { type: 'raiseLevel', level: 2, epoch: 3 }],
+    ['011107', { type: 'raiseIndex', to: 7 }],
+    ['0112', { type: 'resetClock' }],
     ['0103026e3203623a31', { type: 'invite', id: 'n2', address: 'b:1' }],
     ['0104026e3203623a31016503', { type: 'claim', id: 'n2', address: 'b:1', diskId: 'e', epoch: 3 }],
     ['010a026e3203623a31', { type: 'inviteLearner', id: 'n2', address: 'b:1' }],
@@ -58,6 +77,9 @@ describe('frozen samples', () => {
 });
 
 test.each<[string, SystemCommand[], SystemCommand]>([
+  ['a raise of the level from an earlier epoch', [INVITE], { type: 'raiseLevel', level: 2, epoch: 0 }],
+  ['a second raise to the same level', [RAISE], { type: 'raiseLevel', level: 2, epoch: 1 }],
+  ['a claim that was decided before a raise', [INVITE, { ...RAISE, epoch: 1 }], claim('n4', 1)],
   ['a second invitation of an address', [INVITE], INVITE],
   ['a claim from an earlier epoch', [INVITE], claim('n4', 0)],
   ['a claim of another address', [INVITE], claim('n4', 1, 'b:1')],
@@ -94,4 +116,11 @@ test.each<[string, SystemCommand[], SystemCommand]>([
 ])('%s has no effect', (_, before, command) => {
   const registry = after(...before);
   expect(applySystemCommand(registry, command, 99)).toBe(registry);
+});
+
+test('an entry or a snapshot of a later format level is refused with the remedy', () => {
+  const message = /format level.*supports only levels up to 2. Run the same release/;
+  expect(() => after({ ...RAISE, level: 3 })).toThrow(message);
+  expect(() => decodeRegistry(bytesOf('030100000100000009030501'))).toThrow(message);
+  expect(() => decodeRegistry(bytesOf('04'))).toThrow(message);
 });

@@ -7,6 +7,7 @@
  *     POST members      { voters, learners, from? }     200 once the change is committed
  *     POST cancel       {}                              cancels a membership change
  *     POST transfer     { to }                          200 once the target is leader
+ *     POST reset-clock  {}                              200 once `this.now` is reset; only under `replicate()`
  *
  * If the cluster rejects a request, the status is 409, 503 or 504, and the body has the node's `outcome`.
  */
@@ -24,6 +25,13 @@ import {
 
 type Result = Promise<{ readonly outcome: string }>;
 
+/** The additions of a service that runs on the node. */
+export interface ServiceRoutes {
+  /** Returns the `service` field of the status. */
+  status(): object;
+  resetClock(options: { readonly signal: AbortSignal }): Result;
+}
+
 /**
  * Returns the routes of a replicated-log node.
  *
@@ -31,6 +39,7 @@ type Result = Promise<{ readonly outcome: string }>;
  */
 export function logRoutes<Target>(
   node: ProbedNode & {
+    readonly service?: ServiceRoutes;
     status(): { readonly members: unknown };
     backup(options: CallOptions): Result;
     changeMembers(target: Target, options: CallOptions): Result;
@@ -43,9 +52,10 @@ export function logRoutes<Target>(
     isSameMembers(from: unknown, members: unknown): boolean;
   },
 ): Routes {
-  const reply = async (result: Result) => outcomeReply(await result, ['changed', 'transferred']);
+  const reply = async (result: Result) => outcomeReply(await result, ['changed', 'transferred', 'reset']);
+  const { service } = node;
   return {
-    status: { GET: () => jsonReply(200, protocol.status()) },
+    status: { GET: () => jsonReply(200, { ...protocol.status(), service: service?.status() }) },
     ...probes({ health: () => node.health() }),
     backup: { GET: async ({ signal }) => backupReply(await node.backup({ signal })) },
     members: {
@@ -71,5 +81,13 @@ export function logRoutes<Target>(
         return reply(node.transferLeadership(to, { signal: request.signal }));
       },
     },
+    ...(service && {
+      'reset-clock': {
+        async POST(request) {
+          await jsonOf(request);
+          return reply(service.resetClock({ signal: request.signal }));
+        },
+      },
+    }),
   };
 }

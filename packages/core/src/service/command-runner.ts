@@ -6,6 +6,7 @@ import { SnapshotRefused } from '../driver/apply-worker.js';
 import { type Random, seededRandom, split, unit } from '../random.js';
 import { messageOf, type ThrownError } from './errors.js';
 import { type Call, encodeThrown, encodeUnsupported, prefixed, RESULT_KIND } from './log-format.js';
+import type { Registry } from './registry.js';
 import type { CommandContext } from './types.js';
 import { decodeValue, encodeValue } from './values.js';
 
@@ -44,11 +45,11 @@ export class CommandRunner {
    *
    * @throws Error if this node cannot produce the same result as the others. The node must then stop.
    */
-  run({ name, args }: Call, version: number, context: CommandContext): Uint8Array {
+  run({ name, args }: Call, version: number, context: CommandContext, logIndex: number): Uint8Array {
     const handler = this.handlers.commands.get(name)?.[version - 1];
     if (handler !== undefined) return this.resultOf(() => handler.call(context, this.state, ...args), true);
     throw new Error(
-      `Log entry ${context.index} calls version ${version} of the command "${name}", which this node does not implement. Restart it with a release that does. A command must be kept until a snapshot covers its last call.`,
+      `Log entry ${logIndex} calls version ${version} of the command "${name}", which this node does not implement. Restart it with a release that does. A command must be kept until a snapshot covers its last call.`,
     );
   }
 
@@ -123,12 +124,14 @@ function thrownError(error: unknown): ThrownError {
 export class Context implements CommandContext {
   readonly index: number;
   readonly now: number;
+  readonly clockEpoch: number;
   private readonly clusterId: string;
   private generator: Random | undefined;
 
-  constructor(index: number, now: number, clusterId: string) {
-    this.index = index;
+  constructor(logIndex: number, now: number, { clusterId, indexOffset, clockEpoch }: Registry) {
+    this.index = logIndex + indexOffset;
     this.now = now;
+    this.clockEpoch = clockEpoch;
     this.clusterId = clusterId;
   }
 

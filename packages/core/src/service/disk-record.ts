@@ -28,6 +28,8 @@ export interface DiskRecord {
 
 const VERSION = 1;
 const PREFIX = 'service-identity.';
+/** Release 0.1 parses the suffix as a number, and so takes this file for the latest record. */
+const DOWNGRADE_GUARD = `${PREFIX}Infinity`;
 
 const RECORDS = f.kinds<DiskRecord>('record', {
   identity: {
@@ -47,7 +49,7 @@ const RECORDS = f.kinds<DiskRecord>('record', {
 
 const numbersIn = async (store: SnapshotStore): Promise<number[]> =>
   (await store.list())
-    .filter(({ name }) => name.startsWith(PREFIX))
+    .filter(({ name }) => name.startsWith(PREFIX) && name !== DOWNGRADE_GUARD)
     .map(({ name }) => Number(name.slice(PREFIX.length)))
     .sort((a, b) => a - b);
 
@@ -67,6 +69,24 @@ export async function writeRecord(store: SnapshotStore, record: DiskRecord): Pro
   await writer.write(f.encodeVersioned(RECORDS, VERSION, record));
   await writer.finish();
   for (const number of older) await store.remove(PREFIX + number);
+}
+
+/**
+ * Makes release 0.1 refuse this disk at once, with a message that names the cause. That release prints the cluster name
+ * of a record that does not match its options. Without the guard it stops too, but only at the log entry that raised
+ * the format level, or with a decoding error at a later snapshot. Later releases never read the file.
+ */
+export async function writeDowngradeGuard(store: SnapshotStore, record: DiskRecord): Promise<void> {
+  if ((await store.list()).some(({ name }) => name === DOWNGRADE_GUARD)) return;
+  const cluster = `${record.cluster} (upgraded to format level 2, which requires release 0.2 or later)`;
+  const writer = await store.create(DOWNGRADE_GUARD);
+  try {
+    await writer.write(f.encodeVersioned(RECORDS, VERSION, { ...record, cluster }));
+    await writer.finish();
+  } catch (error) {
+    await writer.abort();
+    throw error;
+  }
 }
 
 /** Hides the records from the protocol, which removes all snapshots that its log does not name. */

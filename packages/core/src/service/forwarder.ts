@@ -38,6 +38,7 @@ const MESSAGES = f.kinds<Message>('message', {
 const SWEEP_MS = 20;
 /** A forwarded entry is sent again after this time, which doubles with each attempt. */
 const RESEND_MS = 1_000;
+const MAX_DOUBLINGS = 3;
 
 interface Pending {
   readonly number: number;
@@ -176,9 +177,16 @@ export class Forwarder implements Endpoint {
 
   private forward(batch: readonly Pending[]): void {
     const message: Message = { type: 'entries', entries: batch.map(({ entry }) => entry) };
-    const isSent = this.leader !== null && this.transmit(this.leader, message);
+    if (this.leader === null || !this.transmit(this.leader, message)) {
+      for (const pending of batch) pending.retryAt = 0;
+      return;
+    }
     const now = this.clock.now();
-    for (const pending of batch) pending.retryAt = isSent ? now + RESEND_MS * 2 ** Math.min(pending.attempts++, 3) : 0;
+    for (const pending of batch) {
+      pending.retryAt = now + RESEND_MS * 2 ** Math.min(pending.attempts, MAX_DOUBLINGS);
+      // From here on the entry may be in the log, so a failure must be reported as `OutcomeUnknown`.
+      pending.attempts++;
+    }
   }
 
   private transmit(to: NodeId, message: Message): boolean {

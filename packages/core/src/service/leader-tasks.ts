@@ -3,6 +3,7 @@
  * changes the protocol's configuration to match. A change therefore completes even if its caller or the leader dies.
  */
 import type { NodeId } from '@dsys/transport';
+import type { LevelNegotiation } from './level-negotiation.js';
 import { type Configuration, type ConfiguredMember, configuredMembers, type ServiceNode } from './protocol.js';
 import { invitationAt, memberIn, type RegisteredMember, type Registry, type SystemCommand } from './registry.js';
 import { type MembershipRequest, refusal, type ServiceReply } from './wire-format.js';
@@ -16,6 +17,7 @@ export interface LeaderContext {
   readonly signal: AbortSignal;
   /** Time without a response after which a member's disk may be replaced, in milliseconds. */
   readonly silenceMs: number;
+  readonly levels: Pick<LevelNegotiation, 'objectionTo'>;
   registry(): Registry;
   /** Resolves once the local state is up to date, or with false after a short timeout. */
   sync(): Promise<boolean>;
@@ -49,6 +51,8 @@ export async function answerMembership(context: LeaderContext, request: Membersh
     return refusal('not-a-member');
   const objection = isNew || known?.state === 'invited' ? null : objectionToReplacing(context, request);
   if (objection !== null) return objection;
+  const levelObjection = await context.levels.objectionTo(request);
+  if (levelObjection !== null) return levelObjection;
   const address = known?.state === 'invited' ? known.address : request.address;
   await context.trySystem({ type: isNew ? 'claimAddress' : 'claim', id, address, diskId, epoch: registry.epoch });
   const claimed = memberIn(context.registry(), id);

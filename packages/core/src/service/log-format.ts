@@ -9,6 +9,8 @@
  *
  * The origin is a random number that identifies the process that waits for the result. It recognizes its entries as it
  * applies them, so the leader sends no results.
+ *
+ * The entry that raises the format level has version 2, the same header, and a payload without a session.
  */
 import { ByteReader, ByteWriter, writeFixedBytes, writerPool, writeU8 } from '@dsys/codec';
 import { CommandFailed, NotApplied, type ThrownError } from './errors.js';
@@ -16,6 +18,7 @@ import { SYSTEM_COMMANDS, type SystemCommand } from './registry.js';
 import { decodeValue, encodeValue } from './values.js';
 
 export const ENTRY_VERSION = 1;
+const LEVEL_ENTRY_VERSION = 2;
 export const TIME_AT = 1;
 export const ORIGIN_AT = 7;
 export const NUMBER_AT = 13;
@@ -89,6 +92,16 @@ export function encodeSystemCommand(command: SystemCommand): Uint8Array {
   SYSTEM_COMMANDS.write(writer, command);
   return writer.finish();
 }
+
+/** Builds the entry that raises the format level. Its version makes release 0.1 stop with an error that names the remedy. */
+export function encodeLevelEntry(level: number, epoch: number): Uint8Array {
+  const entry = encodeEntry(0, 0, encodeSystemCommand({ type: 'raiseLevel', level, epoch }));
+  entry[0] = LEVEL_ENTRY_VERSION;
+  return entry;
+}
+
+export const isLevelEntry = (bytes: Uint8Array): boolean =>
+  bytes.length > HEADER_BYTES && bytes[0] === LEVEL_ENTRY_VERSION;
 
 export function decodeSystemCommand(payload: Uint8Array): SystemCommand {
   const reader = new ByteReader(payload.subarray(1));

@@ -1,6 +1,7 @@
 /** The life cycle of a member: start-up, publishing its commands, background tasks and shutdown. */
 import type { Storage } from '@dsys/wal';
 import type { Clock } from '../driver/clock.js';
+import { clockWarnings } from './clock-reset.js';
 import { deadlineIn, pause, withSignal } from './deadline.js';
 import { NotApplied } from './errors.js';
 import { reconcile, successorOf } from './leader-tasks.js';
@@ -11,6 +12,7 @@ import { configuredMembers, type ServiceHealth, type ServiceNode, type ServicePr
 import { memberIn } from './registry.js';
 import { Replica } from './replica.js';
 import { listenerOf, type Responder } from './request-handler.js';
+import { raiseRestoredIndex } from './restored-index.js';
 import { Startup } from './startup.js';
 import { removed } from './startup-errors.js';
 import type { StartupStatus } from './startup-rules.js';
@@ -67,6 +69,7 @@ export class Member<N extends ServiceNode> implements Responder {
       const stateCheck = new StateCheck(replica);
       this.stateCheck = stateCheck;
       this.repeat(() => stateCheck.tick(), TICK_MS);
+      this.repeat(() => replica.levels.tick(), TICK_MS);
       this.isReady = true;
       return replica;
     } catch (error) {
@@ -85,6 +88,7 @@ export class Member<N extends ServiceNode> implements Responder {
   health(): ServiceHealth {
     const own = this.replica?.node.health() ?? { live: true, ready: false, reasons: [], warnings: [] };
     const warnings = [...own.warnings, ...(this.stateCheck?.warnings() ?? [])];
+    if (this.replica !== null) warnings.push(...this.replica.levels.warnings(), ...clockWarnings(this.replica));
     if (this.isReady || !own.live) return { ...own, warnings };
     const reason = this.closing === null ? { code: 'starting', detail: `waiting for ${this.waits.reason}` } : STOPPING;
     return { live: true, ready: false, reasons: [reason, ...own.reasons], warnings };
@@ -128,6 +132,7 @@ export class Member<N extends ServiceNode> implements Responder {
   private async publish(replica: Replica<N>): Promise<boolean> {
     this.stopping.signal.throwIfAborted();
     if (!(await replica.sync())) return false;
+    if (!(await raiseRestoredIndex(replica, this.startup!.record))) return false;
     const { runner } = replica;
     const { id, address } = this.settings;
     const { diskId, incarnation, clusterId } = this.startup!.record;

@@ -7,6 +7,7 @@ import type { Peer } from '../output.js';
 import type { StateMachine } from '../state-machine.js';
 import type { Handler, Handlers } from './command-runner.js';
 import { type Deadline, deadlineIn } from './deadline.js';
+import { FIRST_FORMAT_LEVEL, FORMAT_LEVEL } from './format-level.js';
 import { MAX_COMMANDS } from './registry.js';
 import type { CustomDefinition, MemberOptions, ServiceCallOptions, ServiceDefinition } from './types.js';
 import { encodeValue } from './values.js';
@@ -18,7 +19,7 @@ export type AnyDefinition = Partial<ServiceDefinition<unknown, unknown, unknown>
 /** The options that every kind of service has, whether or not it replicates a log. */
 export type CommonOptions<NodeOptions = object> = Omit<
   MemberOptions<NodeOptions>,
-  'maxCommandBytes' | 'checkIntervalMs'
+  'maxCommandBytes' | 'checkIntervalMs' | 'maxFormatLevel'
 >;
 
 export interface CommonSettings {
@@ -39,6 +40,7 @@ export interface CommonSettings {
 export interface Settings extends CommonSettings {
   readonly maxCommandBytes: number;
   readonly checkIntervalMs: number;
+  readonly maxFormatLevel: number;
   readonly nodeOptions: { readonly electionTimeoutMs?: { readonly max: number } };
   readonly application: Handlers | StateMachine;
 }
@@ -61,6 +63,7 @@ export const MEMBER_OPTION_NAMES: OptionNames<MemberOptions & AnyDefinition> = {
   id: true,
   maxCommandBytes: true,
   checkIntervalMs: true,
+  maxFormatLevel: true,
   state: true,
   commands: true,
   queries: true,
@@ -75,8 +78,12 @@ export const settingsOf = (options: MemberOptions & AnyDefinition): Settings => 
   ...commonSettingsOf(options),
   maxCommandBytes: integer('maxCommandBytes', options.maxCommandBytes ?? 2 ** 20, 1_024, 8 * 2 ** 20),
   checkIntervalMs: integer('checkIntervalMs', options.checkIntervalMs ?? 600_000, 0, MAX_TIMER_MS),
+  maxFormatLevel: maxFormatLevelOf(options.maxFormatLevel),
   application: applicationOf(options),
 });
+
+export const maxFormatLevelOf = (given: number = FORMAT_LEVEL): number =>
+  integer('maxFormatLevel', given, FIRST_FORMAT_LEVEL, FORMAT_LEVEL);
 
 /** Validates the options that every kind of service has. */
 export function commonSettingsOf(options: CommonOptions): CommonSettings {

@@ -1,6 +1,6 @@
 /**
- * The service's own replicated state: the members' disks and commands, pending membership changes, and state checksums.
- * It is a function of the log. The protocol's configuration still determines who votes.
+ * The service's own replicated state: the members' disks and commands, pending membership changes, state checksums, and
+ * the format level. It is a function of the log. The protocol's configuration still determines who votes.
  *
  *     invited ──claim──► joining ──activate──► active ──leave──► leaving ──forget──► (no entry)
  *                           ▲                     │
@@ -12,6 +12,7 @@
  */
 import * as f from '@dsys/codec/schema';
 import type { NodeId } from '@dsys/transport';
+import { FIRST_FORMAT_LEVEL, FORMAT_LEVEL, unsupportedLevel } from './format-level.js';
 import { ADDRESS, memberList, NAME, PAYLOAD, RANDOM_ID } from './wire-format.js';
 
 /** A command that a member implements, in the versions from 1 to `versions`. */
@@ -56,6 +57,12 @@ export interface Registry {
   /** The log index of the latest state check, and the checksums that members have reported for it. */
   readonly checkIndex: number;
   readonly checksums: readonly Checksum[];
+  /** See `format-level.ts`. */
+  readonly formatLevel: number;
+  /** The difference between a command's `this.index` and its log index. See `restored-index.ts`. */
+  readonly indexOffset: number;
+  /** Counts clock resets. */
+  readonly clockEpoch: number;
 }
 
 export type SystemCommand =
@@ -97,7 +104,15 @@ export type SystemCommand =
   | { readonly type: 'leave'; readonly id: NodeId }
   | { readonly type: 'forget'; readonly id: NodeId; readonly epoch: number }
   | { readonly type: 'check' }
-  | { readonly type: 'report'; readonly id: NodeId; readonly index: number; readonly checksum: string };
+  | { readonly type: 'report'; readonly id: NodeId; readonly index: number; readonly checksum: string }
+  | { readonly type: 'raiseLevel'; readonly level: number; readonly epoch: number }
+  /** Makes `this.index` continue above `to`. It requires format level 2. */
+  | { readonly type: 'raiseIndex'; readonly to: number }
+  /** Sets `this.now` to the entry's time. It requires format level 2. */
+  | { readonly type: 'resetClock' };
+
+/** The increment of `this.index` at a restore if the clock is behind the backup's index. */
+const FALLBACK_INCREMENT = 1e9;
 
 /** The values of the fields that version 1 of the snapshot format lacks. */
 const VERSION_1_MEMBER = { isLearner: false, invitedAs: '', promotionIndex: 0 };
@@ -110,6 +125,9 @@ export const EMPTY_REGISTRY: Registry = {
   members: [],
   checkIndex: 0,
   checksums: [],
+  formatLevel: FIRST_FORMAT_LEVEL,
+  indexOffset: 0,
+  clockEpoch: 0,
 };
 
 export const memberIn = ({ members }: Registry, id: NodeId): RegisteredMember | undefined =>
@@ -125,9 +143,21 @@ export function applySystemCommand(registry: Registry, command: SystemCommand, i
   if (command.type === 'check') return { ...registry, checkIndex: index, checksums: [] };
   if (command.type === 'publish' && command.clusterId !== registry.clusterId) {
     const { clusterId, sessionKey } = command;
-    return applySystemCommand({ ...EMPTY_REGISTRY, clusterId, sessionKey }, command, index);
+    const { formatLevel, indexOffset, clockEpoch } = registry;
+    const restored = { ...EMPTY_REGISTRY, clusterId, sessionKey, formatLevel, indexOffset, clockEpoch };
+    return applySystemCommand(restored, command, index);
+  }
+  if (command.type === 'resetClock') return { ...registry, clockEpoch: registry.clockEpoch + 1 };
+  if (command.type === 'raiseIndex') {
+    const gap = command.to - (index + registry.indexOffset);
+    return { ...registry, indexOffset: registry.indexOffset + (gap > 0 ? gap : FALLBACK_INCREMENT) };
   }
   if ('epoch' in command && command.epoch !== registry.epoch) return registry;
+  if (command.type === 'raiseLevel') {
+    if (command.level > FORMAT_LEVEL) throw unsupportedLevel(command.level);
+    if (command.level <= registry.formatLevel) return registry;
+    return { ...registry, formatLevel: command.level, epoch: registry.epoch + 1 };
+  }
   const id = command.type === 'inviteAddress' ? `invited-${index}` : command.id;
   const known = memberIn(registry, id);
   const unknown = { id, address: '', diskId: '', incarnation: 1, commands: null, ...VERSION_1_MEMBER };
@@ -207,7 +237,7 @@ export function supportOf(
 }
 
 export const MAX_COMMANDS = 1_000;
-const VERSION = 2;
+const VERSION = 3;
 const CHECKSUM = f.string(64);
 const COMMANDS = f.list(f.struct<CommandSupport>({ name: NAME, versions: f.positive }), {
   maxCount: MAX_COMMANDS,
@@ -241,6 +271,9 @@ export const SYSTEM_COMMANDS: f.Kinds<SystemCommand> = f.kinds<SystemCommand>('s
   promote: { kind: 13, fields: { id: NAME } },
   approve: { kind: 14, fields: { id: NAME, epoch: f.varint } },
   move: { kind: 15, fields: { id: NAME, address: ADDRESS } },
+  raiseLevel: { kind: 16, fields: { level: f.positive, epoch: f.varint } },
+  raiseIndex: { kind: 17, fields: { to: f.varint } },
+  resetClock: { kind: 18, fields: {} },
 });
 
 const MEMBER = f.struct<RegisteredMember>({
@@ -269,6 +302,9 @@ const SNAPSHOTS = f.kinds<RegistrySnapshot>('snapshot', {
       checkIndex: f.varint,
       checksums: memberList(f.struct<Checksum>({ id: NAME, checksum: CHECKSUM })),
       now: f.varint,
+      formatLevel: f.since(3, f.positive, EMPTY_REGISTRY.formatLevel),
+      indexOffset: f.since(3, f.varint, EMPTY_REGISTRY.indexOffset),
+      clockEpoch: f.since(3, f.varint, EMPTY_REGISTRY.clockEpoch),
     },
   },
 });
@@ -276,17 +312,21 @@ const SNAPSHOTS = f.kinds<RegistrySnapshot>('snapshot', {
 const needsVersion2 = ({ state, isLearner, invitedAs }: RegisteredMember): boolean =>
   isLearner || invitedAs !== '' || state === 'promoting' || state === 'moving';
 
-/** Writes version 1 if possible, so that a cluster that uses no newer feature can include members of older releases. */
+/** At format level 1, it writes the same bytes as release 0.1, which reads versions 1 and 2. */
 export function encodeRegistry(snapshot: RegistrySnapshot): Uint8Array {
-  const versioned = { ...snapshot, version: snapshot.members.some(needsVersion2) ? 2 : 1 };
+  const version = snapshot.formatLevel > FIRST_FORMAT_LEVEL ? 3 : snapshot.members.some(needsVersion2) ? 2 : 1;
+  const versioned = { ...snapshot, version };
   return f.encodeVersioned(SNAPSHOTS, VERSION, versioned);
 }
 
+/** @throws Error if the snapshot is malformed, or has a format level that this release does not support. */
 export function decodeRegistry(bytes: Uint8Array): RegistrySnapshot {
+  if (bytes[0]! > VERSION) throw unsupportedLevel();
   const { version: _, ...snapshot }: RegistrySnapshot & { version?: number } = f.decodeVersioned(
     SNAPSHOTS,
     VERSION,
     bytes,
   );
+  if (snapshot.formatLevel > FORMAT_LEVEL) throw unsupportedLevel(snapshot.formatLevel);
   return snapshot;
 }

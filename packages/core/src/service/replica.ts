@@ -12,6 +12,7 @@ import { Emitter } from './emitter.js';
 import { NotApplied, OutcomeUnknown } from './errors.js';
 import { Forwarder } from './forwarder.js';
 import type { LeaderContext } from './leader-tasks.js';
+import { LevelNegotiation } from './level-negotiation.js';
 import { decodeCall, encodeSystemCommand, OVERHEAD_BYTES } from './log-format.js';
 import { listMembers } from './member-list.js';
 import type { ServiceNetwork } from './network.js';
@@ -56,6 +57,7 @@ export class Replica<N extends ServiceNode = ServiceNode> implements LeaderConte
   readonly channels: Multiplexer;
   readonly forwarder: Forwarder;
   readonly caller: Caller;
+  readonly levels: LevelNegotiation;
   readonly maxCommandBytes: number;
   node!: N;
   leader: NodeId | null = null;
@@ -98,11 +100,8 @@ export class Replica<N extends ServiceNode = ServiceNode> implements LeaderConte
     return replica;
   }
 
-  private constructor(
-    { settings, record, clock, signal, origin }: ReplicaParts,
-    channels: Multiplexer,
-    maxCommandBytes: number,
-  ) {
+  private constructor(parts: ReplicaParts, channels: Multiplexer, maxCommandBytes: number) {
+    const { settings, record, clock, signal, origin } = parts;
     const { application } = settings;
     const forwarder = new Forwarder(channels.channel('forward'), clock, origin);
     this.channels = channels;
@@ -115,6 +114,7 @@ export class Replica<N extends ServiceNode = ServiceNode> implements LeaderConte
     this.maxCommandBytes = maxCommandBytes;
     this.forwarder = forwarder;
     this.caller = new Caller(forwarder, clock, maxCommandBytes);
+    this.levels = new LevelNegotiation(this, parts);
     this.runner = 'initialState' in application ? new CommandRunner(application, MAX_PAYLOAD_BYTES) : null;
     this.machine = new ServiceMachine(this.runner ?? (application as StateMachine), {
       onResult: (entry, result) => forwarder.applied(entry, result),

@@ -6,6 +6,7 @@ import { type Deadline, deadlineIn } from './deadline.js';
 import { messageOf, NotApplied, OutcomeUnknown } from './errors.js';
 import { checkExpansion } from './expansion.js';
 import { answerMembership } from './leader-tasks.js';
+import { levelReply } from './level-negotiation.js';
 import { type Call, decodeCall, PAYLOAD_KIND } from './log-format.js';
 import type { Credential, RequestListener } from './network.js';
 import type { Settings } from './options.js';
@@ -54,7 +55,7 @@ function refusalOf(
 ): ServiceReply | null {
   if (request.cluster !== name) return refusal('wrong-cluster', `it is in the cluster "${name}"`);
   if (request.to !== id) return refusal('wrong-node', `its address belongs to the node "${id}"`);
-  if (request.type !== 'status' && request.type !== 'membership') return null;
+  if (request.type !== 'status' && request.type !== 'membership' && request.type !== 'level') return null;
   if (isClient || (request.type === 'membership' && names?.includes(request.id) === false))
     return refusal('unauthorized', 'these are the credentials of a client, not of this node');
   return null;
@@ -62,6 +63,8 @@ function refusalOf(
 
 async function answer(responder: Responder, request: ServiceRequest): Promise<ServiceReply> {
   const { replica } = responder;
+  if (request.type === 'level')
+    return levelReply(responder.startupStatus()?.diskId ?? '', responder.settings.maxFormatLevel, responder.isReady);
   if (request.type === 'status' || request.type === 'membership') {
     if (request.type === 'membership')
       return replica === null ? refusal('not-leader') : answerMembership(replica, request);

@@ -14,6 +14,7 @@ import {
   encodeUnsupported,
   HEADER_BYTES,
   isEntry,
+  isLevelEntry,
   PAYLOAD_KIND,
   RESULT_KIND,
   readU48,
@@ -39,7 +40,7 @@ interface TimedEntry extends Entry {
 export interface MachineHooks {
   /** Called with each entry and its session result. */
   onResult(entry: Uint8Array, result: Uint8Array): void;
-  /** Called after a command has run without throwing. */
+  /** Called after a command has run without throwing, with its `this.index`. */
   onCommand(index: number, payload: Uint8Array): void;
   /** Called when the state is at the index of a state check. */
   onCheck(index: number): void;
@@ -52,13 +53,13 @@ export class ServiceMachine implements StateMachine {
   registry: Registry = EMPTY_REGISTRY;
   /** The log index of the latest command that ran in this process, or 0. */
   commandIndex = 0;
+  /** The latest leader time. It decreases only at a clock reset, even if a new leader's clock is behind. */
+  now = 0;
   private readonly application: CommandRunner | StateMachine;
   private readonly hooks: MachineHooks;
   private readonly deduplicated: StateMachine;
   /** The results of `supportOf` for the current registry. It holds only commands that all members implement. */
   private readonly versions = new Map<string, number>();
-  /** The latest leader time. It never decreases, even if a new leader's clock is behind. */
-  private now = 0;
 
   constructor(application: CommandRunner | StateMachine, hooks: MachineHooks) {
     this.application = application;
@@ -74,6 +75,11 @@ export class ServiceMachine implements StateMachine {
         this.setRegistry(registry);
       },
     });
+  }
+
+  /** The active format level. Propose a new kind of entry only once its level is active. */
+  get formatLevel(): number {
+    return this.registry.formatLevel;
   }
 
   apply(entries: readonly Entry[]): Results {
@@ -117,10 +123,11 @@ export class ServiceMachine implements StateMachine {
     return results;
   }
 
-  private applySystem({ index, bytes }: Entry): Uint8Array {
+  private applySystem({ index, bytes, wallMs }: TimedEntry): Uint8Array {
     const command = decodeSystemCommand(bytes);
     if (command.type === 'initialize' && this.application instanceof CommandRunner)
       this.application.initialize(command.state);
+    if (command.type === 'resetClock') this.now = wallMs;
     this.setRegistry(applySystemCommand(this.registry, command, index));
     if (command.type === 'check') this.hooks.onCheck(index);
     return NO_RESULT;
@@ -138,8 +145,9 @@ export class ServiceMachine implements StateMachine {
     }
     this.versions.set(call.name, version);
     this.commandIndex = index;
-    const result = runner.run(call, version, new Context(index, this.now, this.registry.clusterId));
-    if (result[0] === RESULT_KIND.value) this.hooks.onCommand(index, bytes);
+    const context = new Context(index, this.now, this.registry);
+    const result = runner.run(call, version, context, index);
+    if (result[0] === RESULT_KIND.value) this.hooks.onCommand(index + this.registry.indexOffset, bytes);
     return result;
   }
 
@@ -153,7 +161,8 @@ export class ServiceMachine implements StateMachine {
 
 /** It lists the fields, because a spread that adds a field is several times slower in V8. */
 function withoutHeader({ index, bytes, term, timeMs }: Entry): TimedEntry {
-  if (!isEntry(bytes)) throw foreignEntry(index, 'was not written by this release of replicate()');
+  if (!isEntry(bytes) && !isLevelEntry(bytes))
+    throw foreignEntry(index, 'was not written by this release of replicate()');
   return { index, bytes: bytes.subarray(HEADER_BYTES), term, timeMs, wallMs: readU48(bytes, TIME_AT) } as TimedEntry;
 }
 

@@ -1,6 +1,7 @@
 /** Builds the public object of a running member. */
 import { isUint8Array, wrongType } from '@dsys/codec';
 import { callsOf, type Invoke } from './calls.js';
+import { clockOf, resetClock } from './clock-reset.js';
 import type { Deadline } from './deadline.js';
 import { NotApplied } from './errors.js';
 import { decodeCall, decodeCallResult, encodeCall, PAYLOAD_KIND, prefixed } from './log-format.js';
@@ -54,6 +55,8 @@ export function serviceOf<N extends ServiceNode>(
       if (!isUint8Array(command)) throw wrongType('command', 'a Uint8Array', command);
       return caller.call(prefixed(PAYLOAD_KIND.custom, command), deadline(checkCallOptions(options)));
     },
+    resetClock: async (options = {}) => resetClock(replica, deadline(checkCallOptions(options))),
+    status: () => ({ formatLevel: replica.levels.status(), ...clockOf(replica) }),
     on: (name, listener) => replica.events.on(name, listener),
     health: () => member.health(),
     close: () => member.close(),

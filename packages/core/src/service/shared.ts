@@ -16,6 +16,7 @@ export {
   whenAborted,
   withSignal,
 } from './deadline.js';
+export { adminViewOf } from './admin-view.js';
 export { type DiskRecord, readRecord, withoutRecords, writeRecord } from './disk-record.js';
 export { Emitter } from './emitter.js';
 export { messageOf } from './errors.js';
@@ -29,6 +30,7 @@ export {
   checkName,
   checkSignal,
   commonSettingsOf,
+  maxFormatLevelOf,
   peerOf,
   timeoutOf,
 } from './options.js';

@@ -5,6 +5,7 @@ import { openLog } from '@dsys/wal/file';
 import { nodeModule } from '../clients/runtime.js';
 import { systemClock } from '../driver/clock.js';
 import type { AdminOptions, IncomingRequest, OutgoingReply } from '../operator/index.js';
+import { adminViewOf } from './admin-view.js';
 import { startClient } from './client.js';
 import { StartupFailed } from './errors.js';
 import { Member, type ServiceEnvironment } from './member.js';
@@ -87,13 +88,14 @@ export async function startOverTcp<N extends ServiceNode>(
   const member = new Member<N>(settings, host);
   host.reportHealth(() => member.health());
   const replica = await member.start(protocol);
+  const service = serviceOf(member, replica, host.checkAddress);
   try {
-    host.serveAdmin(replica.node);
+    host.serveAdmin(adminViewOf(service));
   } catch (error) {
     await member.close().catch(() => undefined);
     throw error;
   }
-  return serviceOf(member, replica, host.checkAddress);
+  return service;
 }
 
 /** The port, the log and the admin server of one node. Closing `network` also closes the admin server. */

@@ -7,10 +7,18 @@ import type { ServiceHealth } from './protocol.js';
 
 /** The `this` of a command. It has the same values on every replica, unlike `Date.now()` and `Math.random()`. */
 export interface CommandContext {
-  /** The command's log index. It increases with every command, so it can serve as an ID or a fencing token. */
+  /**
+   * A number that increases with every command, so it can serve as an ID or a fencing token. It is the log index until the
+   * cluster is restored from a backup. It then jumps to 100 times the Unix time in milliseconds, so store it in 64 bits.
+   */
   readonly index: number;
-  /** The leader's wall clock when it accepted the command, in milliseconds since the Unix epoch. It never decreases. */
+  /**
+   * The leader's wall clock when it accepted the command, in milliseconds since the Unix epoch. It never decreases within
+   * one `clockEpoch`.
+   */
   readonly now: number;
+  /** The number of calls of `resetClock` so far. Times from different epochs are not comparable. */
+  readonly clockEpoch: number;
   /** Returns a pseudorandom number from 0 to below 1. It is predictable, so do not use it for secrets. */
   random(): number;
 }
@@ -156,12 +164,41 @@ export interface ServiceEvents {
   readonly leader: { readonly leader: NodeId | null; readonly isLeader: boolean };
   /** The members or their states changed. */
   readonly members: readonly MemberInfo[];
-  /** A command from any member returned without throwing. A follower that installs a snapshot skips these events. */
+  /**
+   * A command from any member returned without throwing. `index` is its `this.index`. A follower that installs a snapshot
+   * skips these events.
+   */
   readonly applied: { readonly index: number; readonly name: string; readonly args: readonly unknown[] };
   /** Members had different states at the same log index, so a command is not deterministic. */
   readonly diverged: { readonly index: number; readonly checksums: Readonly<Record<NodeId, string>> };
   /** The member has stopped. `error` is set unless the reason is `closed`. */
   readonly closed: { readonly reason: 'closed' | 'removed' | 'failed'; readonly error: Error | null };
+}
+
+/** The format level, which determines the log entries and snapshots that a cluster writes. Release 0.1 has level 1. */
+export interface FormatLevelStatus {
+  /** The cluster's level. A release that does not support it can no longer run a member. */
+  readonly active: number;
+  /** The highest level that this member's release supports. */
+  readonly supported: number;
+  /** This member's `maxFormatLevel`. */
+  readonly max: number;
+  /** On the leader, the members that hold the next level back. It is empty on other members. */
+  readonly waitingFor: readonly { readonly id: NodeId; readonly reason: string }[];
+}
+
+/** The time that commands see. */
+export interface ServiceClock {
+  /** The latest value of `this.now`, in milliseconds since the Unix epoch. */
+  readonly now: number;
+  /** The value of `this.clockEpoch`. */
+  readonly clockEpoch: number;
+}
+
+/** A member's own view of the service. `node.status()` has the state of the protocol. */
+export interface ServiceStatus extends ServiceClock {
+  /** The format level. */
+  readonly formatLevel: FormatLevelStatus;
 }
 
 /** The methods of every running member. */
@@ -176,6 +213,8 @@ export interface ServiceMember<N> {
   readonly node: N;
   /** Subscribes to an event, and returns a function that unsubscribes. */
   on<K extends keyof ServiceEvents>(name: K, listener: (event: ServiceEvents[K]) => void): () => void;
+  /** Returns the format level and the time that commands see. It needs no majority. */
+  status(): ServiceStatus;
   /** Returns liveness, readiness and warnings. */
   health(): ServiceHealth;
   /** Transfers leadership if this member has it, and stops. Pending calls are rejected. */
@@ -188,6 +227,13 @@ export interface ServiceMember<N> {
 export interface Service<S, C, Q, N> extends ServiceMember<N>, ServiceCalls<C, Q> {
   /** Runs a synchronous function on the state, and returns a copy of its result. The function must not change the state. */
   read<T>(query: (state: S) => T, options?: ServiceCallOptions): Promise<T>;
+  /**
+   * Sets `this.now` to the leader's wall clock, even if that is earlier, and increments `this.clockEpoch`. Call it on any
+   * member after a wrong clock has left `this.now` in the future. Times that commands have stored do not change.
+   *
+   * @throws NotApplied if the cluster is at format level 1.
+   */
+  resetClock(options?: ServiceCallOptions): Promise<ServiceClock>;
 }
 
 /** A running member of a service with a custom state machine. */
@@ -251,6 +297,13 @@ export interface MemberOptions<NodeOptions = object> {
    * @defaultValue 600,000 (10 minutes)
    */
   readonly checkIntervalMs?: number;
+  /**
+   * Highest format level to which this member lets the cluster rise. The level rises once all members support it, and
+   * older releases are then refused. Set it to 1 during an upgrade from release 0.1 to keep a rollback possible.
+   *
+   * @defaultValue 2, the highest level of this release
+   */
+  readonly maxFormatLevel?: number;
   /**
    * Further options of the underlying node, such as `electionTimeoutMs` and `snapshotAfterBytes`.
    *

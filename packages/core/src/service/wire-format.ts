@@ -8,7 +8,8 @@ import type { InitialMember, StartupStatus } from './startup-rules.js';
 export const MAX_MEMBERS = 100;
 /** Maximum size of a command, query or result, in bytes. */
 export const MAX_PAYLOAD_BYTES: number = 16 * 2 ** 20;
-const VERSION = 1;
+/** Only the kinds that need version 2 are sent in it, because release 0.1 reads only version 1. */
+const VERSION = 2;
 
 export const NAME: f.Plain<string> = f.string(MAX_ID_BYTES);
 export const ADDRESS: f.Plain<string> = f.string(1024);
@@ -40,6 +41,7 @@ export type ServiceRequest = { readonly cluster: string; readonly to: NodeId } &
 export type RequestBody =
   | { readonly type: 'status' }
   | MembershipRequest
+  | { readonly type: 'level' }
   | { readonly type: 'ping' }
   | { readonly type: 'submit'; readonly command: Uint8Array; readonly ticket: Uint8Array; readonly timeoutMs: number }
   | { readonly type: 'query'; readonly query: Uint8Array; readonly stale: boolean; readonly timeoutMs: number };
@@ -77,8 +79,19 @@ export interface RingReply {
   readonly known: readonly NodeId[];
 }
 
+/** A node's announcement of its format level. */
+export interface LevelReply {
+  readonly type: 'level';
+  readonly diskId: string;
+  /** The highest level that its release can read. */
+  readonly supported: number;
+  /** The highest level to which it lets the cluster rise now. */
+  readonly announced: number;
+}
+
 export type ServiceReply =
   | RingReply
+  | LevelReply
   | ({ readonly type: 'status'; readonly peers: readonly Peer[] } & StartupStatus)
   | {
       readonly type: 'member';
@@ -119,6 +132,7 @@ const REQUESTS = f.kinds<ServiceRequest>('request', {
   ping: { kind: 3, fields: TARGET },
   submit: { kind: 4, fields: { ...TARGET, command: PAYLOAD, ticket: TICKET, timeoutMs: TIMEOUT } },
   query: { kind: 5, fields: { ...TARGET, query: PAYLOAD, stale: f.bool, timeoutMs: TIMEOUT } },
+  level: { kind: 20, since: 2, fields: TARGET },
 });
 
 const REPLIES = f.kinds<ServiceReply>('reply', {
@@ -150,11 +164,16 @@ const REPLIES = f.kinds<ServiceReply>('reply', {
       known: memberList(NAME),
     },
   },
+  level: { kind: 20, since: 2, fields: { diskId: RANDOM_ID, supported: f.positive, announced: f.positive } },
 });
 
-export const encodeRequest = (request: ServiceRequest): Uint8Array => f.encodeVersioned(REQUESTS, VERSION, request);
+const versioned = <T extends { readonly type: string }>(message: T): T =>
+  message.type === 'level' ? { ...message, version: 2 } : message;
+
+export const encodeRequest = (request: ServiceRequest): Uint8Array =>
+  f.encodeVersioned(REQUESTS, VERSION, versioned(request));
 export const decodeRequest = (bytes: Uint8Array): ServiceRequest => f.decodeVersioned(REQUESTS, VERSION, bytes);
-export const encodeReply = (reply: ServiceReply): Uint8Array => f.encodeVersioned(REPLIES, VERSION, reply);
+export const encodeReply = (reply: ServiceReply): Uint8Array => f.encodeVersioned(REPLIES, VERSION, versioned(reply));
 export const decodeReply = (bytes: Uint8Array): ServiceReply => f.decodeVersioned(REPLIES, VERSION, bytes);
 
 export const refusal = (reason: RefusalReason, detail = ''): ServiceReply => ({

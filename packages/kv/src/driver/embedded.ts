@@ -1,6 +1,6 @@
 /** Starts a member: a `replicate()` service whose state machine is the store, and the store's background tasks. */
 import type { Clock } from '@dsys/core/driver';
-import { NotApplied, OutcomeUnknown, type ServiceMember } from '@dsys/core/service';
+import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { RaftNode } from '@dsys/raft/driver';
 import { KvError } from '../errors.js';
@@ -16,7 +16,7 @@ import type { KvSettings } from './options.js';
 /** The parts of a running member. */
 export interface Embedded {
   readonly backend: LocalBackend;
-  readonly service: ServiceMember<RaftNode>;
+  readonly service: ReturnType<typeof shared.serviceOf<RaftNode>>;
   readonly replica: shared.Replica<RaftNode>;
   readonly clock: Clock;
   readonly settings: KvSettings;

@@ -1,6 +1,5 @@
 /** The store's own health warnings. */
-import type { HealthIssue, ServiceHealth } from '@dsys/core/service';
-import type { RaftNode } from '@dsys/raft/driver';
+import type { HealthIssue } from '@dsys/core/service';
 import type { StoreStatus } from './local-backend.js';
 
 const NEARLY_FULL = 0.8;
@@ -19,16 +18,6 @@ export function quotaWarnings(status: StoreStatus, isManual: boolean): HealthIss
   if (usedBytes - (isManual ? 0 : historyBytes) < NEARLY_FULL * quotaBytes) return [];
   return [{ code: 'quota-nearly-reached', detail: `The store is nearly full (${usage}). ${remedy}` }];
 }
-
-/** Returns a view of the member's node for the admin API, so that `dsys raft status` prints the store's warnings too. */
-export const adminViewOf = (member: { readonly node: RaftNode; health(): ServiceHealth }): RaftNode =>
-  new Proxy(member.node, {
-    get(node, name) {
-      const value: unknown = Reflect.get(node, name);
-      if (name === 'health') return () => member.health();
-      return typeof value === 'function' ? value.bind(node) : value;
-    },
-  });
 
 function size(bytes: number): string {
   if (bytes < 2 ** 20) return `${(bytes / 2 ** 10).toFixed(1)} KiB`;

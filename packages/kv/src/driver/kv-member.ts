@@ -1,6 +1,6 @@
 /** The public object of a running member. */
 import { requireOptions, resolveOptions } from '@dsys/codec';
-import type { MemberInfo, Members, ServiceEvents, ServiceHealth } from '@dsys/core/service';
+import type { MemberInfo, Members, ServiceEvents, ServiceHealth, ServiceStatus } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { RaftNode } from '@dsys/raft/driver';
 import type { NodeId } from '@dsys/transport';
@@ -30,6 +30,8 @@ export interface KvStatus extends StoreStatus {
   readonly commitIndex: number;
   /** The index of the last log entry that this member has applied. */
   readonly appliedIndex: number;
+  /** The cluster's format level, and the members that hold the next one back. */
+  readonly formatLevel: ServiceStatus['formatLevel'];
 }
 
 /** Creates the public object of a member that has caught up. On failure, it closes the member. */
@@ -106,7 +108,8 @@ export class KvMember extends Kv {
     const { cluster: name, leader, term, commitIndex, appliedIndex, members } = this.node.status();
     const isLearner = members.learners.some((learner) => learner.id === id);
     const role = leader === id ? 'leader' : isLearner ? 'learner' : 'follower';
-    return { name, id, role, leader, term, commitIndex, appliedIndex, ...this.backend.status() };
+    const { formatLevel } = this.#embedded.service.status();
+    return { name, id, role, leader, term, commitIndex, appliedIndex, formatLevel, ...this.backend.status() };
   }
 
   /**

@@ -7,7 +7,6 @@ import type { TuningOptions } from '@dsys/raft';
 import type { RaftNode } from '@dsys/raft/driver';
 import { operatorListener } from '@dsys/raft/operator';
 import { startEmbedded } from './embedded.js';
-import { adminViewOf } from './health.js';
 import { type KvMember, kvMemberOf } from './kv-member.js';
 import { IN_MEMORY_OPTION_NAMES, openInMemory } from './open-in-memory.js';
 import {
@@ -64,8 +63,9 @@ export async function openKv(options: KvOptions | InMemoryOptions = {}): Promise
   const { member, started } = startEmbedded(settings, host, host.checkAddress);
   host.reportHealth(() => member.health());
   try {
-    const kv = await kvMemberOf(await started);
-    host.serveAdmin(adminViewOf(kv));
+    const embedded = await started;
+    const kv = await kvMemberOf(embedded);
+    host.serveAdmin(shared.adminViewOf(embedded.service, () => kv.health()));
     return kv;
   } catch (error) {
     await member.close().catch(() => undefined);

@@ -42,7 +42,7 @@ export interface WatchQueueOptions {
 }
 
 /** The options of the store itself. Use the same values on all members. */
-export interface StoreOptions {
+export interface StoreOptions extends Pick<MemberOptions, 'maxFormatLevel'> {
   /**
    * Maximum size of the keys, their values, their history and the leases, in bytes. Each version also counts 96 bytes.
    * A full store refuses puts and new leases, and accepts deletes.
@@ -79,6 +79,7 @@ export interface InMemoryOptions
     Pick<MemberOptions, 'timeoutMs' | 'log' | 'metrics' | 'signal'> {}
 
 export const STORE_OPTION_NAMES: OptionNames<StoreOptions> = {
+  maxFormatLevel: true,
   quotaBytes: true,
   maxRequestBytes: true,
   history: true,
@@ -88,6 +89,7 @@ export const STORE_OPTION_NAMES: OptionNames<StoreOptions> = {
 export interface KvSettings extends shared.CommonSettings {
   readonly quotaBytes: number;
   readonly maxRequestBytes: number;
+  readonly maxFormatLevel: number;
   /** Null if compaction is manual. */
   readonly history: HistoryLimits | null;
   readonly watch: WatchLimits;
@@ -122,6 +124,7 @@ export function settingsOf(options: StoreOptions & Omit<MemberOptions<TuningOpti
     metrics,
     quotaBytes: checkInteger('quotaBytes', quotaBytes, 1_024),
     maxRequestBytes: checkInteger('maxRequestBytes', maxRequestBytes, 1_024, MAX_REQUEST_BYTES),
+    maxFormatLevel: shared.maxFormatLevelOf(options.maxFormatLevel),
     history: history === 'manual' ? null : historyLimitsOf(history),
     watch: {
       maxQueueBytes: checkInteger('watch.maxQueueBytes', maxQueueBytes, 1),

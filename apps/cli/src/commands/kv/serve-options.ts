@@ -19,6 +19,7 @@ export interface ServeOptions {
   readonly create?: 'if-all-empty' | 'never';
   readonly replaceDisk: boolean;
   readonly electionTimeoutMs?: number;
+  readonly maxFormatLevel?: number;
   readonly admin?: string;
   readonly peerListen?: string;
   readonly secretFile?: string;
@@ -62,6 +63,12 @@ export const serveOptions = (): Option[] => [
       'minimum election timeout; the maximum is twice that (default: 1000)',
       50,
       60_000,
+    ),
+    integerOption(
+      '--max-format-level <n>',
+      'highest format level to allow; 1 keeps a rollback to release 0.1 possible (default: 2)',
+      1,
+      2,
     ),
     new Option(
       '--admin <address>',
@@ -153,6 +160,7 @@ export function memberOptionsOf(context: Context, options: ServeOptions): KvOpti
     insecure: options.insecurePeers,
     admin: admin !== undefined && token ? { listen: admin, token } : admin,
     nodeOptions: min === undefined ? undefined : { electionTimeoutMs: { min, max: 2 * min } },
+    maxFormatLevel: options.maxFormatLevel,
     quotaBytes,
     maxRequestBytes,
     history: options.manualCompaction ? 'manual' : defined<{ maxAgeMs?: number; maxBytes?: number }>(history),

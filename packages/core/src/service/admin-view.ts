@@ -1,0 +1,36 @@
+/** Lets a protocol's admin API report and operate the service that runs on its node. */
+import type { ServiceRoutes } from '../operator/log-routes.js';
+import { NotApplied, OutcomeUnknown } from './errors.js';
+import type { ServiceHealth } from './protocol.js';
+import type { Service, ServiceMember } from './types.js';
+
+/**
+ * Returns a view of the member's node that has the service's health, and the property `service` for `logRoutes`.
+ *
+ * @param health - The source of the health, for a service that adds its own warnings.
+ */
+export function adminViewOf<N extends object>(
+  member: ServiceMember<N> & Pick<Service<unknown, unknown, unknown, N>, 'resetClock'>,
+  health: () => ServiceHealth = () => member.health(),
+): N {
+  const service: ServiceRoutes = {
+    status: () => member.status(),
+    async resetClock(options) {
+      try {
+        return { outcome: 'reset', ...(await member.resetClock(options)) };
+      } catch (error) {
+        if (error instanceof NotApplied) return { outcome: 'refused', message: error.message };
+        if (error instanceof OutcomeUnknown) return { outcome: 'unknown' };
+        throw error;
+      }
+    },
+  };
+  return new Proxy(member.node, {
+    get(node, name) {
+      if (name === 'health') return health;
+      if (name === 'service') return service;
+      const value: unknown = Reflect.get(node, name);
+      return typeof value === 'function' ? value.bind(node) : value;
+    },
+  });
+}
