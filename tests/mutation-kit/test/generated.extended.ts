@@ -29,6 +29,20 @@ test('an undetected mutant that is not critical does not fail the command', asyn
   expect((await run('--id', 'whenReady')).code).toBe(0);
 });
 
+test('a suite has its own critical names and test files', async () => {
+  const lines: string[] = [];
+  const args = ['--generate', 'votes/ready', '--id', 'isNewer', '--fresh'];
+  await generateCommand(args, join(import.meta.dirname, 'fixture'), (line) => lines.push(line));
+  expect(lines[0]).toMatch(/^votes\/ready, critical: (\d) mutants, 0 killed, 0 equivalent, 0 survived, \1 uncovered/);
+  lines.length = 0;
+  await generateCommand(
+    ['--generate', 'votes/ready', '--list', '--critical'],
+    join(import.meta.dirname, 'fixture'),
+    (line) => lines.push(line),
+  );
+  expect(lines.join('\n')).toContain('whenReady');
+});
+
 test('a sample depends only on its seed', async () => {
   const sample = (seed: string) => run('--list', '--sample', '2', '--seed', seed);
   expect(await sample('1')).toEqual(await sample('1'));

@@ -1,6 +1,6 @@
 /** `npm run mutants -- --generate`: selects generated mutants, runs them and reports the survivors. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Analysis, type Outcome } from './analysis.js';
 import { bundle } from './bundle.js';
@@ -8,12 +8,14 @@ import { emptyCache, readCache, writeCache } from './cache.js';
 import { type GeneratedMutant, hashOf, Instrumenter } from './instrument.js';
 import { cpuMs, TestThread } from './test-thread.js';
 
-const HELP = `Usage: npm run mutants -- --generate PACKAGE [options]
+const HELP = `Usage: npm run mutants -- --generate PACKAGE[/SUITE] [options]
 
 Generates mutants of a package's protocol logic and runs its short tests against them.
+A suite, such as core/service, is another part of a package with its own settings and tests.
 Without --critical or --sample, it runs all mutants.
 
-  --critical     select the comparisons of a quorum, term, ballot, view, digest or boot
+  --critical     select the comparisons of a quorum, term, ballot, view, digest or boot,
+                 and of the names in the setting criticalNames
   --sample N     select N of the other mutants
   --seed N       seed of the sample (default 1)
   --file TEXT    only mutants whose path contains TEXT
@@ -50,13 +52,19 @@ type Flags = ReturnType<typeof parse>;
 type Print = (line: string) => void;
 type Outcomes = Map<GeneratedMutant, Outcome | 'equivalent'>;
 
-/** The contents of a package's `test/generated-mutants.json`. */
+/** The contents of a package's `test/generated-mutants.json`, or of `test/generated-mutants.SUITE.json`. */
 interface Settings {
   /** Regular expressions for paths below `src`. A file is mutated if it matches `include` and not `exclude`. */
   readonly include?: readonly string[];
   readonly exclude?: readonly string[];
   /** Functions in those files that are not protocol logic, such as option checks. */
   readonly excludeFunctions?: readonly string[];
+  /** Case-insensitive regular expressions for further names whose comparisons are critical. */
+  readonly criticalNames?: readonly string[];
+  /** Folders with short tests, relative to the package. The default is `test`. */
+  readonly testFolders?: readonly string[];
+  /** Regular expressions for the paths of test files, relative to the package. By default, all short tests run. */
+  readonly tests?: readonly string[];
   /** Whether every critical mutant is known to be detected or equivalent. Only then can `--gate` fail. */
   readonly complete: boolean;
   /** Maps the ID of each equivalent mutant to the reason why it cannot change behaviour. */
@@ -66,8 +74,8 @@ interface Settings {
 const filesBelow = (folder: string, suffix: string): string[] =>
   (readdirSync(folder, { recursive: true }) as string[]).filter((name) => name.endsWith(suffix)).sort();
 
-function generate(folder: string, { include = [''], exclude = [] }: Settings) {
-  const instrumenter = new Instrumenter();
+function generate(folder: string, { include = [''], exclude = [], criticalNames = [] }: Settings) {
+  const instrumenter = new Instrumenter(criticalNames.map((pattern) => new RegExp(pattern, 'i')));
   const sources = new Map<string, string>();
   for (const name of filesBelow(join(folder, 'src'), '.ts')) {
     const matches = (pattern: string): boolean => new RegExp(pattern).test(name);
@@ -76,6 +84,14 @@ function generate(folder: string, { include = [''], exclude = [] }: Settings) {
     sources.set(path, instrumenter.instrument(`src/${name}`, readFileSync(path, 'utf8')));
   }
   return { mutants: instrumenter.mutants, sources };
+}
+
+function testFilesOf(folder: string, { testFolders = ['test'], tests = [''] }: Settings, text: string): string[] {
+  const isSelected = (path: string): boolean =>
+    path.includes(text) && tests.some((pattern) => new RegExp(pattern).test(path));
+  return testFolders
+    .flatMap((each) => filesBelow(join(folder, each), '.test.ts').map((name) => join(folder, each, name)))
+    .filter((path) => isSelected(relative(folder, path).replaceAll(sep, '/')));
 }
 
 /** Takes the mutants with the lowest hashes, so that an unrelated edit changes little of a sample. */
@@ -108,7 +124,7 @@ function summarize(label: string, outcomes: readonly string[], print: Print): vo
   print(`${label}: ${outcomes.length} mutants, ${counts.join(', ')}; ${percent.toFixed(1)} % of non-equivalent killed`);
 }
 
-async function run(folder: string, settings: Settings, flags: Flags, print: Print): Promise<Outcomes> {
+async function run(folder: string, suffix: string, settings: Settings, flags: Flags, print: Print): Promise<Outcomes> {
   const { mutants, sources } = generate(folder, settings);
   const eligible = mutants.filter(({ functionName }) => !settings.excludeFunctions?.includes(functionName));
   const selected = select(eligible, flags);
@@ -124,12 +140,10 @@ async function run(folder: string, settings: Settings, flags: Flags, print: Prin
 
   const workspace = join(folder, 'node_modules', '.cache', 'mutants');
   mkdirSync(workspace, { recursive: true });
-  const cachePath = join(workspace, 'results.json');
+  const cachePath = join(workspace, `results${suffix}.json`);
   const bundlePath = join(workspace, `tests-${process.pid}.mjs`);
   const cache = flags.fresh ? emptyCache() : readCache(cachePath);
-  const testFiles = filesBelow(join(folder, 'test'), '.test.ts')
-    .filter((name) => name.includes(flags.tests))
-    .map((name) => join(folder, 'test', name));
+  const testFiles = testFilesOf(folder, settings, flags.tests);
   await bundle(testFiles, sources, mutants.length, bundlePath);
   const thread = new TestThread(bundlePath);
   const analysis = new Analysis(thread, cache, mutants);
@@ -170,18 +184,22 @@ export async function generateCommand(args: string[], packages: string, print: P
   for (const name of ['sample', 'cap', 'gate'] as const)
     if (!(Number(flags[name] ?? 1) > 0))
       throw new RangeError(`--${name} must be a positive number, got ${flags[name]}`);
-  const folder = join(packages, flags.generate ?? '');
-  const settingsPath = join(folder, 'test', 'generated-mutants.json');
-  if (!existsSync(settingsPath)) throw new RangeError(`${settingsPath} does not exist; name a package that has one`);
+  const target = flags.generate ?? '';
+  const [name = '', suite] = target.split('/');
+  const folder = join(packages, name);
+  const suffix = suite === undefined ? '' : `.${suite}`;
+  const settingsPath = join(folder, 'test', `generated-mutants${suffix}.json`);
+  if (!existsSync(settingsPath))
+    throw new RangeError(`${settingsPath} does not exist; name a package or suite that has one`);
   const settings = JSON.parse(readFileSync(settingsPath, 'utf8')) as Settings;
   if (flags.gate !== undefined && !settings.complete) {
-    print(`${basename(folder)}: skipped, because its list of equivalent mutants is not complete`);
+    print(`${target}: skipped, because its list of equivalent mutants is not complete`);
     return 0;
   }
-  const outcomes = [...(await run(folder, settings, flags, print))];
+  const outcomes = [...(await run(folder, suffix, settings, flags, print))];
   const of = (critical: boolean) => outcomes.filter(([{ isCritical }]) => isCritical === critical).map(([, is]) => is);
-  summarize(`${basename(folder)}, critical`, of(true), print);
-  summarize(`${basename(folder)}, others`, of(false), print);
+  summarize(`${target}, critical`, of(true), print);
+  summarize(`${target}, others`, of(false), print);
   print(`${Math.round(cpuMs() / 1000)} s of processor time`);
   return settings.complete && of(true).some((outcome) => outcome === 'survived' || outcome === 'uncovered') ? 1 : 0;
 }

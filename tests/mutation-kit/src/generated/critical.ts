@@ -1,4 +1,4 @@
-/** Decides which expressions are critical: comparisons of a quorum, term, ballot, view, digest or boot. */
+/** Decides which expressions are critical: comparisons of a quorum, term, ballot, view, digest or boot, or of a name that the settings add. */
 import ts from 'typescript';
 
 const CRITICAL_NAME = /(?:term|ballots?|promised|view|digest|boot|quorum|majority|enough)(?:At|Of|Size)?$/i;
@@ -31,16 +31,16 @@ function namesIn(expression: ts.Expression): string[] {
     : callee;
 }
 
-const hasCriticalName = (node: ts.Expression): boolean =>
-  namesIn(node).some((name) => CRITICAL_NAME.test(name) || QUORUM_PARAMETER.test(name));
+const hasCriticalName = (node: ts.Expression, further: readonly RegExp[]): boolean =>
+  namesIn(node).some((name) => [CRITICAL_NAME, QUORUM_PARAMETER, ...further].some((pattern) => pattern.test(name)));
 
 /** Returns whether a condition is a critical comparison, or a call that makes one, such as `isSameBallot(a, b)`. */
-export function isCritical(condition: ts.Expression): boolean {
+export function isCritical(condition: ts.Expression, furtherNames: readonly RegExp[]): boolean {
   const node = unwrap(condition);
-  if (ts.isPrefixUnaryExpression(node)) return isCritical(node.operand);
-  if (!isComparison(node)) return ts.isCallExpression(node) && hasCriticalName(node);
+  if (ts.isPrefixUnaryExpression(node)) return isCritical(node.operand, furtherNames);
+  if (!isComparison(node)) return ts.isCallExpression(node) && hasCriticalName(node, furtherNames);
   const testsPresence = [node.left, node.right].some((side) => /^(?:null|undefined)$/.test(side.getText()));
-  return !testsPresence && hasCriticalName(node);
+  return !testsPresence && hasCriticalName(node, furtherNames);
 }
 
 /** Returns whether a node computes a quorum size, such as `2 * f + 1` or `Math.floor(n / 2) + 1`. */

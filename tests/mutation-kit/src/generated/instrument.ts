@@ -93,6 +93,12 @@ const lastStatement = (node: ts.Statement): ts.Node => (ts.isBlock(node) ? (node
 export class Instrumenter {
   readonly mutants: GeneratedMutant[] = [];
   readonly #occurrences = new Map<string, number>();
+  readonly #isCritical: (condition: ts.Expression) => boolean;
+
+  /** @param criticalNames - Patterns of further names whose comparisons are critical. */
+  constructor(criticalNames: readonly RegExp[]) {
+    this.#isCritical = (condition) => isCritical(condition, criticalNames);
+  }
 
   /** Returns the source with all its mutants, which expects the switch in a variable named `__mutants`. */
   instrument(file: string, source: string): string {
@@ -106,11 +112,11 @@ export class Instrumenter {
     const guard = guardOf(node);
     if (guard !== null) {
       const change = `if (${textOf(guard.expression)}) → no ${ts.isReturnStatement(node) ? 'return' : 'continue'}`;
-      return `{ if (!__mutants.isActive(${this.#add(node, change, isCritical(guard.expression))})) ${code} }`;
+      return `{ if (!__mutants.isActive(${this.#add(node, change, this.#isCritical(guard.expression))})) ${code} }`;
     }
     const neutral = neutralValueOf(node);
     if (neutral === null) return code;
-    const index = this.#add(node, `${textOf(node)} → ${neutral}`, isCritical(node as ts.Expression));
+    const index = this.#add(node, `${textOf(node)} → ${neutral}`, this.#isCritical(node as ts.Expression));
     return `__mutants.force(${index}, ${neutral}, ${code})`;
   }
 
@@ -124,7 +130,7 @@ export class Instrumenter {
   #renderComparison(node: ts.BinaryExpression): string {
     const operator = operatorOf(node);
     const [changed, apply] = BOUNDARIES[operator] ?? [operator === '===' ? '!==' : '===', null];
-    const index = this.#add(node, `${textOf(node)} → ${changed}`, isCritical(node));
+    const index = this.#add(node, `${textOf(node)} → ${changed}`, this.#isCritical(node));
     if (apply === null) return `__mutants.negate(${index}, ${this.#renderChildren(node)})`;
     return `__mutants.${apply}(${index}, ${this.#render(node.left)}, ${this.#render(node.right)})`;
   }
