@@ -40,7 +40,7 @@ test('a suite has its own critical names and test files', async () => {
     join(import.meta.dirname, 'fixture'),
     (line) => lines.push(line),
   );
-  expect(lines.join('\n')).toContain('whenReady');
+  expect(lines.join('\n')).toContain('countDown: left === 0');
 });
 
 test('a sample depends only on its seed', async () => {
